@@ -8,5 +8,7 @@ resources:
   - rbac/role_binding.yaml
   - rbac/leader_election_role.yaml
   - rbac/leader_election_role_binding.yaml
+  - rbac/metrics.yaml
   - rbac/user_roles.yaml
   - manager/deployment.yaml
+  - manager/metrics_service.yaml

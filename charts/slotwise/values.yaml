@@ -27,6 +27,12 @@ crds:
   # Whether a hook upgrades an outdated definition of RedisCluster. If false, apply the definition yourself.
   upgrade: true
 
+metrics:
+  # Whether the operator serves /metrics on port 8443, with the Service RELEASE-metrics.
+  enabled: true
+  # Whether a scraper needs HTTPS and a token that may get /metrics. If false, everybody reads them by plain HTTP.
+  authentication: true
+
 # trace, debug, information, warning or error. Empty means information.
 logLevel: ""
 

@@ -26,6 +26,9 @@ spec:
         - name: slotwise
           image: slotwise/slotwise:0.1.0
           imagePullPolicy: IfNotPresent
+          env:
+            - name: SLOTWISE_METRICS_PORT
+              value: "8443"
           args:
             - run
             - --leader-elect
@@ -33,6 +36,8 @@ spec:
           ports:
             - name: health
               containerPort: 8081
+            - name: metrics
+              containerPort: 8443
           livenessProbe:
             httpGet:
               path: /healthz

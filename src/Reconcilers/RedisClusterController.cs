@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
+using Slotwise.Reconcilers.Metrics;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
@@ -58,6 +59,9 @@ public sealed partial class RedisClusterController(
     /// <summary>What is costly to derive, and is kept from one pass to the next.</summary>
     public ResultsByCluster Results { get; init; } = new();
 
+    /// <summary>Where each pass leaves the metrics of its cluster; null if nobody reads them.</summary>
+    public IFigureStore? Figures { get; init; }
+
     public async Task<ReconcileResult> ReconcileAsync(NamespacedName key, CancellationToken cancellationToken)
     {
         // Kubernetes deletes what a deleted cluster owned, by its owner references.
@@ -66,11 +70,13 @@ public sealed partial class RedisClusterController(
             _pace.Forget(key);
             _refusals.Forget(key);
             Results.Forget(key);
+            Figures?.Forget(key);
             return new ReconcileResult(RequeueAfter: null);
         }
 
+        using var measure = new PassMeasure(key, time);
         var cluster = _pace.Refresh(cached);
-        var observation = await observer.ObserveAsync(cluster, cancellationToken);
+        var observation = await ObserveAsync(cluster, cancellationToken);
         var view = new ClusterView(observation, Results.Of(cluster));
         var plan = _plan(view);
         var refused = _refusals.StillRefused(cluster, plan.Steps);
@@ -79,9 +85,19 @@ public sealed partial class RedisClusterController(
         var outcomes = await StepExecutor.ExecuteAsync([.. steps], context, cancellationToken);
         AnnounceStarts(observation);
         Announce(cluster, outcomes, _refusals.Remember(cluster, refused, outcomes));
-        var reportAgain = await ReportAsync(view, plan, [.. refused, .. outcomes], cancellationToken);
+        var status = StatusBuilder.Build(view, plan, [.. refused, .. outcomes]);
+        List<StepOutcome> ends = [.. refused.Concat(outcomes).Select(outcome => outcome.Outcome)];
+        Figures?.Keep(key, ClusterFigures.After(Figures.Find(key), view, status, ends));
+        var reportAgain = await ReportAsync(view, plan, status, cancellationToken);
+        measure.Conclude(plan, ends);
         var lookAgain = LookAgain(key, plan, outcomes);
         return new ReconcileResult(reportAgain > TimeSpan.Zero && reportAgain < lookAgain ? reportAgain : lookAgain);
+    }
+
+    async Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
+    {
+        using var span = PassMeasure.StartObserving();
+        return await observer.ObserveAsync(cluster, cancellationToken);
     }
 
     static TimeSpan LookAgain(
@@ -145,11 +161,10 @@ public sealed partial class RedisClusterController(
     async Task<TimeSpan> ReportAsync(
         ClusterView view,
         Plan plan,
-        IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes,
+        RedisClusterStatus status,
         CancellationToken cancellationToken)
     {
         var cluster = view.Observation.Cluster;
-        var status = StatusBuilder.Build(view, plan, outcomes);
         if (StatusReport.IsSame(cluster.Status, status))
         {
             return TimeSpan.Zero;

@@ -30,6 +30,9 @@ sealed class ApiServer : IAsyncDisposable
     /// <summary>Objects by the path under which they are read.</summary>
     public ConcurrentDictionary<string, string> Objects { get; } = [];
 
+    /// <summary>What is answered to objects that are created, by the path to which they are sent.</summary>
+    public ConcurrentDictionary<string, Func<JsonNode, string>> Creations { get; } = [];
+
     /// <summary>How many lists of RedisClusters were asked for.</summary>
     public int ClusterLists { get; private set; }
 
@@ -103,6 +106,10 @@ sealed class ApiServer : IAsyncDisposable
         else if (path.Contains("/leases", StringComparison.Ordinal) && await TryAnswerLeaseAsync(context))
         {
             return;
+        }
+        else if (Creations.TryGetValue(path, out var answer))
+        {
+            await context.Response.WriteAsync(answer((await JsonNode.ParseAsync(context.Request.Body))!));
         }
         else if (Objects.TryGetValue(path, out var obj))
         {

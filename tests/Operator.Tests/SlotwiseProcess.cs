@@ -21,7 +21,7 @@ sealed class SlotwiseProcess : IDisposable
 
     public static SlotwiseProcess Start(params string[] arguments) => Start([], arguments);
 
-    static SlotwiseProcess Start(Dictionary<string, string> environment, string[] arguments)
+    public static SlotwiseProcess Start(Dictionary<string, string> environment, params string[] arguments)
     {
         var start = new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "slotwise"), arguments)
         {

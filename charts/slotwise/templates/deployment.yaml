@@ -31,7 +31,15 @@ spec:
       containers:
         - name: slotwise
           {{- include "slotwise.container" . | nindent 10 }}
-          {{- with .Values.env }}
+          {{- /* Variables, not options: an earlier image ignores them. */}}
+          {{- $env := .Values.env | default list }}
+          {{- if include "slotwise.servesMetrics" . }}
+          {{- $env = append $env (dict "name" "SLOTWISE_METRICS_PORT" "value" "8443") }}
+          {{- if not (include "slotwise.protectsMetrics" .) }}
+          {{- $env = append $env (dict "name" "SLOTWISE_METRICS_AUTHENTICATION" "value" "false") }}
+          {{- end }}
+          {{- end }}
+          {{- with $env }}
           env:
             {{- toYaml . | nindent 12 }}
           {{- end }}
@@ -48,6 +56,10 @@ spec:
           ports:
             - name: health
               containerPort: 8081
+            {{- if include "slotwise.servesMetrics" . }}
+            - name: metrics
+              containerPort: 8443
+            {{- end }}
           livenessProbe:
             httpGet:
               path: /healthz

@@ -114,6 +114,7 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
     {
         using var request = create();
         var description = $"{request.Method} {request.RequestUri}";
+        using var measure = new RequestMeasure(request.Method, request.RequestUri!.OriginalString, time);
         request.RequestUri = new Uri(_base + request.RequestUri);
         request.Version = System.Net.HttpVersion.Version20;
         request.VersionPolicy = HttpVersionPolicy.RequestVersionOrLower;
@@ -132,6 +133,7 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
         }
 
         var response = await ClientFor(credential).SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+        measure.Code = response.StatusCode;
         if (response.IsSuccessStatusCode)
         {
             return response;

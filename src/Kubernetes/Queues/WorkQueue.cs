@@ -28,6 +28,18 @@ public sealed class WorkQueue<TKey> : IDisposable
         _delayed = new DelayQueue<TKey>(time, Add);
     }
 
+    /// <summary>How many keys wait for a worker.</summary>
+    public int Depth
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _urgent.Count + _normal.Count;
+            }
+        }
+    }
+
     /// <summary>For how long a worker has had its key; zero if none has one.</summary>
     public TimeSpan LongestRunning
     {
@@ -80,6 +92,7 @@ public sealed class WorkQueue<TKey> : IDisposable
         {
             if (!_shutDown)
             {
+                QueueMetrics.Retries.Add(1);
                 var delay = _limiter.Next(key);
                 _delayed.Add(key, delay > atLeast ? delay : atLeast, urgent);
             }
@@ -197,6 +210,8 @@ public sealed class WorkQueue<TKey> : IDisposable
 
     void Enqueue(TKey key, Entry entry)
     {
+        QueueMetrics.Adds.Add(1);
+        entry.Queued = _time.GetTimestamp();
         entry.Node = (entry.Urgent ? _urgent : _normal).AddLast(key);
         if (_waiting.TryDequeue(out var waiter))
         {
@@ -228,6 +243,7 @@ public sealed class WorkQueue<TKey> : IDisposable
         entry.Dirty = false;
         entry.Urgent = false;
         entry.Started = _time.GetTimestamp();
+        QueueMetrics.Waits.Record(_time.GetElapsedTime(entry.Queued).TotalSeconds);
         return first.Value;
     }
 
@@ -237,6 +253,9 @@ public sealed class WorkQueue<TKey> : IDisposable
         public bool Dirty { get; set; }
 
         public bool Urgent { get; set; }
+
+        /// <summary>When it last began to wait for a worker.</summary>
+        public long Queued { get; set; }
 
         /// <summary>Since when it is worked on; null while it is not.</summary>
         public long? Started { get; set; }

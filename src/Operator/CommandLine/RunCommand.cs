@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Slotwise.Operator.Hosting;
 
@@ -7,6 +8,10 @@ namespace Slotwise.Operator.CommandLine;
 static class RunCommand
 {
     const string LogLevelVariable = "SLOTWISE_LOG_LEVEL";
+
+    // The chart sets these variables, not the options: it may run an earlier image, which would refuse options that it does not know.
+    const string MetricsPortVariable = "SLOTWISE_METRICS_PORT";
+    const string MetricsAuthenticationVariable = "SLOTWISE_METRICS_AUTHENTICATION";
 
     static readonly string[] LogLevels = ["trace", "debug", "information", "warning", "error"];
 
@@ -31,6 +36,16 @@ static class RunCommand
             HelpName = "PORT",
             DefaultValueFactory = _ => 8081,
         }.Within(0, 65535);
+        var metricsPort = new Option<int>("--metrics-port")
+        {
+            Description = $"The port of /metrics; 0 for none, which is the default. Or by the variable {MetricsPortVariable}",
+            HelpName = "PORT",
+        }.Within(0, 65535);
+        var metricsAuthentication = new Option<bool?>("--metrics-authentication")
+        {
+            Description = $"true, the default: HTTPS, for tokens that the API server allows. false: plain HTTP, for everybody. Or by the variable {MetricsAuthenticationVariable}",
+            HelpName = "true|false",
+        };
         var logLevel = new Option<string>("--log-level")
         {
             Description = $"Or by the variable {LogLevelVariable}",
@@ -38,7 +53,7 @@ static class RunCommand
         };
         logLevel.AcceptOnlyFromAmong(LogLevels);
 
-        var command = new Command("run", "Runs the operator") { namespaces, leaderElect, leaseNamespace, healthPort, logLevel };
+        var command = new Command("run", "Runs the operator") { namespaces, leaderElect, leaseNamespace, healthPort, metricsPort, metricsAuthentication, logLevel };
         kubernetes.AddTo(command);
         command.SetAction((result, cancellationToken) =>
         {
@@ -51,12 +66,28 @@ static class RunCommand
                     LeaderElect = result.GetValue(leaderElect),
                     LeaderElectionNamespace = result.GetValue(leaseNamespace) ?? configuration.Namespace,
                     HealthPort = result.GetValue(healthPort),
+                    MetricsPort = result.GetResult(metricsPort) is { Implicit: false } ? result.GetValue(metricsPort) : ReadMetricsPort(),
+                    AuthenticatesScrapers = result.GetValue(metricsAuthentication) ?? ReadMetricsAuthentication(),
                     LogLevel = ParseLogLevel(result.GetRequiredValue(logLevel)),
                 },
                 cancellationToken);
         });
         return command;
     }
+
+    static int ReadMetricsPort() => Environment.GetEnvironmentVariable(MetricsPortVariable) switch
+    {
+        null or "" => 0,
+        var text when ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) => port,
+        var text => throw new UserErrorException($"{MetricsPortVariable}={text}: must be 0 to 65535"),
+    };
+
+    static bool ReadMetricsAuthentication() => Environment.GetEnvironmentVariable(MetricsAuthenticationVariable) switch
+    {
+        null or "" or "true" => true,
+        "false" => false,
+        var text => throw new UserErrorException($"{MetricsAuthenticationVariable}={text}: must be true or false"),
+    };
 
     static LogLevel ParseLogLevel(string text) => LogLevels.Contains(text)
         ? Enum.Parse<LogLevel>(text, ignoreCase: true)

@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Client;
 using Slotwise.Operator.CommandLine;
+using Slotwise.Operator.Telemetry;
 
 namespace Slotwise.Operator.Hosting;
 
-/// <summary>The process around the operator: its logs, its health, and how it ends.</summary>
+/// <summary>The process around the operator: its logs, its health, its metrics, and how it ends.</summary>
 static partial class OperatorHost
 {
     /// <summary>Runs until cancelled or until a loop fails.</summary>
@@ -12,6 +13,7 @@ static partial class OperatorHost
     public static async Task<int> RunAsync(OperatorOptions options, CancellationToken cancellationToken)
     {
         using var loggers = LoggerFactory.Create(logging => LogOutput.Configure(logging, options.LogLevel, isTerminal: !Console.IsOutputRedirected));
+        using var telemetry = OperatorTelemetry.Start(isScraped: options.MetricsPort > 0, TimeProvider.System);
         using var kubernetes = new KubernetesClient(options.Kubernetes, TimeProvider.System, loggers.CreateLogger<KubernetesClient>());
 
         // By itself, as renewing the lease must not wait until a hundred writes have passed a slow webhook.
@@ -26,11 +28,13 @@ static partial class OperatorHost
 
         var health = new OperatorHealth();
         await using var server = options.HealthPort > 0 ? await HealthServer.StartAsync(health, options.HealthPort) : null;
+        using var scrapers = options.AuthenticatesScrapers ? new ScraperCheck(kubernetes, TimeProvider.System) : null;
+        await using var metrics = options.MetricsPort > 0 ? await MetricsServer.StartAsync(telemetry!.Metrics, options.MetricsPort, scrapers) : null;
         var logger = loggers.CreateLogger("Slotwise.Operator");
         LogStarting(logger, VersionCommand.Version, options.Scope, options.Kubernetes.Server);
         try
         {
-            await new OperatorLoops(options, kubernetes, elections, health, loggers, TimeProvider.System).RunAsync(cancellationToken);
+            await new OperatorLoops(options, kubernetes, elections, health, telemetry, loggers, TimeProvider.System).RunAsync(cancellationToken);
             LogEnded(logger);
             return 0;
         }

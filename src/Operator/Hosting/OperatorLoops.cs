@@ -9,6 +9,7 @@ using Slotwise.Kubernetes.Events;
 using Slotwise.Kubernetes.LeaderElection;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Operator.CommandLine;
+using Slotwise.Operator.Telemetry;
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
@@ -19,7 +20,8 @@ namespace Slotwise.Operator.Hosting;
 /// What runs in the operator: the informers, also on a standby; the controller, once their copies are complete and, if asked for, the lease is held;
 /// and the writer of events.
 /// </summary>
-sealed partial class OperatorLoops(OperatorOptions options, KubernetesClient kubernetes, KubernetesClient elections, OperatorHealth health, ILoggerFactory loggers, TimeProvider time)
+sealed partial class OperatorLoops(
+    OperatorOptions options, KubernetesClient kubernetes, KubernetesClient elections, OperatorHealth health, OperatorTelemetry? telemetry, ILoggerFactory loggers, TimeProvider time)
 {
     const string LeaseName = "slotwise";
 
@@ -53,7 +55,10 @@ sealed partial class OperatorLoops(OperatorOptions options, KubernetesClient kub
             new RandomPasswordSource(),
             events,
             time,
-            loggers.CreateLogger<RedisClusterController>());
+            loggers.CreateLogger<RedisClusterController>())
+        {
+            Figures = telemetry?.Clusters,
+        };
         using var controller = new Controller<RedisCluster>(
             reconciler,
             RedisClusterController.Options,
@@ -71,7 +76,7 @@ sealed partial class OperatorLoops(OperatorOptions options, KubernetesClient kub
         };
         health.Running(informers.All, () => FindFault(controller));
 
-        var running = new ControllerHost(informers.All, controller.RunAsync, BuildElector()).RunAsync(cancellationToken);
+        var running = new ControllerHost(informers.All, leading => LeadAsync(controller, leading), BuildElector()).RunAsync(cancellationToken);
         using var recording = new CancellationTokenSource();
         var recorder = events.RunAsync(recording.Token);
         var isDeposed = false;
@@ -101,6 +106,12 @@ sealed partial class OperatorLoops(OperatorOptions options, KubernetesClient kub
             await recording.CancelAsync();
             await (isDeposed ? Task.CompletedTask : recorder);
         }
+    }
+
+    Task LeadAsync(Controller<RedisCluster> controller, CancellationToken cancellationToken)
+    {
+        telemetry?.Queue = controller.Queue;
+        return controller.RunAsync(cancellationToken);
     }
 
     LeaderElector? BuildElector() => options.LeaderElect

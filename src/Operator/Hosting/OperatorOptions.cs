@@ -23,5 +23,11 @@ sealed record OperatorOptions
     /// <summary>The port of /healthz and /readyz; 0 for none.</summary>
     public int HealthPort { get; init; }
 
+    /// <summary>The port of /metrics; 0 for none.</summary>
+    public int MetricsPort { get; init; }
+
+    /// <summary>Whether a scraper needs a token that the API server allows.</summary>
+    public bool AuthenticatesScrapers { get; init; } = true;
+
     public LogLevel LogLevel { get; init; } = LogLevel.Information;
 }

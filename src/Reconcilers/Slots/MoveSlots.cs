@@ -212,7 +212,7 @@ public sealed record MoveSlots(
         if (HasMoved(result) || result.Obstacles.Count == 0)
         {
             var moved = $"moved {result.Moved.Count} slots with {result.Keys} keys from {Source} to {Target}";
-            return new StepOutcome(StepResult.Done, moved);
+            return new StepOutcome(StepResult.Done, moved) { Moved = new(result.Moved, result.Keys, result.Bytes) };
         }
 
         var first = result.Obstacles.MinBy(obstacle => obstacle.Kind)!;

@@ -1,8 +1,12 @@
+using System.Diagnostics;
+
 namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>Carries out the steps of a plan. If one fails, the others are tried all the same.</summary>
 public static class StepExecutor
 {
+    static readonly ActivitySource Traces = new("Slotwise.Steps");
+
     /// <summary>Runs the steps, one stage after the other, and returns how each ended.</summary>
     public static async Task<IReadOnlyList<(IStep Step, StepOutcome Outcome)>> ExecuteAsync(
         IReadOnlyList<IStep> steps,
@@ -12,25 +16,34 @@ public static class StepExecutor
         var outcomes = new List<(IStep Step, StepOutcome Outcome)>(steps.Count);
         foreach (var stage in steps.GroupBy(step => step.Stage).OrderBy(stage => stage.Key))
         {
-            outcomes.AddRange(await Task.WhenAll(stage.Select(ExecuteOneAsync)));
+            outcomes.AddRange(await Task.WhenAll(stage.Select(TraceAsync)));
         }
 
         return outcomes;
 
-        async Task<(IStep Step, StepOutcome Outcome)> ExecuteOneAsync(IStep step)
+        async Task<(IStep Step, StepOutcome Outcome)> TraceAsync(IStep step)
+        {
+            using var span = Traces.StartActivity("step")?.SetTag("step", step.Description);
+            var outcome = await ExecuteOneAsync(step);
+            span?.SetTag("result", outcome.Result.ToString()).SetTag("message", outcome.Message);
+            span?.SetStatus(outcome.Result == StepResult.Failed ? ActivityStatusCode.Error : ActivityStatusCode.Unset);
+            return (step, outcome);
+        }
+
+        async Task<StepOutcome> ExecuteOneAsync(IStep step)
         {
             try
             {
-                return (step, await step.ExecuteAsync(context, cancellationToken));
+                return await step.ExecuteAsync(context, cancellationToken);
             }
             catch (KubernetesApiException e)
             {
-                return (step, LiveObjects.Explain(e, step.Description));
+                return LiveObjects.Explain(e, step.Description);
             }
             catch (Exception e) when (e is
                 RedisConnectionException or RedisServerException or KubernetesUnreachableException or FormatException)
             {
-                return (step, StepOutcome.Failed($"could not {step.Description}: {e.Message}"));
+                return StepOutcome.Failed($"could not {step.Description}: {e.Message}");
             }
         }
     }

@@ -18,6 +18,9 @@ public sealed record StepOutcome(StepResult Result, string Message, string? Even
     /// </summary>
     public bool MayChange { get; init; }
 
+    /// <summary>What the step sent to another shard; null if it moves no keys itself.</summary>
+    public MovedData? Moved { get; init; }
+
     public static StepOutcome Done(string eventReason, string message) => new(StepResult.Done, message, eventReason);
 
     /// <summary>The cluster had changed since it was observed. The next pass decides again.</summary>
@@ -47,6 +50,9 @@ public sealed record StepOutcome(StepResult Result, string Message, string? Even
             ? Failed($"{failure}: {error.ErrorText}")
         : done;
 }
+
+/// <summary>Slots that changed their owner, and keys that were sent, with the memory that they took.</summary>
+public sealed record MovedData(SlotSet Slots, long Keys, long Bytes);
 
 /// <summary>How a step can end. <see cref="StepOutcome"/> explains each.</summary>
 public enum StepResult

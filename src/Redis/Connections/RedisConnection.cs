@@ -41,12 +41,24 @@ public sealed class RedisConnection : IRedisSession
 
     internal bool IsClosed => _isClosed;
 
-    public static Task<RedisConnection> ConnectAsync(
+    public static async Task<RedisConnection> ConnectAsync(
         RedisEndpoint endpoint,
         RedisCredentials? credentials = null,
         RedisConnectionOptions? options = null,
-        CancellationToken cancellationToken = default) =>
-        RedisDialer.DialAsync(endpoint, credentials, options ?? RedisConnectionOptions.Default, cancellationToken);
+        CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            var connection = await RedisDialer.DialAsync(endpoint, credentials, options ?? RedisConnectionOptions.Default, cancellationToken);
+            RedisMetrics.Dialled(failure: null);
+            return connection;
+        }
+        catch (RedisConnectionException failure)
+        {
+            RedisMetrics.Dialled(failure);
+            throw;
+        }
+    }
 
     public async Task<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
         (await ExecuteAsync([command], _options.CommandTimeout, cancellationToken))[0].ThrowIfError();
@@ -73,6 +85,21 @@ public sealed class RedisConnection : IRedisSession
     }
 
     internal async Task<IReadOnlyList<RespValue>> ExecuteAsync(IReadOnlyList<RedisCommand> commands, Deadline deadline)
+    {
+        try
+        {
+            var replies = await ExecuteInTurnAsync(commands, deadline);
+            RedisMetrics.Answered(commands, replies);
+            return replies;
+        }
+        catch (RedisConnectionException failure)
+        {
+            RedisMetrics.Unanswered(commands, failure);
+            throw;
+        }
+    }
+
+    async Task<IReadOnlyList<RespValue>> ExecuteInTurnAsync(IReadOnlyList<RedisCommand> commands, Deadline deadline)
     {
         if (commands.Count == 0)
         {

@@ -24,6 +24,8 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
 
     public long Keys { get; private set; }
 
+    public long Bytes { get; private set; }
+
     /// <summary>Slots of the last <see cref="SendAsync"/> that may still have keys at the source.</summary>
     public SlotSet Unfinished { get; private set; } = SlotSet.Empty;
 
@@ -153,6 +155,7 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
         if (!reply.IsError)
         {
             Keys += batch.Keys.Count;
+            Bytes += batch.Keys.Sum(key => key.Bytes);
             return;
         }
 

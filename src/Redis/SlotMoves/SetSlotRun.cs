@@ -40,7 +40,7 @@ sealed class SetSlotRun
         _moved = situation.Moved;
     }
 
-    public SlotMoveResult Result => new(_moved, _transfer.Keys, _obstacles.All);
+    public SlotMoveResult Result => new(_moved, _transfer.Keys, _obstacles.All) { Bytes = _transfer.Bytes };
 
     bool IsTimeUp => _obstacles.IsStopped || _time.GetElapsedTime(_started) >= _move.Slice;
 

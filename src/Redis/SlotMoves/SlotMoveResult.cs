@@ -3,6 +3,9 @@ namespace Slotwise.Redis.SlotMoves;
 /// <summary>Moved are the slots that both servers give to the target. No obstacles: only the time ran out.</summary>
 public sealed record SlotMoveResult(SlotSet Moved, long Keys, IReadOnlyList<SlotMoveObstacle> Obstacles)
 {
+    /// <summary>The memory that the keys took at the source.</summary>
+    public long Bytes { get; init; }
+
     /// <summary>The slots for which a server began a job.</summary>
     public SlotSet Started { get; init; } = SlotSet.Empty;
 

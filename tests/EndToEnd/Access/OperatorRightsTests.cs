@@ -1,6 +1,7 @@
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.Entities;
 using Slotwise.Operator.Tests.Install;
+using Slotwise.Operator.Tests.Telemetry;
 
 namespace Slotwise.EndToEnd.Access;
 
@@ -20,10 +21,11 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
         var ns = await CreateNamespaceAsync("rights");
         await Task.WhenAll(ChangeAsync(ns), KillMasterAsync(ns, "replicated", replicas: 1), KillMasterAsync(ns, "alone", replicas: 0), CorrectImageAsync(ns));
         await Kubernetes.TryKubectlAsync("", "exec", "deployment/slotwise", "-n", ns.Name, "--", "/program/slotwise", "status", "changed", "-n", ns.Name);
+        await ScrapeAsync(ns);
 
         string[] granted =
         [
-            .. from rule in OperatorRights.Reconciling.Concat(OperatorRights.LeaderElection)
+            .. from rule in OperatorRights.Reconciling.Concat(OperatorRights.LeaderElection).Concat(OperatorRights.Metrics)
                where rule.Group != CertManagerTests.Group
                from verb in rule.Verbs
                select $"{verb} {rule.Group}/{rule.Resource}",
@@ -32,6 +34,15 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
             granted.Except(NotNeeded.Keys).Except(await AuditLog.RightsNeededByAsync(ns.OperatorUser)).ToList() is { Count: > 0 } others ? $"nothing needs {string.Join(", ", others)}" : null);
         Assert.Empty((await AuditLog.RightsNeededByAsync(ns.OperatorUser)).Except(granted));
         Assert.Empty(NotNeeded.Keys.Except(granted));
+    }
+
+    /// <summary>The operator's own account is known to the API server, and may not read metrics.</summary>
+    static async Task ScrapeAsync(TestNamespace ns)
+    {
+        var address = await ns.KubectlAsync("get", "endpointslices", "-l", "kubernetes.io/service-name=slotwise-metrics", "-o", "jsonpath={.items[0].endpoints[0].addresses[0]}");
+        var token = await ns.KubectlAsync("create", "token", "slotwise");
+        await EventuallyAsync("the scraper is turned away", async () =>
+            await Scrape.OfAsync("https", 8443, token.Trim(), address) is { Code: not System.Net.HttpStatusCode.Forbidden } other ? other.ToString() : null);
     }
 
     /// <summary>Pods are replaced, volumes grow and a shard goes.</summary>

@@ -13,7 +13,7 @@ public sealed class ChartTests
     static readonly JsonNode Schema = JsonNode.Parse(Repository.Read("charts/slotwise/values.schema.json"))!;
 
     /// <summary>Values that group others. Every other one is handed to Kubernetes as a whole.</summary>
-    static readonly string[] Groups = ["image", "podDisruptionBudget", "crds"];
+    static readonly string[] Groups = ["image", "podDisruptionBudget", "crds", "metrics"];
 
     /// <summary>Such as <c>replicas</c> and <c>image.tag</c>.</summary>
     static IEnumerable<string> Values => Manifests.ChartValues.AsObject()
@@ -95,7 +95,9 @@ public sealed class ChartTests
     [InlineData($"image: {{tag: '1.0', digest: '{Digest}'}}", "spec/containers/0/image", $"slotwise/slotwise:1.0@{Digest}")]
     [InlineData("image: {pullPolicy: Always}", "spec/containers/0/imagePullPolicy", "Always")]
     [InlineData("imagePullSecrets: [{name: registry}]", "spec/imagePullSecrets", "[{name: registry}]")]
-    [InlineData("env: [{name: A, value: b}]", "spec/containers/0/env", "[{name: A, value: b}]")]
+    [InlineData("env: [{name: A, value: b}]", "spec/containers/0/env/0", "{name: A, value: b}")]
+    [InlineData("metrics: {authentication: false}", "spec/containers/0/env", "[{name: SLOTWISE_METRICS_PORT, value: '8443'}, {name: SLOTWISE_METRICS_AUTHENTICATION, value: 'false'}]")]
+    [InlineData("metrics: {enabled: false}", "spec/containers/0/ports", "[{name: health, containerPort: 8081}]")]
     [InlineData("resources: {limits: {memory: 1Gi}}", "spec/containers/0/resources/limits", "{memory: 1Gi}")]
     [InlineData("nodeSelector: {pool: system}", "spec/nodeSelector", "{pool: system}")]
     [InlineData("tolerations: [{operator: Exists}]", "spec/tolerations", "[{operator: Exists}]")]
@@ -109,6 +111,14 @@ public sealed class ChartTests
     public async Task A_value_reaches_the_pod(string values, string path, string expected) => Same(
         KubernetesYaml.Read(expected),
         path.Split('/').Aggregate((JsonNode?)(await RenderedChart.WithAsync(values)).Pod, (node, step) => step == "0" ? node?[0] : node?[step]));
+
+    [Theory]
+    [InlineData("metrics: {enabled: true}", "Service slotwise-metrics", "ClusterRole system-slotwise-metrics-auth", "ClusterRoleBinding system-slotwise-metrics-auth", "ClusterRole system-slotwise-metrics-reader")]
+    [InlineData("metrics: {authentication: false}", "Service slotwise-metrics")]
+    [InlineData("metrics: {enabled: false}")]
+    public async Task Metrics_bring_only_the_objects_that_they_need(string values, params string[] expected) => Assert.Equal(
+        expected.Order(StringComparer.Ordinal),
+        (await RenderedChart.WithAsync(values)).Objects.Select(obj => $"{obj["kind"]} {obj["metadata"]!["name"]}").Where(name => name.Contains("-metrics", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
 
     [Fact]
     public async Task Common_labels_are_on_everything_but_the_selector()

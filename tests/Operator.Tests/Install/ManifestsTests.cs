@@ -62,7 +62,7 @@ public sealed class ManifestsTests
     public void Probes_ask_the_port_that_the_program_is_told()
     {
         var container = Manifests.Container(Manifests.Deployment);
-        var port = Assert.Single(container["ports"]!.AsArray())!;
+        var port = container["ports"]![0]!;
 
         Assert.Contains(container["args"]!.AsArray(), argument => (string)argument! == $"--health-port={port["containerPort"]}");
         Assert.Equal(("/healthz", (string)port["name"]!), Probe(container["livenessProbe"]!));

@@ -55,6 +55,13 @@ public static class OperatorRights
         new("redis.slotwise.dev", "redisclusters/status", ["patch"]),
     ];
 
+    /// <summary>What it needs to ask who may read its metrics.</summary>
+    public static IReadOnlyList<AccessRule> Metrics { get; } =
+    [
+        new("authentication.k8s.io", "tokenreviews", ["create"]),
+        new("authorization.k8s.io", "subjectaccessreviews", ["create"]),
+    ];
+
     /// <summary>What the election of a leader needs, in the operator's own namespace.</summary>
     public static IReadOnlyList<AccessRule> LeaderElection { get; } =
     [

@@ -19,6 +19,11 @@ public sealed partial class RightsTests
     [InlineData("charts/slotwise/templates/leader_election.yaml")]
     public void The_role_of_leader_election_grants_exactly_what_it_uses(string file) => AssertGenerated(file, OperatorRights.LeaderElection);
 
+    [Theory]
+    [InlineData("config/rbac/metrics.yaml")]
+    [InlineData("charts/slotwise/templates/metrics.yaml")]
+    public void The_role_for_scrapers_grants_exactly_the_reviews(string file) => AssertGenerated(file, OperatorRights.Metrics);
+
     static void AssertGenerated(string file, IEnumerable<AccessRule> rules)
     {
         var generated = string.Concat(rules.Select(rule =>

@@ -1,0 +1,75 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Metrics;
+
+namespace Slotwise.Operator.Telemetry;
+
+/// <summary>The figures of all clusters as metrics. A cluster's series end with it.</summary>
+/// <remarks>
+/// OpenTelemetry sets aside a fixed number of places for each metric, and never frees the place of a series that has ended. So the instruments are made anew
+/// whenever their spare places are used up. Memory follows the size of the fleet, and no cluster is left out, however many came and went.
+/// </remarks>
+sealed class ClusterMetrics(TimeProvider time) : IFigureStore, IDisposable
+{
+    const int LeastSpare = 32;
+
+    readonly ConcurrentDictionary<NamespacedName, ClusterFigures> _clusters = [];
+    readonly Lock _gate = new();
+    Meter? _meter;
+    Dictionary<string, int> _places = [];
+    int _spare;
+
+    /// <summary>How many series an instrument needs room for; null if it is none of these.</summary>
+    public int? PlacesFor(Instrument instrument) => _places.TryGetValue(instrument.Name, out var places) ? places : null;
+
+    public ClusterFigures? Find(NamespacedName cluster) => _clusters.GetValueOrDefault(cluster);
+
+    public void Keep(NamespacedName cluster, ClusterFigures figures)
+    {
+        lock (_gate)
+        {
+            var known = Find(cluster)?.Shards ?? [];
+            _clusters[cluster] = figures;
+            _spare -= figures.Shards.Count(shard => !known.Any(other => other.Index == shard.Index));
+            if (_spare < 0)
+            {
+                Renew();
+            }
+        }
+    }
+
+    public void Forget(NamespacedName cluster) => _clusters.TryRemove(cluster, out _);
+
+    public void Dispose() => _meter?.Dispose();
+
+    /// <summary>A new cluster brings at least one new shard, so spare shards bound both.</summary>
+    void Renew()
+    {
+        var clusters = _clusters.Count;
+        var shards = _clusters.Sum(cluster => cluster.Value.Shards.Count);
+        _spare = Math.Max(LeastSpare, clusters / 4);
+        _places = ClusterSeries.All.ToDictionary(series => series.Name, series => series.Width * ((series.IsByShard ? shards : clusters) + _spare));
+        _meter?.Dispose();
+        _meter = new Meter("Slotwise.Clusters");
+        foreach (var series in ClusterSeries.All)
+        {
+            _ = series.IsCounter
+                ? _meter.CreateObservableCounter(series.Name, () => Measure(series), series.Unit, series.Help)
+                : (Instrument)_meter.CreateObservableGauge(series.Name, () => Measure(series), series.Unit, series.Help);
+        }
+    }
+
+    IEnumerable<Measurement<long>> Measure(ClusterSeries series)
+    {
+        var now = time.GetUtcNow();
+        foreach (var (name, figures) in _clusters)
+        {
+            KeyValuePair<string, object?> ns = new("namespace", name.Namespace), cluster = new("rediscluster", name.Name);
+            foreach (var (label, value) in series.Read(figures, now))
+            {
+                yield return series.Label is null ? new Measurement<long>(value, ns, cluster) : new Measurement<long>(value, ns, cluster, new(series.Label, label));
+            }
+        }
+    }
+}

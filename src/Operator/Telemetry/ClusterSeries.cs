@@ -1,0 +1,76 @@
+using System.Globalization;
+using Slotwise.Reconcilers.Metrics;
+
+namespace Slotwise.Operator.Telemetry;
+
+/// <summary>One metric that every RedisCluster has. Prometheus sees its name with underscores, its unit and, for a counter, <c>_total</c>.</summary>
+/// <param name="Name">As OpenTelemetry names it.</param>
+/// <param name="Unit">As OpenTelemetry writes it; null for a plain number.</param>
+/// <param name="Help">What it measures.</param>
+/// <param name="Read">Its values for one cluster at a time, by <see cref="Label"/>.</param>
+sealed record ClusterSeries(string Name, string? Unit, string Help, Func<ClusterFigures, DateTimeOffset, IEnumerable<(string? Label, long Value)>> Read)
+{
+    const string Bytes = "By";
+    const string ShardLabel = "shard";
+
+    /// <summary>More than a status has.</summary>
+    const int MaxConditions = 14;
+
+    static readonly (string Cause, MasterChange Change)[] Failovers =
+        [("process_ended", MasterChange.ProcessEnded), ("pod_deleted", MasterChange.PodDeleted), ("unreachable", MasterChange.Unreachable)];
+
+    public static IReadOnlyList<ClusterSeries> All { get; } =
+    [
+        new("slotwise.cluster.condition", null, "1 if the condition is True.", (cluster, _) => cluster.Conditions.Select(condition => ((string?)condition.Type, condition.IsTrue ? 1L : 0)))
+        {
+            Label = "condition",
+            Width = MaxConditions,
+        },
+        Gauge("paused", "1 while spec.paused is true.", cluster => cluster.IsPaused ? 1 : 0),
+        Gauge("shards", "Shards that exist.", cluster => cluster.ShardCount),
+        Gauge("desired_shards", "Shards that the spec asks for.", cluster => cluster.DesiredShards),
+        Gauge("ready_nodes", "Masters that serve and replicas in sync.", cluster => cluster.ReadyNodes),
+        Gauge("desired_nodes", "Servers that the spec asks for.", cluster => cluster.DesiredNodes),
+        Gauge("owned_slots", "Slots that a reachable master owns, of 16384.", cluster => cluster.OwnedSlots),
+        Gauge("moving_slots", "Slots that still have to move.", cluster => cluster.MovingSlots),
+        Counter("moved_slots", "Slots that went to another shard.", cluster => cluster.Moved.Slots),
+        Counter("moved_keys", "Keys that went to another shard.", cluster => cluster.Moved.Keys),
+        Counter("moved", "Memory of the keys that went to another shard.", cluster => cluster.Moved.Bytes) with { Unit = Bytes },
+        new("slotwise.cluster.failovers", null, "Masters that were replaced unplanned.", (cluster, _) => Failovers.Select(kind => ((string?)kind.Cause, (long)cluster.MasterChanges[(int)kind.Change])))
+        {
+            IsCounter = true,
+            Label = "cause",
+            Width = Failovers.Length,
+        },
+        Counter("handovers", "Masters that handed over to a replica.", cluster => cluster.MasterChanges[(int)MasterChange.Handover]),
+        ByShard("replication_lag", "What the slowest replica of a shard lacks.", shard => shard.Lag),
+        ByShard("memory_used", "Memory that the master of a shard uses.", shard => shard.UsedMemory),
+        ByShard("memory_limit", "Memory that the master of a shard may use.", shard => shard.MemoryLimit),
+        new("slotwise.cluster.not_whole", "s", "Time since all slots were served and all nodes were ready; 0 while they are.", (cluster, now) =>
+            [(null, cluster.NotWholeSince is { } since ? Math.Max(1, (long)(now - since).TotalSeconds) : 0)]),
+    ];
+
+    public bool IsCounter { get; init; }
+
+    /// <summary>The label that tells its series within a cluster apart; null if there is only one.</summary>
+    public string? Label { get; init; }
+
+    /// <summary>How many series a cluster has at most, or a shard if <see cref="IsByShard"/>.</summary>
+    public int Width { get; init; } = 1;
+
+    public bool IsByShard => Label == ShardLabel;
+
+    static ClusterSeries Gauge(string name, string help, Func<ClusterFigures, long> read) => new($"slotwise.cluster.{name}", null, help, (cluster, _) => [(null, read(cluster))]);
+
+    static ClusterSeries Counter(string name, string help, Func<ClusterFigures, long> read) => Gauge(name, help, read) with { IsCounter = true };
+
+    static ClusterSeries ByShard(string name, string help, Func<ShardFigures, long?> read) =>
+        new($"slotwise.cluster.{name}", Bytes, help, (cluster, _) =>
+            from shard in cluster.Shards
+            let value = read(shard)
+            where value is not null
+            select ((string?)shard.Index.ToString(CultureInfo.InvariantCulture), value.Value))
+        {
+            Label = ShardLabel,
+        };
+}

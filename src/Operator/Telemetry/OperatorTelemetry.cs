@@ -1,0 +1,93 @@
+using System.Diagnostics.Metrics;
+using OpenTelemetry;
+using OpenTelemetry.Metrics;
+using OpenTelemetry.Resources;
+using OpenTelemetry.Trace;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Kubernetes.Queues;
+using Slotwise.Operator.CommandLine;
+
+namespace Slotwise.Operator.Telemetry;
+
+/// <summary>Collects the operator's metrics for a scraper, and sends metrics and traces by OTLP where OpenTelemetry's variables name an endpoint.</summary>
+sealed class OperatorTelemetry : IDisposable
+{
+    const string Sources = "Slotwise.*";
+    const string Endpoint = "OTEL_EXPORTER_OTLP_ENDPOINT";
+    const string MetricsEndpoint = "OTEL_EXPORTER_OTLP_METRICS_ENDPOINT";
+    const string TracesEndpoint = "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT";
+
+    /// <summary>For a metric that is not about clusters. The widest has some twenty verbs with four results.</summary>
+    const int MaxSeries = 128;
+
+    /// <summary>How long the last metrics and spans may take to leave. A collector that is down must not hold up the end.</summary>
+    const int FlushMilliseconds = 1000;
+
+    readonly Meter _meter = new("Slotwise.Operator");
+    readonly TracerProvider? _traces;
+
+    OperatorTelemetry(bool isScraped, bool sendsMetrics, bool sendsTraces, TimeProvider time)
+    {
+        Clusters = new ClusterMetrics(time);
+        _meter.CreateObservableGauge("slotwise.build.info", () => new Measurement<int>(1, new KeyValuePair<string, object?>("version", VersionCommand.Version)), null, "Always 1.");
+        _meter.CreateObservableGauge("slotwise.leader", () => Queue is null ? 0 : 1, null, "1 while this process looks after the clusters.");
+        _meter.CreateObservableGauge("slotwise.workqueue.depth", () => Queue?.Depth ?? 0, null, "Clusters that wait for a worker.");
+        _meter.CreateObservableGauge("slotwise.workqueue.longest_running", () => Queue?.LongestRunning.TotalSeconds ?? 0, "s", "Age of the oldest pass that still runs.");
+        _meter.CreateObservableGauge("process.resident_memory", () => Environment.WorkingSet, "By", "Resident memory.");
+        _meter.CreateObservableCounter("process.cpu", () => Environment.CpuUsage.TotalTime.TotalSeconds, "s", "Processor time, user and system.");
+
+        var metrics = Sdk.CreateMeterProviderBuilder()
+            .ConfigureResource(Describe)
+            .AddMeter(Sources)
+            .AddView(instrument => new MetricStreamConfiguration { CardinalityLimit = Clusters.PlacesFor(instrument) ?? MaxSeries });
+        if (isScraped)
+        {
+            metrics.AddPrometheusExporter(prometheus =>
+            {
+                prometheus.ScopeInfoEnabled = false;
+                prometheus.TargetInfoEnabled = false;
+                prometheus.ScrapeResponseCacheDurationMilliseconds = 0;
+            });
+        }
+
+        Metrics = (sendsMetrics ? metrics.AddOtlpExporter() : metrics).Build();
+        _traces = sendsTraces ? Sdk.CreateTracerProviderBuilder().ConfigureResource(Describe).AddSource(Sources).AddOtlpExporter().Build() : null;
+    }
+
+    public MeterProvider Metrics { get; }
+
+    public ClusterMetrics Clusters { get; }
+
+    /// <summary>The queue of passes while this process leads; else null.</summary>
+    public WorkQueue<NamespacedName>? Queue { get; set; }
+
+    /// <summary>Null if nobody would read it.</summary>
+    /// <exception cref="UserErrorException">An endpoint is no URL.</exception>
+    public static OperatorTelemetry? Start(bool isScraped, TimeProvider time)
+    {
+        var (both, metrics, traces) = (IsSet(Endpoint), IsSet(MetricsEndpoint), IsSet(TracesEndpoint));
+        return isScraped || both || metrics || traces ? new OperatorTelemetry(isScraped, both || metrics, both || traces, time) : null;
+    }
+
+    public void Dispose()
+    {
+        _traces?.Shutdown(FlushMilliseconds);
+        Metrics.Shutdown(FlushMilliseconds);
+        _traces?.Dispose();
+        Metrics.Dispose();
+        Clusters.Dispose();
+        _meter.Dispose();
+    }
+
+    /// <summary>The library would ignore a wrong value and send to localhost.</summary>
+    static bool IsSet(string variable) => Environment.GetEnvironmentVariable(variable) switch
+    {
+        null or "" => false,
+        var text when Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" => true,
+        var text => throw new UserErrorException($"{variable}={text}: must be a URL that starts with http:// or https://, such as http://collector:4317"),
+    };
+
+    /// <summary>OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES have the last word.</summary>
+    static void Describe(ResourceBuilder resource) =>
+        resource.AddService("slotwise", serviceVersion: VersionCommand.Version, serviceInstanceId: Environment.MachineName).AddEnvironmentVariableDetector();
+}

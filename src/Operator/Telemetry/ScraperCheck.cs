@@ -1,0 +1,102 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using Slotwise.Kubernetes.Api;
+using Slotwise.Kubernetes.Models;
+
+namespace Slotwise.Operator.Telemetry;
+
+/// <summary>Whether a scraper may read the metrics: the API server must know its token, and allow its user to get /metrics.</summary>
+sealed class ScraperCheck(IKubernetesApi kubernetes, TimeProvider time) : IDisposable
+{
+    public const string Path = "/metrics";
+
+    const string Scheme = "Bearer ";
+
+    /// <summary>So a scraper costs the API server one request a minute, and one that lost its right reads that much longer.</summary>
+    static readonly TimeSpan Remembered = TimeSpan.FromMinutes(2);
+
+    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
+
+    /// <summary>When tokens were allowed, by their hashes. Refused ones are not kept, so strangers cannot fill it.</summary>
+    readonly ConcurrentDictionary<string, long> _allowed = [];
+
+    /// <summary>One review at a time: whoever floods the port must not take the API server from the passes.</summary>
+    readonly SemaphoreSlim _turn = new(1);
+
+    /// <summary>Why the scraper is turned away; null if it may read.</summary>
+    public async Task<(HttpStatusCode Code, string Text)?> RefuseAsync(string? authorization, CancellationToken cancellationToken)
+    {
+        if (authorization?.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) != true || authorization[Scheme.Length..].Trim() is not { Length: > 0 } token)
+        {
+            return (HttpStatusCode.Unauthorized, "send the token of a service account as \"Authorization: Bearer TOKEN\"");
+        }
+
+        var hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
+        if (_allowed.TryGetValue(hash, out var since) && time.GetElapsedTime(since) < Remembered)
+        {
+            return null;
+        }
+
+        using var bound = new CancellationTokenSource(AnswerWithin, time);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(bound.Token, cancellationToken);
+        try
+        {
+            var refusal = await ReviewInTurnAsync(token, ended.Token);
+            if (refusal is null)
+            {
+                Remember(hash);
+            }
+
+            return refusal;
+        }
+        catch (OperationCanceledException) when (bound.IsCancellationRequested)
+        {
+            return (HttpStatusCode.ServiceUnavailable, $"the API server did not review the token within {AnswerWithin.TotalSeconds} s");
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            return (HttpStatusCode.ServiceUnavailable, "the operator may not create tokenreviews and subjectaccessreviews: grant it these rights, as the chart does");
+        }
+        catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
+        {
+            return (HttpStatusCode.ServiceUnavailable, "the API server could not review the token");
+        }
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    async Task<(HttpStatusCode Code, string Text)?> ReviewInTurnAsync(string token, CancellationToken cancellationToken)
+    {
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            var identity = await kubernetes.CreateAsync(new V1TokenReview { Spec = new V1TokenReviewSpec { Token = token } }, cancellationToken);
+            if (identity.Status is not { Authenticated: true, User: { } user })
+            {
+                return (HttpStatusCode.Unauthorized, "the API server does not accept this token");
+            }
+
+            var question = new V1SubjectAccessReviewSpec(user.Username, user.Uid, user.Groups, user.Extra, new V1NonResourceAttributes("get", Path));
+            var access = await kubernetes.CreateAsync(new V1SubjectAccessReview { Spec = question }, cancellationToken);
+            return access.Status is { Allowed: true }
+                ? null
+                : (HttpStatusCode.Forbidden, $"{user.Username} may not get {Path}: bind the operator's ClusterRole whose name ends in metrics-reader to it");
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    void Remember(string hash)
+    {
+        foreach (var outdated in _allowed.Where(entry => time.GetElapsedTime(entry.Value) >= Remembered))
+        {
+            _allowed.TryRemove(outdated);
+        }
+
+        _allowed[hash] = time.GetTimestamp();
+    }
+}

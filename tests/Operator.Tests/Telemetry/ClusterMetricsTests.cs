@@ -1,0 +1,94 @@
+using System.Text.RegularExpressions;
+using Slotwise.Entities.Tests;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Operator.Hosting;
+using Slotwise.Operator.Telemetry;
+using Slotwise.Operator.Tests.CommandLine;
+using Slotwise.Reconcilers.Metrics;
+
+namespace Slotwise.Operator.Tests.Telemetry;
+
+/// <summary>Meters belong to the process, so no other class may start the operator's telemetry in it.</summary>
+public sealed class ClusterMetricsTests : IAsyncLifetime
+{
+    const string Orders = "namespace=\"shop\",rediscluster=\"orders\"";
+
+    static readonly ClusterFigures Figures = new()
+    {
+        Uid = "1",
+        Conditions = [("Ready", true), ("Stalled", false)],
+        IsPaused = false,
+        ShardCount = 2,
+        DesiredShards = 3,
+        ReadyNodes = 4,
+        DesiredNodes = 6,
+        OwnedSlots = 16384,
+        MovingSlots = 5461,
+        NotWholeSince = null,
+        Shards = [new(0) { Lag = 7, UsedMemory = 8, MemoryLimit = 9 }, new(1)],
+        Moved = new MoveCounts(10, 11, 12),
+        MasterChanges = [13, 14, 15, 16],
+    };
+
+    readonly OperatorTelemetry _telemetry = OperatorTelemetry.Start(isScraped: true, TimeProvider.System)!;
+    readonly int _port = CommandLineTests.FreePort();
+    IAsyncDisposable? _server;
+
+    public async ValueTask InitializeAsync() => _server = await MetricsServer.StartAsync(_telemetry.Metrics, _port, check: null);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _server!.DisposeAsync();
+        _telemetry.Dispose();
+    }
+
+    [Fact]
+    public async Task Every_figure_has_its_series()
+    {
+        _telemetry.Clusters.Keep(new NamespacedName("shop", "orders"), Figures);
+
+        string[] expected =
+        [
+            $$"""condition{condition="Ready",{{Orders}}} 1""", $$"""condition{condition="Stalled",{{Orders}}} 0""", $$"""paused{{{Orders}}} 0""",
+            $$"""shards{{{Orders}}} 2""", $$"""desired_shards{{{Orders}}} 3""", $$"""ready_nodes{{{Orders}}} 4""", $$"""desired_nodes{{{Orders}}} 6""",
+            $$"""owned_slots{{{Orders}}} 16384""", $$"""moving_slots{{{Orders}}} 5461""", $$"""not_whole_seconds{{{Orders}}} 0""",
+            $$"""replication_lag_bytes{{{Orders}},shard="0"} 7""", $$"""memory_used_bytes{{{Orders}},shard="0"} 8""", $$"""memory_limit_bytes{{{Orders}},shard="0"} 9""",
+            $$"""moved_slots_total{{{Orders}}} 10""", $$"""moved_keys_total{{{Orders}}} 11""", $$"""moved_bytes_total{{{Orders}}} 12""", $$"""handovers_total{{{Orders}}} 13""",
+            $$"""failovers_total{cause="process_ended",{{Orders}}} 14""", $$"""failovers_total{cause="pod_deleted",{{Orders}}} 15""", $$"""failovers_total{cause="unreachable",{{Orders}}} 16""",
+        ];
+        Assert.Equal(expected.Select(line => $"slotwise_cluster_{line}").Order(StringComparer.Ordinal), (await ClusterLinesAsync()).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task Series_end_with_their_cluster_and_no_later_one_is_left_out()
+    {
+        const int Each = 300;
+        for (var round = 0; round < 8; round++)
+        {
+            var names = Enumerable.Range(0, Each).Select(number => new NamespacedName($"round-{round}", $"c{number}")).ToList();
+            names.ForEach(name => _telemetry.Clusters.Keep(name, Figures));
+
+            var lines = await ClusterLinesAsync();
+
+            Assert.Equal(20 * Each, lines.Distinct().Count());
+            Assert.Equal(20 * Each, lines.Count);
+            Assert.All(lines, line => Assert.Contains($"namespace=\"round-{round}\"", line, StringComparison.Ordinal));
+            names.ForEach(_telemetry.Clusters.Forget);
+        }
+
+        Assert.Empty(await ClusterLinesAsync());
+    }
+
+    [Fact]
+    public async Task The_manual_lists_exactly_the_metrics_of_clusters()
+    {
+        _telemetry.Clusters.Keep(new NamespacedName("shop", "orders"), Figures);
+
+        var listed = Regex.Matches(Repository.Read("docs/metrics.md"), @"^\| `(slotwise_cluster_\w+)` \|", RegexOptions.Multiline).Select(match => match.Groups[1].Value);
+
+        Assert.Equal((await ClusterLinesAsync()).Select(line => line.Split('{')[0]).Distinct().Order(StringComparer.Ordinal), listed.Order(StringComparer.Ordinal));
+    }
+
+    async Task<List<string>> ClusterLinesAsync() =>
+        [.. (await Scrape.OfAsync("http", _port)).Text.Split('\n').Where(line => line.StartsWith("slotwise_cluster_", StringComparison.Ordinal))];
+}
