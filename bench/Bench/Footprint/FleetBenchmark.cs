@@ -84,7 +84,7 @@ static class FleetBenchmark
         {
             await using var api = new SettledApi(objects, hosts);
             await api.StartAsync(cancellationToken);
-            using var process = await OperatorProcess.StartAsync(program, api.Kubeconfig, cancellationToken);
+            using var process = await OperatorProcess.StartAsync(program, api.Kubeconfig, token: "any", cancellationToken);
             await Task.Delay(round / 2, cancellationToken);
             var load = await process.MeasureLoadAsync(round * 2, cancellationToken);
             return new Figures(process.ReadyAfter, process.MostMegabytes, load, api.Writes);

@@ -1,3 +1,5 @@
+using k8s;
+using k8s.Models;
 using Slotwise.Bench.OnCluster;
 
 namespace Slotwise.Bench.Footprint;
@@ -18,8 +20,9 @@ static class OneClusterBenchmark
 
         // A settled cluster is only read, so two more operators disturb nothing.
         var kubeconfig = Environment.GetEnvironmentVariable("KUBECONFIG")!;
-        using var ours = await OperatorProcess.StartAsync(OperatorProcess.Native, kubeconfig, cancellationToken);
-        using var peer = await OperatorProcess.StartAsync(OperatorProcess.Managed, kubeconfig, cancellationToken);
+        var token = await CreateScraperAsync(home, cancellationToken);
+        using var ours = await OperatorProcess.StartAsync(OperatorProcess.Native, kubeconfig, token, cancellationToken);
+        using var peer = await OperatorProcess.StartAsync(OperatorProcess.Managed, kubeconfig, token, cancellationToken);
         var log = Path.Combine(Path.GetDirectoryName(kubeconfig)!, "log", "audit.log");
         var before = Requests(log).Count;
         await Task.Delay(Measured, cancellationToken);
@@ -36,6 +39,21 @@ static class OneClusterBenchmark
         {
             Report.Missing("one settled cluster: API requests", "only a cluster of make cluster keeps an audit log");
         }
+    }
+
+    /// <summary>The token of an account that may read metrics for as long as the namespace exists.</summary>
+    static async Task<string> CreateScraperAsync(BenchNamespace home, CancellationToken cancellationToken)
+    {
+        var owner = await home.Api.CoreV1.ReadNamespaceAsync(BenchNamespace.Name, cancellationToken: cancellationToken);
+        var binding = new V1ClusterRoleBinding
+        {
+            Metadata = new() { GenerateName = $"{BenchNamespace.Name}-", OwnerReferences = [new() { ApiVersion = "v1", Kind = "Namespace", Name = owner.Name(), Uid = owner.Uid() }] },
+            RoleRef = new() { ApiGroup = "rbac.authorization.k8s.io", Kind = "ClusterRole", Name = "system:monitoring" },
+            Subjects = [new() { Kind = "ServiceAccount", Name = "default", NamespaceProperty = owner.Name() }],
+        };
+        await home.Api.RbacAuthorizationV1.CreateClusterRoleBindingAsync(binding, cancellationToken: cancellationToken);
+        var request = new Authenticationv1TokenRequest { Spec = new() { Audiences = [] } };
+        return (await home.Api.CoreV1.CreateNamespacedServiceAccountTokenAsync(request, "default", owner.Name(), cancellationToken: cancellationToken)).Status.Token;
     }
 
     /// <summary>Those of the chart's operator. A watch counts when it starts.</summary>

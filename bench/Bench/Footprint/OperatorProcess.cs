@@ -3,16 +3,21 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Slotwise.Bench.OnCluster;
+using Slotwise.Operator.Tests.Telemetry;
 
 namespace Slotwise.Bench.Footprint;
 
-/// <summary><c>slotwise run</c> as a process of this machine, with the heap that the chart's memory limit gives it.</summary>
+/// <summary><c>slotwise run</c> as a process of this machine, with the heap that the chart's memory limit gives it. Its metrics are scraped as Prometheus would.</summary>
 sealed class OperatorProcess : IDisposable
 {
     /// <summary>The runtime takes 75 % of a container's 256 MiB. In hex: the native runtime ignores a value that starts with 0x.</summary>
     const string HeapLimit = "C000000";
 
+    static readonly TimeSpan ScrapeInterval = TimeSpan.FromSeconds(30);
+
     readonly Process _process;
+    readonly CancellationTokenSource _stop = new();
+    Task _scraping = Task.CompletedTask;
 
     OperatorProcess(Process process) => _process = process;
 
@@ -30,11 +35,11 @@ sealed class OperatorProcess : IDisposable
 
     public double MostMegabytes => Memory("VmHWM:");
 
-    public static async Task<OperatorProcess> StartAsync(string program, string kubeconfig, CancellationToken cancellationToken)
+    public static async Task<OperatorProcess> StartAsync(string program, string kubeconfig, string token, CancellationToken cancellationToken)
     {
-        var port = FreePort();
+        var (port, metricsPort) = (FreePort(), FreePort());
         var start = Stopwatch.GetTimestamp();
-        var arguments = new ProcessStartInfo(program, ["run", "--kubeconfig", kubeconfig, "--health-port", $"{port}", "--log-level", "warning"]);
+        var arguments = new ProcessStartInfo(program, ["run", "--kubeconfig", kubeconfig, "--health-port", $"{port}", "--metrics-port", $"{metricsPort}", "--log-level", "warning"]);
         arguments.Environment["DOTNET_GCHeapHardLimit"] = HeapLimit;
         var started = new OperatorProcess(Process.Start(arguments)!);
         using var http = new HttpClient(new HttpClientHandler { UseProxy = false });
@@ -42,6 +47,7 @@ sealed class OperatorProcess : IDisposable
         {
             await Waiting.UntilAsync($"{program} is ready", TimeSpan.FromSeconds(120), IsReadyAsync, cancellationToken);
             started.ReadyAfter = Stopwatch.GetElapsedTime(start);
+            started._scraping = started.ScrapeAsync(metricsPort, token);
             return started;
         }
         catch
@@ -75,6 +81,8 @@ sealed class OperatorProcess : IDisposable
 
     public void Dispose()
     {
+        _stop.Cancel();
+        _stop.Dispose();
         _process.Kill();
         _process.WaitForExit();
         _process.Dispose();
@@ -87,8 +95,28 @@ sealed class OperatorProcess : IDisposable
         return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
+    async Task ScrapeAsync(int port, string token)
+    {
+        using var timer = new PeriodicTimer(ScrapeInterval);
+        var stop = _stop.Token;
+        while (await timer.WaitForNextTickAsync(stop))
+        {
+            var scrape = await Scrape.OfAsync("https", port, token);
+            if (scrape.Code != HttpStatusCode.OK)
+            {
+                throw new InvalidOperationException($"a scrape failed: {scrape}");
+            }
+        }
+    }
+
     double Memory(string field)
     {
+        // A figure without the cost of scrapes would flatter.
+        if (_scraping.Exception is { } failure)
+        {
+            throw failure.GetBaseException();
+        }
+
         var line = File.ReadLines($"/proc/{_process.Id}/status").Single(line => line.StartsWith(field, StringComparison.Ordinal));
         return long.Parse(line[field.Length..^"kB".Length], CultureInfo.InvariantCulture) * 1024 / 1e6;
     }

@@ -9,7 +9,7 @@ using Slotwise.Kubernetes.Tests.Fakes;
 
 namespace Slotwise.Bench.Footprint;
 
-/// <summary>An API server over HTTP in which nothing changes. It lists what the simulated one holds, and counts and refuses writes.</summary>
+/// <summary>An API server over HTTP in which nothing changes. It lists what the simulated one holds, and counts and refuses writes. Every token may scrape.</summary>
 sealed class SettledApi : IAsyncDisposable
 {
     readonly Dictionary<string, Func<HttpContext, Task>> _lists = [];
@@ -66,7 +66,11 @@ sealed class SettledApi : IAsyncDisposable
 
     async Task AnswerAsync(HttpContext context)
     {
-        if (context.Request.Method != "GET")
+        if (context.Request.Path.Value!.EndsWith("reviews", StringComparison.Ordinal))
+        {
+            await context.Response.WriteAsync("""{"status": {"authenticated": true, "user": {}, "allowed": true} }""");
+        }
+        else if (context.Request.Method != "GET")
         {
             if (Interlocked.Increment(ref _writes) == 1)
             {

@@ -117,6 +117,7 @@ public sealed class RedisConnection : IRedisSession
 
         try
         {
+            deadline.HasArrived = IsReadable;
             return _isClosed
                 ? throw new RedisConnectionException(Endpoint, $"the connection was closed before {commands[0].Name} could be sent")
                 : await ExchangeAsync(commands, deadline.Token);
@@ -225,15 +226,5 @@ public sealed class RedisConnection : IRedisSession
         await _stream.FlushAsync(cancellationToken);
     }
 
-    bool IsReadable()
-    {
-        try
-        {
-            return _socket.Poll(TimeSpan.Zero, SelectMode.SelectRead);
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
-        {
-            return true;
-        }
-    }
+    bool IsReadable() => RedisDialer.IsReady(_socket, SelectMode.SelectRead);
 }

@@ -19,6 +19,7 @@ static class RedisDialer
         try
         {
             socket.NoDelay = true;
+            deadline.HasArrived = () => IsReady(socket, SelectMode.SelectWrite);
             await ConnectAsync(socket, endpoint, deadline.Token);
             return await GreetInTimeAsync(endpoint, socket, credentials, options, cancellationToken);
         }
@@ -39,6 +40,19 @@ static class RedisDialer
         }
     }
 
+    /// <summary>Whether that would not wait, as on a socket that is closed.</summary>
+    public static bool IsReady(Socket socket, SelectMode mode)
+    {
+        try
+        {
+            return socket.Poll(TimeSpan.Zero, mode);
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            return true;
+        }
+    }
+
     // TLS and the greeting have the time of a command. The kernel alone answers a connect; with that time-out, a server
     // that has to wait for a processor would be dialled again for ever.
     static async Task<RedisConnection> GreetInTimeAsync(
@@ -49,6 +63,7 @@ static class RedisDialer
         CancellationToken cancellationToken)
     {
         using var deadline = new Deadline(options.CommandTimeout, options.TimeProvider, cancellationToken);
+        deadline.HasArrived = () => IsReady(socket, SelectMode.SelectRead);
         try
         {
             var stream = await OpenStreamAsync(socket, endpoint.Tls?.For(endpoint), deadline.Token);

@@ -33,7 +33,11 @@ public sealed class TelemetryTests(KubernetesFixture kubernetes) : EndToEndTest(
         await LetScrapeAsync(ns);
         await cluster.WaitUntilReadyAsync();
         await ShowsAsync(cluster, "condition{condition=\"Ready\",} 1", "owned_slots{} 16384", "ready_nodes{} 4", "not_whole_seconds{} 0", "handovers_total{} 0");
-        await cluster.WriteKeysAsync(Keys);
+
+        // In runs of one slot: redis-cli makes a new TLS connection for each redirection.
+        var writes = string.Concat(Enumerable.Range(0, Keys).Select(index => $"SET {{{index / 100}}}{index} value\n"));
+        await cluster.CliAsync(["-c", "-h", (await cluster.AddressesAsync())[0]], writes);
+        Assert.Equal(Keys, await cluster.CountKeysAsync());
 
         var moved = double.Parse(await cluster.AskAsync(await AddressOfAsync(ns, await MasterAsync(cluster, 1)), "DBSIZE"), System.Globalization.CultureInfo.InvariantCulture);
         await cluster.ChangeAsync("\"shards\": 1");
