@@ -30,6 +30,7 @@ static partial class OperatorHost
         await using var server = options.HealthPort > 0 ? await HealthServer.StartAsync(health, options.HealthPort) : null;
         using var scrapers = options.AuthenticatesScrapers ? new ScraperCheck(kubernetes, TimeProvider.System) : null;
         await using var metrics = options.MetricsPort > 0 ? await MetricsServer.StartAsync(telemetry!.Metrics, options.MetricsPort, scrapers) : null;
+        await using var trimming = IdleHeap.StartTrimming(TimeProvider.System);
         var logger = loggers.CreateLogger("Slotwise.Operator");
         LogStarting(logger, VersionCommand.Version, options.Scope, options.Kubernetes.Server);
         try
