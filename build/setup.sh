@@ -14,6 +14,7 @@ fi
 . "$(dirname "$0")/packages.sh"
 install_missing redis-server:redis-server redis-cli:redis-tools bwrap:bubblewrap ip:iproute2 nft:nftables nsenter:util-linux ps:procps busybox:busybox lua5.1:lua5.1 \
     gcc:gcc /usr/include/stdio.h:libc6-dev
+install_missing prometheus:prometheus promtool:prometheus
 
 # The tests of the chart render it with the real helm.
 . "$(dirname "$0")/cluster/programs.sh"

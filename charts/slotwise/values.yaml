@@ -78,3 +78,29 @@ podLabels: {}
 
 # Annotations of the operator's pods.
 podAnnotations: {}
+
+monitoring:
+  # Whether a ServiceMonitor scrapes the operator: true, false, or auto, which means where its CRD exists.
+  serviceMonitor: auto
+  # Whether a PodMonitor scrapes the servers of clusters with spec.metrics: true, false or auto.
+  podMonitor: auto
+  # Whether a PrometheusRule holds the alerts: true, false or auto.
+  prometheusRule: auto
+  # Whether ConfigMaps hold the Grafana dashboards: true, false, or auto, which means where the ServiceMonitor's CRD exists.
+  dashboards: auto
+  # More labels for the monitors and the rules, by which your Prometheus selects them.
+  labels: {}
+  # How often the monitors scrape: 1s to 59s, or 1m. The alerts need a sample every minute.
+  interval: 30s
+  # Whether the Secret RELEASE-scraper, with a token that may only read metrics, exists even without the ServiceMonitor.
+  scraperToken: false
+  # Names of alerts to leave out of the PrometheusRule.
+  disabledAlerts: []
+  # Where your people read docs/operations.md. The alerts link to its headings.
+  runbookUrl: ""
+  # The namespace of the dashboards' ConfigMaps. Empty means the release's.
+  dashboardNamespace: ""
+  # The labels by which Grafana's sidecar finds dashboards. None means grafana_dashboard=1.
+  dashboardLabels: {}
+  # Annotations of the dashboards' ConfigMaps, such as the sidecar's folder.
+  dashboardAnnotations: {}

@@ -13,7 +13,7 @@ public sealed class ChartTests
     static readonly JsonNode Schema = JsonNode.Parse(Repository.Read("charts/slotwise/values.schema.json"))!;
 
     /// <summary>Values that group others. Every other one is handed to Kubernetes as a whole.</summary>
-    static readonly string[] Groups = ["image", "podDisruptionBudget", "crds"];
+    static readonly string[] Groups = ["image", "podDisruptionBudget", "crds", "monitoring"];
 
     /// <summary>Such as <c>replicas</c> and <c>image.tag</c>.</summary>
     static IEnumerable<string> Values => Manifests.ChartValues.AsObject()

@@ -21,15 +21,16 @@ sealed record RenderedChart(IReadOnlyList<JsonNode> Objects)
 
     /// <param name="values">YAML.</param>
     /// <param name="folder">Another chart than ours.</param>
-    public static async Task<RenderedChart> WithAsync(string values, string? folder = null)
+    /// <param name="kinds">What the cluster has beyond Kubernetes' own, as GROUP/VERSION/KIND.</param>
+    public static async Task<RenderedChart> WithAsync(string values, string? folder = null, params string[] kinds)
     {
-        var result = await TryAsync(values, folder);
+        var result = await TryAsync(values, folder, kinds);
         Assert.True(result.ExitCode == 0, result.ToString());
         return new(KubernetesYaml.ReadAll(result.Output));
     }
 
-    public static Task<CommandResult> TryAsync(string values, string? folder = null) =>
-        HelmAsync(values, "template", "slotwise", folder ?? Folder, "--namespace", "system", "--values", "-");
+    public static Task<CommandResult> TryAsync(string values, string? folder = null, params string[] kinds) =>
+        HelmAsync(values, ["template", "slotwise", folder ?? Folder, "--namespace", "system", "--values", "-", .. kinds.Select(kind => $"--api-versions={kind}")]);
 
     public static Task<CommandResult> HelmAsync(string input, params IEnumerable<string> arguments) =>
         Command.RunAsync(File.Exists(Installed) ? Installed : "helm", arguments, input);

@@ -1,0 +1,161 @@
+# Alerts for Slotwise, as a rule file of Prometheus. The chart's PrometheusRule is made from it.
+# Every alert has a runbook in docs/operations.md.
+groups:
+  # One group, because the alerts read what the rules before them have just recorded.
+  - name: slotwise-clusters
+    rules:
+      # Only the leading operator reports clusters. These series do not name that pod, and keep their last value
+      # for two minutes while there is none. So a change of leader neither resolves an alert nor delays it.
+      - record: rediscluster:slotwise_cluster_condition:last
+        expr: |
+          max by (namespace, rediscluster, condition) (slotwise_cluster_condition)
+          or max by (namespace, rediscluster, condition) (last_over_time(slotwise_cluster_condition[2m]))
+      - record: rediscluster:slotwise_cluster_paused:last
+        expr: |
+          max by (namespace, rediscluster) (slotwise_cluster_paused)
+          or max by (namespace, rediscluster) (last_over_time(slotwise_cluster_paused[2m]))
+      - record: rediscluster:slotwise_cluster_owned_slots:last
+        expr: |
+          max by (namespace, rediscluster) (slotwise_cluster_owned_slots)
+          or max by (namespace, rediscluster) (last_over_time(slotwise_cluster_owned_slots[2m]))
+      - record: rediscluster:slotwise_cluster_not_whole_seconds:last
+        expr: |
+          max by (namespace, rediscluster) (slotwise_cluster_not_whole_seconds)
+          or max by (namespace, rediscluster) (last_over_time(slotwise_cluster_not_whole_seconds[2m]))
+      - record: shard:slotwise_cluster_memory_used_per_limit:last
+        expr: |
+          max by (namespace, rediscluster, shard) (slotwise_cluster_memory_used_bytes / slotwise_cluster_memory_limit_bytes)
+          or max by (namespace, rediscluster, shard) (
+            last_over_time(slotwise_cluster_memory_used_bytes[2m]) / last_over_time(slotwise_cluster_memory_limit_bytes[2m])
+          )
+
+      # A new cluster, which has never served all slots, is left to SlotwiseClusterDegraded.
+      - alert: SlotwiseSlotsNotServed
+        expr: |
+          16384 - rediscluster:slotwise_cluster_owned_slots:last > 0
+          and max_over_time(rediscluster:slotwise_cluster_owned_slots:last[1d]) == 16384
+          unless rediscluster:slotwise_cluster_paused:last == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} does not serve {{ $value }} of its 16384 slots."
+          runbook_url: docs/operations.md#slotwiseslotsnotserved
+
+      # A long rolling update may lack a node at every scrape. Its handovers show that it goes on.
+      - alert: SlotwiseClusterDegraded
+        expr: |
+          rediscluster:slotwise_cluster_not_whole_seconds:last > 0
+          unless on (namespace, rediscluster) increase(slotwise_cluster_handovers_total[5m]) > 0
+          unless rediscluster:slotwise_cluster_paused:last == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} has lacked nodes or slots for 15 minutes."
+          runbook_url: docs/operations.md#slotwiseclusterdegraded
+
+      - alert: SlotwiseDegradedWhilePaused
+        expr: |
+          rediscluster:slotwise_cluster_not_whole_seconds:last > 0
+          and rediscluster:slotwise_cluster_paused:last == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} lacks nodes or slots, and spec.paused forbids repairs."
+          runbook_url: docs/operations.md#slotwisedegradedwhilepaused
+
+      - alert: SlotwiseClusterStalled
+        expr: |
+          rediscluster:slotwise_cluster_condition:last{condition="Stalled"} == 1
+          unless on (namespace, rediscluster) rediscluster:slotwise_cluster_paused:last == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} waits for you to decide or correct something."
+          runbook_url: docs/operations.md#slotwiseclusterstalled
+
+      # The last two lines leave out what the alerts above report.
+      - alert: SlotwiseNoProgress
+        expr: |
+          rediscluster:slotwise_cluster_condition:last{condition="Reconciling"} == 1
+          unless on (namespace, rediscluster) increase(slotwise_cluster_moved_slots_total[5m]) > 0
+          unless on (namespace, rediscluster) increase(slotwise_cluster_handovers_total[5m]) > 0
+          unless on (namespace, rediscluster) rediscluster:slotwise_cluster_condition:last{condition="Stalled"} == 1
+          unless on (namespace, rediscluster) rediscluster:slotwise_cluster_not_whole_seconds:last > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} has a change or repair that has stood still for 30 minutes."
+          runbook_url: docs/operations.md#slotwisenoprogress
+
+      # One lost host causes several failovers at once. They leave the window before the hour is over.
+      - alert: SlotwiseRepeatedFailovers
+        expr: sum by (namespace, rediscluster) (increase(slotwise_cluster_failovers_total[30m])) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} has kept losing masters for an hour."
+          runbook_url: docs/operations.md#slotwiserepeatedfailovers
+
+      # A cache is meant to be full. Only the servers' exporters (spec.metrics) show that it evicts keys.
+      - alert: SlotwiseMemoryNearlyFull
+        expr: |
+          shard:slotwise_cluster_memory_used_per_limit:last > 0.9
+          unless on (namespace, rediscluster) increase(redis_evicted_keys_total[1h]) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.rediscluster }} uses {{ $value | humanizePercentage }} of its memory."
+          runbook_url: docs/operations.md#slotwisememorynearlyfull
+
+      - alert: SlotwiseVolumeNearlyFull
+        expr: rediscluster:slotwise_cluster_condition:last{condition="VolumeNearlyFull"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A volume of {{ $labels.namespace }}/{{ $labels.rediscluster }} is at least 80 % full."
+          runbook_url: docs/operations.md#slotwisevolumenearlyfull
+
+      - alert: SlotwiseCertificateExpiring
+        expr: rediscluster:slotwise_cluster_condition:last{condition="CertificateExpiring"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate of {{ $labels.namespace }}/{{ $labels.rediscluster }} ends soon or is unusable."
+          runbook_url: docs/operations.md#slotwisecertificateexpiring
+
+  - name: slotwise-operator
+    rules:
+      # No operator leads at all. Or, of several releases, one that ran within the last hour has no leader.
+      - alert: SlotwiseOperatorDown
+        expr: |
+          absent(slotwise_leader == 1)
+          or (
+            group by (namespace) (last_over_time(slotwise_leader[1h]))
+            unless on (namespace) slotwise_leader == 1
+          ) and on () slotwise_leader == 1
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Prometheus sees no leading Slotwise operator{{ with $labels.namespace }} in {{ . }}{{ end }}."
+          runbook_url: docs/operations.md#slotwiseoperatordown
+
+      - alert: SlotwiseOperatorFailing
+        expr: |
+          sum by (namespace) (rate(slotwise_pass_duration_seconds_count{outcome="failed"}[10m]))
+          / sum by (namespace) (rate(slotwise_pass_duration_seconds_count[10m])) > 0.5
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Most passes of the Slotwise operator{{ with $labels.namespace }} in {{ . }}{{ end }} fail."
+          runbook_url: docs/operations.md#slotwiseoperatorfailing

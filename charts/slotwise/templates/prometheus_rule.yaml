@@ -1,0 +1,39 @@
+{{- $monitoring := .Values.monitoring | default dict }}
+{{- /* Without metrics, the rules would only say that the operator is down. */}}
+{{- $hasMetrics := or (dig "enabled" true (.Values.metrics | default dict)) (eq (toString $monitoring.prometheusRule) "true") }}
+{{- if and $hasMetrics (include "slotwise.monitors" (list . "prometheusRule" "PrometheusRule")) }}
+{{- $file := .Files.Get "monitoring/rules.yaml" }}
+{{- with $monitoring.runbookUrl }}
+{{- $file = replace "runbook_url: docs/operations.md" (printf "runbook_url: %s" .) $file }}
+{{- end }}
+{{- $disabled := $monitoring.disabledAlerts | default list }}
+{{- $alerts := list }}
+{{- $groups := list }}
+{{- range ($file | fromYaml).groups }}
+{{- $rules := list }}
+{{- range .rules }}
+{{- $alerts = append $alerts .alert }}
+{{- if not (has .alert $disabled) }}
+{{- $rules = append $rules . }}
+{{- end }}
+{{- end }}
+{{- if $rules }}
+{{- $groups = append $groups (set . "rules" $rules) }}
+{{- end }}
+{{- end }}
+{{- range $disabled }}
+{{- if not (has . $alerts) }}
+{{- fail (printf "monitoring.disabledAlerts names %s, which is no alert: choose from %s" . (compact $alerts | join ", ")) }}
+{{- end }}
+{{- end }}
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ .Release.Name }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "slotwise.monitorLabels" . | nindent 4 }}
+spec:
+  groups:
+    {{- toYaml $groups | nindent 4 }}
+{{- end }}

@@ -1,0 +1,36 @@
+{{- $monitoring := .Values.monitoring | default dict }}
+{{- $metrics := .Values.metrics | default dict }}
+{{- $isWanted := include "slotwise.monitors" (list . "serviceMonitor" "ServiceMonitor") }}
+{{- if and (eq (toString $monitoring.serviceMonitor) "true") (not (dig "enabled" true $metrics)) }}
+{{- fail "monitoring.serviceMonitor is true, but metrics.enabled is false: set monitoring.serviceMonitor to auto, or metrics.enabled to true" }}
+{{- end }}
+{{- if and $isWanted (dig "enabled" true $metrics) }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ .Release.Name }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "slotwise.monitorLabels" . | nindent 4 }}
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: slotwise
+      app.kubernetes.io/instance: {{ .Release.Name }}
+      app.kubernetes.io/component: metrics
+  endpoints:
+    - port: metrics
+      interval: {{ dig "interval" "30s" $monitoring }}
+      # A cluster's series name its namespace, not the operator's.
+      honorLabels: true
+      {{- if dig "authentication" true $metrics }}
+      scheme: https
+      # The operator signs its certificate itself.
+      tlsConfig:
+        insecureSkipVerify: true
+      authorization:
+        credentials:
+          name: {{ .Release.Name }}-scraper
+          key: token
+      {{- end }}
+{{- end }}

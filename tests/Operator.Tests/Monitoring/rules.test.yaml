@@ -1,0 +1,304 @@
+# For promtool test rules. Series have a sample a minute unless a test says otherwise; "0x9" is ten samples.
+# A query of ALERTS over the whole test shows that no other alert fired at any time.
+rule_files:
+  - ../../../charts/slotwise/monitoring/rules.yaml
+evaluation_interval: 30s
+
+tests:
+  - name: A shard is lost, and the operator's leader changes before and after the alert fires
+    interval: 30s
+    input_series:
+      - series: slotwise_cluster_owned_slots{namespace="shop", rediscluster="orders", pod="a"}
+        values: 16384x3 10923 stale
+      - series: slotwise_cluster_owned_slots{namespace="shop", rediscluster="orders", pod="b"}
+        values: _x7 10923x4 stale
+      - series: slotwise_cluster_owned_slots{namespace="shop", rediscluster="orders", pod="c"}
+        values: _x14 10923x1 16384x4
+      - series: slotwise_cluster_owned_slots{namespace="other", rediscluster="orders", pod="a"}
+        values: 16384x20
+    alert_rule_test:
+      - {eval_time: 3m30s, alertname: SlotwiseSlotsNotServed, exp_alerts: []}
+      - eval_time: 4m
+        alertname: SlotwiseSlotsNotServed
+        exp_alerts: &unserved
+          - exp_labels: {namespace: shop, rediscluster: orders, severity: critical}
+            exp_annotations:
+              summary: shop/orders does not serve 5461 of its 16384 slots.
+              runbook_url: docs/operations.md#slotwiseslotsnotserved
+      - {eval_time: 6m30s, alertname: SlotwiseSlotsNotServed, exp_alerts: *unserved}
+      - {eval_time: 7m30s, alertname: SlotwiseSlotsNotServed, exp_alerts: *unserved}
+      - {eval_time: 8m, alertname: SlotwiseSlotsNotServed, exp_alerts: []}
+
+  - name: A cluster that is deleted takes its alert along
+    input_series:
+      - series: slotwise_cluster_owned_slots{namespace="shop", rediscluster="orders"}
+        values: 16384 10923x4 stale
+    alert_rule_test:
+      - {eval_time: 5m, alertname: SlotwiseSlotsNotServed, exp_alerts: *unserved}
+      - {eval_time: 8m, alertname: SlotwiseSlotsNotServed, exp_alerts: []}
+
+  - name: A new cluster whose pods do not come pages nobody, and is reported once
+    input_series:
+      - &leader {series: 'slotwise_leader{namespace="system", pod="a"}', values: 1x180}
+      - series: slotwise_cluster_owned_slots{namespace="shop", rediscluster="orders"}
+        values: 0x39 16384x5
+      - series: slotwise_cluster_not_whole_seconds{namespace="shop", rediscluster="orders"}
+        values: 1+60x39 0x5
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Reconciling"}
+        values: 1x39 0x5
+    alert_rule_test:
+      - {eval_time: 14m, alertname: SlotwiseClusterDegraded, exp_alerts: []}
+      - eval_time: 15m
+        alertname: SlotwiseClusterDegraded
+        exp_alerts: &degraded
+          - exp_labels: &warning {namespace: shop, rediscluster: orders, severity: warning}
+            exp_annotations:
+              summary: shop/orders has lacked nodes or slots for 15 minutes.
+              runbook_url: docs/operations.md#slotwiseclusterdegraded
+      - {eval_time: 40m, alertname: SlotwiseClusterDegraded, exp_alerts: []}
+    promql_expr_test:
+      - expr: &fired group by (alertname) (last_over_time(ALERTS{alertstate="firing"}[3h]))
+        eval_time: 45m
+        exp_samples: [{labels: '{alertname="SlotwiseClusterDegraded"}', value: 1}]
+
+  - name: A new leader, whose clock starts anew, does not delay the alerts of a cluster
+    interval: 30s
+    input_series:
+      - series: slotwise_cluster_not_whole_seconds{namespace="shop", rediscluster="orders", pod="a"}
+        values: 1+30x5 stale
+      - series: slotwise_cluster_not_whole_seconds{namespace="shop", rediscluster="orders", pod="b"}
+        values: _x8 1+30x30
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Stalled", pod="a"}
+        values: 1x5 stale
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Stalled", pod="b"}
+        values: _x8 1x30
+      - series: slotwise_cluster_memory_used_bytes{namespace="shop", rediscluster="orders", shard="1", pod="a"}
+        values: 95x5 stale
+      - series: slotwise_cluster_memory_limit_bytes{namespace="shop", rediscluster="orders", shard="1", pod="a"}
+        values: 100x5 stale
+      - series: slotwise_cluster_memory_used_bytes{namespace="shop", rediscluster="orders", shard="1", pod="b"}
+        values: _x8 95x30
+      - series: slotwise_cluster_memory_limit_bytes{namespace="shop", rediscluster="orders", shard="1", pod="b"}
+        values: _x8 100x30
+    alert_rule_test:
+      - {eval_time: 15m, alertname: SlotwiseClusterDegraded, exp_alerts: *degraded}
+      - eval_time: 5m
+        alertname: SlotwiseClusterStalled
+        exp_alerts: &stalled
+          - exp_labels: {namespace: shop, rediscluster: orders, condition: Stalled, severity: warning}
+            exp_annotations:
+              summary: shop/orders waits for you to decide or correct something.
+              runbook_url: docs/operations.md#slotwiseclusterstalled
+      - eval_time: 15m
+        alertname: SlotwiseMemoryNearlyFull
+        exp_alerts: &memory
+          - exp_labels: {namespace: shop, rediscluster: orders, shard: "1", severity: warning}
+            exp_annotations:
+              summary: Shard 1 of shop/orders uses 95% of its memory.
+              runbook_url: docs/operations.md#slotwisememorynearlyfull
+
+  - name: A rolling update of two hours, which lacks a node at every scrape, raises nothing
+    input_series:
+      - *leader
+      - series: slotwise_cluster_not_whole_seconds{namespace="shop", rediscluster="orders"}
+        values: 20x120
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Reconciling"}
+        values: 1x120
+      - series: slotwise_cluster_handovers_total{namespace="shop", rediscluster="orders"}
+        values: 0x11 1x11 2x11 3x11 4x11 5x11 6x11 7x11 8x11 9x12
+      - series: slotwise_cluster_failovers_total{namespace="shop", rediscluster="orders", cause="any"}
+        values: 0x120
+    promql_expr_test:
+      - {expr: *fired, eval_time: 2h, exp_samples: []}
+
+  - name: Two hours of scaling, or of quick handovers, raise nothing
+    input_series:
+      - *leader
+      - series: slotwise_cluster_owned_slots{namespace="shop", rediscluster="orders"}
+        values: 16384x50 16383 16384x69
+      - series: slotwise_cluster_not_whole_seconds{namespace="shop", rediscluster="orders"}
+        values: 1+60x9 0x110
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Reconciling"}
+        values: 1x120
+      - series: slotwise_cluster_moved_slots_total{namespace="shop", rediscluster="orders"}
+        values: 0x9 0+30x110
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="carts", condition="Reconciling"}
+        values: 1x120
+      - series: slotwise_cluster_handovers_total{namespace="shop", rediscluster="carts"}
+        values: 0+1x120
+    promql_expr_test:
+      - {expr: *fired, eval_time: 2h, exp_samples: []}
+
+  - name: A lost host, with three failovers at once, raises nothing
+    input_series:
+      - *leader
+      - series: slotwise_cluster_owned_slots{namespace="shop", rediscluster="orders"}
+        values: 16384x9 10923 16384x109
+      - series: slotwise_cluster_not_whole_seconds{namespace="shop", rediscluster="orders"}
+        values: 0x9 1+60x7 0x102
+      - series: slotwise_cluster_failovers_total{namespace="shop", rediscluster="orders", cause="any"}
+        values: 0x10 3x109
+    alert_rule_test:
+      - {eval_time: 75m, alertname: SlotwiseRepeatedFailovers, exp_alerts: []}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 2h, exp_samples: []}
+
+  - name: A paused cluster raises nothing while it is whole, and only a warning when it is not
+    input_series:
+      - *leader
+      - series: slotwise_cluster_paused{namespace="shop", rediscluster="orders"}
+        values: 1x60
+      - series: slotwise_cluster_owned_slots{namespace="shop", rediscluster="orders"}
+        values: 16384x29 10923x30
+      - series: slotwise_cluster_not_whole_seconds{namespace="shop", rediscluster="orders"}
+        values: 0x29 1+60x30
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Stalled"}
+        values: 1x60
+    alert_rule_test:
+      - {eval_time: 44m, alertname: SlotwiseDegradedWhilePaused, exp_alerts: []}
+      - eval_time: 45m
+        alertname: SlotwiseDegradedWhilePaused
+        exp_alerts:
+          - exp_labels: *warning
+            exp_annotations:
+              summary: shop/orders lacks nodes or slots, and spec.paused forbids repairs.
+              runbook_url: docs/operations.md#slotwisedegradedwhilepaused
+    promql_expr_test:
+      - {expr: *fired, eval_time: 1h, exp_samples: [{labels: '{alertname="SlotwiseDegradedWhilePaused"}', value: 1}]}
+
+  - name: A refused change is reported once, until it is corrected
+    input_series:
+      - *leader
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Stalled"}
+        values: 1x44 0x5
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Reconciling"}
+        values: 1x44 0x5
+    alert_rule_test:
+      - {eval_time: 4m, alertname: SlotwiseClusterStalled, exp_alerts: []}
+      - {eval_time: 5m, alertname: SlotwiseClusterStalled, exp_alerts: *stalled}
+      - {eval_time: 45m, alertname: SlotwiseClusterStalled, exp_alerts: []}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 50m, exp_samples: [{labels: '{alertname="SlotwiseClusterStalled"}', value: 1}]}
+
+  - name: Slots stop moving
+    input_series:
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Reconciling"}
+        values: 1x60
+      - series: slotwise_cluster_moved_slots_total{namespace="shop", rediscluster="orders"}
+        values: 0+100x9 1000x40 1100+100x9
+    alert_rule_test:
+      - {eval_time: 40m, alertname: SlotwiseNoProgress, exp_alerts: []}
+      - eval_time: 46m
+        alertname: SlotwiseNoProgress
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, condition: Reconciling, severity: warning}
+            exp_annotations:
+              summary: shop/orders has a change or repair that has stood still for 30 minutes.
+              runbook_url: docs/operations.md#slotwisenoprogress
+      - {eval_time: 52m, alertname: SlotwiseNoProgress, exp_alerts: []}
+
+  - name: A master is lost every 20 minutes, under two leaders
+    input_series:
+      - series: slotwise_cluster_failovers_total{namespace="shop", rediscluster="orders", cause="any", pod="a"}
+        values: 0x4 1x19 2x9 stale
+      - series: slotwise_cluster_failovers_total{namespace="shop", rediscluster="orders", cause="any", pod="b"}
+        values: _x36 0x8 1x60
+    alert_rule_test:
+      - eval_time: 66m
+        alertname: SlotwiseRepeatedFailovers
+        exp_alerts:
+          - exp_labels: *warning
+            exp_annotations:
+              summary: shop/orders has kept losing masters for an hour.
+              runbook_url: docs/operations.md#slotwiserepeatedfailovers
+      - {eval_time: 80m, alertname: SlotwiseRepeatedFailovers, exp_alerts: []}
+
+  - name: Of four shards only the full one that evicts nothing is reported
+    input_series:
+      - {series: 'slotwise_cluster_memory_used_bytes{namespace="shop", rediscluster="orders", shard="0"}', values: 89x20}
+      - {series: 'slotwise_cluster_memory_limit_bytes{namespace="shop", rediscluster="orders", shard="0"}', values: 100x20}
+      - {series: 'slotwise_cluster_memory_used_bytes{namespace="shop", rediscluster="orders", shard="1"}', values: 95x15 50x4}
+      - {series: 'slotwise_cluster_memory_limit_bytes{namespace="shop", rediscluster="orders", shard="1"}', values: 100x20}
+      - {series: 'redis_evicted_keys_total{namespace="shop", rediscluster="orders", shard="1"}', values: 0x20}
+      - {series: 'slotwise_cluster_memory_used_bytes{namespace="shop", rediscluster="cache", shard="0"}', values: 100x20}
+      - {series: 'slotwise_cluster_memory_limit_bytes{namespace="shop", rediscluster="cache", shard="0"}', values: 100x20}
+      - {series: 'redis_evicted_keys_total{namespace="shop", rediscluster="cache", shard="0"}', values: 0+9x20}
+      - {series: 'slotwise_cluster_memory_used_bytes{namespace="shop", rediscluster="unlimited", shard="0"}', values: 999x20}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: SlotwiseMemoryNearlyFull, exp_alerts: []}
+      - {eval_time: 15m, alertname: SlotwiseMemoryNearlyFull, exp_alerts: *memory}
+      - {eval_time: 16m, alertname: SlotwiseMemoryNearlyFull, exp_alerts: []}
+
+  - name: A volume fills, and later a certificate is not renewed
+    input_series:
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="VolumeNearlyFull"}
+        values: 0x9 1x9 0x30
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="CertificateExpiring"}
+        values: 0x19 1x19 0x10
+    alert_rule_test:
+      - {eval_time: 14m, alertname: SlotwiseVolumeNearlyFull, exp_alerts: []}
+      - eval_time: 15m
+        alertname: SlotwiseVolumeNearlyFull
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, condition: VolumeNearlyFull, severity: warning}
+            exp_annotations:
+              summary: A volume of shop/orders is at least 80 % full.
+              runbook_url: docs/operations.md#slotwisevolumenearlyfull
+      - {eval_time: 35m, alertname: SlotwiseVolumeNearlyFull, exp_alerts: []}
+      - {eval_time: 34m, alertname: SlotwiseCertificateExpiring, exp_alerts: []}
+      - eval_time: 35m
+        alertname: SlotwiseCertificateExpiring
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, condition: CertificateExpiring, severity: warning}
+            exp_annotations:
+              summary: The certificate of shop/orders ends soon or is unusable.
+              runbook_url: docs/operations.md#slotwisecertificateexpiring
+      - {eval_time: 40m, alertname: SlotwiseCertificateExpiring, exp_alerts: []}
+
+  - name: The operator is replaced within six minutes, and later is gone for good while a standby never leads
+    input_series:
+      - {series: 'slotwise_leader{namespace="system", pod="a"}', values: 1x4 stale}
+      - {series: 'slotwise_leader{namespace="system", pod="b"}', values: _x11 1x8 stale}
+      - {series: 'slotwise_leader{namespace="system", pod="c"}', values: 0x30 stale}
+    alert_rule_test:
+      - {eval_time: 10m30s, alertname: SlotwiseOperatorDown, exp_alerts: []}
+      - {eval_time: 29m, alertname: SlotwiseOperatorDown, exp_alerts: []}
+      - eval_time: 30m
+        alertname: SlotwiseOperatorDown
+        exp_alerts: &down
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: Prometheus sees no leading Slotwise operator.
+              runbook_url: docs/operations.md#slotwiseoperatordown
+      - {eval_time: 2h, alertname: SlotwiseOperatorDown, exp_alerts: *down}
+
+  - name: One of two releases is gone
+    input_series:
+      - *leader
+      - {series: 'slotwise_leader{namespace="system", pod="standby"}', values: 0x180}
+      - {series: 'slotwise_leader{namespace="second", pod="a"}', values: 1x4 stale}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: SlotwiseOperatorDown
+        exp_alerts:
+          - exp_labels: {namespace: second, severity: critical}
+            exp_annotations:
+              summary: Prometheus sees no leading Slotwise operator in second.
+              runbook_url: docs/operations.md#slotwiseoperatordown
+      - {eval_time: 70m, alertname: SlotwiseOperatorDown, exp_alerts: []}
+
+  - name: Few passes fail, and then most
+    input_series:
+      - series: slotwise_pass_duration_seconds_count{namespace="system", outcome="settled"}
+        values: 0+10x29 300x30
+      - series: slotwise_pass_duration_seconds_count{namespace="system", outcome="failed"}
+        values: 0+1x29 30+20x30
+    alert_rule_test:
+      - {eval_time: 45m, alertname: SlotwiseOperatorFailing, exp_alerts: []}
+      - eval_time: 55m
+        alertname: SlotwiseOperatorFailing
+        exp_alerts:
+          - exp_labels: {namespace: system, severity: warning}
+            exp_annotations:
+              summary: Most passes of the Slotwise operator in system fail.
+              runbook_url: docs/operations.md#slotwiseoperatorfailing
