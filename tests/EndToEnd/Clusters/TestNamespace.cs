@@ -53,9 +53,9 @@ public sealed class TestNamespace : IAsyncDisposable
     public Task<string> KubectlAsync(params IEnumerable<string> arguments) => _kubernetes.KubectlAsync(["--namespace", Name, .. arguments]);
 
     /// <summary>Starts an operator for this namespace as a process of this machine, with exactly the rights that the chart grants. It ends with the namespace, or when it is killed.</summary>
-    internal async Task<RunningProgram> StartOperatorAsync()
+    internal async Task<RunningProgram> StartOperatorAsync(params string[] more)
     {
-        var program = _kubernetes.StartSlotwise("run", "--health-port", "0", "--kubeconfig", await LogInAsync(Release), "--namespace", Name);
+        var program = _kubernetes.StartSlotwise(["run", "--health-port", "0", "--kubeconfig", await LogInAsync(Release), "--namespace", Name, .. more]);
         _operators.Add(program);
         return program;
     }

@@ -1,4 +1,4 @@
-# For promtool test rules. Series have a sample a minute unless a test says otherwise; "0x9" is ten samples.
+# For promtool test rules. "0x9" is ten samples, and "_x9" is nine missing ones.
 # A query of ALERTS over the whole test shows that no other alert fired at any time.
 rule_files:
   - ../../../charts/slotwise/monitoring/rules.yaml
@@ -30,6 +30,7 @@ tests:
       - {eval_time: 8m, alertname: SlotwiseSlotsNotServed, exp_alerts: []}
 
   - name: A cluster that is deleted takes its alert along
+    interval: 1m
     input_series:
       - series: slotwise_cluster_owned_slots{namespace="shop", rediscluster="orders"}
         values: 16384 10923x4 stale
@@ -38,6 +39,7 @@ tests:
       - {eval_time: 8m, alertname: SlotwiseSlotsNotServed, exp_alerts: []}
 
   - name: A new cluster whose pods do not come pages nobody, and is reported once
+    interval: 1m
     input_series:
       - &leader {series: 'slotwise_leader{namespace="system", pod="a"}', values: 1x180}
       - series: slotwise_cluster_owned_slots{namespace="shop", rediscluster="orders"}
@@ -98,6 +100,7 @@ tests:
               runbook_url: docs/operations.md#slotwisememorynearlyfull
 
   - name: A rolling update of two hours, which lacks a node at every scrape, raises nothing
+    interval: 1m
     input_series:
       - *leader
       - series: slotwise_cluster_not_whole_seconds{namespace="shop", rediscluster="orders"}
@@ -112,6 +115,7 @@ tests:
       - {expr: *fired, eval_time: 2h, exp_samples: []}
 
   - name: Two hours of scaling, or of quick handovers, raise nothing
+    interval: 1m
     input_series:
       - *leader
       - series: slotwise_cluster_owned_slots{namespace="shop", rediscluster="orders"}
@@ -130,6 +134,7 @@ tests:
       - {expr: *fired, eval_time: 2h, exp_samples: []}
 
   - name: A lost host, with three failovers at once, raises nothing
+    interval: 1m
     input_series:
       - *leader
       - series: slotwise_cluster_owned_slots{namespace="shop", rediscluster="orders"}
@@ -144,6 +149,7 @@ tests:
       - {expr: *fired, eval_time: 2h, exp_samples: []}
 
   - name: A paused cluster raises nothing while it is whole, and only a warning when it is not
+    interval: 1m
     input_series:
       - *leader
       - series: slotwise_cluster_paused{namespace="shop", rediscluster="orders"}
@@ -167,6 +173,7 @@ tests:
       - {expr: *fired, eval_time: 1h, exp_samples: [{labels: '{alertname="SlotwiseDegradedWhilePaused"}', value: 1}]}
 
   - name: A refused change is reported once, until it is corrected
+    interval: 1m
     input_series:
       - *leader
       - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Stalled"}
@@ -181,6 +188,7 @@ tests:
       - {expr: *fired, eval_time: 50m, exp_samples: [{labels: '{alertname="SlotwiseClusterStalled"}', value: 1}]}
 
   - name: Slots stop moving
+    interval: 1m
     input_series:
       - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Reconciling"}
         values: 1x60
@@ -198,6 +206,7 @@ tests:
       - {eval_time: 52m, alertname: SlotwiseNoProgress, exp_alerts: []}
 
   - name: A master is lost every 20 minutes, under two leaders
+    interval: 1m
     input_series:
       - series: slotwise_cluster_failovers_total{namespace="shop", rediscluster="orders", cause="any", pod="a"}
         values: 0x4 1x19 2x9 stale
@@ -214,6 +223,7 @@ tests:
       - {eval_time: 80m, alertname: SlotwiseRepeatedFailovers, exp_alerts: []}
 
   - name: Of four shards only the full one that evicts nothing is reported
+    interval: 1m
     input_series:
       - {series: 'slotwise_cluster_memory_used_bytes{namespace="shop", rediscluster="orders", shard="0"}', values: 89x20}
       - {series: 'slotwise_cluster_memory_limit_bytes{namespace="shop", rediscluster="orders", shard="0"}', values: 100x20}
@@ -230,6 +240,7 @@ tests:
       - {eval_time: 16m, alertname: SlotwiseMemoryNearlyFull, exp_alerts: []}
 
   - name: A volume fills, and later a certificate is not renewed
+    interval: 1m
     input_series:
       - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="VolumeNearlyFull"}
         values: 0x9 1x9 0x30
@@ -256,6 +267,7 @@ tests:
       - {eval_time: 40m, alertname: SlotwiseCertificateExpiring, exp_alerts: []}
 
   - name: The operator is replaced within six minutes, and later is gone for good while a standby never leads
+    interval: 1m
     input_series:
       - {series: 'slotwise_leader{namespace="system", pod="a"}', values: 1x4 stale}
       - {series: 'slotwise_leader{namespace="system", pod="b"}', values: _x11 1x8 stale}
@@ -273,6 +285,7 @@ tests:
       - {eval_time: 2h, alertname: SlotwiseOperatorDown, exp_alerts: *down}
 
   - name: One of two releases is gone
+    interval: 1m
     input_series:
       - *leader
       - {series: 'slotwise_leader{namespace="system", pod="standby"}', values: 0x180}
@@ -288,6 +301,7 @@ tests:
       - {eval_time: 70m, alertname: SlotwiseOperatorDown, exp_alerts: []}
 
   - name: Few passes fail, and then most
+    interval: 1m
     input_series:
       - series: slotwise_pass_duration_seconds_count{namespace="system", outcome="settled"}
         values: 0+10x29 300x30
