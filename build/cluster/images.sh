@@ -68,9 +68,12 @@ get_images() {
         elif [ "$name" = redis:8.8 ]; then
             echo "Making $name from conda-forge's packages, as no registry has it for us"
             conda redis-8.8 redis-server=8.8 && make_conda_image redis-8.8 | import_image "$name"
+        elif [ "$name" = "$exporter" ]; then
+            echo "Making $name from Debian's older version, as no registry has it for us"
+            make_exporter | import_image "$name"
         else
             tail -n 1 "$store/pull.log" >&2
-            echo "$name can neither be pulled nor made of packages, which have redis:7.0, redis:8.0, redis:8.8, valkey/valkey:8.1 and valkey/valkey:9" >&2
+            echo "$name can neither be pulled nor made of packages, which have redis:7.0, redis:8.0, redis:8.8, valkey/valkey:8.1, valkey/valkey:9 and $exporter" >&2
             return 1
         fi || return 1
     done
@@ -89,6 +92,19 @@ make_pause() {
     tar -C "$root" -cf "$root/layer.tar" busybox
     archive "$pause" '"Entrypoint":["/busybox","sleep","2147483647"]' "$root/layer.tar"
     rm -r "$root"
+}
+
+# The default of spec.metrics.image. Like the real one, it starts /redis_exporter.
+exporter=quay.io/oliver006/redis_exporter:v1.88.0
+make_exporter() {
+    local directory
+    directory=$(mktemp -d)
+    make_libraries && mmdebstrap --quiet --variant=extract --aptopt='Acquire::Check-Valid-Until "false"' --include=prometheus-redis-exporter bookworm "$directory/all.tar" ${MIRROR:+"$MIRROR"} 2> "$store/mmdebstrap.log" \
+        || { tail -n 5 "$store/mmdebstrap.log" >&2; rm -r "$directory"; return 1; }
+    tar -xOf "$directory/all.tar" ./usr/bin/prometheus-redis-exporter > "$directory/redis_exporter"
+    tar -C "$directory" --mode=755 -cf "$directory/program.tar" redis_exporter
+    archive "$exporter" '"Entrypoint":["/redis_exporter"],"User":"59000:59000"' "$libraries" "$directory/program.tar"
+    rm -r "$directory"
 }
 
 # usage: make_debian_layer SUITE PACKAGE FILE
