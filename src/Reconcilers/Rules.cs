@@ -76,6 +76,7 @@ public static class Rules
         // These only say what will not be done. They are reported whatever else is wrong.
         RefuseImage.Plan,
         RefuseLessMemory.Plan,
+        ReportExporters.Plan,
 
         // Pods that do not run are replaced at once, as nobody is disturbed. All other replacements wait for a healthy
         // cluster.

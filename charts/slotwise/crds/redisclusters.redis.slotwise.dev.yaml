@@ -1660,7 +1660,7 @@ spec:
                     - Required
                     default: None
               metrics:
-                description: 'Reserved: an exporter of metrics in every pod. Refused until a release carries it out.'
+                description: redis_exporter beside every server, for Prometheus. It has a user of its own that may read figures only, and works with and without TLS and passwords. A change replaces the pods.
                 type: object
                 properties:
                   enabled:
@@ -1668,19 +1668,19 @@ spec:
                     type: boolean
                     default: false
                   image:
-                    description: The exporter's image.
+                    description: 'The image of redis_exporter, by default quay.io/oliver006/redis_exporter:v1.88.0. Use 1.83 or later: older versions cannot switch off their endpoint /scrape.'
                     type: string
                     minLength: 1
                     maxLength: 1024
                   port:
-                    description: The port on which the exporter serves /metrics, 1024 to 65535.
+                    description: The port on which the exporter serves /metrics by plain HTTP, 1024 to 65535. The servers use 6379 to 6381, and one of 20000 to 29999.
                     type: integer
                     format: int32
                     minimum: 1024
                     maximum: 65535
                     default: 9121
                   resources:
-                    description: Processor and memory of each exporter.
+                    description: Processor and memory of each exporter. By default it requests 10m and 32Mi, and is limited to 128Mi. Where spec.resources limits the processor, both its requests and its limits are 100m and 128Mi, so that a Guaranteed pod stays one.
                     type: object
                     properties:
                       limits:
@@ -1773,9 +1773,9 @@ spec:
             - rule: '!has(self.tls) || has(self.tls.secretName) != has(self.tls.certManager)'
               message: 'tls needs one source of its certificate: set either secretName, a Secret with tls.crt, tls.key and ca.crt, or certManager, an issuer'
               fieldPath: .tls
-            - rule: '!(has(self.metrics) && self.metrics.enabled)'
-              message: 'metrics is reserved and not carried out by this release: remove it'
-              fieldPath: .metrics
+            - rule: '!has(self.metrics) || !self.metrics.enabled || self.metrics.port < 6379 || (self.metrics.port > 6381 && self.metrics.port < 20000) || self.metrics.port > 29999'
+              message: 'metrics.port must not be 6379 to 6381 or 20000 to 29999, because the servers listen there: choose another port, such as 9121'
+              fieldPath: .metrics.port
             - rule: "!(has(self.access) && self.access.type != 'Internal')"
               message: 'access is reserved and not carried out by this release: remove it'
               fieldPath: .access
@@ -1788,7 +1788,7 @@ spec:
                 type: integer
                 format: int64
               conditions:
-                description: 'Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one host or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced.'
+                description: "Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one host or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left."
                 type: array
                 items:
                   description: A condition as kstatus and kubectl wait read it.

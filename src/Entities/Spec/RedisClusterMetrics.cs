@@ -1,19 +1,40 @@
+using System.Text.Json.Serialization;
+
 namespace Slotwise.Entities;
 
 /// <summary>An exporter of metrics beside every server.</summary>
 public sealed record RedisClusterMetrics
 {
+    /// <summary>A release that changes it needs an entry in TemplateVersions, or its upgrade would replace pods.</summary>
+    public const string DefaultImage = "quay.io/oliver006/redis_exporter:v1.88.0";
+
+    /// <summary>The exporter's container in every pod.</summary>
+    public const string ContainerName = "exporter";
+
+    /// <summary>The container port by which monitors find the exporter.</summary>
+    public const string PortName = "metrics";
+
+    /// <summary>The volume with the socket through which the exporter asks its server.</summary>
+    public const string VolumeName = "exporter-socket";
+
     /// <summary>Whether every pod runs an exporter.</summary>
     public bool Enabled { get; init; }
 
-    /// <summary>The exporter's image.</summary>
+    /// <summary>The image of redis_exporter, by default quay.io/oliver006/redis_exporter:v1.88.0. Use 1.83 or later: older versions cannot switch off their endpoint /scrape.</summary>
     [StringLength(1024, MinimumLength = 1)]
     public string? Image { get; init; }
 
-    /// <summary>The port on which the exporter serves /metrics, 1024 to 65535.</summary>
+    /// <summary>The port on which the exporter serves /metrics by plain HTTP, 1024 to 65535. The servers use 6379 to 6381, and one of 20000 to 29999.</summary>
     [Range(1024, 65535)]
     public int Port { get; set; } = 9121;
 
-    /// <summary>Processor and memory of each exporter.</summary>
+    /// <summary>
+    /// Processor and memory of each exporter. By default it requests 10m and 32Mi, and is limited to 128Mi. Where spec.resources limits the processor, both its
+    /// requests and its limits are 100m and 128Mi, so that a Guaranteed pod stays one.
+    /// </summary>
     public V1ResourceRequirements? Resources { get; init; }
+
+    /// <summary><see cref="Image"/>, or its default.</summary>
+    [JsonIgnore]
+    public string EffectiveImage => Image ?? DefaultImage;
 }

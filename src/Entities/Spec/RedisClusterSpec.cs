@@ -115,7 +115,10 @@ public sealed record RedisClusterSpec
     /// </summary>
     public RedisClusterTls? Tls { get; init; }
 
-    /// <summary>Reserved: an exporter of metrics in every pod. Refused until a release carries it out.</summary>
+    /// <summary>
+    /// redis_exporter beside every server, for Prometheus. It has a user of its own that may read figures only, and works with and without TLS and passwords.
+    /// A change replaces the pods.
+    /// </summary>
     public RedisClusterMetrics? Metrics { get; init; }
 
     /// <summary>Reserved: access from outside of the Kubernetes cluster. Refused until a release carries it out.</summary>

@@ -58,6 +58,32 @@ static class PodTemplateRules
         return errors.Count > 0 ? errors : [.. CheckTypes(root, "metadata", KubernetesJson.Default.V1ObjectMeta), .. CheckTypes(root, "spec", KubernetesJson.Default.V1PodSpec)];
     }
 
+    /// <summary>The names and the port that the exporter takes. Without <c>spec.metrics</c> they are free, as for an exporter of the user's own.</summary>
+    public static IEnumerable<FieldError> CheckBesideExporter(JsonElement? template, RedisClusterMetrics metrics)
+    {
+        if (template is not { } root || Member(root, "spec") is not { } spec)
+        {
+            return [];
+        }
+
+        var containers = Items(spec, "initContainers", PodPath).Concat(Items(spec, "containers", PodPath)).ToList();
+        var ports = containers.SelectMany(container => Items(container.Value, "ports", container.Path)).ToList();
+        return
+        [
+            .. Named(containers, RedisClusterMetrics.ContainerName, "container"),
+            .. Named(Items(spec, "volumes", PodPath), RedisClusterMetrics.VolumeName, "volume"),
+            .. Named(ports, RedisClusterMetrics.PortName, "port"),
+            .. from port in ports
+               where Member(port.Value, "containerPort")?.GetRawText() == $"{metrics.Port}" && Text(port.Value, "protocol") is null or "TCP"
+               select new FieldError($"{port.Path}.containerPort", $"{metrics.Port}", "the exporter listens there: choose another port, here or in spec.metrics.port"),
+        ];
+
+        static IEnumerable<FieldError> Named(IEnumerable<(JsonElement Value, string Path)> items, string name, string kind) =>
+            from item in items
+            where Text(item.Value, "name") == name
+            select new FieldError($"{item.Path}.name", name, $"spec.metrics adds a {kind} of this name: choose another one, or set spec.metrics.enabled to false");
+    }
+
     /// <summary>What is of another type than a pod's, or lacks what it must have, cannot be merged into one.</summary>
     static IEnumerable<FieldError> CheckTypes<T>(JsonElement root, string part, JsonTypeInfo<T> type)
     {

@@ -11,7 +11,7 @@ public static partial class RedisClusterRules
     const string ServiceName = "^[a-z]([-a-z0-9]*[a-z0-9])?$";
 
     /// <summary>Every rule, in the order in which they stand in the schema.</summary>
-    public static IReadOnlyList<ValidationRule> All { get; } = [.. Identity(), .. Size(), .. Storage(), .. Config(), .. Users(), .. Tls(), .. Reserved()];
+    public static IReadOnlyList<ValidationRule> All { get; } = [.. Identity(), .. Size(), .. Storage(), .. Config(), .. Users(), .. Tls(), .. Metrics(), .. Reserved()];
 
     static IEnumerable<ValidationRule> Identity() =>
     [
@@ -79,9 +79,22 @@ public static partial class RedisClusterRules
         },
     ];
 
+    static IEnumerable<ValidationRule> Metrics() =>
+    [
+        new()
+        {
+            Id = "metrics-port",
+            Path = "spec",
+            Cel = "!has(self.metrics) || !self.metrics.enabled || self.metrics.port < 6379 || (self.metrics.port > 6381 && self.metrics.port < 20000) || self.metrics.port > 29999",
+            Message = "metrics.port must not be 6379 to 6381 or 20000 to 29999, because the servers listen there: choose another port, such as 9121",
+            FieldPath = ".metrics.port",
+            Check = cluster => When(
+                cluster.Spec.Metrics is { Enabled: true, Port: (>= 6379 and <= 6381) or (>= 20000 and <= 29999) }, "spec.metrics.port", $"{cluster.Spec.Metrics?.Port}"),
+        },
+    ];
+
     static IEnumerable<ValidationRule> Reserved() =>
     [
-        ReservedField("metrics", "has(self.metrics) && self.metrics.enabled", spec => spec.Metrics is { Enabled: true }),
         ReservedField("access", "has(self.access) && self.access.type != 'Internal'", spec => spec.Access is { Type: not AccessType.Internal }),
     ];
 

@@ -15,8 +15,9 @@ public static class RedisClusterValidation
             // zero shards have a rule of their own, with a better remedy
             .. FieldRanges.Check("spec", resource.Spec).Where(error => error is not { Field: "spec.shards", Value: "0" }),
             .. RedisClusterRules.All.SelectMany(rule => Broken(rule, rule.Check?.Invoke(resource))),
-            .. ResourceRules.Check(resource.Spec.Resources),
+            .. ResourceRules.Check("spec.resources", resource.Spec.Resources),
             .. PodTemplateRules.Check(resource.Spec.PodTemplate),
+            .. resource.Spec.Metrics is { Enabled: true } metrics ? CheckExporter(resource.Spec, metrics) : [],
         ];
         return errors.Count == 0;
     }
@@ -30,6 +31,9 @@ public static class RedisClusterValidation
         errors = live is null ? [] : [.. RedisClusterRules.All.SelectMany(rule => Broken(rule, rule.CheckChange?.Invoke(spec, live)))];
         return errors.Count == 0;
     }
+
+    static IEnumerable<FieldError> CheckExporter(RedisClusterSpec spec, RedisClusterMetrics metrics) =>
+        [.. ResourceRules.Check("spec.metrics.resources", metrics.Resources), .. PodTemplateRules.CheckBesideExporter(spec.PodTemplate, metrics)];
 
     static IEnumerable<FieldError> Broken(ValidationRule rule, IEnumerable<Violation>? violations) =>
         (violations ?? []).Select(violation => new FieldError(violation.Field, violation.Value, rule.Message));

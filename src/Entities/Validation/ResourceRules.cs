@@ -5,13 +5,13 @@ static class ResourceRules
 {
     const long LeastMemory = 1 << 20;
 
-    public static IEnumerable<FieldError> Check(V1ResourceRequirements resources)
+    public static IEnumerable<FieldError> Check(string field, V1ResourceRequirements? resources)
     {
-        var memory = resources.Limits?.GetValueOrDefault("memory") ?? default;
+        var memory = resources?.Limits?.GetValueOrDefault("memory") ?? default;
         if (memory.Amount is > 0 and < LeastMemory)
         {
             yield return new FieldError(
-                "spec.resources.limits.memory",
+                $"{field}.limits.memory",
                 memory.ToString(),
                 "is less than 1Mi, with which no server starts: write the unit, such as 512Mi (a small m means thousandths of a byte)");
         }

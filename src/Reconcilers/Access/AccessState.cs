@@ -25,8 +25,10 @@ public sealed class AccessState
         _before = ClientUsers.Read(secret);
         Readings = RuleReadings.Of(secret);
         IsManaged = ClientUsers.AreManaged(view.Spec, _before);
+        Exporter = ExporterAccess.Of(view);
         if (!IsManaged)
         {
+            (Users, Surplus) = (Exporter.Users, Exporter.Surplus);
             File = ClientUsers.Open;
             return;
         }
@@ -39,20 +41,23 @@ public sealed class AccessState
         }
 
         OldLogin[] deleted = [.. FindDeleted(clients)];
-        Surplus = [.. deleted.Select(user => user.User)];
+        Surplus = [.. deleted.Select(user => user.User), .. Exporter.Surplus];
         File = new ClientUsers(
             [.. clients.Select(InFile).OfType<AclUser>()], [.. _oldLogins, .. deleted, .. FindNew(clients)]);
-        Users = [.. Credentials.OwnUsers(secret), .. clients];
+        Users = [.. Credentials.OwnUsers(secret), .. Exporter.Users, .. clients];
     }
 
-    /// <summary>Whether the operator looks after users at all.</summary>
+    /// <summary>Whether the operator looks after the users of clients at all.</summary>
     public bool IsManaged { get; }
 
+    /// <summary>The user of the exporters.</summary>
+    public ExporterAccess Exporter { get; }
+
     /// <summary>All users that every server should have.</summary>
-    public IReadOnlyList<AclUser> Users { get; } = [];
+    public IReadOnlyList<AclUser> Users { get; }
 
     /// <summary>Users that were taken out of the spec and that servers may still have.</summary>
-    public IReadOnlyList<string> Surplus { get; } = [];
+    public IReadOnlyList<string> Surplus { get; }
 
     /// <summary>What the Secret should say.</summary>
     public ClientUsers File { get; }

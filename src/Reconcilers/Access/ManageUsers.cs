@@ -12,19 +12,21 @@ public static class ManageUsers
 {
     public static RuleResult Plan(ClusterView view)
     {
-        if (InvalidSpec.Of(view).Count > 0 || AccessState.Of(view) is not { IsManaged: true } access)
+        if (InvalidSpec.Of(view).Count > 0)
         {
             return RuleResult.Nothing;
         }
 
         // What is learnt from servers is noted on the Secret. Where it is missing, this very pass creates it.
+        var access = AccessState.Of(view);
         if (view.Observation.CredentialsSecret is not { } secret)
         {
             return RuleResult.Of(access.Problems);
         }
 
+        // A server that refuses has no exporter, so only the users of clients need this.
         var steps = new List<IStep>();
-        foreach (var member in view.Members.Where(member => member.Server.RefusesUsers))
+        foreach (var member in view.Members.Where(member => access.IsManaged && member.Server.RefusesUsers))
         {
             steps.Add(new AllowManagingUsers(member.Reference, access.Users[0]));
         }

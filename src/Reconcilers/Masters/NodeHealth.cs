@@ -5,10 +5,11 @@ namespace Slotwise.Reconcilers.Masters;
 /// <summary>Whether a server does its work.</summary>
 public static class NodeHealth
 {
-    /// <summary>
-    /// Whether the server serves, and clients reach it through the Service because the kubelet calls it ready.
-    /// </summary>
-    public static bool IsReady(ClusterView view, Member member) => member.Pod.IsReady && IsServing(view, member);
+    /// <summary>Whether the server serves, and the kubelet calls it ready. Its exporter does not count.</summary>
+    public static bool IsReady(ClusterView view, Member member) => member.Pod.IsServerReady && IsServing(view, member);
+
+    /// <summary>Whether the server serves, and all of its pod is ready. Only then does its template work.</summary>
+    public static bool IsWhole(ClusterView view, Member member) => member.Pod.IsReady && IsServing(view, member);
 
     /// <summary>
     /// Whether the server serves as the master of its shard or as a replica in sync with it. The kubelet may still

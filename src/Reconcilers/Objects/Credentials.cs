@@ -11,6 +11,10 @@ public static class Credentials
     /// <summary>The user with which servers copy data from each other.</summary>
     public const string ReplicationUser = "slotwise-replication";
 
+    /// <summary>The user of the exporters. Only clusters with exporters have it.</summary>
+    public const string ExporterUser = "slotwise-exporter";
+
+    public const string ExporterPasswordKey = "exporter-password";
     public const string OperatorPasswordKey = "operator-password";
     public const string ReplicationPasswordKey = "replication-password";
     public const string AclFileKey = "users.acl";
@@ -47,21 +51,34 @@ public static class Credentials
         + "-cluster|myid -cluster|nodes -cluster|replicas -cluster|shards -cluster|slaves -cluster|slots "
         + "-flushall -flushdb -swapdb -migrate";
 
+    /// <summary>
+    /// Figures only. CONFIG GET would show passwords, SLOWLOG GET keys and values, and CLIENT LIST who is connected.
+    /// </summary>
+    const string ExporterRules =
+        "resetchannels -@all +info +cluster|info +latency|latest +latency|histogram +slowlog|len +client|setname";
+
     /// <summary>The Secret with these passwords, generated now or taken from the existing Secret.</summary>
     public static V1Secret BuildSecret(
         RedisCluster cluster,
         string operatorPassword,
         string replicationPassword,
         ClientUsers? clients = null,
-        TlsFiles? certificates = null)
+        TlsFiles? certificates = null,
+        string? exporterPassword = null)
     {
         clients ??= ClientUsers.Open;
+        var own = OwnUsers(operatorPassword, replicationPassword).Concat(ExporterUsers(exporterPassword));
         var data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
         {
             [OperatorPasswordKey] = Encoding.UTF8.GetBytes(operatorPassword),
             [ReplicationPasswordKey] = Encoding.UTF8.GetBytes(replicationPassword),
-            [AclFileKey] = Encoding.UTF8.GetBytes(BuildAclFile(operatorPassword, replicationPassword, clients)),
+            [AclFileKey] = Encoding.UTF8.GetBytes(BuildAclFile(own, clients)),
         };
+        if (exporterPassword is not null)
+        {
+            data[ExporterPasswordKey] = Encoding.UTF8.GetBytes(exporterPassword);
+        }
+
         if (clients.OldLogins.Count > 0)
         {
             data[ClientUsers.OldLoginsKey] = Encoding.UTF8.GetBytes(clients.OldLoginsText);
@@ -110,6 +127,10 @@ public static class Credentials
             ? OwnUsers(operatorPassword, replicationPassword)
             : [];
 
+    /// <summary>The user of the exporters; none without a password.</summary>
+    public static IReadOnlyList<AclUser> ExporterUsers(string? password) =>
+        password is null ? [] : [new(ExporterUser, ClientUsers.Hash(password), ExporterRules)];
+
     /// <summary>The Secret for applications, with a new password.</summary>
     public static V1Secret BuildAuthSecret(RedisCluster cluster, string password) => new()
     {
@@ -122,16 +143,11 @@ public static class Credentials
         },
     };
 
-    public static bool IsOwn(AclUser user) => user.Name is OperatorUser or ReplicationUser;
+    public static bool IsOwn(AclUser user) => user.Name is OperatorUser or ReplicationUser or ExporterUser;
 
-    static string BuildAclFile(string operatorPassword, string replicationPassword, ClientUsers clients)
+    static string BuildAclFile(IEnumerable<AclUser> own, ClientUsers clients)
     {
-        AclUser[] users =
-        [
-            .. clients.Users.Take(1),
-            .. OwnUsers(operatorPassword, replicationPassword),
-            .. clients.Users.Skip(1),
-        ];
+        AclUser[] users = [.. clients.Users.Take(1), .. own, .. clients.Users.Skip(1)];
         return string.Concat(users.Select(user => $"{user.Line}\n"));
     }
 }

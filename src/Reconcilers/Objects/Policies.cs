@@ -5,13 +5,14 @@ public static class Policies
 {
     /// <summary>
     /// Admits only the cluster's own pods to the gossip port: gossip accepts any node that greets it, and two clusters
-    /// would merge (redis #6174). The ports for clients and of the gate are open to all. They have to be listed,
-    /// because a policy closes every port that it does not name, and the operator does not know from where it connects
-    /// itself.
+    /// would merge (redis #6174). The ports for clients, of the gate and of the exporter are open to all. They have to
+    /// be listed, because a policy closes every port that it does not name, and the operator does not know from where
+    /// it connects itself.
     /// </summary>
     public static V1NetworkPolicy BuildNetworkPolicy(RedisCluster cluster)
     {
         var members = new V1LabelSelector { MatchLabels = ClusterMetadata.Selector(cluster) };
+        V1NetworkPolicyPort[] exporter = cluster.Spec.Metrics is { Enabled: true } metrics ? [Port(metrics.Port)] : [];
         return new V1NetworkPolicy
         {
             Metadata = ClusterMetadata.Owned(cluster, ClusterNames.NetworkPolicy(cluster.Metadata.Name!)),
@@ -23,7 +24,7 @@ public static class Policies
                 [
                     new V1NetworkPolicyIngressRule
                     {
-                        Ports = [Port(ClusterPorts.Data), Port(ClusterPorts.Gate), Port(ClusterPorts.Tls)],
+                        Ports = [Port(ClusterPorts.Data), Port(ClusterPorts.Gate), Port(ClusterPorts.Tls), .. exporter],
                     },
                     new V1NetworkPolicyIngressRule
                     {

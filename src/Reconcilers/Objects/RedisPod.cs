@@ -18,15 +18,19 @@ static class RedisPod
     /// <summary>0440: readable by the server's group, and writable by nobody.</summary>
     const int ReadOnlyMode = 288;
 
-    public static V1PodTemplateSpec Build(RedisCluster cluster, int shard, TemplateExtras extras) => new()
+    public static V1PodTemplateSpec Build(RedisCluster cluster, int shard, TemplateExtras extras)
     {
-        Metadata = new V1ObjectMeta
+        var server = new V1PodTemplateSpec
         {
-            Labels = ClusterMetadata.Labels(cluster, shard),
-            Annotations = BuildAnnotations(extras),
-        },
-        Spec = BuildPod(cluster, shard, extras),
-    };
+            Metadata = new V1ObjectMeta
+            {
+                Labels = ClusterMetadata.Labels(cluster, shard),
+                Annotations = BuildAnnotations(extras),
+            },
+            Spec = BuildPod(cluster, shard, extras),
+        };
+        return ExporterSidecar.AddTo(server, cluster);
+    }
 
     static SortedDictionary<string, string> BuildAnnotations(TemplateExtras extras)
     {

@@ -32,12 +32,14 @@ public static class Services
     /// <summary>Where clients find a first node, from which they learn the others.</summary>
     /// <param name="cluster">The cluster.</param>
     /// <param name="onlyTls">Whether the ordinary port leads to TLS too, as there is nothing else.</param>
-    public static V1Service BuildClient(RedisCluster cluster, bool onlyTls = false) => new()
+    /// <param name="allPods">Whether it also leads to pods that are not ready.</param>
+    public static V1Service BuildClient(RedisCluster cluster, bool onlyTls = false, bool allPods = false) => new()
     {
         Metadata = ClusterMetadata.Owned(cluster, ClusterNames.ClientService(cluster.Metadata.Name!)),
         Spec = new V1ServiceSpec
         {
             Type = "ClusterIP",
+            PublishNotReadyAddresses = allPods ? true : null,
             Selector = ClusterMetadata.Selector(cluster),
             Ports =
             [

@@ -17,6 +17,9 @@ namespace Slotwise.Reconcilers.Provisioning;
 public sealed record ApplyCredentials(
     RedisCluster Cluster, bool HasServers, ClientUsers Clients, bool NeedsClientPassword, TlsFiles Certificates) : IStep
 {
+    /// <summary>Whether the Secret has the password and the user of the exporters too.</summary>
+    public bool HasExporter { get; init; }
+
     public int Stage => Stages.Mounted;
 
     public string Description => $"apply Secret {ClusterNames.CredentialsSecret(Cluster.Metadata.Name!)}";
@@ -69,7 +72,8 @@ public sealed record ApplyCredentials(
             operatorPassword ?? context.Passwords.Next(),
             replicationPassword ?? context.Passwords.Next(),
             clients,
-            Certificates);
+            Certificates,
+            HasExporter ? Credentials.Read(live, Credentials.ExporterPasswordKey) ?? context.Passwords.Next() : null);
         return await LiveObjects.ApplyAsync(context.Kubernetes, desired, live, cancellationToken);
     }
 

@@ -2,6 +2,7 @@ using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
+using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
@@ -42,8 +43,9 @@ public static class EnsureObjects
         var waits = new List<Wait>();
         AddCredentials(steps, view);
         AddIfDifferent(steps, view, Services.BuildNodes(cluster), objects.Services);
-        var services = tls.IsOnly ? "tls" : "";
-        AddIfDifferent(steps, view, Services.BuildClient(cluster, tls.IsOnly), objects.Services, services);
+        var allPods = DoExportersEmptyTheService(view);
+        var client = Services.BuildClient(cluster, tls.IsOnly, allPods);
+        AddIfDifferent(steps, view, client, objects.Services, $"{tls.IsOnly} {allPods}");
         if (!tls.MayStart && !view.Observation.WasFormed && objects.StatefulSets.Count == 0)
         {
             // EncryptServers says what is wrong with the certificate. No server starts in the clear meanwhile.
@@ -67,6 +69,13 @@ public static class EnsureObjects
         return new RuleResult([.. steps, .. volumes.Steps], [.. waits, .. volumes.Waits], []);
     }
 
+    /// <summary>
+    /// Whether servers are ready and no pod is. Kubernetes calls no pod ready whose exporter does not run, and new
+    /// clients would find no server at all.
+    /// </summary>
+    static bool DoExportersEmptyTheService(ClusterView view) =>
+        !view.Observation.Pods.Any(pod => pod.IsReady) && view.Members.Any(member => NodeHealth.IsReady(view, member));
+
     /// <summary>Existing passwords stay. The step generates missing ones, as a plan must hold no secret.</summary>
     static void AddCredentials(List<IStep> steps, ClusterView view)
     {
@@ -74,18 +83,24 @@ public static class EnsureObjects
         var live = Find(view.Observation.Objects.Secrets, ClusterNames.CredentialsSecret(cluster.Metadata.Name!));
         var access = AccessState.Of(view);
         var certificates = TlsState.Of(view).Files;
+        var hasExporter = access.Exporter.NeedsPassword;
+        var exporterPassword = Credentials.Read(live, Credentials.ExporterPasswordKey);
         if (access.NeedsPassword
+            || hasExporter != (exporterPassword is not null)
             || Credentials.Read(live, Credentials.OperatorPasswordKey) is not { } operatorPassword
             || Credentials.Read(live, Credentials.ReplicationPasswordKey) is not { } replicationPassword
             || !IsApplied(
                 view,
                 () => Credentials.BuildSecret(
-                    cluster, operatorPassword, replicationPassword, access.File, certificates),
+                    cluster, operatorPassword, replicationPassword, access.File, certificates, exporterPassword),
                 live,
                 $"{access.File.Fingerprint}{certificates}"))
         {
             var hasServers = view.Observation.Pods.Any(pod => !pod.NeverStarted);
-            steps.Add(new ApplyCredentials(cluster, hasServers, access.File, access.NeedsPassword, certificates));
+            steps.Add(new ApplyCredentials(cluster, hasServers, access.File, access.NeedsPassword, certificates)
+            {
+                HasExporter = hasExporter,
+            });
         }
     }
 

@@ -27,7 +27,7 @@ public static class ReplaceMisledReplicas
         var reason = $"{replica} still copies from port {replica.Server.Info.MasterPort}";
         var isDue = view is { IsFormed: true, AllAgreeOnRoles: true, Unreachable.Count: 0 }
             && view.Members.All(member => !member.Pod.IsTerminating)
-            && view.Members.All(member => member.Pod.IsReady || TlsState.CopiesFromWrongPort(member))
+            && view.Members.All(member => member.Pod.IsServerReady || TlsState.CopiesFromWrongPort(member))
             && view.ShortestUptime > Calm
             && view.Observation.At - config.Since > Calm
             && (view.MasterOf(replica.Shard)?.Server.HoldsKeys == true || !replica.Server.HoldsKeys);

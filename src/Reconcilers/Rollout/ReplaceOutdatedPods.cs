@@ -81,7 +81,7 @@ public static class ReplaceOutdatedPods
     static bool HasLasted(ClusterView view, string? stamp) => view.Members.Any(member =>
         RollState.Of(view).Stamps.Of(member.Pod.Pod.Metadata) == stamp
         && view.Observation.At - member.Pod.StartedAt >= Trial
-        && NodeHealth.IsReady(view, member));
+        && NodeHealth.IsWhole(view, member));
 
     /// <summary>
     /// Why the shard is not whole; null where it is. A server may be in sync and never become ready, as with a bad
@@ -93,7 +93,7 @@ public static class ReplaceOutdatedPods
         .FirstOrDefault(reason => reason is not null);
 
     static string? WhyUnready(ClusterView view, ShardRoll shard, Member member) =>
-        !NodeHealth.IsReady(view, member) ? $"{member} is not ready"
+        !NodeHealth.IsWhole(view, member) ? $"{member} is not ready"
         : IsOnTrial(view, shard, member.Pod) ? $"{member} has only just started from the new template"
         : null;
 
@@ -141,7 +141,7 @@ public static class ReplaceOutdatedPods
 
         // Replicas go first, as their end disturbs no client; of these, one that does not work.
         var replica = outdated.Where(member => member.Id != master.Id)
-            .OrderBy(member => NodeHealth.IsReady(view, member))
+            .OrderBy(member => NodeHealth.IsWhole(view, member))
             .ThenByDescending(member => member.Ordinal)
             .FirstOrDefault();
 

@@ -73,7 +73,7 @@ public sealed class RollState
 
     /// <summary>Whether a pod of the template with this stamp works. Others will, too.</summary>
     public bool IsProven(string? stamp) =>
-        RunningFrom(stamp).Any(member => NodeHealth.IsReady(_view, member));
+        RunningFrom(stamp).Any(member => NodeHealth.IsWhole(_view, member));
 
     /// <summary>
     /// Whether a server of the template with this stamp answers. It may not be ready: after an outage of the whole

@@ -85,6 +85,11 @@ public static class RollReason
             reasons.Add($"configuration ({string.Join(", ", directives)})");
         }
 
+        if (DescribeExporter(ExporterSidecar.Of(live), ExporterSidecar.Of(wanted)) is { } exporter)
+        {
+            reasons.Add(exporter);
+        }
+
         if (Restart(live) != Restart(wanted))
         {
             reasons.Add("restart as requested");
@@ -92,6 +97,18 @@ public static class RollReason
 
         return reasons.Count == 0 ? Unknown : string.Join(", ", reasons);
     }
+
+    static string? DescribeExporter(V1Container? before, V1Container? after) => (before, after) switch
+    {
+        (null, null) => null,
+        (null, _) => "exporter added",
+        (_, null) => "exporter removed",
+        _ when before.Image != after.Image => $"exporter image {before.Image} -> {after.Image}",
+        _ when !(before.Ports ?? []).SequenceEqual(after.Ports ?? []) => "exporter port",
+        _ when !IsSame(before.Resources, after.Resources, KubernetesJson.Default.V1ResourceRequirements) =>
+            "exporter resources",
+        _ => null,
+    };
 
     static string? Restart(V1PodTemplateSpec template) =>
         template.Metadata?.Annotations?.GetValueOrDefault(RedisClusterAnnotations.Restart);

@@ -39,7 +39,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             .. doors.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.Names : Array.Empty<string>(),
         ];
         var config = ServerCommands.ConfigGet(directives);
-        var listsUsers = ClientUsers.AreManaged(cluster.Spec, ClientUsers.Read(secret));
+        var listsUsers = ClientUsers.AreManaged(cluster.Spec, ClientUsers.Read(secret))
+            || Credentials.Read(secret, Credentials.ExporterPasswordKey) is not null;
         var servers = new ServerObserver(redis, cluster, doors, credentials, config, listsUsers, cancellationToken);
         var pods = await Task.WhenAll(FindPods(cluster, objects, labelled).Select(servers.AskAsync));
         var notes = objects.StatefulSets.SelectMany(MemberNote.ReadAll).ToList();

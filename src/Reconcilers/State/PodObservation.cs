@@ -55,7 +55,21 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     /// <summary>Whether its readiness probe succeeds, so that clients reach it through the Service.</summary>
     public bool IsReady => Condition("Ready") is { Status: "True" };
 
+    /// <summary>Whether the pod is ready, or would be if its exporter ran.</summary>
+    public bool IsServerReady => IsReady
+        || (Exporter is { Ready: false } && Container is not null && Essential.All(container => container.Ready));
+
     // ---- its containers, as the kubelet reports them
+
+    /// <summary>The container that <c>spec.metrics</c> adds; null without one, or until the kubelet reports.</summary>
+    public V1ContainerStatus? Exporter => ExporterSidecar.IsIn(Pod.Metadata)
+        ? Pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == RedisClusterMetrics.ContainerName)
+        : null;
+
+    /// <summary>All containers but the exporter, which says nothing about the server.</summary>
+    IEnumerable<V1ContainerStatus> Essential => (Pod.Status?.InitContainerStatuses ?? [])
+        .Concat(Pod.Status?.ContainerStatuses ?? [])
+        .Where(container => container.Name != Exporter?.Name);
 
     /// <summary>The server's container; null until the kubelet reports on it.</summary>
     public V1ContainerStatus? Container =>
@@ -108,7 +122,7 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
 
     /// <summary>
     /// What keeps the pod from running, in the words of Kubernetes: it cannot be scheduled, or one of its containers
-    /// does not start. Null if it runs or is on its way.
+    /// other than the exporter does not start. Null if it runs or is on its way.
     /// </summary>
     public PodTrouble? StartProblem =>
         Condition("PodScheduled") is { Status: "False", Reason: "Unschedulable" } unscheduled
@@ -116,7 +130,7 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
             : FindStuckContainer();
 
     PodTrouble? FindStuckContainer() => (
-        from container in (Pod.Status?.InitContainerStatuses ?? []).Concat(Pod.Status?.ContainerStatuses ?? [])
+        from container in Essential
         let reason = container.State?.Waiting?.Reason
         let message = container.State?.Waiting?.Message
         where reason is { Length: > 0 } and not ("ContainerCreating" or "PodInitializing")

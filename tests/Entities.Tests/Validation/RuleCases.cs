@@ -62,7 +62,10 @@ static class RuleCases
         ("user-rules", "orders", """{"users":[{"name":"app","passwordSecrets":[{"name":"x"}],"rules":"off ~*"}]}""", "spec.users[0].rules"),
         ("tls-secret", "orders", """{"tls":{"mode":"Optional"}}""", "spec.tls"),
         ("tls-secret", "orders", """{"tls":{"secretName":"x","certManager":{"name":"ca"}}}""", "spec.tls"),
-        ("reserved-metrics", "orders", """{"metrics":{"enabled":true}}""", "spec.metrics"),
+        ("metrics-port", "orders", """{"metrics":{"enabled":true,"port":6379}}""", "spec.metrics.port"),
+        ("metrics-port", "orders", """{"metrics":{"enabled":true,"port":6381}}""", "spec.metrics.port"),
+        ("metrics-port", "orders", """{"metrics":{"enabled":true,"port":20000}}""", "spec.metrics.port"),
+        ("metrics-port", "orders", """{"metrics":{"enabled":true,"port":29999}}""", "spec.metrics.port"),
         ("reserved-access", "orders", """{"access":{"type":"NodePort"}}""", "spec.access"),
     ];
 
@@ -83,6 +86,12 @@ static class RuleCases
         ("orders", """{"auth":{"enabled":true,"passwordSecret":{"name":"x"},"gracePeriod":"1h30m"}}"""),
         ("orders", """{"users":[{"name":"app","passwordSecrets":[{"name":"x"},{"name":"x","key":"old"}],"rules":"~on:* ~#* &> +@read -get (~y +@write)\n"},{"name":"mydefault","passwordSecrets":[{"name":"x"}]}]}"""),
         ("orders", """{"auth":{"enabled":false},"users":[],"metrics":{"enabled":false},"access":{"type":"Internal"}}"""),
+        ("orders", """{"metrics":{"enabled":true}}"""),
+        ("orders", """{"metrics":{"enabled":false,"port":6379}}"""),
+        ("orders", """{"metrics":{"enabled":true,"port":6378}}"""),
+        ("orders", """{"metrics":{"enabled":true,"port":6382}}"""),
+        ("orders", """{"metrics":{"enabled":true,"port":19999}}"""),
+        ("orders", """{"metrics":{"enabled":true,"port":30000}}"""),
     ];
 
     /// <summary>The spec as people type it: what Kubernetes takes for a pod, and redis.conf for a directive.</summary>

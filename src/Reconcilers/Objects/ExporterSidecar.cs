@@ -1,0 +1,122 @@
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>Adds redis_exporter to a pod template, as <c>spec.metrics</c> asks for.</summary>
+/// <remarks>
+/// The exporter asks its server through a Unix socket. So it needs no certificate, and no change of TLS concerns it. It
+/// mounts nothing else, because the server's other directories hold keys and passwords.
+/// </remarks>
+public static class ExporterSidecar
+{
+    /// <summary>Where the server has this directory, start.sh makes it listen there.</summary>
+    public const string SocketDirectory = $"{RedisConfig.RunDirectory}/exporter";
+
+    /// <summary>Tells the operator's exporter from a container of the same name in <c>spec.podTemplate</c>.</summary>
+    public const string Annotation = $"{ClusterMetadata.AnnotationPrefix}exporter";
+
+    /// <summary>Whether a pod or a template has the exporter.</summary>
+    public static bool IsIn(V1ObjectMeta? metadata) => metadata?.Annotations?.ContainsKey(Annotation) == true;
+
+    /// <summary>The exporter's container; null in a template that has none.</summary>
+    public static V1Container? Of(V1PodTemplateSpec template) => IsIn(template.Metadata)
+        ? template.Spec?.Containers.FirstOrDefault(container => container.Name == RedisClusterMetrics.ContainerName)
+        : null;
+
+    /// <summary>The template with the exporter; the same template where the spec asks for none.</summary>
+    internal static V1PodTemplateSpec AddTo(V1PodTemplateSpec template, RedisCluster cluster)
+    {
+        if (cluster.Spec.Metrics is not { Enabled: true } metrics)
+        {
+            return template;
+        }
+
+        var annotations = new SortedDictionary<string, string>(
+            template.Metadata!.Annotations!.ToDictionary(), StringComparer.Ordinal);
+        annotations[Annotation] = "true";
+        annotations[PodTemplates.EvictableVolumes] += $",{RedisClusterMetrics.VolumeName}";
+
+        var mount = new V1VolumeMount { Name = RedisClusterMetrics.VolumeName, MountPath = SocketDirectory };
+        var volume = new V1Volume
+        {
+            Name = mount.Name,
+            EmptyDir = new V1EmptyDirVolumeSource { Medium = "Memory", SizeLimit = "1Mi" },
+        };
+        var redis = PodTemplates.RedisOf(template)!;
+        var exporter = BuildContainer(cluster, metrics) with
+        {
+            SecurityContext = redis.SecurityContext,
+
+            // A server does not start if it cannot make its socket, so the exporter may not write there.
+            VolumeMounts = [mount with { ReadOnly = true }],
+        };
+        return template with
+        {
+            Metadata = template.Metadata with { Annotations = annotations },
+            Spec = template.Spec! with
+            {
+                // Kubelets start containers in this order: the server runs before the exporter's image is pulled.
+                Containers = [redis with { VolumeMounts = [.. redis.VolumeMounts!, mount] }, exporter],
+                Volumes = [.. template.Spec.Volumes!, volume],
+            },
+        };
+    }
+
+    /// <summary>It has no probes: an exporter that is slow must not take its pod out of the Service.</summary>
+    static V1Container BuildContainer(RedisCluster cluster, RedisClusterMetrics metrics) => new()
+    {
+        Name = RedisClusterMetrics.ContainerName,
+        Image = metrics.EffectiveImage,
+        Env = BuildEnvironment(cluster, metrics),
+        Ports =
+        [
+            new V1ContainerPort { Name = RedisClusterMetrics.PortName, ContainerPort = metrics.Port, Protocol = "TCP" },
+        ],
+        Resources = metrics.Resources ?? DefaultResources(cluster.Spec.Resources),
+        TerminationMessagePolicy = "FallbackToLogsOnError",
+    };
+
+    /// <summary>Variables and not arguments: an exporter ignores a variable that its version does not know.</summary>
+    static V1EnvVar[] BuildEnvironment(RedisCluster cluster, RedisClusterMetrics metrics)
+    {
+        var password = new V1KeySelector
+        {
+            Name = ClusterNames.CredentialsSecret(cluster.Metadata.Name!),
+            Key = Credentials.ExporterPasswordKey,
+        };
+        return
+        [
+            new() { Name = "REDIS_ADDR", Value = $"unix://{SocketDirectory}/redis.sock" },
+            new() { Name = "REDIS_USER", Value = Credentials.ExporterUser },
+
+            // A password from a file is sent to one spelling of the address only. Asked for another spelling through
+            // /scrape, an old exporter would not log in, and would have the rights of the user default.
+            new() { Name = "REDIS_PASSWORD", ValueFrom = new V1EnvVarSource { SecretKeyRef = password } },
+            new() { Name = "REDIS_EXPORTER_WEB_LISTEN_ADDRESS", Value = $":{metrics.Port}" },
+
+            // Its user may not read the configuration, which has the password of replication.
+            new() { Name = "REDIS_EXPORTER_CONFIG_COMMAND", Value = "-" },
+
+            // Through /scrape anybody could choose the server, and since 1.69 the user. Known since 1.83.
+            new() { Name = "REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT", Value = "true" },
+        ];
+    }
+
+    /// <summary>
+    /// Beside a server with a processor limit, the requests equal the limits. Otherwise the pod would lose the class
+    /// Guaranteed and be evicted sooner, or a quota on limits would refuse it.
+    /// </summary>
+    static V1ResourceRequirements DefaultResources(V1ResourceRequirements server) =>
+        server.Limits?.ContainsKey("cpu") == true
+            ? new() { Requests = Amounts("100m", "128Mi"), Limits = Amounts("100m", "128Mi") }
+            : new() { Requests = Amounts("10m", "32Mi"), Limits = Amounts(cpu: null, "128Mi") };
+
+    static SortedDictionary<string, Quantity> Amounts(string? cpu, string memory)
+    {
+        var amounts = new SortedDictionary<string, Quantity>(StringComparer.Ordinal) { ["memory"] = new(memory) };
+        if (cpu is not null)
+        {
+            amounts["cpu"] = new(cpu);
+        }
+
+        return amounts;
+    }
+}

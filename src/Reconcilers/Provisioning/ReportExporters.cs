@@ -1,0 +1,55 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Provisioning;
+
+/// <summary>
+/// Says why an exporter does not run, and which field to correct. Pods of an earlier template are left out: they are
+/// replaced anyway, and the spec no longer says what they run.
+/// </summary>
+public static class ReportExporters
+{
+    public static RuleResult Plan(ClusterView view)
+    {
+        if (view.Spec.Metrics is not { Enabled: true } metrics || InvalidSpec.Of(view).Count > 0)
+        {
+            return RuleResult.Nothing;
+        }
+
+        var refusals =
+            from shard in RollState.Of(view).Shards
+            from pod in shard.Pods
+            where shard.IsCurrent(pod) && pod is { IsTerminating: false, Exporter: not null }
+            let problem = Explain(metrics, pod.Name, pod.Exporter!)
+            where problem is not null
+            select new Refusal("ExporterFailing", $"{problem}, or set spec.metrics.enabled to false");
+        return RuleResult.Of([.. refusals]);
+    }
+
+    /// <summary>Null for an exporter that runs, is on its way, or has ended for the first time.</summary>
+    static string? Explain(RedisClusterMetrics metrics, string pod, V1ContainerStatus exporter)
+    {
+        var image = $"spec.metrics.image is {metrics.EffectiveImage}";
+        return exporter switch
+        {
+            { State.Terminated: { } end, RestartCount: > 0 } => ExplainEnd(end),
+            { State.Waiting.Reason: "CrashLoopBackOff", LastState.Terminated: { } end } => ExplainEnd(end),
+            { State.Waiting: { Reason: not (null or "" or "ContainerCreating" or "PodInitializing") } waiting } =>
+                $"{image}, and the exporter of {pod} does not start ({waiting.Reason}: {waiting.Message}): "
+                + "correct the image or spec.imagePullSecrets",
+            _ => null,
+        };
+
+        string ExplainEnd(V1ContainerStateTerminated end) => end.Reason == "OOMKilled"
+            ? $"spec.metrics.resources.limits.memory is {MemoryLimit(metrics)}, "
+                + $"and the exporter of {pod} runs out of memory: raise it"
+            : $"{image}, and the exporter of {pod} keeps ending with exit code {end.ExitCode}: "
+                + $"see why with kubectl logs {pod} -c {exporter.Name} --previous and correct the image";
+    }
+
+    static string MemoryLimit(RedisClusterMetrics metrics) =>
+        metrics.Resources?.Limits is { } limits && limits.TryGetValue("memory", out var limit)
+            ? limit.ToString()
+            : "not set";
+}
