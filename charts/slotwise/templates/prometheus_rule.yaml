@@ -1,6 +1,6 @@
 {{- $monitoring := .Values.monitoring | default dict }}
 {{- /* Without metrics, the rules would only say that the operator is down. */}}
-{{- $hasMetrics := or (dig "enabled" true (.Values.metrics | default dict)) (eq (toString $monitoring.prometheusRule) "true") }}
+{{- $hasMetrics := or (include "slotwise.servesMetrics" .) (eq (toString $monitoring.prometheusRule) "true") }}
 {{- if and $hasMetrics (include "slotwise.monitors" (list . "prometheusRule" "PrometheusRule")) }}
 {{- $file := .Files.Get "monitoring/rules.yaml" }}
 {{- with $monitoring.runbookUrl }}

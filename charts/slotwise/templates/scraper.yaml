@@ -2,9 +2,8 @@
 An account that may only read metrics. Prometheus cannot verify the operator's certificate, so it should not send its own token.
 Many a Prometheus also refuses a ServiceMonitor that names a token file.
 */}}
-{{- $metrics := .Values.metrics | default dict }}
 {{- $isWanted := or (include "slotwise.monitors" (list . "serviceMonitor" "ServiceMonitor")) (dig "scraperToken" false (.Values.monitoring | default dict)) }}
-{{- if and $isWanted (dig "enabled" true $metrics) (dig "authentication" true $metrics) }}
+{{- if and $isWanted (include "slotwise.protectsMetrics" .) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,10 +1,9 @@
 {{- $monitoring := .Values.monitoring | default dict }}
-{{- $metrics := .Values.metrics | default dict }}
 {{- $isWanted := include "slotwise.monitors" (list . "serviceMonitor" "ServiceMonitor") }}
-{{- if and (eq (toString $monitoring.serviceMonitor) "true") (not (dig "enabled" true $metrics)) }}
+{{- if and (eq (toString $monitoring.serviceMonitor) "true") (not (include "slotwise.servesMetrics" .)) }}
 {{- fail "monitoring.serviceMonitor is true, but metrics.enabled is false: set monitoring.serviceMonitor to auto, or metrics.enabled to true" }}
 {{- end }}
-{{- if and $isWanted (dig "enabled" true $metrics) }}
+{{- if and $isWanted (include "slotwise.servesMetrics" .) }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -23,7 +22,7 @@ spec:
       interval: {{ dig "interval" "30s" $monitoring }}
       # A cluster's series name its namespace, not the operator's.
       honorLabels: true
-      {{- if dig "authentication" true $metrics }}
+      {{- if include "slotwise.protectsMetrics" . }}
       scheme: https
       # The operator signs its certificate itself.
       tlsConfig:

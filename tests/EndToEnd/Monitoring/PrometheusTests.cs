@@ -112,7 +112,7 @@ public sealed class PrometheusTests(KubernetesFixture kubernetes) : EndToEndTest
         pod["status"] = new JsonObject { ["podIP"] = "127.0.0.1" };
         pod["spec"]!["containers"]![0]!["ports"]!.AsArray().Single(found => (string?)found!["name"] == "metrics")!["containerPort"] = port;
         _operators.Add(pod);
-        var program = await _ns.StartOperatorAsync("--metrics-port", $"{port}");
+        var program = await _ns.StartOperatorAsync(new() { ["SLOTWISE_METRICS_PORT"] = $"{port}" });
         await DiscoverAsync();
         await WaitForAsync($"slotwise_leader{{pod='{pod["metadata"]!["name"]}'}} == 1");
         return (program, port);
