@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Slotwise.Entities;
 
 /// <summary>An exporter of metrics beside every server.</summary>
@@ -33,8 +31,4 @@ public sealed record RedisClusterMetrics
     /// requests and its limits are 100m and 128Mi, so that a Guaranteed pod stays one.
     /// </summary>
     public V1ResourceRequirements? Resources { get; init; }
-
-    /// <summary><see cref="Image"/>, or its default.</summary>
-    [JsonIgnore]
-    public string EffectiveImage => Image ?? DefaultImage;
 }

@@ -19,11 +19,14 @@ public sealed record ExporterAccess(IReadOnlyList<AclUser> Users, IReadOnlyList<
             return new(Credentials.ExporterUsers(password), [], NeedsPassword: true);
         }
 
-        // Servers are asked for their users while the password is there, so it stays until they have lost the user.
-        var isLeft = password is not null && view.Members.Any(member =>
-            member.Server.Users?.Any(user => user.Name == Credentials.ExporterUser) == true);
+        // Servers are asked for their users while the password is there, so it stays until all have lost the user. The
+        // last pod of the update is still starting by then, from a file that has it.
+        var isLeft = password is not null && (view.Unreachable.Count > 0 || view.Members.Any(HasUser));
         return new([], isLeft ? [Credentials.ExporterUser] : [], isLeft);
     }
+
+    static bool HasUser(Member member) =>
+        member.Server.Users?.Any(user => user.Name == Credentials.ExporterUser) == true;
 
     static bool HasExporters(ClusterView view) =>
         view.Spec.Metrics is { Enabled: true }

@@ -64,7 +64,7 @@ public static class ExporterSidecar
     static V1Container BuildContainer(RedisCluster cluster, RedisClusterMetrics metrics) => new()
     {
         Name = RedisClusterMetrics.ContainerName,
-        Image = metrics.EffectiveImage,
+        Image = metrics.Image ?? RedisClusterMetrics.DefaultImage,
         Env = BuildEnvironment(cluster, metrics),
         Ports =
         [

@@ -12,7 +12,7 @@ public static class ReportExporters
 {
     public static RuleResult Plan(ClusterView view)
     {
-        if (view.Spec.Metrics is not { Enabled: true } metrics || InvalidSpec.Of(view).Count > 0)
+        if (view.Spec.Metrics is not { Enabled: true } || InvalidSpec.Of(view).Count > 0)
         {
             return RuleResult.Nothing;
         }
@@ -21,16 +21,16 @@ public static class ReportExporters
             from shard in RollState.Of(view).Shards
             from pod in shard.Pods
             where shard.IsCurrent(pod) && pod is { IsTerminating: false, Exporter: not null }
-            let problem = Explain(metrics, pod.Name, pod.Exporter!)
+            let problem = Explain(ExporterSidecar.Of(shard.Template)!, pod.Name, pod.Exporter!)
             where problem is not null
             select new Refusal("ExporterFailing", $"{problem}, or set spec.metrics.enabled to false");
         return RuleResult.Of([.. refusals]);
     }
 
     /// <summary>Null for an exporter that runs, is on its way, or has ended for the first time.</summary>
-    static string? Explain(RedisClusterMetrics metrics, string pod, V1ContainerStatus exporter)
+    static string? Explain(V1Container wanted, string pod, V1ContainerStatus exporter)
     {
-        var image = $"spec.metrics.image is {metrics.EffectiveImage}";
+        var image = $"spec.metrics.image is {wanted.Image}";
         return exporter switch
         {
             { State.Terminated: { } end, RestartCount: > 0 } => ExplainEnd(end),
@@ -42,14 +42,14 @@ public static class ReportExporters
         };
 
         string ExplainEnd(V1ContainerStateTerminated end) => end.Reason == "OOMKilled"
-            ? $"spec.metrics.resources.limits.memory is {MemoryLimit(metrics)}, "
+            ? $"spec.metrics.resources.limits.memory is {MemoryLimit(wanted)}, "
                 + $"and the exporter of {pod} runs out of memory: raise it"
             : $"{image}, and the exporter of {pod} keeps ending with exit code {end.ExitCode}: "
                 + $"see why with kubectl logs {pod} -c {exporter.Name} --previous and correct the image";
     }
 
-    static string MemoryLimit(RedisClusterMetrics metrics) =>
-        metrics.Resources?.Limits is { } limits && limits.TryGetValue("memory", out var limit)
+    static string MemoryLimit(V1Container wanted) =>
+        wanted.Resources?.Limits is { } limits && limits.TryGetValue("memory", out var limit)
             ? limit.ToString()
             : "not set";
 }

@@ -19,13 +19,14 @@ public sealed class GoldenTests
 
     [Theory]
     [MemberData(nameof(Cases))]
+    [InlineData("metrics")]
     public void Objects_are_as_they_were(string name)
     {
         var cluster = Cluster(name);
         IKubernetesObject[] objects =
         [
-            Credentials.BuildSecret(cluster, "operator-password", "replication-password"),
-            ConfigMaps.Build(cluster),
+            Credentials.BuildSecret(cluster, "operator-password", "replication-password", exporterPassword: name == "metrics" ? "exporter-password" : null),
+            .. name == "metrics" ? [] : (IKubernetesObject[])[ConfigMaps.Build(cluster)],
             Services.BuildNodes(cluster),
             Services.BuildClient(cluster),
             Policies.BuildNetworkPolicy(cluster),
@@ -101,8 +102,8 @@ public sealed class GoldenTests
             },
             Spec = new RedisClusterSpec { Shards = 3, Image = "docker.io/library/redis:7.2" },
         };
-        return name == "plain"
-            ? cluster
+        return name == "plain" ? cluster
+            : name == "metrics" ? cluster with { Spec = cluster.Spec with { Metrics = new RedisClusterMetrics { Enabled = true } } }
             : cluster with
             {
                 Spec = cluster.Spec with

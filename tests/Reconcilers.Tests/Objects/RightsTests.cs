@@ -17,6 +17,7 @@ public sealed class RightsTests : IDisposable
 
     static readonly RedisCredentials Operator = new(Credentials.OperatorUser, "password-of-the-operator");
     static readonly RedisCredentials Replication = new(Credentials.ReplicationUser, "password-of-the-replicas");
+    static readonly RedisCredentials Exporter = new(Credentials.ExporterUser, "password-of-the-exporters");
     static readonly SlotSet Some = SlotSet.FromRange(0, 300);
 
     readonly string _file = Path.GetTempFileName();
@@ -80,6 +81,25 @@ public sealed class RightsTests : IDisposable
         }
     }
 
+    [Theory]
+    [MemberData(nameof(MovingCluster.Servers), MemberType = typeof(MovingCluster))]
+    public async Task The_exporter_may_read_figures_and_nothing_else(string product, string version)
+    {
+        await using var cluster = await StartAsync(product, version);
+        string[] allowed = ["INFO ALL", "CLUSTER INFO", "LATENCY LATEST", "LATENCY HISTOGRAM", "SLOWLOG LEN", "CLIENT SETNAME redis_exporter"];
+        string[] refused =
+        [
+            "GET a", "SET a b", "SCAN 0", "RANDOMKEY", "CLUSTER GETKEYSINSLOT 0 1", "EVAL return 0", "SUBSCRIBE a", "MONITOR", "SYNC",
+            "CONFIG GET *", "ACL LIST", "SLOWLOG GET", "CLIENT LIST", "SLOWLOG RESET", "LATENCY RESET", "CLIENT PAUSE 1", "CLUSTER FAILOVER",
+        ];
+        await using var server = await cluster.ConnectAsync(0, Exporter);
+
+        var replies = await server.ExecuteAsync([.. allowed.Concat(refused).Select(line => new RedisCommand([.. line.Split(' ')]))]);
+
+        Assert.All(replies.Take(allowed.Length), reply => Assert.False(reply.IsError, reply.ErrorText));
+        Assert.All(replies.Skip(allowed.Length), reply => Assert.Equal("NOPERM", reply.ErrorCode));
+    }
+
     /// <summary>Otherwise the operator would set the user again in every pass.</summary>
     [Theory]
     [MemberData(nameof(MovingCluster.Servers), MemberType = typeof(MovingCluster))]
@@ -92,6 +112,7 @@ public sealed class RightsTests : IDisposable
             new("app", password, "~orders:* %R~shared:* &news:* +@read +@write -keys (~queue:* +@list)"),
             new(AclUser.Default, password, AclUser.AllRules),
             .. Credentials.OwnUsers(Operator.Password, Replication.Password),
+            .. Credentials.ExporterUsers(Exporter.Password),
         ];
         foreach (var user in users)
         {
@@ -202,7 +223,7 @@ public sealed class RightsTests : IDisposable
             Metadata = new V1ObjectMeta { Name = "orders", NamespaceProperty = "default" },
             Spec = new RedisClusterSpec { Shards = 3, Image = "redis:7.0" },
         };
-        var secret = Credentials.BuildSecret(cluster, Operator.Password, Replication.Password);
+        var secret = Credentials.BuildSecret(cluster, Operator.Password, Replication.Password, exporterPassword: Exporter.Password);
         await File.WriteAllTextAsync(_file, Encoding.UTF8.GetString(secret.Data![Credentials.AclFileKey]));
         return await MovingCluster.StartAsync(product, version, 2, ["--aclfile", _file, .. arguments]);
     }

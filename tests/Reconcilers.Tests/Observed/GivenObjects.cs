@@ -96,7 +96,7 @@ sealed class GivenObjects(RedisCluster cluster)
     }
 
     /// <summary>The object as the API server has it after it was applied.</summary>
-    static T Live<T>(T desired)
+    public static T Live<T>(T desired)
         where T : class, IKubernetesObject<T>
     {
         var live = JsonSerializer.SerializeToNode(ObjectApplier.Stamp(desired), T.JsonTypeInfo)!;

@@ -1,0 +1,16 @@
+# redis_exporter beside every server. Prometheus scrapes the pods' port named metrics.
+apiVersion: redis.slotwise.dev/v1beta1
+kind: RedisCluster
+metadata:
+  name: sessions
+spec:
+  shards: 3
+  replicasPerShard: 1
+  image: redis:7.0
+  auth:
+    enabled: true
+  resources:
+    limits:
+      memory: 512Mi
+  metrics:
+    enabled: true
