@@ -21,12 +21,12 @@ public sealed record ExporterAccess(IReadOnlyList<AclUser> Users, IReadOnlyList<
 
         // Servers are asked for their users while the password is there, so it stays until all have lost the user. The
         // last pod of the update is still starting by then, from a file that has it.
-        var isLeft = password is not null && (view.Unreachable.Count > 0 || view.Members.Any(HasUser));
+        var isLeft = password is not null && (view.Unreachable.Count > 0 || view.Observation.Pods.Any(MayHaveUser));
         return new([], isLeft ? [Credentials.ExporterUser] : [], isLeft);
     }
 
-    static bool HasUser(Member member) =>
-        member.Server.Users?.Any(user => user.Name == Credentials.ExporterUser) == true;
+    static bool MayHaveUser(PodObservation pod) =>
+        pod.Server is null || pod.Server.Users?.Any(user => user.Name == Credentials.ExporterUser) == true;
 
     static bool HasExporters(ClusterView view) =>
         view.Spec.Metrics is { Enabled: true }

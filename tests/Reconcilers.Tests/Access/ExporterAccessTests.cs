@@ -36,7 +36,11 @@ public sealed class ExporterAccessTests
             ServersHave(Removed().StatefulSet(2, _ => Exporting().Build().StatefulSet(2)), User)
         },
         { "the last exporter is gone", ServersHave(Removed(), User), "deletes slotwise-exporter on 6 servers" },
-        { "a server that may have the user is starting", Removed().Silent("orders-2-0") },
+        { "the last pod is not there yet", Removed().Server("orders-2-1", pod => pod.Exists = false) },
+        {
+            "the last pod has not started yet",
+            Removed().Silent("orders-2-1").Server("orders-2-1", pod => pod.Container = new() { Name = ClusterNames.RedisContainer })
+        },
         { "no server has the user any more", ServersHave(Removed(), ByHand), RemovesPassword },
     };
 
