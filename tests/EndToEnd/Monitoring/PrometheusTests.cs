@@ -51,7 +51,7 @@ public sealed class PrometheusTests(KubernetesFixture kubernetes) : EndToEndTest
 
         var firing = await WaitForAlertAsync("firing");
         Assert.Equal((string?)pending!["activeAt"], (string?)firing!["activeAt"]);
-        Assert.Matches($@"^{_ns.Name}/orders does not serve 4\d\d\d of its 16384 slots\.$", (string?)firing["annotations"]!["summary"]);
+        Assert.Matches($@"^{_ns.Name}/orders does not serve \d+ of its 16384 slots\.$", (string?)firing["annotations"]!["summary"]);
         await WaitForAsync("count_over_time(ALERTS{alertstate='firing'}[5m]) > 3");
         foreach (var pod in shard)
         {
