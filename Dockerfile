@@ -22,6 +22,6 @@ LABEL org.opencontainers.image.title="slotwise" \
       org.opencontainers.image.licenses="MIT"
 COPY --from=build /program /program
 USER $APP_UID
-EXPOSE 8081
+EXPOSE 8081 8443
 ENTRYPOINT ["/program/slotwise"]
 CMD ["run"]

@@ -31,7 +31,7 @@ built=$(mktemp -d)
 trap 'rm -rf "$built"' EXIT
 build/program.sh "$built/program" 5>&-
 layer -C "$built" -cf "$built/program.tar" program
-settings='"Entrypoint":["/program/slotwise"],"Cmd":["run"],"User":"1654","ExposedPorts":{"8081/tcp":{}}'
+settings='"Entrypoint":["/program/slotwise"],"Cmd":["run"],"User":"1654","ExposedPorts":{"8081/tcp":{},"8443/tcp":{}}'
 archive "$image" "$settings" "$libraries" "$built/program.tar" > "$file.new"
 mv "$file.new" "$file"
 mv "$built/program" "$file.program"
