@@ -2,7 +2,8 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-metrics
+  {{- /* Unlike a release, a Service may have no dot in its name, and no digit first. */}}
+  name: {{ regexReplaceAll "^([0-9])" (replace "." "-" .Release.Name) "r${1}" }}-metrics
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "slotwise.labels" . | nindent 4 }}

@@ -12,8 +12,8 @@ namespace Slotwise.Operator.Hosting;
 /// <summary>A port on which the operator answers HTTP.</summary>
 static class HttpPort
 {
-    /// <summary>Far more than probes and scrapers open. Each takes memory, of which the pod has little.</summary>
-    const int MaxConnections = 100;
+    /// <summary>Far more than scrapers open. Each takes memory, of which the pod has little. The port of the probes has no limit: who filled it could have the pod restarted.</summary>
+    const int MaxTlsConnections = 100;
 
     /// <summary>Serves until disposed.</summary>
     /// <param name="port">Where, on all addresses.</param>
@@ -27,7 +27,7 @@ static class HttpPort
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxConcurrentConnections = MaxConnections;
+            kestrel.Limits.MaxConcurrentConnections = certificate is null ? null : MaxTlsConnections;
             kestrel.ListenAnyIP(port, listen =>
             {
                 listen.Protocols = HttpProtocols.Http1;

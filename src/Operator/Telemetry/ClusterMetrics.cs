@@ -8,17 +8,29 @@ namespace Slotwise.Operator.Telemetry;
 /// <summary>The figures of all clusters as metrics. A cluster's series end with it.</summary>
 /// <remarks>
 /// OpenTelemetry sets aside a fixed number of places for each metric, and never frees the place of a series that has ended. So the instruments are made anew
-/// whenever their spare places are used up. Memory follows the size of the fleet, and no cluster is left out, however many came and went.
+/// when their spare places run low. Memory follows the size of the fleet, and no cluster is left out, however many came and went. That happens as a collection
+/// begins, because only a collection frees the former instruments.
 /// </remarks>
-sealed class ClusterMetrics(TimeProvider time) : IFigureStore, IDisposable
+sealed class ClusterMetrics : IFigureStore, IDisposable
 {
-    const int LeastSpare = 32;
+    /// <summary>For clusters that appear during a collection.</summary>
+    const int LeastSpare = 16;
 
     readonly ConcurrentDictionary<NamespacedName, ClusterFigures> _clusters = [];
     readonly Lock _gate = new();
+    readonly Meter _fleet = new("Slotwise.Fleet");
+    readonly TimeProvider _time;
     Meter? _meter;
     Dictionary<string, int> _places = [];
     int _spare;
+
+    public ClusterMetrics(TimeProvider time)
+    {
+        _time = time;
+
+        // Instruments are asked in the order in which they were made, so this one comes before those of the clusters.
+        _fleet.CreateObservableGauge("slotwise.clusters", BeginCollection, null, "RedisClusters that this process looks after.");
+    }
 
     /// <summary>How many series an instrument needs room for; null if it is none of these.</summary>
     public int? PlacesFor(Instrument instrument) => _places.TryGetValue(instrument.Name, out var places) ? places : null;
@@ -32,23 +44,36 @@ sealed class ClusterMetrics(TimeProvider time) : IFigureStore, IDisposable
             var known = Find(cluster)?.Shards ?? [];
             _clusters[cluster] = figures;
             _spare -= figures.Shards.Count(shard => !known.Any(other => other.Index == shard.Index));
-            if (_spare < 0)
-            {
-                Renew();
-            }
         }
     }
 
     public void Forget(NamespacedName cluster) => _clusters.TryRemove(cluster, out _);
 
-    public void Dispose() => _meter?.Dispose();
+    public void Dispose()
+    {
+        _fleet.Dispose();
+        _meter?.Dispose();
+    }
+
+    int BeginCollection()
+    {
+        lock (_gate)
+        {
+            if (_spare < LeastSpare)
+            {
+                Renew();
+            }
+
+            return _clusters.Count;
+        }
+    }
 
     /// <summary>A new cluster brings at least one new shard, so spare shards bound both.</summary>
     void Renew()
     {
         var clusters = _clusters.Count;
         var shards = _clusters.Sum(cluster => cluster.Value.Shards.Count);
-        _spare = Math.Max(LeastSpare, clusters / 4);
+        _spare = (2 * LeastSpare) + (clusters / 8);
         _places = ClusterSeries.All.ToDictionary(series => series.Name, series => series.Width * ((series.IsByShard ? shards : clusters) + _spare));
         _meter?.Dispose();
         _meter = new Meter("Slotwise.Clusters");
@@ -62,7 +87,7 @@ sealed class ClusterMetrics(TimeProvider time) : IFigureStore, IDisposable
 
     IEnumerable<Measurement<long>> Measure(ClusterSeries series)
     {
-        var now = time.GetUtcNow();
+        var now = _time.GetUtcNow();
         foreach (var (name, figures) in _clusters)
         {
             KeyValuePair<string, object?> ns = new("namespace", name.Namespace), cluster = new("rediscluster", name.Name);

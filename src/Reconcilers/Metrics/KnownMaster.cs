@@ -36,7 +36,7 @@ public sealed record KnownMaster(string Pod, string PodUid, int Restarts, NodeId
             // A hook hands over and its pod may be gone before the next pass.
             null or { IsTerminating: true } => isFailed ? MasterChange.PodDeleted : MasterChange.Handover,
             var pod when pod.IsRefused || pod.Restarts > Restarts || pod.HasEnded => MasterChange.ProcessEnded,
-            var pod => isFailed || pod.Server is null ? MasterChange.Unreachable : MasterChange.Handover,
+            _ => isFailed ? MasterChange.Unreachable : MasterChange.Handover,
         };
     }
 

@@ -23,9 +23,13 @@ public static class ReportExporters
             where shard.IsCurrent(pod) && pod is { IsTerminating: false, Exporter: not null }
             let problem = Explain(ExporterSidecar.Of(shard.Template)!, pod.Name, pod.Exporter!)
             where problem is not null
-            select new Refusal("ExporterFailing", $"{problem}, or set spec.metrics.enabled to false");
+            select new Refusal("ExporterFailing", $"{problem}, or set spec.metrics.enabled to false{Warn(pod)}");
         return RuleResult.Of([.. refusals]);
     }
+
+    /// <summary>Kubernetes evicts a pod with a container that has never started, whatever its budget says.</summary>
+    static string Warn(PodObservation pod) =>
+        pod.Pod.Status?.Phase == "Pending" ? "; until then no disruption budget protects the pod from a drain" : "";
 
     /// <summary>Null for an exporter that runs, is on its way, or has ended for the first time.</summary>
     static string? Explain(V1Container wanted, string pod, V1ContainerStatus exporter)

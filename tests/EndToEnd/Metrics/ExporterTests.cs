@@ -76,7 +76,7 @@ public sealed class ExporterTests(KubernetesFixture kubernetes) : EndToEndTest(k
     {
         var cluster = await CreateAsync() with { IsSecured = true, Image = "docker.io/valkey/valkey:9.1" };
         await cluster.ApplyAsync(1, 1, $"metrics: {{enabled: true, port: 9200, image: '{BadImage}'}}", "podTemplate: {spec: {securityContext: {runAsUser: 1234}}}");
-        await cluster.WaitForConditionAsync("Stalled", "ExporterFailing");
+        await cluster.WaitForConditionAsync("Stalled", "ExporterFailing", "no disruption budget protects");
         await cluster.WaitUntilReadyAsync();
         await EventuallyAsync("the Service leads to the servers", async () =>
             await Kubernetes.ReadAsync($"/apis/discovery.k8s.io/v1/namespaces/{cluster.Namespace}/endpointslices?labelSelector=kubernetes.io/service-name={cluster.Name}") is var slices
@@ -115,11 +115,28 @@ public sealed class ExporterTests(KubernetesFixture kubernetes) : EndToEndTest(k
     /// <summary>Every exporter reaches its server, and together they count every key twice: at a master and at its replica.</summary>
     static Task AssertScrapedAsync(TestCluster cluster, int port = 9121) => EventuallyAsync("the exporters report all keys", async () =>
     {
-        var pages = await Task.WhenAll((await cluster.AddressesAsync()).Select(address => Scraper.GetStringAsync($"http://{address}:{port}/metrics")));
-        Assert.All(pages, page => Assert.Contains("\nredis_up 1\n", page, StringComparison.Ordinal));
+        var pages = await Task.WhenAll((await cluster.AddressesAsync()).Select(ScrapeAsync));
+        if (pages.FirstOrDefault(page => !page.Contains("\nredis_up 1\n", StringComparison.Ordinal)) is { } down)
+        {
+            return down;
+        }
+
         Assert.All(pages, page => Assert.True(Figure(page, "redis_memory_used_bytes") > 100_000 && Figure(page, "redis_cluster_slots_assigned") == 16384, page));
         var keys = pages.Sum(page => Figure(page, "redis_db_keys{db=\"db0\"}"));
         return keys == Keys * 2 ? null : $"{keys} keys";
+
+        // An exporter has no readiness probe, so its pod may be ready before it listens.
+        async Task<string> ScrapeAsync(string address)
+        {
+            try
+            {
+                return await Scraper.GetStringAsync($"http://{address}:{port}/metrics");
+            }
+            catch (HttpRequestException error)
+            {
+                return error.Message;
+            }
+        }
 
         static double Figure(string page, string series) =>
             page.Split('\n').Where(line => line.StartsWith($"{series} ", StringComparison.Ordinal)).Sum(line => double.Parse(line[series.Length..], CultureInfo.InvariantCulture));

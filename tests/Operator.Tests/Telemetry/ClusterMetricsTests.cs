@@ -62,16 +62,16 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
     [Fact]
     public async Task Series_end_with_their_cluster_and_no_later_one_is_left_out()
     {
-        const int Each = 300;
-        for (var round = 0; round < 8; round++)
+        // More rounds with new instruments than OpenTelemetry has places for instruments.
+        foreach (var (round, count) in ((int[])[1, 1000, 5, 5, .. Enumerable.Repeat(20, 70), 1000]).Index())
         {
-            var names = Enumerable.Range(0, Each).Select(number => new NamespacedName($"round-{round}", $"c{number}")).ToList();
+            var names = Enumerable.Range(0, count).Select(number => new NamespacedName($"round-{round}", $"c{number}")).ToList();
             names.ForEach(name => _telemetry.Clusters.Keep(name, Figures));
 
             var lines = await ClusterLinesAsync();
 
-            Assert.Equal(20 * Each, lines.Distinct().Count());
-            Assert.Equal(20 * Each, lines.Count);
+            Assert.Equal(20 * count, lines.Distinct().Count());
+            Assert.Equal(20 * count, lines.Count);
             Assert.All(lines, line => Assert.Contains($"namespace=\"round-{round}\"", line, StringComparison.Ordinal));
             names.ForEach(_telemetry.Clusters.Forget);
         }

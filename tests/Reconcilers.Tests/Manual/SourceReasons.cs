@@ -33,7 +33,7 @@ static partial class SourceReasons
         ("RedisClusterController.cs", ["Start", "Reconcile", "Report"]),
         ("RedisPod.cs", ["OnRootMismatch", "RuntimeDefault", "FallbackToLogsOnError", "Memory"]),
         ("ReplaceStatefulSet.cs", ["Orphan"]),
-        ("ReportExporters.cs", ["CrashLoopBackOff", "ContainerCreating", "PodInitializing"]),
+        ("ReportExporters.cs", ["Pending", "CrashLoopBackOff", "ContainerCreating", "PodInitializing"]),
         ("RequestCertificate.cs", ["Ready", "False"]),
         ("ServerObserver.cs", ["CrashLoopBackOff"]),
         ("ServerVersion.cs", ["Redis", "Valkey"]),

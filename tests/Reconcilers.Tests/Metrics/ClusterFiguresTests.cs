@@ -25,7 +25,8 @@ public sealed class ClusterFiguresTests
         ["the process came back empty first"] =
             ([Healthy().Server(Old, Restarted), Swapped().Server(Old, Restarted)], MasterChange.ProcessEnded),
         ["the pod was deleted by force"] = ([Healthy().Server(Old, Gone), Swapped().Server(Old, Gone)], MasterChange.PodDeleted),
-        ["the master hangs"] = ([Swapped().Silent(Old)], MasterChange.Unreachable),
+        ["the master hangs"] = ([Healthy().Silent(Old), Swapped().Silent(Old)], MasterChange.Unreachable),
+        ["the master handed over and is late once"] = ([Swapped().Silent(Old)], MasterChange.Handover),
         ["the master hung and is back as a replica"] = ([Healthy().Silent(Old), Swapped()], MasterChange.Unreachable),
         ["only the other nodes lost the master"] = ([Swapped().Server(Old, server => server.HasFailed = true)], MasterChange.Unreachable),
         ["the master hung and went on"] = ([Healthy().Silent(Old), Healthy()], null),
