@@ -30,22 +30,30 @@ public static class ReportExporters
     /// <summary>Null for an exporter that runs, is on its way, or has ended for the first time.</summary>
     static string? Explain(V1Container wanted, string pod, V1ContainerStatus exporter)
     {
-        var image = $"spec.metrics.image is {wanted.Image}";
-        return exporter switch
+        var end = exporter switch
         {
-            { State.Terminated: { } end, RestartCount: > 0 } => ExplainEnd(end),
-            { State.Waiting.Reason: "CrashLoopBackOff", LastState.Terminated: { } end } => ExplainEnd(end),
-            { State.Waiting: { Reason: not (null or "" or "ContainerCreating" or "PodInitializing") } waiting } =>
-                $"{image}, and the exporter of {pod} does not start ({waiting.Reason}: {waiting.Message}): "
-                + "correct the image or spec.imagePullSecrets",
+            { State.Terminated: { } now, RestartCount: > 0 } => now,
+            { State.Waiting.Reason: "CrashLoopBackOff" } => exporter.LastState?.Terminated,
             _ => null,
         };
+        var waiting = exporter.State?.Waiting;
+        if (end is null && waiting?.Reason is null or "" or "ContainerCreating" or "PodInitializing")
+        {
+            return null;
+        }
 
-        string ExplainEnd(V1ContainerStateTerminated end) => end.Reason == "OOMKilled"
-            ? $"spec.metrics.resources.limits.memory is {MemoryLimit(wanted)}, "
-                + $"and the exporter of {pod} runs out of memory: raise it"
-            : $"{image}, and the exporter of {pod} keeps ending with exit code {end.ExitCode}: "
-                + $"see why with kubectl logs {pod} -c {exporter.Name} --previous and correct the image";
+        // With a very low limit the runtime cannot even start it, and says so only in words.
+        var words = end?.Message ?? waiting?.Message ?? "";
+        if (end?.Reason == "OOMKilled" || words.Contains("memory limit", StringComparison.Ordinal))
+        {
+            return $"spec.metrics.resources.limits.memory is {MemoryLimit(wanted)}, "
+                + $"and the exporter of {pod} runs out of memory: raise it";
+        }
+
+        return $"spec.metrics.image is {wanted.Image}, and the exporter of {pod} " + (end is null
+            ? $"does not start ({waiting!.Reason}: {words}): correct the image or spec.imagePullSecrets"
+            : $"keeps ending with exit code {end.ExitCode}: "
+                + $"see why with kubectl logs {pod} -c {exporter.Name} --previous and correct the image");
     }
 
     static string MemoryLimit(V1Container wanted) =>

@@ -24,10 +24,10 @@ static class GivenExporters
         return observation with { Objects = observation.Objects with { Secrets = [GivenObjects.Live(secret)] } };
     });
 
-    public static V1ContainerStatus Waiting(string reason) => new()
+    public static V1ContainerStatus Waiting(string reason, string message = "the kubelet's words") => new()
     {
         Name = RedisClusterMetrics.ContainerName,
-        State = new V1ContainerState { Waiting = new V1ContainerStateWaiting(reason, "the kubelet's words") },
+        State = new V1ContainerState { Waiting = new V1ContainerStateWaiting(reason, message) },
     };
 
     public static V1ContainerStatus Crashing(string reason, int exitCode) => Waiting("CrashLoopBackOff") with

@@ -15,6 +15,7 @@ public sealed class ReportExportersTests
     const string Pod = "orders-1-1";
     const string Image = $"spec.metrics.image is {RedisClusterMetrics.DefaultImage}, and the exporter of {Pod}";
     const string OrDisable = ", or set spec.metrics.enabled to false";
+    const string LacksMemory = $"spec.metrics.resources.limits.memory is 128Mi, and the exporter of {Pod} runs out of memory: raise it{OrDisable}";
     const string Ends = $"{Image} keeps ending with exit code 2: see why with kubectl logs {Pod} -c exporter --previous and correct the image{OrDisable}";
 
     static readonly V1ContainerStatus Ended = new()
@@ -35,10 +36,11 @@ public sealed class ReportExportersTests
             Exporting().ExporterIs(NoImage, Pod),
             $"{Image} does not start (ImagePullBackOff: the kubelet's words): correct the image or spec.imagePullSecrets{OrDisable}"
         },
+        { "it runs out of memory", Exporting().ExporterIs(Crashing("OOMKilled", 137), Pod), LacksMemory },
         {
-            "it runs out of memory",
-            Exporting().ExporterIs(Crashing("OOMKilled", 137), Pod),
-            $"spec.metrics.resources.limits.memory is 128Mi, and the exporter of {Pod} runs out of memory: raise it{OrDisable}"
+            "it has too little memory to start",
+            Exporting().ExporterIs(Waiting("RunContainerError", "runc create failed: unable to set memory limit to 2097152"), Pod),
+            LacksMemory
         },
         { "its pod is being deleted", Exporting().Server(Pod, pod => pod.IsTerminating = true).ExporterIs(Crashing("Error", 2), Pod) },
         { "the spec has another image already", Exporting().Wants(OtherImage).ExporterIs(NoImage, Pod) },
