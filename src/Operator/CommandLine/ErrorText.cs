@@ -1,6 +1,7 @@
 using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Configuration;
 using Slotwise.Kubernetes.LeaderElection;
+using Slotwise.Kubernetes.Models;
 
 namespace Slotwise.Operator.CommandLine;
 
@@ -23,6 +24,13 @@ static class ErrorText
 
     /// <summary>Whether the API server does not know the kind at all, as opposed to having no object of that name.</summary>
     public static bool IsKindUnknown(KubernetesApiException error) => error.IsNotFound && string.IsNullOrEmpty(error.Status.Details?.Name);
+
+    /// <summary>What a 404 for a RedisCluster means.</summary>
+    public static UserErrorException NoCluster(NamespacedName name, KubernetesApiException error) => new(
+        IsKindUnknown(error)
+            ? NotInstalled
+            : $"there is no RedisCluster {name.Name} in namespace {name.Namespace} (kubectl get rediscluster.redis.slotwise.dev --all-namespaces lists those there are)",
+        error);
 
     static string OneLine(string text) => text.ReplaceLineEndings(" ").Trim();
 }

@@ -68,15 +68,9 @@ sealed class ClusterReader(KubernetesConfiguration configuration, string cluster
         {
             return await _kubernetes.GetAsync<RedisCluster>(_name.Namespace, _name.Name, cancellationToken);
         }
-        catch (KubernetesApiException error) when (ErrorText.IsKindUnknown(error))
-        {
-            throw new UserErrorException(ErrorText.NotInstalled, error);
-        }
         catch (KubernetesApiException error) when (error.IsNotFound)
         {
-            throw new UserErrorException(
-                $"there is no RedisCluster {_name.Name} in namespace {_name.Namespace} (kubectl get rediscluster.redis.slotwise.dev --all-namespaces lists those there are)",
-                error);
+            throw ErrorText.NoCluster(_name, error);
         }
     }
 

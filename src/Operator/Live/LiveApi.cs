@@ -1,0 +1,95 @@
+using Slotwise.Entities;
+using Slotwise.Kubernetes.Api;
+using Slotwise.Kubernetes.Client;
+using Slotwise.Kubernetes.Configuration;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Operator.CommandLine;
+
+namespace Slotwise.Operator.Live;
+
+/// <summary>The API server for a command that somebody waits for: a request that gets no answer ends early, with one line.</summary>
+sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
+{
+    /// <summary>With the start of the program, a command has ended after five seconds.</summary>
+    static readonly TimeSpan Silence = TimeSpan.FromSeconds(3.5);
+
+    readonly KubernetesClient _client = new(configuration, TimeProvider.System);
+
+    /// <exception cref="UserErrorException">There is no such cluster.</exception>
+    public async Task<RedisCluster> GetClusterAsync(NamespacedName name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await AskAsync((client, token) => client.GetAsync<RedisCluster>(name.Namespace, name.Name, token), cancellationToken);
+        }
+        catch (KubernetesApiException error) when (error.IsNotFound)
+        {
+            throw ErrorText.NoCluster(name, error);
+        }
+    }
+
+    /// <summary>Null for an object that does not exist.</summary>
+    public async Task<T?> FindAsync<T>(NamespacedName name, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T>
+    {
+        try
+        {
+            return await AskAsync((client, token) => client.GetAsync<T>(name.Namespace, name.Name, token), cancellationToken);
+        }
+        catch (KubernetesApiException error) when (error.IsNotFound)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The objects that carry a cluster's label. A long list may take its time, as long as it does not stall.</summary>
+    /// <exception cref="UserErrorException">The user may not list them.</exception>
+    public async Task<IReadOnlyList<T>> ListAsync<T>(NamespacedName cluster, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T>
+    {
+        var options = new ListOptions { LabelSelector = $"{RedisClusterLabels.Cluster}={cluster.Name}", Limit = null };
+        try
+        {
+            var list = await WithinSilenceAsync(
+                silence => _client.ListAsync<T>(
+                    cluster.Namespace,
+                    options,
+                    item =>
+                    {
+                        silence.CancelAfter(Silence);
+                        return item;
+                    },
+                    silence.Token),
+                cancellationToken);
+            return [.. list.Items.OrderBy(item => NamespacedName.Of(item))];
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            var kind = KubernetesKind.Of<T>().Plural;
+            throw new UserErrorException($"you may not list {kind} in namespace {cluster.Namespace}: ask for a role that allows get and list on {kind}, or use another --context", error);
+        }
+    }
+
+    /// <summary>Any other request.</summary>
+    /// <exception cref="UserErrorException">No answer came in time.</exception>
+    public Task<T> AskAsync<T>(Func<KubernetesClient, CancellationToken, Task<T>> ask, CancellationToken cancellationToken) =>
+        WithinSilenceAsync(silence => ask(_client, silence.Token), cancellationToken);
+
+    public void Dispose() => _client.Dispose();
+
+    async Task<T> WithinSilenceAsync<T>(Func<CancellationTokenSource, Task<T>> ask, CancellationToken cancellationToken)
+    {
+        // A login may need a person at a browser, and is not the server's time.
+        await configuration.Credentials.GetAsync(cancellationToken);
+        using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        silence.CancelAfter(Silence);
+        try
+        {
+            return await ask(silence);
+        }
+        catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new UserErrorException($"the Kubernetes API server at {configuration.Server} does not answer: check that it is up, and that --context names the right one", error);
+        }
+    }
+}

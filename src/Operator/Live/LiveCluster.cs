@@ -1,0 +1,64 @@
+using Slotwise.Entities;
+using Slotwise.Kubernetes.Configuration;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Operator.CommandLine;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Operator.Live;
+
+/// <summary>One cluster as a pass of the operator would see it now, for commands. It only reads.</summary>
+sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName name) : IAsyncDisposable
+{
+    readonly RedisConnectionPool _redis = new(new RedisConnectionOptions { ConnectTimeout = TimeSpan.FromSeconds(1) });
+
+    public LiveApi Api { get; } = new(configuration);
+
+    /// <summary>For further questions to the servers.</summary>
+    public IRedisNodes Redis => _redis;
+
+    /// <summary>One line about a server that runs and does not answer; null if there is none.</summary>
+    public static string? FindHungServer(ClusterView view) => view.Observation.Pods.FirstOrDefault(IsSilent) is { } pod
+        ? $"the server in pod {pod.Name} runs and does not answer ({pod.WhyNoAnswer}): see kubectl logs -n {view.Observation.Key.Namespace} {pod.Name}, and try again when it answers or was replaced"
+        : null;
+
+    /// <exception cref="UserErrorException">There is no such cluster, or the API server does not answer.</exception>
+    public Task<RedisCluster> ReadResourceAsync(CancellationToken cancellationToken) => Api.GetClusterAsync(name, cancellationToken);
+
+    /// <summary>The observation has no hosts for a user who may not read Nodes.</summary>
+    /// <param name="cluster">The resource as it is, or as it would be after a change.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="UserErrorException">A right is missing, the API server does not answer, or no ready pod can be reached.</exception>
+    public async Task<ClusterView> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
+    {
+        var caches = await LiveCaches.ReadAsync(Api, cluster, cancellationToken);
+
+        // The operator is taken to have seen everything.
+        var observer = new ClusterObserver(caches, Redis, TimeProvider.System) { WatchedSince = cluster.Metadata.CreationTimestamp ?? DateTimeOffset.UnixEpoch };
+        var observation = await observer.ObserveAsync(cluster, cancellationToken);
+        if (observation.Pods.Any(IsSilent))
+        {
+            // The first round also opened all connections, which takes a busy machine most of the time that a server has.
+            observation = await observer.ObserveAsync(cluster, cancellationToken);
+        }
+
+        if (!observation.Members.Any() && observation.Pods.FirstOrDefault(pod => pod.IsReady) is { } ready)
+        {
+            throw new UserErrorException($"no server of {name.Name} answers from here, though pod {ready.Name} is ready ({ready.WhyNoAnswer}): run this where pod addresses can be reached");
+        }
+
+        return new ClusterView(observation);
+    }
+
+    /// <summary>One line that says how it shows that no operator looks after the cluster; null if one does, or nothing shows.</summary>
+    public Task<string?> FindMissingOperatorAsync(ClusterView view, CancellationToken cancellationToken) =>
+        new OperatorPresence(Api, Redis, view).FindAbsenceAsync(cancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _redis.DisposeAsync();
+        Api.Dispose();
+    }
+
+    static bool IsSilent(PodObservation pod) =>
+        pod is { Server: null, IsStarting: false, IsTerminating: false, IsAtGate: false, IsRunning: true, StartProblem: null };
+}
