@@ -138,6 +138,13 @@ public sealed class KubernetesClient(
         await SendAsync(new Call(HttpMethod.Post, RequestUri.Object<V1Pod>(ns, pod, "eviction"), Repeatable: false, body, "application/json"), cancellationToken);
     }
 
+    /// <summary>The last lines that a container printed, or that its predecessor did before a restart.</summary>
+    public async Task<string> ReadLogAsync(NamespacedName pod, string container, int lines, bool isPrevious, CancellationToken cancellationToken)
+    {
+        var body = await SendAsync(new Call(HttpMethod.Get, RequestUri.Log(pod, container, lines, isPrevious), Repeatable: false), cancellationToken);
+        return System.Text.Encoding.UTF8.GetString(body);
+    }
+
     public void Dispose()
     {
         _transport.Dispose();

@@ -47,6 +47,13 @@ static class RequestUri
             ("force", options.Force ? "true" : "false"),
             ("dryRun", options.DryRun ? "All" : null));
 
+    public static string Log(NamespacedName pod, string container, int lines, bool isPrevious) =>
+        Build(
+            Object<V1Pod>(pod.Namespace, pod.Name, "log"),
+            ("container", container),
+            ("tailLines", lines.ToString(CultureInfo.InvariantCulture)),
+            ("previous", isPrevious ? "true" : null));
+
     static string Build(string path, params IEnumerable<(string Name, string? Value)> parts)
     {
         var given = parts.Where(part => !string.IsNullOrEmpty(part.Value))

@@ -13,6 +13,7 @@ static class SlotwiseCommand
             RunCommand.Build(),
             StatusCommand.Build(),
             CheckCommand.Build(),
+            DoctorCommand.Build(),
             LoadCommand.Build(),
             CrdCommand.Build(),
             VersionCommand.Build(),

@@ -21,6 +21,11 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
         ? $"the server in pod {pod.Name} runs and does not answer ({pod.WhyNoAnswer}): see kubectl logs -n {view.Observation.Key.Namespace} {pod.Name}, and try again when it answers or was replaced"
         : null;
 
+    /// <summary>One line if pods are ready and no server answers; else null.</summary>
+    public static string? FindOutOfReach(ClusterView view) => view.Members.Count == 0 && view.Observation.Pods.FirstOrDefault(pod => pod.IsReady) is { } ready
+        ? $"no server of {view.Observation.Key.Name} answers from here, though pod {ready.Name} is ready ({ready.WhyNoAnswer}): run this where pod addresses can be reached"
+        : null;
+
     /// <exception cref="UserErrorException">There is no such cluster, or the API server does not answer.</exception>
     public Task<RedisCluster> ReadResourceAsync(CancellationToken cancellationToken) => Api.GetClusterAsync(name, cancellationToken);
 
@@ -29,6 +34,13 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="UserErrorException">A right is missing, the API server does not answer, or no ready pod can be reached.</exception>
     public async Task<ClusterView> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
+    {
+        var view = await ObserveAnywayAsync(cluster, cancellationToken);
+        return FindOutOfReach(view) is { } line ? throw new UserErrorException(line) : view;
+    }
+
+    /// <summary>The same, also where no server can be reached.</summary>
+    public async Task<ClusterView> ObserveAnywayAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         var caches = await LiveCaches.ReadAsync(Api, cluster, cancellationToken);
 
@@ -39,11 +51,6 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
         {
             // The first round also opened all connections, which takes a busy machine most of the time that a server has.
             observation = await observer.ObserveAsync(cluster, cancellationToken);
-        }
-
-        if (!observation.Members.Any() && observation.Pods.FirstOrDefault(pod => pod.IsReady) is { } ready)
-        {
-            throw new UserErrorException($"no server of {name.Name} answers from here, though pod {ready.Name} is ready ({ready.WhyNoAnswer}): run this where pod addresses can be reached");
         }
 
         return new ClusterView(observation);

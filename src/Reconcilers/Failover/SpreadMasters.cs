@@ -27,7 +27,7 @@ public static class SpreadMasters
         }
 
         var note = view.Annotation(0, ClusterMetadata.RespreadAnnotation);
-        var masters = Enumerable.Range(0, view.Spec.Shards).Select(view.MasterOf).OfType<Member>().ToList();
+        var masters = MastersOf(view);
         if (masters.Count < view.Spec.Shards || Choose(view, masters) is not { } handover)
         {
             return note is null
@@ -48,6 +48,12 @@ public static class SpreadMasters
             ? RuleResult.Of(Handovers.Plan(view, set, master, [candidate]).Steps)
             : RuleResult.Nothing;
     }
+
+    /// <summary>Whether a handover would spread the masters better, and the spec allows it.</summary>
+    public static bool CanSpread(ClusterView view) => Choose(view, MastersOf(view)) is not null;
+
+    static List<Member> MastersOf(ClusterView view) =>
+        [.. Enumerable.Range(0, view.Spec.Shards).Select(view.MasterOf).OfType<Member>()];
 
     static (Member Master, Member Candidate)? Choose(ClusterView view, List<Member> masters)
     {

@@ -33,7 +33,9 @@ public static class AttachReplicas
 
         // A copy that may never be complete must not keep its own pod or shard from being removed.
         var isSurplus = replica.Shard >= view.Spec.Shards || replica.Ordinal >= view.Spec.NodesPerShard;
-        var message = $"{replica} is copying the keys of {master}";
+        var message = replica.Server.Info.IsMasterSyncInProgress
+            ? $"{replica} is copying the keys of {master}"
+            : $"{replica} is not connected to its master {master}";
         var wait = new Wait("Synchronizing", message, view.GossipInterval) { IsLocal = isSurplus };
         var isAtOldAddress = FollowsOldAddress(replica, master) && (isCutOff || !replica.Server.Info.IsMasterLinkUp);
         return new RuleResult(isAtOldAddress ? [Follow(view, replica, master) with { IsAnew = true }] : [], [wait], []);

@@ -260,9 +260,10 @@ public static class Conditions
         string[] volumes =
         [
             .. from member in full
-               select $"{member} (95 % or more, or cannot be written to: nothing is moved there and no pod replaced)",
+               select $"the volume of {member} is full "
+                   + "(95 % or more, or cannot be written to: nothing is moved there and no pod replaced)",
             .. from member in nearlyFull
-               select $"{member} (80 % or more)",
+               select $"the volume of {member} is nearly full (80 % or more)",
         ];
         if (volumes.Length > 0)
         {
@@ -270,8 +271,7 @@ public static class Conditions
                 VolumeNearlyFull,
                 true,
                 full.Count > 0 ? "Full" : "NearlyFull",
-                $"raise spec.storage.size, which is {storage.Size}, or delete keys: "
-                + $"the volumes of {Join(volumes)} are nearly full");
+                $"raise spec.storage.size, which is {storage.Size}, or delete keys: {Join(volumes)}");
             yield break;
         }
 
@@ -318,7 +318,9 @@ public static class Conditions
         var tls = TlsState.Of(view);
         var plain = view.Members.Count(member => !TlsState.IsEncrypted(member) || TlsState.CopiesFromWrongPort(member));
         var clear = view.Members.Count(member => !TlsState.HasOnlyTls(member));
-        yield return plain > 0 || view.Members.Count == 0
+        yield return view.Members.Count == 0
+                ? new(Encrypted, false, "Pending", "no server answers")
+            : plain > 0
                 ? new(Encrypted, false, "Pending", $"{plain} servers do not encrypt yet")
             : spec.Mode == TlsMode.Optional
                 ? new(Encrypted, true, "Optional", $"clients may use TLS, on port {ClusterPorts.Tls}")

@@ -14,6 +14,7 @@ static partial class SourceReasons
     /// <summary>The CamelCase strings that are no reasons, by file. Most are words of Kubernetes.</summary>
     public static readonly (string File, string[] Words)[] NoReasons =
     [
+        ("BudgetCheck.cs", ["In", "NotIn", "Exists"]),
         ("CanonicalTemplate.cs", ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"]),
         ("ClusterInformers.cs", ["True"]),
         ("Conditions.cs", ["True", "False"]),
@@ -22,6 +23,7 @@ static partial class SourceReasons
         ("GrowVolumes.cs", ["Bound", "True"]),
         ("HostObservation.cs", ["Ready", "True"]),
         ("MakeRoomForPods.cs", ["Insufficient"]),
+        ("OperatorCheck.cs", ["True"]),
 
         // Only the message of this wait is reported, by ScalingGates, under the reason of the operation that it holds.
         ("PlanBuilder.cs", ["Healing"]),
@@ -38,6 +40,8 @@ static partial class SourceReasons
         ("Services.cs", ["ClusterIP", "None"]),
         ("StatefulSets.cs", ["Parallel", "OnDelete", "Retain", "ReadWriteOnce"]),
         ("StatusReport.cs", ["True", "False"]),
+        ("VersionCheck.cs", ["Redis", "Valkey"]),
+        ("VolumeCheck.cs", ["Lost"]),
         ("WaitForPods.cs", ["ContainerCreating", "PodInitializing", "PodScheduled", "False", "Bound"]),
     ];
 

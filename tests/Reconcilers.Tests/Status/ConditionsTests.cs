@@ -248,6 +248,27 @@ public sealed class ConditionsTests
     public void Of_a_healthy_cluster() => Assert.Equal(Healthy, Report(Given.Cluster(3).Build()));
 
     [Fact]
+    public void Messages_say_what_is_the_case()
+    {
+        var full = Given.Cluster(3, storage: "1Gi").Server("orders-1-0", server => server.Volume = VolumeLevel.Full);
+        var silent = Given.Cluster(1, 0).Silent("orders-0-0").Wants(spec => spec with { Tls = new() { SecretName = "tls" } });
+        var cutOff = Given.Cluster(3).Server("orders-1-1", replica => replica.Info["master_link_status"] = "down");
+        var copying = Given.Cluster(3).Server("orders-1-1", replica => replica.Info["master_sync_in_progress"] = "1");
+
+        Assert.Contains("the volume of orders-1-0 is full (", Message(full, "VolumeNearlyFull"));
+        Assert.DoesNotContain("nearly", Message(full, "VolumeNearlyFull"));
+        Assert.Equal("no server answers", Message(silent, "Encrypted"));
+        Assert.StartsWith("orders-1-1 is not connected to its master orders-1-0", Message(cutOff, "Reconciling"));
+        Assert.StartsWith("orders-1-1 is copying the keys of orders-1-0", Message(copying, "Reconciling"));
+
+        static string Message(Given given, string type)
+        {
+            var view = given.Build();
+            return StatusBuilder.Build(view, Rules.Plan(view), []).Conditions.Single(condition => condition.Type == type).Message!;
+        }
+    }
+
+    [Fact]
     public void Name_the_reason_of_a_refused_step() => Assert.Equal(
         ["Ready is False: BadConfig", "Stalled is True: BadConfig"],
         ReportAfter(StepOutcome.Refused("no", "BadConfig")));

@@ -8,8 +8,8 @@ namespace Slotwise.Simulation.Passes.Volumes;
 public sealed class FullVolumeTests
 {
     [Theory]
-    [InlineData(80, "NearlyFull", "orders-1-0 (80 % or more)")]
-    [InlineData(95, "Full", "orders-1-0 (95 % or more")]
+    [InlineData(80, "NearlyFull", "orders-1-0 is nearly full (80 % or more)")]
+    [InlineData(95, "Full", "orders-1-0 is full (95 % or more")]
     public void A_volume_that_is_nearly_full_is_a_condition(int percent, string reason, string words)
     {
         var world = Stored();
@@ -43,7 +43,7 @@ public sealed class FullVolumeTests
         world.Pass();
 
         Assert.Equal(("True", "Full"), (world.Condition("VolumeNearlyFull").Status, world.Condition("VolumeNearlyFull").Reason));
-        Assert.Contains($"{replica.Name} (95 % or more", world.Condition("VolumeNearlyFull").Message, StringComparison.Ordinal);
+        Assert.Contains($"{replica.Name} is full (95 % or more", world.Condition("VolumeNearlyFull").Message, StringComparison.Ordinal);
     }
 
     /// <summary>It waits for room, and the other shard does not wait for it.</summary>

@@ -1,0 +1,46 @@
+using Slotwise.Kubernetes.Api;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Operator.Live;
+using Slotwise.Reconcilers.Diagnosis;
+
+namespace Slotwise.Operator.Doctor;
+
+/// <summary>Everything that the doctor read of a cluster.</summary>
+/// <param name="Examination">What the checks look at.</param>
+/// <param name="Answers">What the servers said, by pod.</param>
+/// <param name="Obstacle">One line about what keeps the examination from being complete; null if nothing does.</param>
+sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerAnswers> Answers, string? Obstacle)
+{
+    /// <summary>Between two readings of a server's counters.</summary>
+    static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
+
+    public static async Task<Visit> MakeAsync(LiveCluster live, CancellationToken cancellationToken)
+    {
+        var cluster = await live.ReadResourceAsync(cancellationToken);
+        var view = await live.ObserveAnywayAsync(cluster, cancellationToken);
+        var servers = new ServerQuestions(live.Redis, view);
+        var budgets = live.Api.AskAsync(
+            (client, token) => client.ListAsync<V1PodDisruptionBudget>(view.Observation.Key.Namespace, new ListOptions { Limit = null }, token), cancellationToken);
+        var answers = await servers.AskAllAsync(cancellationToken);
+
+        // A server that hangs has used up the time that somebody waits for the line about it.
+        var obstacle = LiveCluster.FindOutOfReach(view) ?? LiveCluster.FindHungServer(view);
+        var hasOperator = true;
+        if (obstacle is null)
+        {
+            var window = Task.Delay(answers.Count > 0 ? Window : TimeSpan.Zero, cancellationToken);
+            obstacle = await live.FindMissingOperatorAsync(view, cancellationToken);
+            hasOperator = obstacle is null;
+            await window;
+            answers = await servers.AskAgainAsync(answers, cancellationToken);
+        }
+
+        var examination = new Examination(view)
+        {
+            HasOperator = hasOperator,
+            Facts = answers.ToDictionary(answer => answer.Key, answer => answer.Value.Facts),
+            Budgets = (await budgets).Items,
+        };
+        return new Visit(examination, answers, obstacle);
+    }
+}
