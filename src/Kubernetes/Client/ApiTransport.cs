@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using System.Net.WebSockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Slotwise.Kubernetes.Configuration;
@@ -32,6 +33,28 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
     /// <summary>Opens a watch. The time-out covers the start only, as a server answers at once.</summary>
     public Task<HttpResponseMessage> OpenAsync(Func<HttpRequestMessage> create, CancellationToken cancellationToken) =>
         LogInAndAsync((credential, _, ended) => SendOnceAsync(create, credential, ended), cancellationToken);
+
+    /// <exception cref="WebSocketException">The server did not switch to this protocol.</exception>
+    public Task<WebSocket> OpenWebSocketAsync(string path, string protocol, CancellationToken cancellationToken) =>
+        LogInAndAsync<WebSocket>(
+            async (credential, _, ended) =>
+            {
+                var socket = new ClientWebSocket();
+                try
+                {
+                    socket.Options.AddSubProtocol(protocol);
+                    socket.Options.SetRequestHeader("Authorization", credential.Authorization);
+                    socket.Options.SetRequestHeader("Host", configuration.TlsServerName);
+                    await socket.ConnectAsync(new Uri($"ws{_base["http".Length..]}{path}"), ClientFor(credential), ended);
+                    return socket;
+                }
+                catch
+                {
+                    socket.Dispose();
+                    throw;
+                }
+            },
+            cancellationToken);
 
     public static bool IsNoAnswer(Exception exception, CancellationToken cancellationToken) =>
         exception is HttpRequestException or IOException || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);

@@ -25,6 +25,9 @@ public sealed class KubernetesClient(
     readonly ResiliencePipeline _retry = RequestRetry.Create(time);
     readonly SemaphoreSlim _inFlight = new(MaxRequestsInFlight);
 
+    /// <summary>Whether the server only checks patches and stores nothing. No other write is sent then.</summary>
+    public bool IsDryRun { get; init; }
+
     /// <summary>The cheapest way to see whether the server can be reached.</summary>
     public Task<ServerVersion> GetVersionAsync(CancellationToken cancellationToken) =>
         ReadOneAsync(new Call(HttpMethod.Get, "/version", Repeatable: true), ClientJson.Default.ServerVersion, cancellationToken);
@@ -138,6 +141,10 @@ public sealed class KubernetesClient(
         await SendAsync(new Call(HttpMethod.Post, RequestUri.Object<V1Pod>(ns, pod, "eviction"), Repeatable: false, body, "application/json"), cancellationToken);
     }
 
+    /// <summary>Connects to a port of a pod through the API server, as <c>kubectl port-forward</c> does.</summary>
+    public async Task<PortForward> ForwardAsync(string ns, string pod, int port, CancellationToken cancellationToken) =>
+        new(await _transport.OpenWebSocketAsync($"{RequestUri.Object<V1Pod>(ns, pod, "portforward")}?ports={port}", PortForward.Protocol, cancellationToken));
+
     public void Dispose()
     {
         _transport.Dispose();
@@ -169,6 +176,14 @@ public sealed class KubernetesClient(
 
     async Task<T> SendOnceAsync<T>(Call call, AnswerReader<T> read, CancellationToken cancellationToken)
     {
+        if (IsDryRun && call.Method != HttpMethod.Get)
+        {
+            // A deletion or an eviction reads its options from its body, and would overlook the query.
+            call = call.Method == HttpMethod.Patch
+                ? call with { Uri = $"{call.Uri}{(call.Uri.Contains('?', StringComparison.Ordinal) ? '&' : '?')}dryRun=All" }
+                : throw new InvalidOperationException($"{call.Method} has no dry run");
+        }
+
         await _inFlight.WaitAsync(cancellationToken);
         try
         {

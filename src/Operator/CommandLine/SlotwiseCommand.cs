@@ -12,6 +12,7 @@ static class SlotwiseCommand
         {
             RunCommand.Build(),
             StatusCommand.Build(),
+            PlanCommand.Build(),
             CheckCommand.Build(),
             LoadCommand.Build(),
             CrdCommand.Build(),

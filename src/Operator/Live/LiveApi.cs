@@ -7,13 +7,13 @@ using Slotwise.Operator.CommandLine;
 
 namespace Slotwise.Operator.Live;
 
-/// <summary>The API server for a command that somebody waits for: a request that gets no answer ends early, with one line.</summary>
+/// <summary>The API server for a command that somebody waits for: a request that gets no answer ends early, with one line. It changes nothing.</summary>
 sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
 {
     /// <summary>With the start of the program, a command has ended after five seconds.</summary>
     static readonly TimeSpan Silence = TimeSpan.FromSeconds(3.5);
 
-    readonly KubernetesClient _client = new(configuration, TimeProvider.System);
+    readonly KubernetesClient _client = new(configuration, TimeProvider.System) { IsDryRun = true };
 
     /// <exception cref="UserErrorException">There is no such cluster.</exception>
     public async Task<RedisCluster> GetClusterAsync(NamespacedName name, CancellationToken cancellationToken)

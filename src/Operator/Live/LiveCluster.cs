@@ -9,12 +9,13 @@ namespace Slotwise.Operator.Live;
 /// <summary>One cluster as a pass of the operator would see it now, for commands. It only reads.</summary>
 sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName name) : IAsyncDisposable
 {
-    readonly RedisConnectionPool _redis = new(new RedisConnectionOptions { ConnectTimeout = TimeSpan.FromSeconds(1) });
+    readonly RedisConnectionPool _redis = new();
+    ForwardedNodes? _forwarded;
 
     public LiveApi Api { get; } = new(configuration);
 
     /// <summary>For further questions to the servers.</summary>
-    public IRedisNodes Redis => _redis;
+    public IRedisNodes Redis => (IRedisNodes?)_forwarded ?? _redis;
 
     /// <summary>One line about a server that runs and does not answer; null if there is none.</summary>
     public static string? FindHungServer(ClusterView view) => view.Observation.Pods.FirstOrDefault(IsSilent) is { } pod
@@ -31,22 +32,33 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     public async Task<ClusterView> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         var caches = await LiveCaches.ReadAsync(Api, cluster, cancellationToken);
-
-        // The operator is taken to have seen everything.
-        var observer = new ClusterObserver(caches, Redis, TimeProvider.System) { WatchedSince = cluster.Metadata.CreationTimestamp ?? DateTimeOffset.UnixEpoch };
-        var observation = await observer.ObserveAsync(cluster, cancellationToken);
-        if (observation.Pods.Any(IsSilent))
+        var observation = await AskServersAsync();
+        if (IsOutOfReach(observation))
         {
-            // The first round also opened all connections, which takes a busy machine most of the time that a server has.
-            observation = await observer.ObserveAsync(cluster, cancellationToken);
+            // Outside of Kubernetes, the addresses of pods mostly lead nowhere.
+            _forwarded ??= new ForwardedNodes(Api, caches.Pods.List(), _redis);
+            observation = await AskServersAsync();
         }
 
-        if (!observation.Members.Any() && observation.Pods.FirstOrDefault(pod => pod.IsReady) is { } ready)
+        if (observation.Members.Any() && observation.Pods.Any(IsSilent))
         {
-            throw new UserErrorException($"no server of {name.Name} answers from here, though pod {ready.Name} is ready ({ready.WhyNoAnswer}): run this where pod addresses can be reached");
+            // The first round also opened all connections, which takes a busy machine most of the time that a server has.
+            observation = await AskServersAsync();
+        }
+
+        if (IsOutOfReach(observation))
+        {
+            throw new UserErrorException(_forwarded!.Failure is { } failure
+                ? $"the pods of {name.Name} cannot be reached from here, nor through the API server ({failure}): ask for a role that allows get and create on pods/portforward, or run this inside the cluster"
+                : $"no server of {name.Name} answers, though pods are ready: see kubectl logs -n {name.Namespace} {observation.Pods.First(pod => pod.IsReady).Name}, and try again");
         }
 
         return new ClusterView(observation);
+
+        // The operator is taken to have seen everything.
+        Task<ClusterObservation> AskServersAsync() =>
+            new ClusterObserver(caches, Redis, TimeProvider.System) { WatchedSince = cluster.Metadata.CreationTimestamp ?? DateTimeOffset.UnixEpoch }
+                .ObserveAsync(cluster, cancellationToken);
     }
 
     /// <summary>One line that says how it shows that no operator looks after the cluster; null if one does, or nothing shows.</summary>
@@ -56,8 +68,15 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     public async ValueTask DisposeAsync()
     {
         await _redis.DisposeAsync();
+        if (_forwarded is not null)
+        {
+            await _forwarded.DisposeAsync();
+        }
+
         Api.Dispose();
     }
+
+    static bool IsOutOfReach(ClusterObservation observation) => !observation.Members.Any() && observation.Pods.Any(pod => pod.IsReady);
 
     static bool IsSilent(PodObservation pod) =>
         pod is { Server: null, IsStarting: false, IsTerminating: false, IsAtGate: false, IsRunning: true, StartProblem: null };

@@ -23,6 +23,14 @@ public static class ClusterMetadata
     /// </summary>
     public const string OperationAnnotation = "slotwise.dev/operation";
 
+    /// <summary>Beside it: how much is to move, and for how many shards (<c>SLOTS KEYS BYTES SHARDS</c>).</summary>
+    public const string MovingAnnotation = "slotwise.dev/moving";
+
+    /// <summary>
+    /// On the StatefulSet of the first shard: what moved last, and in what time (<c>SLOTS KEYS BYTES MILLISECONDS</c>).
+    /// </summary>
+    public const string MovePaceAnnotation = "slotwise.dev/move-pace";
+
     /// <summary>
     /// On the StatefulSet of a shard that is to be drained and removed. No slot leaves it for that before this is
     /// written.

@@ -38,6 +38,12 @@ public static class MemoryCheck
         bool IsDrain(SlotTransfer transfer) => !plan.Holders[transfer.From].Stays;
     }
 
+    /// <summary>Bytes that a master and each of its replicas can still take; null without a limit.</summary>
+    public static long? RoomBehind(ClusterView view, Member? master) =>
+        FindTightest(view, master) is { } tightest && CapacityOf(view, tightest) is not null
+            ? RoomOf(view, tightest)
+            : null;
+
     /// <summary>
     /// Of each master that is about to get slots, the server with the least room, if the keys do not fit there: each of
     /// its replicas has to store them, too.
@@ -45,21 +51,17 @@ public static class MemoryCheck
     static List<Shortage> FindShortages(ClusterView view, SlotPlan plan) =>
     [
         .. from transfer in plan.Transfers
-           group EstimateSize(transfer, plan.Holders[transfer.From]) by transfer.To into incoming
+           let size = MoveSize.Of(plan.Holders[transfer.From].Master, transfer.Slots.Count)
+           group size.Bytes by transfer.To into incoming
            orderby incoming.Key
-           let master = plan.Holders[incoming.Key].Master
-           let servers = view.Members.Where(member =>
-               master is not null && (member.Id == master.Id || member.Server.Myself.MasterId == master.Id))
-           let tightest = servers.MinBy(server => RoomOf(view, server))
+           let tightest = FindTightest(view, plan.Holders[incoming.Key].Master)
            where tightest is not null && incoming.Sum() > RoomOf(view, tightest)
            select new Shortage(incoming.Key, tightest, incoming.Sum()),
     ];
 
-    /// <summary>The dataset of the source, spread evenly over its slots.</summary>
-    static long EstimateSize(SlotTransfer transfer, SlotHolder source) =>
-        source is { Master.Server: { HoldsKeys: true, Info: var info }, Slots.Count: > 0 and var slots }
-            ? (long)Math.Ceiling((double)info.DatasetMemory * transfer.Slots.Count / slots)
-            : 0;
+    static Member? FindTightest(ClusterView view, Member? master) => view.Members
+        .Where(member => master is not null && (member.Id == master.Id || member.Server.Myself.MasterId == master.Id))
+        .MinBy(server => RoomOf(view, server));
 
     /// <summary>Bytes that a server can still take.</summary>
     static long RoomOf(ClusterView view, Member server) => CapacityOf(view, server) is { } capacity

@@ -27,21 +27,27 @@ public static class RecordOperation
             }
         }
 
-        if (plan.Kind == plan.Operation?.Kind || view.StatefulSet(0) is null)
+        if (view.StatefulSet(0) is not { } first)
         {
             return RuleResult.Of(steps);
         }
 
-        if (plan.Kind is { } kind)
+        var set = ObjectReference.Of(first);
+        var notes = MovePace.End(view, plan);
+        if (plan.Kind is { } kind && kind != plan.Operation?.Kind)
         {
-            var operation = new Operation(kind, view.Observation.At).ToString();
-            var begin = Record(view, 0, ClusterMetadata.OperationAnnotation, operation, Announce(view, plan, kind));
-            steps.Add(begin with { Event = kind.ToString() });
+            notes[ClusterMetadata.OperationAnnotation] = new Operation(kind, view.Observation.At).ToString();
+            notes[ClusterMetadata.MovingAnnotation] = MovePace.Begin(view, plan);
+            steps.Add(new ChangeStatefulSet(set, notes, Announce(view, plan, kind)) { Event = kind.ToString() });
         }
-        else if (view.IsFormed)
+        else if (plan is { Kind: null, Operation: not null } && view.IsFormed)
         {
-            var end = Record(view, 0, ClusterMetadata.OperationAnnotation, null, Conclude(view, plan));
-            steps.Add(end with { Event = "Balanced" });
+            notes[ClusterMetadata.OperationAnnotation] = null;
+            steps.Add(new ChangeStatefulSet(set, notes, Conclude(view, plan)) { Event = "Balanced" });
+        }
+        else if (notes.Count > 0)
+        {
+            steps.Add(new ChangeStatefulSet(set, notes, "record how long the slots took to move"));
         }
 
         return RuleResult.Of(steps);

@@ -55,6 +55,9 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     /// <summary>Whether its readiness probe succeeds, so that clients reach it through the Service.</summary>
     public bool IsReady => Condition("Ready") is { Status: "True" };
 
+    /// <summary>Since when it is ready, by the clock of its host; null while it is not.</summary>
+    public DateTimeOffset? ReadySince => IsReady ? Condition("Ready")!.LastTransitionTime : null;
+
     // ---- its containers, as the kubelet reports them
 
     /// <summary>The server's container; null until the kubelet reports on it.</summary>

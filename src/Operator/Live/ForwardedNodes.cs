@@ -1,0 +1,92 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Net.WebSockets;
+using Slotwise.Kubernetes.Api;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Operator.CommandLine;
+
+namespace Slotwise.Operator.Live;
+
+/// <summary>Reaches the servers in pods through the API server. Like <c>kubectl port-forward</c>, it listens on a port of loopback for each.</summary>
+sealed class ForwardedNodes(LiveApi api, IReadOnlyList<V1Pod> pods, IRedisNodes direct) : IRedisNodes, IAsyncDisposable
+{
+    readonly CancellationTokenSource _end = new();
+    readonly Dictionary<(string Host, int Port), (TcpListener Listener, Task Serving)> _ports = [];
+    readonly Lock _lock = new();
+
+    /// <summary>Why the API server last forwarded no connection; null if it always did.</summary>
+    public string? Failure { get; private set; }
+
+    public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => direct.Get(Map(endpoint), key, credentials);
+
+    public Task<IRedisSession> OpenAsync(RedisEndpoint endpoint, RedisCredentials? credentials, TimeSpan timeout, CancellationToken cancellationToken) =>
+        direct.OpenAsync(Map(endpoint), credentials, timeout, cancellationToken);
+
+    public void Forget(string key) => direct.Forget(key);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _end.CancelAsync();
+        foreach (var (listener, serving) in _ports.Values)
+        {
+            await serving;
+            listener.Dispose();
+        }
+
+        _end.Dispose();
+    }
+
+    /// <summary>An address of no pod of this cluster stays as it is.</summary>
+    RedisEndpoint Map(RedisEndpoint endpoint)
+    {
+        if (pods.FirstOrDefault(pod => pod.Status?.PodIP == endpoint.Host) is not { } target)
+        {
+            return endpoint;
+        }
+
+        lock (_lock)
+        {
+            if (!_ports.TryGetValue((endpoint.Host, endpoint.Port), out var port))
+            {
+                var listener = new TcpListener(IPAddress.Loopback, 0);
+                listener.Start();
+                _ports[(endpoint.Host, endpoint.Port)] = port = (listener, ServeAsync(listener, NamespacedName.Of(target), endpoint.Port));
+            }
+
+            return endpoint with { Host = IPAddress.Loopback.ToString(), Port = ((IPEndPoint)port.Listener.LocalEndpoint).Port };
+        }
+    }
+
+    async Task ServeAsync(TcpListener listener, NamespacedName pod, int port)
+    {
+        var connections = new List<Task>();
+        try
+        {
+            while (true)
+            {
+                connections.Add(ForwardAsync(await listener.AcceptSocketAsync(_end.Token), pod, port));
+            }
+        }
+        catch (Exception error) when (error is OperationCanceledException or SocketException)
+        {
+            await Task.WhenAll(connections);
+        }
+    }
+
+    async Task ForwardAsync(Socket socket, NamespacedName pod, int port)
+    {
+        await using var local = new NetworkStream(socket, ownsSocket: true);
+        var isOpen = false;
+        try
+        {
+            using var forward = await api.AskAsync((client, token) => client.ForwardAsync(pod.Namespace, pod.Name, port, token), _end.Token);
+            isOpen = true;
+            await forward.JoinAsync(local, _end.Token);
+        }
+        catch (Exception error) when (error is WebSocketException or IOException or OperationCanceledException or KubernetesUnreachableException or UserErrorException)
+        {
+            // Whoever asked sees a connection that ended.
+            Failure = isOpen ? Failure : error.Message;
+        }
+    }
+}

@@ -1,0 +1,194 @@
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Forecasting;
+
+/// <summary>
+/// A copy of a cluster in a world where nothing fails: pods that should run do run, replicas are in sync, and all nodes
+/// agree. It does what Kubernetes and the servers do by themselves, and decides nothing that the operator decides.
+/// </summary>
+sealed class ProjectedCluster
+{
+    readonly SortedDictionary<(int Shard, int Ordinal), ProjectedNode> _nodes = [];
+
+    /// <summary>A server from which new ones take what neither their template nor the file says.</summary>
+    readonly ProjectedNode _model;
+    int _births;
+
+    /// <param name="view">A cluster in which every slot has one owner.</param>
+    public ProjectedCluster(ClusterView view)
+    {
+        Seen = view.Observation with { Keys = SlotKeys.None, UnknownNodes = [], EarlierPods = [], EndedPods = [] };
+        Objects = new ProjectedObjects(Seen.Objects);
+        foreach (var member in view.Members.Where(member => !member.Pod.IsTerminating || !member.Server.Slots.IsEmpty))
+        {
+            _nodes[(member.Shard, member.Ordinal)] = Copy(view, member);
+        }
+
+        _model = _nodes.Values.First() with
+        {
+            Overhead = view.Members.Min(member => member.Server.Info.UsedMemory - member.Server.Info.DatasetMemory),
+        };
+        foreach (var pod in Seen.Pods.Where(pod => pod is { Server: null, IsTerminating: false }))
+        {
+            _nodes[(pod.Shard, pod.Ordinal)] = Start(pod.Shard, pod.Ordinal, pod.Pod);
+        }
+    }
+
+    /// <summary>The time, the resource, and all else that no object or node holds.</summary>
+    public ClusterObservation Seen { get; set; }
+
+    public ProjectedObjects Objects { get; }
+
+    public IEnumerable<ProjectedNode> Nodes => _nodes.Values;
+
+    /// <summary>Null for a pod that has ended.</summary>
+    public ProjectedNode? Find(string pod) => Nodes.FirstOrDefault(node => node.Name == pod);
+
+    public void End(ProjectedNode node) => _nodes.Remove((node.Shard, node.Ordinal));
+
+    public void Wait(TimeSpan time) => Seen = Seen with { At = Seen.At + time };
+
+    /// <summary>Ends and starts pods as their StatefulSets ask, which takes its time.</summary>
+    /// <returns>Whether a pod ended or started.</returns>
+    public bool RunStatefulSets(PodPace? pace)
+    {
+        var (hasEnded, hasStarted) = (false, false);
+        foreach (var set in Objects.All<V1StatefulSet>())
+        {
+            if (!set.Metadata.IsControlledBy(Seen.Cluster.Metadata.Uid)
+                || ClusterMetadata.ShardOf(set.Metadata) is not { } shard)
+            {
+                continue;
+            }
+
+            if (set.Status?.ObservedGeneration != set.Metadata.Generation)
+            {
+                var status = new V1StatefulSetStatus(set.Metadata.Generation);
+                Objects.Change<V1StatefulSet>(set.Metadata.Name!, live => live with { Status = status });
+            }
+
+            var wanted = set.Spec!.Replicas ?? 1;
+            for (var ordinal = 0; ordinal <= Math.Max(wanted, RedisClusterSpec.MaxReplicasPerShard); ordinal++)
+            {
+                if (ordinal >= wanted)
+                {
+                    hasEnded |= _nodes.Remove((shard, ordinal));
+                }
+                else if (!_nodes.ContainsKey((shard, ordinal)))
+                {
+                    _nodes[(shard, ordinal)] = Start(shard, ordinal, MakePod(set, shard, ordinal));
+                    hasStarted = true;
+                }
+            }
+        }
+
+        Wait(pace is null ? TimeSpan.Zero : hasStarted ? pace.Start : hasEnded ? pace.End : TimeSpan.Zero);
+        return hasEnded || hasStarted;
+    }
+
+    public ClusterObservation Observe()
+    {
+        var shards = Nodes.ToLookup(node => node.Shard);
+        var masters = shards.SelectMany(FollowLeader).ToList();
+        var lines = Nodes.Zip(masters, (node, master) => node.Line(Seen.Key, master)).ToList();
+        var pods = Nodes.Select((node, index) =>
+        {
+            ClusterNode[] table = [.. lines];
+            table[index] = table[index] with { Flags = table[index].Flags | ClusterNodeFlags.Myself };
+            return node.Observe(Seen, masters[index], shards[node.Shard].Count() - 1, new ClusterNodesTable(table));
+        });
+        return Seen with { Objects = Objects.Read(), Pods = [.. pods] };
+    }
+
+    /// <summary>Every node without slots becomes a replica. Returns whose data each node has.</summary>
+    static IEnumerable<ProjectedNode> FollowLeader(IEnumerable<ProjectedNode> shard)
+    {
+        var leader = shard.OrderByDescending(node => node.Slots.Count).ThenByDescending(node => node.IsMaster).First();
+        foreach (var node in shard)
+        {
+            node.IsMaster = node == leader || !node.Slots.IsEmpty;
+        }
+
+        return shard.Select(node => node.IsMaster ? node : leader);
+    }
+
+    static ProjectedNode Copy(ClusterView view, Member member)
+    {
+        var (server, info) = (member.Server, member.Server.Info);
+        var pod = member.Pod.Pod with { Metadata = member.Pod.Pod.Metadata with { DeletionTimestamp = null } };
+        var leader = view.LeaderOf(member.Shard);
+        var data = (server.IsMaster ? member : leader ?? member).Server.Info;
+        return new ProjectedNode(member.Shard, member.Ordinal, pod, member.Id, view.Observation.At - info.Uptime)
+        {
+            IsMaster = leader?.Id == member.Id,
+            Slots = server.IsMaster ? server.Slots : SlotSet.Empty,
+            Data = (info.KeysByDatabase.Values.Sum(), info.DatasetMemory, info.FunctionLibraries),
+            Overhead = Math.Max(0, info.UsedMemory - data.DatasetMemory),
+            Version = ServerVersion.Of(info),
+            Config = server.Config,
+            Users = server.Users,
+            VoteRequests = server.Cluster.VoteRequestsSent ?? 0,
+            Volume = server.Volume,
+        };
+    }
+
+    /// <summary>It stays on the host of its predecessor. Where a new one runs, only the scheduler knows.</summary>
+    V1Pod MakePod(V1StatefulSet set, int shard, int ordinal)
+    {
+        var claim = ClusterNames.Claim(Seen.Key.Name, shard, ordinal);
+        if (VolumeClaims.TemplateOf(set) is { } volume && Objects.Find<V1PersistentVolumeClaim>(claim) is null)
+        {
+            Objects.Apply(volume with
+            {
+                Metadata = volume.Metadata with { Name = claim, NamespaceProperty = Seen.Key.Namespace },
+                Status = new() { Phase = "Bound", Capacity = volume.Spec?.Resources?.Requests },
+            });
+        }
+
+        var template = set.Spec!.Template;
+        return new V1Pod
+        {
+            Metadata = new V1ObjectMeta
+            {
+                Name = ClusterNames.Pod(Seen.Key.Name, shard, ordinal),
+                NamespaceProperty = Seen.Key.Namespace,
+                Uid = $"forecast-{_births}",
+                CreationTimestamp = Seen.At,
+                Labels = template.Metadata?.Labels,
+                Annotations = template.Metadata?.Annotations,
+            },
+            Spec = template.Spec! with { NodeName = Seen.Pod(shard, ordinal)?.Host },
+        };
+    }
+
+    ProjectedNode Start(int shard, int ordinal, V1Pod pod)
+    {
+        var container = RedisOf(pod);
+        var twin = Nodes.FirstOrDefault(node => RedisOf(node.Pod)?.Image == container?.Image);
+        var model = twin ?? Nodes.FirstOrDefault() ?? _model;
+        var config = new SortedDictionary<string, string>(model.Config.ToDictionary(), StringComparer.Ordinal);
+        if (twin is null)
+        {
+            // Another image may know other directives.
+            foreach (var name in RedisConfig.Directives(Seen.Cluster, memory: null).Keys)
+            {
+                config.TryAdd(name, "");
+            }
+        }
+
+        var isOnlyTls = container?.Env?.Any(variable => variable.Name == PodTemplates.OnlyTlsVariable) == true;
+        config["port"] = isOnlyTls ? "0" : $"{ClusterPorts.Data}";
+        var id = NodeId.Parse($"{++_births:x40}");
+        return new ProjectedNode(shard, ordinal, pod, id, Seen.At)
+        {
+            Overhead = _model.Overhead,
+            Version = twin?.Version ?? ServerVersion.Expect(container?.Image ?? "") ?? model.Version,
+            Config = config,
+            Users = model.Users,
+        };
+    }
+
+    static V1Container? RedisOf(V1Pod pod) =>
+        pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer);
+}

@@ -1,0 +1,93 @@
+using Slotwise.Reconcilers.Configuration;
+using Slotwise.Reconcilers.State;
+using Slotwise.Redis.SlotMoves;
+
+namespace Slotwise.Reconcilers.Forecasting;
+
+/// <summary>A pod whose server works: it is ready, in sync, and known to all others.</summary>
+sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTimeOffset StartedAt)
+{
+    public string Name => Pod.Metadata.Name!;
+
+    public V1Pod Pod { get; set; } = Pod;
+
+    public bool IsMaster { get; set; }
+
+    public SlotSet Slots { get; set; } = SlotSet.Empty;
+
+    /// <summary>Of a master; its replicas have the same.</summary>
+    public (long Keys, long Bytes, int Functions) Data { get; set; }
+
+    /// <summary>Bytes that it uses besides the data.</summary>
+    public long Overhead { get; init; }
+
+    public ServerVersion? Version { get; init; }
+
+    public required IReadOnlyDictionary<string, string> Config { get; set; }
+
+    public IReadOnlyList<AclUser>? Users { get; set; }
+
+    public long VoteRequests { get; set; }
+
+    public VolumeLevel Volume { get; set; }
+
+    /// <summary>Its line in the tables of all nodes.</summary>
+    /// <param name="cluster">Its cluster.</param>
+    /// <param name="master">The master that it follows; itself if it is one.</param>
+    public ClusterNode Line(NamespacedName cluster, ProjectedNode master) => new()
+    {
+        Id = Id,
+        Ip = Name,
+        Port = ClusterPorts.Data,
+        BusPort = ClusterPorts.Bus(cluster),
+        Hostname = ClusterNames.StableHost(cluster, Name),
+        Flags = IsMaster ? ClusterNodeFlags.Master : ClusterNodeFlags.Replica,
+        MasterId = IsMaster ? null : master.Id,
+        ConfigEpoch = (master.Shard * (RedisClusterSpec.MaxReplicasPerShard + 1)) + master.Ordinal + 1,
+        IsLinkUp = true,
+        Slots = Slots,
+    };
+
+    /// <summary>What a pass would observe. Its name stands for its address, as nobody connects to it.</summary>
+    public PodObservation Observe(ClusterObservation seen, ProjectedNode master, int replicas, ClusterNodesTable nodes)
+    {
+        var container = new V1ContainerStatus
+        {
+            Name = ClusterNames.RedisContainer,
+            Ready = true,
+            Started = true,
+            State = new V1ContainerState(Running: new V1ContainerStateRunning { StartedAt = StartedAt }),
+        };
+        var ready = new V1Condition { Type = "Ready", Status = "True" };
+        var pod = Pod with { Status = new(PodIP: Name, Conditions: [ready], ContainerStatuses: [container]) };
+        var identity = new ServerIdentity(seen.Cluster.Metadata.Uid!, pod.Metadata.Uid!);
+        var cluster = ClusterInfo.Parse(string.Create(CultureInfo.InvariantCulture, $"""
+            cluster_state:ok
+            cluster_stats_messages_sent:1
+            cluster_stats_messages_auth-req_sent:{VoteRequests}
+            """));
+        var server = new ServerObservation(identity, Info(seen.At, master, replicas), cluster, nodes)
+        {
+            Config = Config,
+            Users = Users,
+            Volume = Volume,
+            MoveMethod = SlotMoveMethod.SetSlot,
+        };
+        return new PodObservation(pod, Shard, Ordinal, server, WhyNoAnswer: null);
+    }
+
+    RedisInfo Info(DateTimeOffset now, ProjectedNode master, int replicas) =>
+        RedisInfo.Parse(string.Create(CultureInfo.InvariantCulture, $"""
+            {(Version is { IsValkey: true } ? "valkey" : "redis")}_version:{Version?.Major}.{Version?.Minor}
+            uptime_in_seconds:{(long)(now - StartedAt).TotalSeconds}
+            role:{(IsMaster ? "master" : "slave")}
+            master_link_status:up
+            connected_slaves:{(IsMaster ? replicas : 0)}
+            used_memory:{Overhead + master.Data.Bytes}
+            used_memory_dataset:{master.Data.Bytes}
+            maxmemory:{DirectiveText.Amount(Config.GetValueOrDefault(MemoryLimit.Directive, "0"))}
+            number_of_libraries:{master.Data.Functions}
+            aof_enabled:{(Config.GetValueOrDefault("appendonly") == "yes" ? 1 : 0)}
+            db0:keys={master.Data.Keys}
+            """));
+}

@@ -1,0 +1,106 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Forecasting;
+
+/// <summary>The Kubernetes objects of a cluster, except its pods, as an API server would keep them.</summary>
+sealed class ProjectedObjects
+{
+    readonly SortedDictionary<string, IKubernetesObject> _objects = new(StringComparer.Ordinal);
+    int _writes;
+
+    public ProjectedObjects(ClusterObjects live)
+    {
+        IKubernetesObject[] all =
+        [
+            .. live.Services, .. live.ConfigMaps, .. live.Secrets, .. live.NetworkPolicies, .. live.DisruptionBudgets,
+            .. live.StatefulSets, .. live.Claims,
+        ];
+        foreach (var obj in all)
+        {
+            _objects[$"{obj.Kind}/{obj.Metadata.Name}"] = obj;
+        }
+    }
+
+    public ClusterObjects Read() => new()
+    {
+        Services = All<V1Service>(),
+        ConfigMaps = All<V1ConfigMap>(),
+        Secrets = All<V1Secret>(),
+        NetworkPolicies = All<V1NetworkPolicy>(),
+        DisruptionBudgets = All<V1PodDisruptionBudget>(),
+        StatefulSets = All<V1StatefulSet>(),
+        Claims = All<V1PersistentVolumeClaim>(),
+    };
+
+    public List<T> All<T>() => [.. _objects.Values.OfType<T>()];
+
+    public T? Find<T>(string name)
+        where T : class, IKubernetesObject<T> => (T?)_objects.GetValueOrDefault(KeyOf<T>(name));
+
+    /// <summary>The identity and the notes of an object that exists stay.</summary>
+    public void Apply<T>(T desired)
+        where T : KubernetesObject<T>, IKubernetesObject<T>
+    {
+        var stamped = ObjectApplier.Stamp(desired);
+        var live = Find<T>(desired.Metadata.Name!)?.Metadata;
+        Put(stamped, stamped.Metadata with
+        {
+            Uid = live?.Uid ?? $"forecast-{_writes}",
+            Generation = live?.Generation ?? 1,
+            Annotations = With(live?.Annotations, stamped.Metadata.Annotations!),
+        });
+    }
+
+    /// <summary>Does nothing for an object that is gone.</summary>
+    public void Change<T>(string name, Func<T, T> change)
+        where T : KubernetesObject<T>, IKubernetesObject<T>
+    {
+        if (Find<T>(name) is { } live && change(live) is var changed)
+        {
+            Put(changed, changed.Metadata);
+        }
+    }
+
+    /// <summary>Sets annotations; null removes one.</summary>
+    public void Note<T>(string name, IEnumerable<KeyValuePair<string, string?>> notes)
+        where T : KubernetesObject<T>, IKubernetesObject<T>
+    {
+        if (Find<T>(name) is { } live)
+        {
+            Put(live, live.Metadata with { Annotations = With(live.Metadata.Annotations, notes) });
+        }
+    }
+
+    public void Delete<T>(string name)
+        where T : class, IKubernetesObject<T> => _objects.Remove(KeyOf<T>(name));
+
+    public static string KeyOf<T>(string name)
+        where T : class, IKubernetesObject<T> => $"{KubernetesKind.Of<T>().Kind}/{name}";
+
+    /// <summary>A copy with other entries; null removes one.</summary>
+    public static SortedDictionary<string, string> With(
+        IReadOnlyDictionary<string, string>? entries, IEnumerable<KeyValuePair<string, string?>> changes)
+    {
+        var changed = new SortedDictionary<string, string>(entries?.ToDictionary() ?? [], StringComparer.Ordinal);
+        foreach (var (name, value) in changes)
+        {
+            if (value is null)
+            {
+                changed.Remove(name);
+            }
+            else
+            {
+                changed[name] = value;
+            }
+        }
+
+        return changed;
+    }
+
+    /// <summary>With a new version, as the rules keep what they derived from an object until that changes.</summary>
+    void Put<T>(T obj, V1ObjectMeta metadata)
+        where T : KubernetesObject<T>, IKubernetesObject<T> =>
+        _objects[KeyOf<T>(metadata.Name!)] =
+            obj with { Metadata = metadata with { ResourceVersion = $"forecast-{++_writes}" } };
+}

@@ -1,0 +1,172 @@
+using Slotwise.Reconcilers.Configuration;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.Scaling;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Forecasting;
+
+/// <summary>
+/// Makes a forecast by running the operator's own <see cref="Rules"/>: the first pass on what was observed, and all
+/// further ones on a <see cref="ProjectedCluster"/> that takes the effects of the steps. It is pure.
+/// </summary>
+public sealed class Rehearsal
+{
+    /// <summary>Longer than any wait of the rules that ends by itself.</summary>
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
+
+    /// <summary>
+    /// A pass reads a line for each node from each node. All passes together get so many lines, some seconds' worth.
+    /// </summary>
+    const long MaxLines = 50_000_000;
+
+    const int MaxPasses = 5000;
+
+    readonly Func<IStep, Refusal?> _refuse;
+    readonly ClusterView _first;
+    readonly PodPace? _podPace;
+    readonly MovePace? _movePace;
+    readonly List<ForecastAction> _actions = [];
+    readonly SortedSet<string> _said = new(StringComparer.Ordinal);
+
+    Rehearsal(ClusterObservation observation, Func<IStep, Refusal?> refuse)
+    {
+        _refuse = refuse;
+        _first = new ClusterView(observation);
+        _podPace = PodPace.Of(observation);
+        _movePace = MovePace.Of(_first);
+    }
+
+    /// <param name="observation">The live cluster, with the resource as it would be after the change.</param>
+    /// <param name="present">The resource as it is.</param>
+    /// <param name="refuse">Why the API server would refuse a step; null for one that it takes.</param>
+    public static Forecast Run(ClusterObservation observation, RedisCluster present, Func<IStep, Refusal?> refuse)
+    {
+        var rehearsal = new Rehearsal(observation, refuse);
+        if (InvalidSpec.Of(rehearsal._first) is { Count: > 0 } errors)
+        {
+            return new Forecast { Refusals = errors };
+        }
+
+        var waits = Rules.Plan(new ClusterView(observation with { Cluster = present })).Waits;
+        return rehearsal.Run() with
+        {
+            WaitsFirst = observation.Cluster.Spec.Paused ? [] : waits,
+            MovePace = rehearsal._movePace,
+            PodPace = rehearsal._podPace,
+        };
+    }
+
+    Forecast Run()
+    {
+        if (SlotPlan.Of(_first) is null && !_first.Spec.Paused)
+        {
+            var only = Rules.Plan(_first);
+            Say(_first, only.Steps);
+            return Conclude(_first, only, "not every slot has exactly one master now, and the rest depends on who will");
+        }
+
+        var (view, lines) = (_first, 0L);
+        var cluster = new Lazy<ProjectedCluster>(() => new ProjectedCluster(_first));
+        var lastStep = _first.Observation.At;
+        for (var pass = 1; ; pass++)
+        {
+            var plan = Rules.Plan(view);
+            lines += (long)view.Members.Count * view.Members.Count;
+            if (pass > MaxPasses || lines > MaxLines)
+            {
+                return Conclude(view, plan, $"it ends after {pass - 1} passes over this cluster, and more would follow");
+            }
+
+            var idle = view.Observation.At - lastStep;
+            if (!plan.IsSettled && CarryOut(view, plan, cluster.Value))
+            {
+                lastStep = cluster.Value.Seen.At;
+            }
+            else if (plan.Waits.Count > 0 && idle < Patience)
+            {
+                var soonest = plan.Waits.Min(wait => wait.LookAgain);
+                cluster.Value.Wait(soonest > idle / 8 ? soonest : idle / 8);
+            }
+            else
+            {
+                var isTimed = _actions.TrueForAll(action =>
+                    action.Move is null ? action.Pods.Count == 0 || _podPace is not null : _movePace is not null);
+                return Conclude(view, plan, whyIncomplete: null) with
+                {
+                    WaitsLast = plan.Waits,
+                    Duration = isTimed ? lastStep - _first.Observation.At : null,
+                };
+            }
+
+            view = new ClusterView(cluster.Value.Observe(), _first.Lasting);
+        }
+    }
+
+    /// <returns>Whether anything changed.</returns>
+    bool CarryOut(ClusterView view, Plan plan, ProjectedCluster cluster)
+    {
+        var steps = plan.Steps.Where(step => Refuse(view, step) is null).OrderBy(step => step.Stage).ToList();
+        var actions = Say(view, steps);
+        var moved = MoveSize.Sum(actions.Select(action => action.Move?.Size ?? default));
+        var replaced = steps.OfType<ReplacePod>().ToList();
+        cluster.Wait(_movePace?.For(moved) ?? TimeSpan.Zero);
+        cluster.Wait(replaced.Count > 0 && _podPace is { } pace ? pace.End : TimeSpan.Zero);
+
+        var effects = steps.Count(step => ObjectEffects.TryApply(cluster, step) || ServerEffects.TryApply(cluster, step));
+        if (!cluster.RunStatefulSets(_podPace) && replaced.Count > 0)
+        {
+            // A master without a replica is back already.
+            cluster.Wait(_podPace?.Start ?? TimeSpan.Zero);
+        }
+
+        return effects > 0 || view == _first;
+    }
+
+    /// <summary>Objects and settings are written in several rounds, which people need to hear of once.</summary>
+    List<ForecastAction> Say(ClusterView view, IEnumerable<IStep> steps)
+    {
+        var actions = steps.SelectMany(new ActionWords(view).Of)
+            .Where(action => action.Pods.Count > 0 || action.Move is not null || _said.Add(action.Text))
+            .ToList();
+        _actions.AddRange(actions);
+        return actions;
+    }
+
+    Refusal? Refuse(ClusterView view, IStep step) => step is ConfigureServers configure
+        ? configure.Changes.Select(change => DirectiveOutlook.Refuse(new ActionWords(view).TrialOf(configure), change))
+            .FirstOrDefault(refusal => refusal is not null)
+        : _refuse(step);
+
+    Forecast Conclude(ClusterView view, Plan plan, string? whyIncomplete) => new()
+    {
+        Actions = _actions,
+        Refusals = [.. plan.Refusals.Concat(plan.Steps.Select(step => Refuse(view, step))).OfType<Refusal>().Distinct()],
+        RefusedMoves = plan.Refusals.Count > 0 ? FindRefusedMoves(view) : [],
+        IsComplete = whyIncomplete is null,
+        Remarks =
+        [
+            .. whyIncomplete is null ? [] : new[] { $"The plan is not complete: {whyIncomplete}." },
+            .. Remarks.Of(_first, view, _actions),
+        ],
+    };
+
+    /// <summary>Each has the room that those before it would leave.</summary>
+    static List<ForecastMove> FindRefusedMoves(ClusterView view)
+    {
+        var moves = new List<ForecastMove>();
+        if (SlotPlan.Of(view) is { } plan)
+        {
+            foreach (var (from, to, slots) in MemoryCheck.Refuse(view, plan).Transfers)
+            {
+                var (source, target) = (plan.Holders[from], plan.Holders[to]);
+                var taken = moves.Where(move => move.To == target.Shard).Sum(move => move.Size.Bytes);
+                long? room = MemoryCheck.RoomBehind(view, target.Master) is { } free ? Math.Max(0, free - taken) : null;
+                moves.Add(new(source.Shard, target.Shard, slots, MoveSize.Of(source.Master, slots.Count), room));
+            }
+        }
+
+        return moves;
+    }
+}

@@ -1,0 +1,73 @@
+using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.Scaling;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Forecasting;
+
+/// <summary>What the actions of a forecast do not tell: what is held back, and what only the act will show.</summary>
+static class Remarks
+{
+    /// <param name="first">The cluster before the actions.</param>
+    /// <param name="last">The cluster after them.</param>
+    /// <param name="actions">The actions.</param>
+    public static IEnumerable<string> Of(ClusterView first, ClusterView last, IReadOnlyList<ForecastAction> actions)
+    {
+        var spec = first.Spec;
+        if (spec.Paused)
+        {
+            yield return "spec.paused is true: the operator changes nothing until it is false.";
+            yield break;
+        }
+
+        if (spec.Update.Paused && RollState.Of(last) is { Reason: { } reason, PodsLeft: var pods })
+        {
+            yield return $"spec.update.paused is true: {pods} pods are replaced only when it is false ({reason}).";
+        }
+
+        if (SlotPlan.Of(last)?.Proposal is { } proposal)
+        {
+            yield return $"{proposal.Transfers.Sum(transfer => transfer.Slots.Count)} slots move only after you approve "
+                + $"it with the annotation {RedisClusterAnnotations.ApproveRebalance}={proposal.Id}.";
+        }
+
+        var replaced = actions.Where(action => action.Kind == ActionKind.ReplacePod).ToList();
+        if (replaced.Count > 0 && spec.ReplicasPerShard == 0)
+        {
+            yield return "No shard has a replica: its keys cannot be reached while its pod is replaced.";
+        }
+
+        if (replaced.Exists(action => first.Observation.Pods.All(pod => pod.Name != action.Pods[0])))
+        {
+            yield return "New pods start from the template that is known to work, and are then replaced too. "
+                + "Their order depends on which of them becomes master.";
+        }
+
+        if (ServerVersion.Expect(spec.Image) is null && !Runs(first, spec.Image) && Runs(last, spec.Image))
+        {
+            yield return $"The name {spec.Image} does not tell its version. "
+                + "The operator stops after the first pod if that is older or not supported.";
+        }
+
+        if (actions.Any(action => action.Step is ApplyObject<V1Certificate>))
+        {
+            yield return "Servers get the certificate when cert-manager has issued it. That is not in this plan.";
+        }
+
+        if (actions.Any(action => action.Step is SetUsers) && AccessState.Of(last) is var access
+            && access.OldLoginOf(AclUser.Default) is { } old)
+        {
+            var minutes = Math.Ceiling((access.EndOf(old) - old.Since).TotalMinutes);
+            yield return $"Clients can log in as before for {minutes:0} more minutes (spec.auth.gracePeriod).";
+        }
+
+        if (first.Observation.Hosts.Count == 0 && first.Unreachable.Count > 0)
+        {
+            yield return "You may not read Nodes, so the operator may know more about pods that do not answer.";
+        }
+    }
+
+    static bool Runs(ClusterView view, string image) => view.Members.Any(member =>
+        member.Pod.Pod.Spec?.Containers.Any(container => container.Image == image) == true);
+}
