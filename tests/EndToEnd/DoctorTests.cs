@@ -96,14 +96,14 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
 
         await SendAsync(other, $"CLUSTER SETSLOT {slot} IMPORTING {owner.Id}", "ASKING", "SET {stray} found", $"CLUSTER SETSLOT {slot} STABLE", "CONFIG SET appendfsync no", "CONFIG SET hz 11");
         await SendAsync(owner, $"CLUSTER SETSLOT {open} MIGRATING {other.Id}", "CONFIG SET maxmemory 1");
-        await SendAsync(other, [.. Enumerable.Repeat("GET {stray}", 300), "MGET a b"]);
+        await SendAsync(other, [.. Enumerable.Repeat("GET {stray}", 2000), "MGET a b"]);
         await SendAsync(replica, "CONFIG SET masteruser nobody", "CLIENT KILL TYPE master");
         await _namespace.KubectlAsync("create", "pdb", "theirs", "--selector", _cluster.Selector, "--max-unavailable=0");
 
         string[] expected =
         [
             $"CRITICAL memory: {PodOf(owner)} uses ",
-            $"CRITICAL clients: {PodOf(other)} holds 1 keys of slots that other masters own ({slot})",
+            $"CRITICAL clients: {PodOf(other)} holds keys that clients cannot reach, as other masters own their slots: 1 in slot {slot}",
             "WARNING  operator: spec.paused is true",
             $"WARNING  open slots: slots {open} are open on {PodOf(owner)}",
             $"WARNING  lag: {PodOf(replica)} has had no link to {PodOf(owner)}",

@@ -12,6 +12,7 @@ static class SlotwiseCommand
         {
             RunCommand.Build(),
             StatusCommand.Build(),
+            PlanCommand.Build(),
             CheckCommand.Build(),
             DoctorCommand.Build(),
             LoadCommand.Build(),

@@ -11,7 +11,7 @@ sealed record ServerAnswers(ServerFacts Facts, string Info, string ClusterInfo, 
 sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
 {
     /// <summary>The server answered a moment ago.</summary>
-    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("all");
     static readonly RedisCommand<RedisInfo> Keyspace = ServerCommands.Info("keyspace");

@@ -24,7 +24,7 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
         var answers = await servers.AskAllAsync(cancellationToken);
 
         // A server that hangs has used up the time that somebody waits for the line about it.
-        var obstacle = LiveCluster.FindOutOfReach(view) ?? LiveCluster.FindHungServer(view);
+        var obstacle = live.FindOutOfReach(view) ?? LiveCluster.FindHungServer(view);
         var hasOperator = true;
         if (obstacle is null)
         {
@@ -33,6 +33,11 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
             hasOperator = obstacle is null;
             await window;
             answers = await servers.AskAgainAsync(answers, cancellationToken);
+        }
+
+        if (view.Members.FirstOrDefault(member => !answers.ContainsKey(member.Pod.Name)) is { } late)
+        {
+            obstacle ??= $"the server in pod {late} answered and then stopped answering: try again";
         }
 
         var examination = new Examination(view)

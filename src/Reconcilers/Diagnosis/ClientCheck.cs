@@ -15,6 +15,9 @@ static class ClientCheck
     const int UsualRedirectPercent = 5;
     const int ManyClientsPercent = 90;
 
+    /// <summary>The doctor sends thousands of these, which are no traffic of clients.</summary>
+    const string OwnCounts = "cmdstat_cluster|countkeysinslot";
+
     static readonly (string Code, string Meaning, string Remedy)[] Errors =
     [
         (
@@ -48,8 +51,8 @@ static class ClientCheck
         select new Finding(
             Urgency.Critical,
             Name,
-            $"{server.Member} holds {stray.Sum(keys => keys.Value)} keys of slots that other masters own "
-            + $"({Names(stray.Select(keys => keys.Key))}): clients cannot reach them",
+            $"{server.Member} holds keys that clients cannot reach, as other masters own their slots: "
+            + Names(stray.Select(keys => $"{keys.Value} in slot {keys.Key}")),
             $"on {server.Member}, CLUSTER GETKEYSINSLOT {slot} 100 lists them, and "
             + $"CLUSTER SETSLOT {slot} IMPORTING {owner.Id} has the operator join them with the rest of their slot");
 
@@ -67,7 +70,7 @@ static class ClientCheck
             }
             else if (Count((facts, name) => facts.Number(name)) is [_, ..] ever)
             {
-                var problem = $"{meaning}, or did so since the servers started: {Describe(ever)}";
+                var problem = $"at times since the servers started, {meaning}: {Describe(ever)}";
                 yield return new(Urgency.Note, Name, problem, $"if the number grows, {remedy}");
             }
 
@@ -75,7 +78,7 @@ static class ClientCheck
             [
                 .. from server in exam.Servers
                    let errors = read(server.Facts, field)
-                   let all = errors + read(server.Facts, "total_commands_processed")
+                   let all = errors + read(server.Facts, "total_commands_processed") - read(server.Facts, OwnCounts)
                    where code == "MOVED"
                        ? errors >= UsualRedirects && errors * 100 >= all * UsualRedirectPercent
                        : errors > 0

@@ -31,7 +31,7 @@ static class PlacementCheck
         Finding Together(IGrouping<int, PodObservation> shard, string kind, string place, Spread spread) => new(
             UrgencyOf(spread),
             Name,
-            $"all pods of shard {shard.Key} run in {kind} {place}: if it fails, no replica is left to take over",
+            $"all pods of shard {shard.Key} share {kind} {place}: if it fails, no replica is left to take over",
             $"make room in another {kind}, then delete the pod of a replica"
             + (exam.View.Spec.Storage is null ? "" : $", with its claim if the volume is bound to the {kind}")
             + $"; spec.scheduling.{kind}s: Required keeps them apart");

@@ -20,7 +20,7 @@ public sealed record ServerFacts(RedisInfo Info)
     /// <summary>By how much a counter of INFO rose between the two readings.</summary>
     public long Rise(string field) => Earlier is null ? 0 : Math.Max(0, Number(field) - Read(Earlier, field));
 
-    /// <summary>Errors are counted as <c>errorstat_MOVED:count=3</c>.</summary>
+    /// <summary>Of a line such as <c>errorstat_MOVED:count=3</c>, the first number.</summary>
     static long Read(RedisInfo info, string field) =>
         long.TryParse(info[field]?.Split(',')[0].Split('=')[^1], CultureInfo.InvariantCulture, out var number)
             ? number

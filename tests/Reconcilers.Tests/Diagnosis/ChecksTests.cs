@@ -75,13 +75,13 @@ public sealed class ChecksTests
             ["Warning ghosts: (10.9.9.9) runs in none of the pods, but is known to orders-0-0"]),
 
         // ---- placement
-        ["a shard is on one host"] = (Healthy().Server("orders-1-1", replica => replica.Host = "host-1"), ["Warning placement: all pods of shard 1 run in host host-1"]),
+        ["a shard is on one host"] = (Healthy().Server("orders-1-1", replica => replica.Host = "host-1"), ["Warning placement: all pods of shard 1 share host host-1"]),
         ["a shard is on one host, as the spec allows"] = (
             Healthy().Spec(spec => spec with { Scheduling = new() { Hosts = Spread.None } }).Server("orders-1-1", replica => replica.Host = "host-1"),
             ["Note placement: all pods of shard 1"]),
         ["two of three hosts share a zone"] = (
             Healthy().Zones("a", "a", "b"),
-            ["Warning placement: all pods of shard 0 run in zone a", "Warning placement: zone a runs 2 of 3 masters"]),
+            ["Warning placement: all pods of shard 0 share zone a", "Warning placement: zone a runs 2 of 3 masters"]),
         ["there is one zone"] = (Healthy().Zones("a", "a", "a"), []),
         ["most masters are on one host"] = (
             Healthy().Server("orders-1-0", master => master.Host = "host-0").Server("orders-1-1", replica => replica.Host = "host-1"),
@@ -191,9 +191,12 @@ public sealed class ChecksTests
             ["Warning clients: right now: 50 MOVED errors on orders-1-0"]),
         ["a client ignored redirects"] = (Healthy().Says("orders-1-0", "errorstat_MOVED:count=60"), ["Note clients: 60 MOVED errors"]),
         ["clients were redirected after a failover"] = (Healthy().Says("orders-1-0", "errorstat_MOVED:count=60", "total_commands_processed:100000"), []),
+        ["the doctor's own commands hide no redirects"] = (
+            Healthy().Says("orders-1-0", "errorstat_MOVED:count=60", "total_commands_processed:100100", "cmdstat_cluster|countkeysinslot:calls=100000,usec=5"),
+            ["Note clients: 60 MOVED errors"]),
         ["a client writes to a replica"] = (Healthy().Counts("orders-1-1", "", "errorstat_READONLY:count=1"), ["Warning clients: writes reach a replica"]),
         ["a client mixes slots"] = (Healthy().Counts("orders-1-0", "", "errorstat_CROSSSLOT:count=1"), ["Warning clients: hash tag"]),
-        ["a master holds keys of another"] = (Healthy().Holds("orders-1-0", slot: 7), ["Critical clients: orders-1-0 holds 3 keys of slots that other masters own (7)"]),
+        ["a master holds keys of another"] = (Healthy().Holds("orders-1-0", slot: 7), ["Critical clients: other masters own their slots: 3 in slot 7"]),
         ["a master holds keys that it imports"] = (Interrupted().Holds("orders-1-0", slot: 7), ["Warning open slots: slots 7 are open on orders-0-0, orders-1-0"]),
         ["connections run out"] = (Healthy().Says("orders-1-0", "maxclients:100", "connected_clients:95"), ["Warning clients: 95 of at most 100"]),
 
