@@ -92,12 +92,14 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         var owner = nodes.Single(node => node.Slots.Contains(slot));
         var other = nodes.Single(node => node.IsMaster && node != owner);
         var replica = nodes.Single(node => node.MasterId == owner.Id);
+        var ghost = nodes.Single(node => node.MasterId == other.Id);
         var open = owner.Slots.First();
 
         await SendAsync(other, $"CLUSTER SETSLOT {slot} IMPORTING {owner.Id}", "ASKING", "SET {stray} found", $"CLUSTER SETSLOT {slot} STABLE", "CONFIG SET appendfsync no", "CONFIG SET hz 11");
         await SendAsync(owner, $"CLUSTER SETSLOT {open} MIGRATING {other.Id}", "CONFIG SET maxmemory 1");
         await SendAsync(other, [.. Enumerable.Repeat("GET {stray}", 2000), "MGET a b"]);
         await SendAsync(replica, "CONFIG SET masteruser nobody", "CLIENT KILL TYPE master");
+        await _namespace.KubectlAsync("delete", "pod", PodOf(ghost));
         await _namespace.KubectlAsync("create", "pdb", "theirs", "--selector", _cluster.Selector, "--max-unavailable=0");
 
         string[] expected =
@@ -105,8 +107,10 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
             $"CRITICAL memory: {PodOf(owner)} uses ",
             $"CRITICAL clients: {PodOf(other)} holds keys that clients cannot reach, as other masters own their slots: 1 in slot {slot}",
             "WARNING  operator: spec.paused is true",
+            "WARNING  agreement: servers do not know each other",
             $"WARNING  open slots: slots {open} are open on {PodOf(owner)}",
             $"WARNING  lag: {PodOf(replica)} has had no link to {PodOf(owner)}",
+            $"WARNING  ghosts: node {ghost.Id}",
             "WARNING  budgets: budget theirs selects pods that have another budget",
             $"WARNING  configuration: appendfsync should be everysec, but is no on {PodOf(other)}",
             "WARNING  configuration: hz was set by hand",

@@ -3,6 +3,7 @@ using Slotwise.Entities.Tests;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Diagnosis;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Tests.Encryption;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Redis;
 
@@ -226,11 +227,26 @@ public sealed class ChecksTests
         Assert.True(expected.SequenceEqual(found), string.Join('\n', found));
     }
 
+    [Theory]
+    [InlineData(1, 90, null, null)]
+    [InlineData(80, 10, Urgency.Warning, "ends on 2026-01-11")]
+    [InlineData(90, -1, Urgency.Critical, "has expired")]
+    public void A_certificate_is_found_before_it_ends(int daysAgo, int daysLeft, Urgency? urgency, string? words)
+    {
+        var secret = GivenTls.NewSecret(GivenTls.Authority, daysAgo: daysAgo, daysLeft: daysLeft);
+        var patient = Healthy().Is(given => given.WantsTls().CertificateIs(secret).OffersTls(GivenTls.Read(secret)).EncryptsLinks());
+
+        var finding = Checks.Run(patient.Examine()).SingleOrDefault(finding => finding.Check == "credentials");
+
+        Assert.Equal(urgency, finding?.Urgency);
+        Assert.Contains(words ?? "", finding?.Problem ?? "");
+    }
+
     [Fact]
     public void The_manual_names_every_check_and_every_known_fault()
     {
         var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "doctor.md"));
-        var checks = Table.Values.SelectMany(row => row.Findings).Select(finding => finding.Split(": ")[0].Split(' ', 2)[1]).Distinct();
+        var checks = Table.Values.SelectMany(row => row.Findings).Select(finding => finding.Split(": ")[0].Split(' ', 2)[1]).Append("credentials").Distinct();
 
         Assert.All(checks, check => Assert.Contains($"\n| `{check}` |", page));
         Assert.All(KnownFaults.All, fault => Assert.Contains(page.Split('\n'), line => line.Contains(fault.Source) && line.Contains(string.Join(", ", fault.Fixes))));
