@@ -25,6 +25,8 @@ public sealed class PluginTests(KubernetesFixture kubernetes, SampleCluster samp
     [InlineData("--namespace=NAMESPACE check --keys 5 o", "orders")]
     [InlineData("status -n NAMESPACE orders o", "")]
     [InlineData("status -n kube-sys", "kube-system")]
+    [InlineData("plan -o j", "json")]
+    [InlineData("plan -n NAMESPACE -o json --shards 4 o", "orders")]
     [InlineData("run --log-level w", "warning")]
     public async Task It_completes(string typed, string expected)
     {

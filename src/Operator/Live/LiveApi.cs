@@ -11,7 +11,9 @@ namespace Slotwise.Operator.Live;
 sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
 {
     /// <summary>With the start of the program, a command has ended after five seconds.</summary>
-    static readonly TimeSpan Silence = TimeSpan.FromSeconds(3.5);
+    static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
+
+    static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
     readonly KubernetesClient _client = new(configuration, TimeProvider.System) { IsDryRun = true };
 
@@ -42,7 +44,7 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
         }
     }
 
-    /// <summary>The objects that carry a cluster's label. A long list may take its time, as long as it does not stall.</summary>
+    /// <summary>The objects that carry a cluster's label.</summary>
     /// <exception cref="UserErrorException">The user may not list them.</exception>
     public async Task<IReadOnlyList<T>> ListAsync<T>(NamespacedName cluster, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
@@ -50,17 +52,7 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
         var options = new ListOptions { LabelSelector = $"{RedisClusterLabels.Cluster}={cluster.Name}", Limit = null };
         try
         {
-            var list = await WithinSilenceAsync(
-                silence => _client.ListAsync<T>(
-                    cluster.Namespace,
-                    options,
-                    item =>
-                    {
-                        silence.CancelAfter(Silence);
-                        return item;
-                    },
-                    silence.Token),
-                cancellationToken);
+            var list = await AskAsync((client, token) => client.ListAsync<T>(cluster.Namespace, options, token), cancellationToken);
             return [.. list.Items.OrderBy(item => NamespacedName.Of(item))];
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
@@ -72,24 +64,27 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
 
     /// <summary>Any other request.</summary>
     /// <exception cref="UserErrorException">No answer came in time.</exception>
-    public Task<T> AskAsync<T>(Func<KubernetesClient, CancellationToken, Task<T>> ask, CancellationToken cancellationToken) =>
-        WithinSilenceAsync(silence => ask(_client, silence.Token), cancellationToken);
-
-    public void Dispose() => _client.Dispose();
-
-    async Task<T> WithinSilenceAsync<T>(Func<CancellationTokenSource, Task<T>> ask, CancellationToken cancellationToken)
+    public async Task<T> AskAsync<T>(Func<KubernetesClient, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
     {
         // A login may need a person at a browser, and is not the server's time.
         await configuration.Credentials.GetAsync(cancellationToken);
-        using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        silence.CancelAfter(Silence);
-        try
+        using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var answer = ask(_client, abandon.Token);
+        for (var silent = TimeSpan.Zero; silent < Silence;)
         {
-            return await ask(silence);
+            var used = Environment.CpuUsage.TotalTime;
+            if (await Task.WhenAny(answer, Task.Delay(Tick, CancellationToken.None)) == answer)
+            {
+                return await answer;
+            }
+
+            // While this process works, it reads a long answer or is slow itself. Neither is the server's silence.
+            silent += Environment.CpuUsage.TotalTime - used < Tick / 25 ? Tick : TimeSpan.Zero;
         }
-        catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new UserErrorException($"the Kubernetes API server at {configuration.Server} does not answer: check that it is up, and that --context names the right one", error);
-        }
+
+        await abandon.CancelAsync();
+        throw new UserErrorException($"the Kubernetes API server at {configuration.Server} does not answer: check that it is up, and that --context names the right one");
     }
+
+    public void Dispose() => _client.Dispose();
 }

@@ -19,6 +19,9 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
 {
     const string Invalid = "InvalidSpec";
 
+    /// <summary>Of the processor, so that a busy machine gives the same plan.</summary>
+    static readonly TimeSpan LongestRehearsal = TimeSpan.FromSeconds(20);
+
     readonly List<string> _remarks = [];
 
     /// <param name="patch">The change.</param>
@@ -50,10 +53,10 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
         }
 
         var observation = WithSecrets(await ObserveAsync(wanted, cancellationToken), secrets);
-        var forecast = Rehearsal.Run(observation, present, refuse: _ => null);
+        var forecast = Rehearse(observation, refuse: _ => null, cancellationToken);
         if (await TryStepsAsync(observation, forecast, cancellationToken) is { Count: > 0 } refusals)
         {
-            forecast = Rehearsal.Run(observation, present, step => refusals.GetValueOrDefault(step.GetType()));
+            forecast = Rehearse(observation, step => refusals.GetValueOrDefault(step.GetType()), cancellationToken);
         }
 
         return forecast with { Remarks = [.. forecast.Remarks, .. _remarks] };
@@ -74,6 +77,16 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
         }
 
         return observation with { NamedSecrets = named };
+    }
+
+    Forecast Rehearse(ClusterObservation observation, Func<IStep, Refusal?> refuse, CancellationToken cancellationToken)
+    {
+        var end = Environment.CpuUsage.TotalTime + LongestRehearsal;
+        return Rehearsal.Run(observation, present, refuse, mayGoOn: () =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return Environment.CpuUsage.TotalTime < end;
+        });
     }
 
     async Task<RedisCluster> PatchAsync(JsonObject patch, CancellationToken cancellationToken)

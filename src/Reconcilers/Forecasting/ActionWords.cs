@@ -55,6 +55,9 @@ sealed class ActionWords(ClusterView view)
         SetTls => [new(step, ActionKind.Configure, "change TLS on running servers", "spec.tls")],
         SwitchLinks => [new(step, ActionKind.Configure, step.Description, "spec.tls")],
         CopyFunctions => [new(step, ActionKind.Configure, step.Description, "functions do not move with slots")],
+        ForbidElection forbid =>
+            [new(step, ActionKind.Configure, $"keep {forbid.Replica} out of elections", "it is older than its master")],
+        AllowElection => [new(step, ActionKind.Configure, step.Description, "it is not older than its master")],
         ReplacePod replace =>
             [new(step, ActionKind.ReplacePod, $"replace pod {replace.Name}", replace.Reason) { Pods = [replace.Name] }],
         Handover handover => [HandOver(handover)],
@@ -147,8 +150,9 @@ sealed class ActionWords(ClusterView view)
     ForecastAction HandOver(Handover step)
     {
         var master = view.Find(step.Master.Id)!;
+        var isOutdated = RollState.Of(view).Shards.Any(shard => shard.Outdated.Contains(master.Pod));
         var reason = master.Ordinal >= view.Spec.NodesPerShard ? $"{master} is to be removed"
-            : RollState.Of(view).Shards.Any(shard => shard.Outdated.Contains(master.Pod)) ? $"{master} is to be replaced"
+            : isOutdated ? $"{master} is to be replaced"
             : "masters share a host or a zone";
         return new(step, ActionKind.Handover, $"hand over from {master} to {step.Candidate}", reason)
         {

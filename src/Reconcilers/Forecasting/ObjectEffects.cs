@@ -87,8 +87,8 @@ static class ObjectEffects
     static void Change(ProjectedObjects objects, ChangeStatefulSet change)
     {
         objects.Note<V1StatefulSet>(change.Set.Name, change.Notes);
-        objects.Change<V1StatefulSet>(
-            change.Set.Name, set => set with { Spec = set.Spec! with { Replicas = change.Replicas ?? set.Spec.Replicas } });
+        objects.Change<V1StatefulSet>(change.Set.Name, set =>
+            set with { Spec = set.Spec! with { Replicas = change.Replicas ?? set.Spec.Replicas } });
     }
 
     static void Grow(ProjectedCluster cluster, GrowClaims grow)

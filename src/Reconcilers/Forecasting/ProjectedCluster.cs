@@ -128,6 +128,7 @@ sealed class ProjectedCluster
             Version = ServerVersion.Of(info),
             Config = server.Config,
             Users = server.Users,
+            IsExcluded = server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover),
             VoteRequests = server.Cluster.VoteRequestsSent ?? 0,
             Volume = server.Volume,
         };

@@ -27,6 +27,9 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
 
     public IReadOnlyList<AclUser>? Users { get; set; }
 
+    /// <summary>Whether it stands in no election.</summary>
+    public bool IsExcluded { get; set; }
+
     public long VoteRequests { get; set; }
 
     public VolumeLevel Volume { get; set; }
@@ -41,7 +44,8 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
         Port = ClusterPorts.Data,
         BusPort = ClusterPorts.Bus(cluster),
         Hostname = ClusterNames.StableHost(cluster, Name),
-        Flags = IsMaster ? ClusterNodeFlags.Master : ClusterNodeFlags.Replica,
+        Flags = (IsMaster ? ClusterNodeFlags.Master : ClusterNodeFlags.Replica)
+            | (IsExcluded ? ClusterNodeFlags.NoFailover : ClusterNodeFlags.None),
         MasterId = IsMaster ? null : master.Id,
         ConfigEpoch = (master.Shard * (RedisClusterSpec.MaxReplicasPerShard + 1)) + master.Ordinal + 1,
         IsLinkUp = true,
@@ -63,6 +67,7 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
         var identity = new ServerIdentity(seen.Cluster.Metadata.Uid!, pod.Metadata.Uid!);
         var cluster = ClusterInfo.Parse(string.Create(CultureInfo.InvariantCulture, $"""
             cluster_state:ok
+            cluster_current_epoch:{int.MaxValue}
             cluster_stats_messages_sent:1
             cluster_stats_messages_auth-req_sent:{VoteRequests}
             """));

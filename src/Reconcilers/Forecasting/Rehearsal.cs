@@ -3,6 +3,7 @@ using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Forecasting;
@@ -15,13 +16,6 @@ public sealed class Rehearsal
 {
     /// <summary>Longer than any wait of the rules that ends by itself.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
-
-    /// <summary>
-    /// A pass reads a line for each node from each node. All passes together get so many lines, some seconds' worth.
-    /// </summary>
-    const long MaxLines = 50_000_000;
-
-    const int MaxPasses = 5000;
 
     readonly Func<IStep, Refusal?> _refuse;
     readonly ClusterView _first;
@@ -41,7 +35,9 @@ public sealed class Rehearsal
     /// <param name="observation">The live cluster, with the resource as it would be after the change.</param>
     /// <param name="present">The resource as it is.</param>
     /// <param name="refuse">Why the API server would refuse a step; null for one that it takes.</param>
-    public static Forecast Run(ClusterObservation observation, RedisCluster present, Func<IStep, Refusal?> refuse)
+    /// <param name="mayGoOn">Asked after each pass. A pass costs the square of the number of nodes.</param>
+    public static Forecast Run(
+        ClusterObservation observation, RedisCluster present, Func<IStep, Refusal?> refuse, Func<bool> mayGoOn)
     {
         var rehearsal = new Rehearsal(observation, refuse);
         if (InvalidSpec.Of(rehearsal._first) is { Count: > 0 } errors)
@@ -50,7 +46,7 @@ public sealed class Rehearsal
         }
 
         var waits = Rules.Plan(new ClusterView(observation with { Cluster = present })).Waits;
-        return rehearsal.Run() with
+        return rehearsal.Run(mayGoOn) with
         {
             WaitsFirst = observation.Cluster.Spec.Paused ? [] : waits,
             MovePace = rehearsal._movePace,
@@ -58,27 +54,21 @@ public sealed class Rehearsal
         };
     }
 
-    Forecast Run()
+    Forecast Run(Func<bool> mayGoOn)
     {
         if (SlotPlan.Of(_first) is null && !_first.Spec.Paused)
         {
             var only = Rules.Plan(_first);
             Say(_first, only.Steps);
-            return Conclude(_first, only, "not every slot has exactly one master now, and the rest depends on who will");
+            return Conclude(_first, only, "not every slot has exactly one master. Ask again when the cluster is whole");
         }
 
-        var (view, lines) = (_first, 0L);
+        var view = _first;
         var cluster = new Lazy<ProjectedCluster>(() => new ProjectedCluster(_first));
         var lastStep = _first.Observation.At;
-        for (var pass = 1; ; pass++)
+        while (true)
         {
             var plan = Rules.Plan(view);
-            lines += (long)view.Members.Count * view.Members.Count;
-            if (pass > MaxPasses || lines > MaxLines)
-            {
-                return Conclude(view, plan, $"it ends after {pass - 1} passes over this cluster, and more would follow");
-            }
-
             var idle = view.Observation.At - lastStep;
             if (!plan.IsSettled && CarryOut(view, plan, cluster.Value))
             {
@@ -100,6 +90,12 @@ public sealed class Rehearsal
                 };
             }
 
+            if (!mayGoOn())
+            {
+                var left = Progress.Describe(view)?.Message ?? "more follows";
+                return Conclude(view, plan, $"it takes too long to compute. At its last step: {left}");
+            }
+
             view = new ClusterView(cluster.Value.Observe(), _first.Lasting);
         }
     }
@@ -114,7 +110,8 @@ public sealed class Rehearsal
         cluster.Wait(_movePace?.For(moved) ?? TimeSpan.Zero);
         cluster.Wait(replaced.Count > 0 && _podPace is { } pace ? pace.End : TimeSpan.Zero);
 
-        var effects = steps.Count(step => ObjectEffects.TryApply(cluster, step) || ServerEffects.TryApply(cluster, step));
+        var effects = steps.Count(step =>
+            ObjectEffects.TryApply(cluster, step) || ServerEffects.TryApply(cluster, step));
         if (!cluster.RunStatefulSets(_podPace) && replaced.Count > 0)
         {
             // A master without a replica is back already.
@@ -142,7 +139,7 @@ public sealed class Rehearsal
     Forecast Conclude(ClusterView view, Plan plan, string? whyIncomplete) => new()
     {
         Actions = _actions,
-        Refusals = [.. plan.Refusals.Concat(plan.Steps.Select(step => Refuse(view, step))).OfType<Refusal>().Distinct()],
+        Refusals = [.. plan.Refusals.Union(plan.Steps.Select(step => Refuse(view, step))).OfType<Refusal>()],
         RefusedMoves = plan.Refusals.Count > 0 ? FindRefusedMoves(view) : [],
         IsComplete = whyIncomplete is null,
         Remarks =

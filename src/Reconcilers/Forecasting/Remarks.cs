@@ -28,8 +28,9 @@ static class Remarks
 
         if (SlotPlan.Of(last)?.Proposal is { } proposal)
         {
-            yield return $"{proposal.Transfers.Sum(transfer => transfer.Slots.Count)} slots move only after you approve "
-                + $"it with the annotation {RedisClusterAnnotations.ApproveRebalance}={proposal.Id}.";
+            var slots = proposal.Transfers.Sum(transfer => transfer.Slots.Count);
+            yield return $"{slots} slots move only after you approve it "
+                + $"with the annotation {RedisClusterAnnotations.ApproveRebalance}={proposal.Id}.";
         }
 
         var replaced = actions.Where(action => action.Kind == ActionKind.ReplacePod).ToList();

@@ -29,6 +29,8 @@ static class ServerEffects
                 () => Move(source, target, move.Slots.Intersect(source.Slots)),
             CopyFunctions copy when Find(copy.From) is { } source && Find(copy.To) is { } target =>
                 () => target.Data = target.Data with { Functions = source.Data.Functions },
+            ForbidElection forbid when cluster.Find(forbid.Replica.Pod) is { } node => () => node.IsExcluded = true,
+            AllowElection allow when cluster.Find(allow.Server.Pod) is { } node => () => node.IsExcluded = false,
             _ => null,
         };
         effect?.Invoke();

@@ -27,6 +27,8 @@ static partial class SourceReasons
         ("PlanBuilder.cs", ["Healing"]),
         ("PodObservation.cs", ["Ready", "True", "False", "PodScheduled", "ContainerCreating", "PodInitializing"]),
         ("Policies.cs", ["Ingress"]),
+        ("ProjectedCluster.cs", ["Bound"]),
+        ("ProjectedNode.cs", ["Ready", "True"]),
 
         // The actions of events.
         ("RedisClusterController.cs", ["Start", "Reconcile", "Report"]),
