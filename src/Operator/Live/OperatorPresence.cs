@@ -26,8 +26,8 @@ sealed class OperatorPresence(LiveApi api, IRedisNodes redis, ClusterView view)
     /// <summary>Whether an answer to CLIENT LIST has a connection of an operator.</summary>
     public static bool ListsOperator(string clients) => clients.Split('\n').Select(line => line.Split(' ')).Any(fields =>
         Field(fields, "user") == Credentials.OperatorUser
-        && !(Field(fields, "addr") is { } address
-            && (address.StartsWith("127.0.0.1:", StringComparison.Ordinal) || address.StartsWith("[::1]:", StringComparison.Ordinal))
+        && !(HostOf(Field(fields, "addr")) is { } host
+            && (host is "127.0.0.1" or "[::1]" || host == HostOf(Field(fields, "laddr")))
             && int.TryParse(Field(fields, "age"), CultureInfo.InvariantCulture, out var age) && age < ShortLivedSeconds));
 
     public async Task<string?> FindAbsenceAsync(CancellationToken cancellationToken)
@@ -46,6 +46,8 @@ sealed class OperatorPresence(LiveApi api, IRedisNodes redis, ClusterView view)
             await Task.Delay(BetweenLooks, cancellationToken);
         }
     }
+
+    static string? HostOf(string? address) => address?[..Math.Max(0, address.LastIndexOf(':'))];
 
     static string? Field(string[] fields, string name) =>
         fields.FirstOrDefault(field => field.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..].TrimEnd('\r');
