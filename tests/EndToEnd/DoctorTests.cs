@@ -108,7 +108,7 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
             $"CRITICAL clients: {PodOf(other)} holds keys that clients cannot reach, as other masters own their slots: 1 in slot {slot}",
             "WARNING  operator: spec.paused is true",
             "WARNING  agreement: servers do not know each other",
-            $"WARNING  open slots: slots {open} are open on {PodOf(owner)}",
+            $"WARNING  open slots: a move has left slot {open} open on {PodOf(owner)}",
             $"WARNING  lag: {PodOf(replica)} has had no link to {PodOf(owner)}",
             $"WARNING  ghosts: node {ghost.Id}",
             "WARNING  budgets: budget theirs selects pods that have another budget",

@@ -18,7 +18,7 @@ static class CoverageCheck
                 ? new(
                     Urgency.Critical,
                     Name,
-                    $"no master that answers serves slots {Names(missing.Ranges)} ({missing.Count} of "
+                    $"no master that answers serves {Ranges(missing)} ({missing.Count} of "
                     + $"{SlotSet.SlotCount}): commands for their keys fail",
                     RemedyForUnserved(exam))
                 : new(
@@ -34,7 +34,7 @@ static class CoverageCheck
             yield return new(
                 Urgency.Critical,
                 Name,
-                $"slots {Names(contested.Ranges)} are claimed by {Names(claimants)}: writes to one of them get lost",
+                $"{Names(claimants)} each claim {Ranges(contested)}: writes to one of them get lost",
                 SettleContestedSlots.Plan(view).Refusals.Count > 0
                     ? "decide whose keys count, as the finding SlotConflict says"
                     : exam.OperatorWill("leave them to one master", "check the network between these pods"));

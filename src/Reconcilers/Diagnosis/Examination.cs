@@ -68,6 +68,8 @@ public sealed class Examination
         return names.Count > Most ? $"{first} and {names.Count - Most} more" : first;
     }
 
+    internal static string Ranges(SlotSet slots) => $"{(slots.Count == 1 ? "slot" : "slots")} {Names(slots.Ranges)}";
+
     internal V1Condition? Condition(string type) => Conditions.FirstOrDefault(condition => condition.Type == type);
 
     /// <summary>The remedy for what the operator repairs without help.</summary>

@@ -16,11 +16,11 @@ static class OpenSlotCheck
         }
 
         var slots = marked.Aggregate(SlotSet.Empty, (all, master) => all.Union(OpenSlots.MarkedOn(master)));
-        var repair = OpenSlots.FindMoves(view).Count > 0 ? "finish the move" : "close them";
+        var repair = OpenSlots.FindMoves(view).Count > 0 ? "finish the move" : "take the move back";
         yield return new(
             exam.IsChanging ? Urgency.Note : Urgency.Warning,
             "open slots",
-            $"slots {Names(slots.Ranges)} are open on {Names(marked)}: "
+            $"a move has left {Ranges(slots)} open on {Names(marked)}: "
             + "clients are redirected with ASK, and commands with several keys may fail with TRYAGAIN",
             OpenSlots.Close(view).Refusals is [var refusal, ..]
                 ? $"decide whose keys count, as the finding {refusal.Reason} says"

@@ -1,4 +1,3 @@
-using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Status;
@@ -67,7 +66,7 @@ static class OperatorCheck
                 MasterIsDown.Contains(same.Key) ? Urgency.Critical : exam.IsChanging ? Urgency.Note : Urgency.Warning,
                 Name,
                 $"{same.Key}: {same.First().Message}{more}",
-                exam.OperatorWill("go on when that is over", $"see {same.Key} in docs/conditions.md"));
+                exam.OperatorWill("go on as soon as it can", $"see {same.Key} in docs/conditions.md"));
         }
 
         if (exam.Change is { } change)

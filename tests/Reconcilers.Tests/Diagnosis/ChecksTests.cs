@@ -28,7 +28,7 @@ public sealed class ChecksTests
             ["Critical coverage: the operator will ", "Critical operator: Promoting", "Warning pods: orders-1-0"]),
         ["two masters claim a slot"] = (
             Healthy().Server("orders-1-0", master => master.Slots = master.Slots.Union(SlotSet.Of(7))),
-            ["Critical coverage: slots 7 are claimed by orders-0-0, orders-1-0", "Warning operator: Asking"]),
+            ["Critical coverage: orders-0-0, orders-1-0 each claim slot 7", "Warning operator: Asking"]),
         ["a master does not serve"] = (Healthy().Server("orders-1-0", master => master.IsOk = false), ["Critical coverage: cluster_state is fail on orders-1-0"]),
 
         // ---- operator
@@ -198,7 +198,7 @@ public sealed class ChecksTests
         ["a client writes to a replica"] = (Healthy().Counts("orders-1-1", "", "errorstat_READONLY:count=1"), ["Warning clients: writes reach a replica"]),
         ["a client mixes slots"] = (Healthy().Counts("orders-1-0", "", "errorstat_CROSSSLOT:count=1"), ["Warning clients: hash tag"]),
         ["a master holds keys of another"] = (Healthy().Holds("orders-1-0", slot: 7), ["Critical clients: other masters own their slots: 3 in slot 7"]),
-        ["a master holds keys that it imports"] = (Interrupted().Holds("orders-1-0", slot: 7), ["Warning open slots: slots 7 are open on orders-0-0, orders-1-0"]),
+        ["a master holds keys that it imports"] = (Interrupted().Holds("orders-1-0", slot: 7), ["Warning open slots: slot 7 open on orders-0-0, orders-1-0"]),
         ["connections run out"] = (Healthy().Says("orders-1-0", "maxclients:100", "connected_clients:95"), ["Warning clients: 95 of at most 100"]),
 
         // ---- only what Kubernetes tells
