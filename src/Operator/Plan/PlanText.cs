@@ -13,7 +13,7 @@ static class PlanText
         var width = $"{forecast.Actions.Count}".Length;
         string[][] parts =
         [
-            Section("The operator waits already, and this plan assumes that it comes about:", forecast.WaitsFirst.Select(wait => $"{wait.Reason}: {wait.Message}")),
+            Section("The operator waits already, and this plan assumes that the wait ends:", forecast.WaitsFirst.Select(wait => $"{wait.Reason}: {wait.Message}")),
             Section($"For {cluster} the operator would:", forecast.Actions.Select((action, index) => $"{$"{index + 1}".PadLeft(width)}. {Describe(action)}")),
             Section("It would then wait:", forecast.WaitsLast.Select(wait => $"{wait.Reason}: {wait.Message}")),
             Section($"Refused for {cluster}:", forecast.Refusals.Select(refusal => $"{refusal.Reason}: {refusal.Message}")),

@@ -168,12 +168,23 @@ sealed class ActionWords(ClusterView view)
         var reason = !step.Reshapes ? "an earlier move was interrupted"
             : SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing ? "the slots are spread unevenly"
             : Shards;
-        var slots = size.Slots == 1 ? "1 slot" : string.Create(CultureInfo.InvariantCulture, $"{size.Slots:N0} slots");
-        return new(step, ActionKind.MoveSlots, $"move {slots} from shard {move.From} to shard {move.To}", reason)
-        {
-            Move = move,
-        };
+        return new(step, ActionKind.MoveSlots, Describe(move), reason) { Move = move };
     }
+
+    /// <summary>One action for two moves between the same shards.</summary>
+    public static ForecastAction Join(ForecastAction earlier, ForecastMove later)
+    {
+        var move = earlier.Move! with
+        {
+            Slots = earlier.Move.Slots.Union(later.Slots),
+            Size = MoveSize.Sum([earlier.Move.Size, later.Size]),
+        };
+        return earlier with { Text = Describe(move), Move = move };
+    }
+
+    static string Describe(ForecastMove move) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"move {move.Size.Slots:N0} slot{(move.Size.Slots == 1 ? "" : "s")} from shard {move.From} to shard {move.To}");
 
     string WhyFewer(IKubernetesObject ofShard) =>
         ClusterMetadata.ShardOf(ofShard.Metadata) >= view.Spec.Shards ? Shards : Replicas;

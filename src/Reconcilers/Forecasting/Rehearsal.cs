@@ -121,13 +121,27 @@ public sealed class Rehearsal
         return effects > 0 || view == _first;
     }
 
-    /// <summary>Objects and settings are written in several rounds, which people need to hear of once.</summary>
+    /// <summary>Objects, settings and moves take several rounds, and people need to hear of each once.</summary>
     List<ForecastAction> Say(ClusterView view, IEnumerable<IStep> steps)
     {
         var actions = steps.SelectMany(new ActionWords(view).Of)
             .Where(action => action.Pods.Count > 0 || action.Move is not null || _said.Add(action.Text))
             .ToList();
-        _actions.AddRange(actions);
+        foreach (var action in actions)
+        {
+            var earlier = action.Move is var (from, to, _, _, _)
+                ? _actions.FindIndex(other => other.Move?.From == from && other.Move.To == to)
+                : -1;
+            if (earlier < 0)
+            {
+                _actions.Add(action);
+            }
+            else
+            {
+                _actions[earlier] = ActionWords.Join(_actions[earlier], action.Move!);
+            }
+        }
+
         return actions;
     }
 

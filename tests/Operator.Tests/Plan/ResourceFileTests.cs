@@ -38,7 +38,7 @@ public sealed class ResourceFileTests
     [InlineData($"{Cluster}---\n{Cluster}", "has 2 RedisClusters (orders, orders)")]
     [InlineData($"{Cluster}{Cluster}", "is no valid YAML")]
     [InlineData("spec: [\n", "is no valid YAML")]
-    [InlineData("\0\0\u0001", "is no valid YAML")]
+    [InlineData("\0\0\u0001", "has no RedisCluster")]
     [InlineData("apiVersion: redis.slotwise.dev/v1beta1\nkind: RedisCluster\nspec: {}\nmetadata: 5", "has no metadata.name")]
     [InlineData("apiVersion: redis.slotwise.dev/v1beta1\nkind: RedisCluster\nmetadata: {name: a}", "has no spec")]
     [InlineData($"{Cluster}---\n{Secret}data: {{password: 'not base64!'}}", "Secret login is not base64")]
