@@ -4,12 +4,18 @@ using System.Net.WebSockets;
 using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Operator.CommandLine;
+using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Operator.Live;
 
 /// <summary>Reaches the servers in pods through the API server. Like <c>kubectl port-forward</c>, it listens on a port of loopback for each.</summary>
-sealed class ForwardedNodes(LiveApi api, IReadOnlyList<V1Pod> pods, IRedisNodes direct) : IRedisNodes, IAsyncDisposable
+sealed class ForwardedNodes(LiveApi api, IReadOnlyList<V1Pod> pods) : IRedisNodes, IAsyncDisposable
 {
+    /// <summary>A new connection passes the API server, a kubelet and a container runtime. That takes longer than a pass would wait.</summary>
+    public static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
+
+    readonly RedisConnectionPool _pool = new(new RedisConnectionOptions { CommandTimeout = ConnectWithin });
     readonly CancellationTokenSource _end = new();
     readonly Dictionary<(string Host, int Port), (TcpListener Listener, Task Serving)> _ports = [];
     readonly Lock _lock = new();
@@ -17,15 +23,36 @@ sealed class ForwardedNodes(LiveApi api, IReadOnlyList<V1Pod> pods, IRedisNodes 
     /// <summary>Why the API server last forwarded no connection; null if it always did.</summary>
     public string? Failure { get; private set; }
 
-    public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => direct.Get(Map(endpoint), key, credentials);
+    /// <summary>Opens the connections that the next observation will use.</summary>
+    /// <returns>Whether any server answered.</returns>
+    public async Task<bool> TryConnectAsync(ClusterObservation observation, CancellationToken cancellationToken)
+    {
+        var login = Credentials.ForOperator(observation.CredentialsSecret);
+        var answers = await Task.WhenAll(observation.Pods.Where(pod => pod.Endpoint is not null).Select(async pod =>
+        {
+            try
+            {
+                await Get(pod.Endpoint!.Value, pod.Uid, login).ExecuteAsync([ServerCommands.Ping], ConnectWithin, cancellationToken);
+                return true;
+            }
+            catch (RedisException)
+            {
+                return false;
+            }
+        }));
+        return answers.Contains(true);
+    }
+
+    public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => _pool.Get(Map(endpoint), key, credentials);
 
     public Task<IRedisSession> OpenAsync(RedisEndpoint endpoint, RedisCredentials? credentials, TimeSpan timeout, CancellationToken cancellationToken) =>
-        direct.OpenAsync(Map(endpoint), credentials, timeout, cancellationToken);
+        _pool.OpenAsync(Map(endpoint), credentials, timeout, cancellationToken);
 
-    public void Forget(string key) => direct.Forget(key);
+    public void Forget(string key) => _pool.Forget(key);
 
     public async ValueTask DisposeAsync()
     {
+        await _pool.DisposeAsync();
         await _end.CancelAsync();
         foreach (var (listener, serving) in _ports.Values)
         {

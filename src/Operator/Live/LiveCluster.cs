@@ -36,11 +36,10 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
         if (IsOutOfReach(observation))
         {
             // Outside of Kubernetes, the addresses of pods mostly lead nowhere.
-            _forwarded ??= new ForwardedNodes(Api, caches.Pods.List(), _redis);
-            observation = await AskServersAsync();
+            _forwarded ??= new ForwardedNodes(Api, caches.Pods.List());
+            observation = await _forwarded.TryConnectAsync(observation, cancellationToken) ? await AskServersAsync() : observation;
         }
-
-        if (observation.Members.Any() && observation.Pods.Any(IsSilent))
+        else if (observation.Pods.Any(IsSilent))
         {
             // The first round also opened all connections, which takes a busy machine most of the time that a server has.
             observation = await AskServersAsync();
@@ -48,9 +47,10 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
 
         if (IsOutOfReach(observation))
         {
+            var ready = observation.Pods.First(pod => pod.IsReady);
             throw new UserErrorException(_forwarded!.Failure is { } failure
                 ? $"the pods of {name.Name} cannot be reached from here, nor through the API server ({failure}): ask for a role that allows get and create on pods/portforward, or run this inside the cluster"
-                : $"no server of {name.Name} answers, though pods are ready: see kubectl logs -n {name.Namespace} {observation.Pods.First(pod => pod.IsReady).Name}, and try again");
+                : $"no server of {name.Name} answers, though pod {ready.Name} is ready ({ready.WhyNoAnswer}): see kubectl logs -n {name.Namespace} {ready.Name}, and try again");
         }
 
         return new ClusterView(observation);

@@ -20,7 +20,6 @@ sealed class OperatorPresence(LiveApi api, IRedisNodes redis, ClusterView view)
     /// <summary>All looks together give an operator that has just started, or just heard of a change, a second and a half.</summary>
     static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(0.5);
 
-    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1);
     static readonly RedisCommand ClientList = new("CLIENT", "LIST", "TYPE", "normal");
 
     /// <summary>Whether an answer to CLIENT LIST has a connection of an operator.</summary>
@@ -73,7 +72,7 @@ sealed class OperatorPresence(LiveApi api, IRedisNodes redis, ClusterView view)
             // Our own connection would look like the operator's.
             redis.Forget(member.Pod.Uid);
             var server = redis.Get(member.Reference.Endpoint, $"{member.Pod.Uid}/clients", FindClientLogin());
-            var reply = (await server.ExecuteAsync([ClientList], AnswerWithin, cancellationToken))[0];
+            var reply = (await server.ExecuteAsync([ClientList], ForwardedNodes.ConnectWithin, cancellationToken))[0];
             return reply.IsError ? null : ListsOperator(reply.AsText() ?? "");
         }
         catch (RedisException)
