@@ -80,7 +80,7 @@ public sealed class PlanTests(KubernetesFixture kubernetes) : EndToEndTest(kuber
         var (versions, settings) = (await SettledVersionsAsync(cluster), await cluster.AskAllAsync("CONFIG", "GET", "maxmemory-policy"));
 
         await PlanAsync(cluster, 2, "", "orders", "--shards", "6", "--replicas", "2", "--image", Newer, "--set", "maxmemory-policy=allkeys-lru");
-        Assert.Contains("spec.paused", Refusal(await PlanAsync(cluster, 1, "", "orders", "--shards", "0")).Message, StringComparison.Ordinal);
+        Assert.Contains("spec.paused", (await PlanAsync(cluster, 1, "", "orders", "--shards", "0"))["refusals"]!.ToJsonString(), StringComparison.Ordinal);
         Assert.Equal("BadConfig", Refusal(await PlanAsync(cluster, 1, "", "orders", "--set", "maxmemory-polizy=noeviction")).Reason);
         Assert.Contains("neither added nor removed", Refusal(await PlanFileAsync("storage: {size: 1Gi}")).Message, StringComparison.Ordinal);
         Assert.StartsWith("spec.replicas: there is no such field", Refusal(await PlanFileAsync("replicas: 2")).Message, StringComparison.Ordinal);

@@ -50,7 +50,7 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
             var ready = observation.Pods.First(pod => pod.IsReady);
             throw new UserErrorException(_forwarded!.Failure is { } failure
                 ? $"the pods of {name.Name} cannot be reached from here, nor through the API server ({failure}): ask for a role that allows get and create on pods/portforward, or run this inside the cluster"
-                : $"no server of {name.Name} answers, though pod {ready.Name} is ready ({ready.WhyNoAnswer}): see kubectl logs -n {name.Namespace} {ready.Name}, and try again");
+                : $"no server of {name.Name} answers at its address ({ready.WhyNoAnswer}) or through the API server, though pods are ready: see kubectl logs -n {name.Namespace} {ready.Name}, and try again");
         }
 
         return new ClusterView(observation);

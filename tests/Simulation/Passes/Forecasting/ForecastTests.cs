@@ -14,6 +14,7 @@ namespace Slotwise.Simulation.Passes.Forecasting;
 public sealed class ForecastTests
 {
     static readonly Change Same = spec => spec;
+    static readonly Change OneShard = spec => spec with { Shards = 1 };
 
     static readonly SortedDictionary<string, (Change Before, Change After)> Changes = new(StringComparer.Ordinal)
     {
@@ -24,21 +25,21 @@ public sealed class ForecastTests
         ["another image"] = (spec => spec with { ReplicasPerShard = 2 }, spec => spec with { Image = "redis:7.2" }),
         ["another image without replicas"] = (spec => Volumes(spec) with { ReplicasPerShard = 0 }, spec => spec with { Image = Roll.New }),
         ["another image and fewer shards"] = (Same, spec => spec with { Image = Roll.New, Shards = 2 }),
-        ["a directive"] = (Same, spec => Set(spec, "maxmemory-policy", "allkeys-lru")),
-        ["a directive that needs a start"] = (Same, spec => Set(spec, "io-threads", "2")),
-        ["a memory limit"] = (Same, spec => Limit(spec, "512Mi")),
+        ["a directive"] = (OneShard, spec => Set(spec, "maxmemory-policy", "allkeys-lru")),
+        ["a directive that needs a start"] = (OneShard, spec => Set(spec, "io-threads", "2")),
+        ["a memory limit"] = (OneShard, spec => Limit(spec, "512Mi")),
         ["larger volumes"] = (Volumes, spec => spec with { Storage = spec.Storage! with { Size = "2Gi" } }),
-        ["a password"] = (Same, spec => spec with { Auth = new RedisClusterAuth { Enabled = true } }),
-        ["only TLS"] = (Same, spec => spec with { Tls = new RedisClusterTls { SecretName = Certificates.SecretName } }),
+        ["a password"] = (OneShard, spec => spec with { Auth = new RedisClusterAuth { Enabled = true } }),
+        ["only TLS"] = (OneShard, spec => spec with { Tls = new RedisClusterTls { SecretName = Certificates.SecretName } }),
     };
 
     static readonly SortedDictionary<string, (string Reason, Change Before, Change After)> Refused = new(StringComparer.Ordinal)
     {
         ["an older image"] = ("DowngradeRefused", spec => spec with { Image = "redis:7.2" }, spec => spec with { Image = Roll.Old }),
         ["a new image for the only copy"] = ("WouldLoseKeys", spec => spec with { ReplicasPerShard = 0 }, spec => spec with { Image = Roll.New }),
-        ["a directive that no server knows"] = ("BadConfig", Same, spec => Set(spec, "maxmemory-polizy", "allkeys-lru")),
-        ["a value that no server takes"] = ("BadConfig", Same, spec => Set(spec, "maxmemory-policy", "sometimes")),
-        ["a certificate that does not exist"] = ("BadCertificate", Same, spec => spec with { Tls = new RedisClusterTls { SecretName = "none" } }),
+        ["a directive that no server knows"] = ("BadConfig", OneShard, spec => Set(spec, "maxmemory-polizy", "allkeys-lru")),
+        ["a value that no server takes"] = ("BadConfig", OneShard, spec => Set(spec, "maxmemory-policy", "sometimes")),
+        ["a certificate that does not exist"] = ("BadCertificate", OneShard, spec => spec with { Tls = new RedisClusterTls { SecretName = "none" } }),
     };
 
     public static TheoryData<string> ChangeNames => [.. Changes.Keys];
