@@ -51,7 +51,8 @@ sealed class ActionWords(ClusterView view)
         ChangeOwners<V1PersistentVolumeClaim> change =>
             [Change<V1PersistentVolumeClaim>(step, change.Observed.Name!, "the owner", "spec.storage.whenDeleted")],
         ConfigureServers configure => Configure(configure),
-        SetUsers or AllowManagingUsers => [new(step, ActionKind.Configure, step.Description, "spec.auth, spec.users")],
+        SetUsers or AllowManagingUsers =>
+            [new(step, ActionKind.Configure, step.Description, "spec.auth, spec.users or spec.metrics")],
         SetTls => [new(step, ActionKind.Configure, "change TLS on running servers", "spec.tls")],
         SwitchLinks => [new(step, ActionKind.Configure, step.Description, "spec.tls")],
         CopyFunctions => [new(step, ActionKind.Configure, step.Description, "functions do not move with slots")],

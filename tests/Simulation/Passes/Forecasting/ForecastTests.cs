@@ -30,6 +30,8 @@ public sealed class ForecastTests
         ["a memory limit"] = (OneShard, spec => Limit(spec, "512Mi")),
         ["larger volumes"] = (Volumes, spec => spec with { Storage = spec.Storage! with { Size = "2Gi" } }),
         ["a password"] = (OneShard, spec => spec with { Auth = new RedisClusterAuth { Enabled = true } }),
+        ["an exporter"] = (OneShard, spec => spec with { Metrics = new RedisClusterMetrics { Enabled = true } }),
+        ["no exporter"] = (spec => OneShard(spec) with { Metrics = new RedisClusterMetrics { Enabled = true } }, spec => spec with { Metrics = null }),
         ["only TLS"] = (OneShard, spec => spec with { Tls = new RedisClusterTls { SecretName = Certificates.SecretName } }),
     };
 
