@@ -51,7 +51,8 @@ sealed class ActionWords(ClusterView view)
         ChangeOwners<V1PersistentVolumeClaim> change =>
             [Change<V1PersistentVolumeClaim>(step, change.Observed.Name!, "the owner", "spec.storage.whenDeleted")],
         ConfigureServers configure => Configure(configure),
-        SetUsers or AllowManagingUsers => [new(step, ActionKind.Configure, step.Description, "spec.auth, spec.users")],
+        SetUsers or AllowManagingUsers =>
+            [new(step, ActionKind.Configure, step.Description, "spec.auth, spec.users or spec.metrics")],
         SetTls => [new(step, ActionKind.Configure, "change TLS on running servers", "spec.tls")],
         SwitchLinks => [new(step, ActionKind.Configure, step.Description, "spec.tls")],
         CopyFunctions => [new(step, ActionKind.Configure, step.Description, "functions do not move with slots")],
@@ -168,12 +169,23 @@ sealed class ActionWords(ClusterView view)
         var reason = !step.Reshapes ? "an earlier move was interrupted"
             : SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing ? "the slots are spread unevenly"
             : Shards;
-        var slots = size.Slots == 1 ? "1 slot" : string.Create(CultureInfo.InvariantCulture, $"{size.Slots:N0} slots");
-        return new(step, ActionKind.MoveSlots, $"move {slots} from shard {move.From} to shard {move.To}", reason)
-        {
-            Move = move,
-        };
+        return new(step, ActionKind.MoveSlots, Describe(move), reason) { Move = move };
     }
+
+    /// <summary>One action for two moves between the same shards.</summary>
+    public static ForecastAction Join(ForecastAction earlier, ForecastMove later)
+    {
+        var move = earlier.Move! with
+        {
+            Slots = earlier.Move.Slots.Union(later.Slots),
+            Size = MoveSize.Sum([earlier.Move.Size, later.Size]),
+        };
+        return earlier with { Text = Describe(move), Move = move };
+    }
+
+    static string Describe(ForecastMove move) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"move {move.Size.Slots:N0} slot{(move.Size.Slots == 1 ? "" : "s")} from shard {move.From} to shard {move.To}");
 
     string WhyFewer(IKubernetesObject ofShard) =>
         ClusterMetadata.ShardOf(ofShard.Metadata) >= view.Spec.Shards ? Shards : Replicas;

@@ -81,7 +81,8 @@ static class ObjectEffects
             Credentials.Read(live, Credentials.OperatorPasswordKey) ?? Generated,
             Credentials.Read(live, Credentials.ReplicationPasswordKey) ?? Generated,
             step.NeedsClientPassword ? step.Clients.WithFirstPassword(Generated) : step.Clients,
-            step.Certificates));
+            step.Certificates,
+            step.HasExporter ? Credentials.Read(live, Credentials.ExporterPasswordKey) ?? Generated : null));
     }
 
     static void Change(ProjectedObjects objects, ChangeStatefulSet change)
