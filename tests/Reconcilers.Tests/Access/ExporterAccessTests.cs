@@ -22,8 +22,8 @@ public sealed class ExporterAccessTests
     {
         { "the spec has no metrics", Given.Cluster(3) },
         { "they are disabled", Given.Cluster(3).Wants(spec => spec with { Metrics = new() }) },
-        { "they are switched on", Given.Cluster(3).Wants(Metrics), AddsPassword },
-        { "the password was lost", Given.Cluster(3).MadeFrom(Metrics), AddsPassword },
+        { "they are switched on", Given.Cluster(3).Wants(WithMetrics), AddsPassword },
+        { "the password was lost", Given.Cluster(3).MadeFrom(WithMetrics), AddsPassword },
         { "servers lack the user, and have a password that somebody set by hand", ServersHave(Exporting(), ByHand), Sets },
         { "servers have the user", ServersHave(Exporting(), ByHand, User) },
         {

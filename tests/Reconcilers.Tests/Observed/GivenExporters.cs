@@ -10,13 +10,13 @@ static class GivenExporters
 {
     public static readonly V1ContainerStatus NoImage = Waiting("ImagePullBackOff");
 
-    public static RedisClusterSpec Metrics(RedisClusterSpec spec) =>
+    public static RedisClusterSpec WithMetrics(RedisClusterSpec spec) =>
         spec with { Metrics = new RedisClusterMetrics { Enabled = true } };
 
     public static RedisClusterSpec NoMetrics(RedisClusterSpec spec) => spec with { Metrics = null };
 
     /// <summary>Every pod has an exporter, and the Secret has its password.</summary>
-    public static Given Exporting(int shards = 3) => Given.Cluster(shards).MadeFrom(Metrics).HasExporterPassword();
+    public static Given Exporting(int shards = 3) => Given.Cluster(shards).MadeFrom(WithMetrics).HasExporterPassword();
 
     public static Given HasExporterPassword(this Given given) => given.Observed(observation =>
     {

@@ -126,6 +126,6 @@ public sealed class ReportExportersTests
     static RedisClusterSpec OtherImage(RedisClusterSpec spec) => spec with { Metrics = spec.Metrics! with { Image = "other" } };
 
     /// <summary>The pods have no exporter yet, and all other objects are ready for it.</summary>
-    static Given Adding() => Given.Cluster(3).Wants(Metrics).HasExporterPassword()
+    static Given Adding() => Given.Cluster(3).Wants(WithMetrics).HasExporterPassword()
         .Objects(objects => objects with { NetworkPolicies = Exporting().Build().Observation.Objects.NetworkPolicies });
 }
