@@ -14,6 +14,8 @@ rest=(    # what takes longer, of Slotwise.EndToEnd
     Install.ChartLifeTests Install.ChartValuesTests Install.GitOpsTests Install.AutoscalingTests
     Monitoring.PrometheusTests
     Metrics.ExporterTests
+    PlanTests
+    DoctorTests
 )
 part() {
     case $1 in

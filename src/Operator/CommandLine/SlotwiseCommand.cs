@@ -12,7 +12,9 @@ static class SlotwiseCommand
         {
             RunCommand.Build(),
             StatusCommand.Build(),
+            PlanCommand.Build(),
             CheckCommand.Build(),
+            DoctorCommand.Build(),
             LoadCommand.Build(),
             CrdCommand.Build(),
             VersionCommand.Build(),

@@ -59,6 +59,9 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     public bool IsServerReady => IsReady
         || (Exporter is { Ready: false } && Container is not null && Essential.All(container => container.Ready));
 
+    /// <summary>Since when it is ready, by the clock of its host; null while it is not.</summary>
+    public DateTimeOffset? ReadySince => IsReady ? Condition("Ready")!.LastTransitionTime : null;
+
     // ---- its containers, as the kubelet reports them
 
     /// <summary>The container that <c>spec.metrics</c> adds; null without one, or until the kubelet reports.</summary>
