@@ -15,9 +15,7 @@ public sealed partial class SourceTests
     [
         "Objects", "State", "Masters", "Steps", "Planning", "Failover", "Slots",
         "Forming", "Configuration", "Encryption", "Access", "Rollout", "Scaling", "Storage", "Provisioning", "Status",
-        "Metrics",
-        "Forecasting",
-        "Diagnosis",
+        "Metrics", "Forecasting", "Diagnosis",
     ];
 
     [Fact]

@@ -151,7 +151,7 @@ sealed partial class Redaction
     private static partial Regex HashOrKey();
 
     /// <summary>Messages about a container that waits to restart quote the end of its log, which the bundle has in filtered form.</summary>
-    [GeneratedRegex(@"(?<=\b(CrashLoopBackOff|RunContainerError|CreateContainerError): )[^\n]+")]
+    [GeneratedRegex(@"(?<=\b(CrashLoopBackOff|RunContainerError|CreateContainer(Config)?Error|ImagePullBackOff|ErrImage(Never)?Pull|InvalidImageName): )[^\n]+")]
     private static partial Regex LastWords();
 
     /// <summary>A password or its hash in the rules of a user.</summary>

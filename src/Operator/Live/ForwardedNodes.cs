@@ -15,6 +15,9 @@ sealed class ForwardedNodes(LiveApi api, IReadOnlyList<V1Pod> pods) : IRedisNode
     /// <summary>A new connection passes the API server, a kubelet and a container runtime. That takes longer than a pass would wait.</summary>
     public static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
 
+    /// <summary>Once one server has answered, the way is open. One that hangs must not use up the command's time.</summary>
+    static readonly TimeSpan OthersWithin = TimeSpan.FromSeconds(0.5);
+
     readonly RedisConnectionPool _pool = new(new RedisConnectionOptions { CommandTimeout = ConnectWithin });
     readonly CancellationTokenSource _end = new();
     readonly Dictionary<(string Host, int Port), (TcpListener Listener, Task Serving)> _ports = [];
@@ -28,7 +31,7 @@ sealed class ForwardedNodes(LiveApi api, IReadOnlyList<V1Pod> pods) : IRedisNode
     public async Task<bool> TryConnectAsync(ClusterObservation observation, CancellationToken cancellationToken)
     {
         var login = Credentials.ForOperator(observation.CredentialsSecret);
-        var answers = await Task.WhenAll(observation.Pods.Where(pod => pod.Endpoint is not null).Select(async pod =>
+        var answers = observation.Pods.Where(pod => pod.Endpoint is not null).Select(async pod =>
         {
             try
             {
@@ -39,8 +42,17 @@ sealed class ForwardedNodes(LiveApi api, IReadOnlyList<V1Pod> pods) : IRedisNode
             {
                 return false;
             }
-        }));
-        return answers.Contains(true);
+        }).ToList();
+        await foreach (var answer in Task.WhenEach(answers))
+        {
+            if (await answer)
+            {
+                await Task.WhenAny(Task.WhenAll(answers), Task.Delay(OthersWithin, cancellationToken));
+                return true;
+            }
+        }
+
+        return false;
     }
 
     public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => _pool.Get(Map(endpoint), key, credentials);

@@ -53,8 +53,9 @@ static class ClientCheck
             Name,
             $"{server.Member} holds keys that clients cannot reach, as other masters own their slots: "
             + Names(stray.Select(keys => $"{keys.Value} in slot {keys.Key}")),
-            $"on {server.Member}, CLUSTER GETKEYSINSLOT {slot} 100 lists them, and "
-            + $"CLUSTER SETSLOT {slot} IMPORTING {owner.Id} has the operator join them with the rest of their slot");
+            $"on {server.Member}, CLUSTER GETKEYSINSLOT {slot} 100 lists them. They may be stale copies of keys "
+            + $"that clients have changed or deleted since. If they are not, CLUSTER SETSLOT {slot} IMPORTING "
+            + $"{owner.Id} has the operator move the whole slot there, and clients see them again");
 
     static bool IsRunning(SlotMoveJob job) => job.State == SlotMoveJobState.InProgress;
 

@@ -46,7 +46,7 @@ public sealed class Examination
     public IReadOnlyList<V1PodDisruptionBudget> Budgets { get; init; } = [];
 
     /// <summary>Whether pods are ready and no server answers, as where pod addresses cannot be reached.</summary>
-    public bool IsOutOfReach => View.Members.Count == 0 && View.Observation.Pods.Any(pod => pod.IsReady);
+    public bool IsOutOfReach => View.Members.Count == 0 && View.Observation.Pods.Any(pod => pod.IsServerReady);
 
     internal string Namespace => View.Observation.Key.Namespace;
 

@@ -21,7 +21,11 @@ public static class DirectiveOutlook
     ];
 
     /// <summary>These take yes, no and other words.</summary>
-    static readonly string[] NoSwitches = ["cluster-slot-stats-enabled", "oom-score-adj", "sanitize-dump-payload"];
+    static readonly string[] NoSwitches =
+    [
+        "cluster-slot-stats-enabled", "enable-debug-command", "enable-module-command", "enable-protected-configs",
+        "oom-score-adj", "sanitize-dump-payload",
+    ];
 
     public static bool IsStartOnly(string name, ServerVersion? version) =>
         StartOnly.Contains(name.Replace('_', '-'))

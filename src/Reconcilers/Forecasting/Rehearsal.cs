@@ -46,12 +46,28 @@ public sealed class Rehearsal
         }
 
         var waits = Rules.Plan(new ClusterView(observation with { Cluster = present })).Waits;
-        return rehearsal.Run(mayGoOn) with
+        var forecast = rehearsal.Run(mayGoOn);
+        List<Refusal> refusals = [.. rehearsal.FindFaults().Union(forecast.Refusals)];
+        return forecast with
         {
+            Refusals = refusals,
+            Remarks = [.. forecast.Remarks, .. Remarks.OfStall(present, refusals)],
             WaitsFirst = observation.Cluster.Spec.Paused ? [] : waits,
             MovePace = rehearsal._movePace,
             PodPace = rehearsal._podPace,
         };
+    }
+
+    /// <summary>Refusals for faults of the live cluster. The copy has none, so no later pass would give them.</summary>
+    IEnumerable<Refusal> FindFaults()
+    {
+        if (Rules.Plan(_first).Refusals is not [_, ..] live || SlotPlan.Of(_first) is null)
+        {
+            return [];
+        }
+
+        var copied = Rules.Plan(new ClusterView(new ProjectedCluster(_first).Observe())).Refusals;
+        return live.Where(refusal => !copied.Any(other => other.Reason == refusal.Reason));
     }
 
     Forecast Run(Func<bool> mayGoOn)

@@ -1,7 +1,9 @@
 using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Forecasting;
@@ -68,6 +70,13 @@ static class Remarks
             yield return "You may not read Nodes, so the operator may know more about pods that do not answer.";
         }
     }
+
+    /// <summary>What a server refuses shows only when a step is tried, so only the status tells of it.</summary>
+    public static IEnumerable<string> OfStall(RedisCluster present, IReadOnlyList<Refusal> refusals) =>
+        from stalled in present.Status?.Conditions ?? []
+        where stalled.Type == Conditions.Stalled && stalled.Status == bool.TrueString
+        where !refusals.Any(refusal => refusal.Reason == stalled.Reason)
+        select $"The plan assumes that the operator's present stall ends ({stalled.Reason}: {stalled.Message}).";
 
     static bool Runs(ClusterView view, string image) => view.Members.Any(member =>
         member.Pod.Pod.Spec?.Containers.Any(container => container.Image == image) == true);

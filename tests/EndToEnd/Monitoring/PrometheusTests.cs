@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
 using Slotwise.EndToEnd.Availability;
@@ -29,7 +28,7 @@ public sealed class PrometheusTests(KubernetesFixture kubernetes) : EndToEndTest
         _ns = await CreateNamespaceAsync("shop", hasOperator: false);
         _cluster = _ns.Cluster("orders");
         var token = await MakeTokenAsync();
-        using var prometheus = _prometheus = await Prometheus.StartAsync(Path.Combine(Kubernetes.Directory, $"{_ns.Name}-prometheus"), FreePort(), token);
+        using var prometheus = _prometheus = await Prometheus.StartAsync(Path.Combine(Kubernetes.Directory, $"{_ns.Name}-prometheus"), FreePort.Find(), token);
         var (first, _) = await StartOperatorAsync();
 
         await _cluster.ApplyAsync(3, 1, "metrics: {enabled: true}", "resources: {limits: {memory: 128Mi}}");
@@ -70,13 +69,6 @@ public sealed class PrometheusTests(KubernetesFixture kubernetes) : EndToEndTest
         await WaitForAsync("slotwise_leader == 1 unless on () {__name__=~'slotwise_cluster_.+'}");
     }
 
-    static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
-
     static async Task AssertMetricsAreCleanAsync(int port, string token)
     {
         using var handler = new HttpClientHandler { ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator };
@@ -105,7 +97,7 @@ public sealed class PrometheusTests(KubernetesFixture kubernetes) : EndToEndTest
 
     async Task<(RunningProgram Program, int Port)> StartOperatorAsync()
     {
-        var port = FreePort();
+        var port = FreePort.Find();
         var pod = (await Kubernetes.ReadAsync($"/apis/apps/v1/namespaces/{_ns.Name}/deployments/slotwise"))["spec"]!["template"]!;
         pod["metadata"]!["name"] = $"slotwise-{_operators.Count + 1}";
         pod["metadata"]!["namespace"] = "slotwise-system";

@@ -7,7 +7,7 @@ using Slotwise.EndToEnd.Machine;
 using Slotwise.EndToEnd.Scaling;
 using Slotwise.Testing;
 
-namespace Slotwise.EndToEnd.Metrics;
+namespace Slotwise.EndToEnd.Monitoring;
 
 /// <summary>The real redis_exporter beside real servers, in namespaces that enforce the restricted Pod Security Standard.</summary>
 public sealed class ExporterTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)

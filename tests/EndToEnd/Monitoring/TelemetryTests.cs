@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using Slotwise.EndToEnd.Clusters;
@@ -7,14 +6,14 @@ using Slotwise.EndToEnd.Machine;
 using Slotwise.Entities.Tests;
 using Slotwise.Operator.Tests.Telemetry;
 
-namespace Slotwise.EndToEnd.Telemetry;
+namespace Slotwise.EndToEnd.Monitoring;
 
 /// <summary>What happens to a real cluster stands in the operator's metrics and traces.</summary>
 public sealed class TelemetryTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     const int Keys = 1000;
 
-    readonly int _port = FreePort();
+    readonly int _port = FreePort.Find();
     string _token = "";
 
     [Fact]
@@ -76,13 +75,6 @@ public sealed class TelemetryTests(KubernetesFixture kubernetes) : EndToEndTest(
 
         await cluster.DeleteAsync();
         await EventuallyAsync("its series are gone", async () => await ScrapeAsync() is { Code: HttpStatusCode.OK } last && !last.Text.Contains(cluster.Name, StringComparison.Ordinal) ? null : "not yet");
-    }
-
-    static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
     static void AssertInManual(Scrape scrape)

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
-namespace Slotwise.EndToEnd.Telemetry;
+namespace Slotwise.EndToEnd.Monitoring;
 
 /// <summary>Takes OTLP by gRPC on this machine. Protobuf keeps names and attributes as plain text, which is all that tests look for.</summary>
 sealed class Collector : IAsyncDisposable
