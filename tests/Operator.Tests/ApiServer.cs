@@ -117,7 +117,7 @@ sealed class ApiServer : IAsyncDisposable
         }
         else if (context.Request.Query["watch"].Count > 0)
         {
-            await context.Response.StartAsync();
+            await context.Response.Body.FlushAsync();
             await Task.Delay(Timeout.Infinite, context.RequestAborted).ContinueWith(_ => { }, TaskScheduler.Default);
         }
         else if (IsCollection(path))

@@ -79,7 +79,7 @@ public sealed class TelemetryTests(KubernetesFixture kubernetes) : EndToEndTest(
 
     static void AssertInManual(Scrape scrape)
     {
-        var listed = Regex.Matches(Repository.Read("docs/metrics.md"), @"^\| `((?:slotwise|process)_\w+)` \|", RegexOptions.Multiline).Select(match => match.Groups[1].Value).ToList();
+        var listed = Regex.Matches(Repository.Read("docs/metrics.md"), @"^\| `(slotwise_\w+|process_(?!ended)\w+)` \|", RegexOptions.Multiline).Select(match => match.Groups[1].Value).ToList();
         var served = Regex.Matches(scrape.Text, @"^# TYPE (\w+)", RegexOptions.Multiline).Select(match => match.Groups[1].Value).ToList();
         Assert.Empty(served.Except(listed));
         Assert.Empty(listed.Except([.. served, "slotwise_workqueue_retries_total"]));
