@@ -43,8 +43,12 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
                 try
                 {
                     socket.Options.AddSubProtocol(protocol);
-                    socket.Options.SetRequestHeader("Authorization", credential.Authorization);
-                    socket.Options.SetRequestHeader("Host", configuration.TlsServerName);
+                    (string Name, string? Value)[] headers = [("Authorization", credential.Authorization), ("Host", configuration.TlsServerName)];
+                    foreach (var (name, value) in headers.Where(header => header.Value is not null))
+                    {
+                        socket.Options.SetRequestHeader(name, value);
+                    }
+
                     await socket.ConnectAsync(new Uri($"ws{_base["http".Length..]}{path}"), ClientFor(credential), ended);
                     return socket;
                 }
