@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Slotwise.Entities;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
@@ -14,7 +15,7 @@ sealed class OperatorPresence(LiveApi api, IRedisNodes redis, ClusterView view)
     const int ServersAsked = 3;
     const int Looks = 4;
 
-    /// <summary>Probes and hooks log in as the operator too, from within the pod and for a moment. So does a forwarded port.</summary>
+    /// <summary>From loopback come scripts and forwarded ports for a moment, and an operator behind a service mesh for good.</summary>
     const int ShortLivedSeconds = 10;
 
     /// <summary>All looks together give an operator that has just started, or just heard of a change, a second and a half.</summary>
@@ -23,11 +24,13 @@ sealed class OperatorPresence(LiveApi api, IRedisNodes redis, ClusterView view)
     static readonly RedisCommand ClientList = new("CLIENT", "LIST", "TYPE", "normal");
 
     /// <summary>Whether an answer to CLIENT LIST has a connection of an operator.</summary>
-    public static bool ListsOperator(string clients) => clients.Split('\n').Select(line => line.Split(' ')).Any(fields =>
+    /// <param name="clients">The answer.</param>
+    /// <param name="pods">The addresses of the cluster's pods, whose probes and hooks log in as the operator too.</param>
+    public static bool ListsOperator(string clients, IReadOnlyList<string?> pods) => clients.Split('\n').Select(line => line.Split(' ')).Any(fields =>
         Field(fields, "user") == Credentials.OperatorUser
-        && !(Field(fields, "addr") is { } address
-            && (address.StartsWith("127.0.0.1:", StringComparison.Ordinal) || address.StartsWith("[::1]:", StringComparison.Ordinal))
-            && int.TryParse(Field(fields, "age"), CultureInfo.InvariantCulture, out var age) && age < ShortLivedSeconds));
+        && IPEndPoint.TryParse(Field(fields, "addr") ?? "", out var peer)
+        && !pods.Contains(peer.Address.ToString())
+        && !(IPAddress.IsLoopback(peer.Address) && int.TryParse(Field(fields, "age"), CultureInfo.InvariantCulture, out var age) && age < ShortLivedSeconds));
 
     public async Task<string?> FindAbsenceAsync(CancellationToken cancellationToken)
     {
@@ -73,7 +76,7 @@ sealed class OperatorPresence(LiveApi api, IRedisNodes redis, ClusterView view)
             redis.Forget(member.Pod.Uid);
             var server = redis.Get(member.Reference.Endpoint, $"{member.Pod.Uid}/clients", FindClientLogin());
             var reply = (await server.ExecuteAsync([ClientList], ForwardedNodes.ConnectWithin, cancellationToken))[0];
-            return reply.IsError ? null : ListsOperator(reply.AsText() ?? "");
+            return reply.IsError ? null : ListsOperator(reply.AsText() ?? "", [.. view.Observation.Pods.Select(pod => pod.Address)]);
         }
         catch (RedisException)
         {
