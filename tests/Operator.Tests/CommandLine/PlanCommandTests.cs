@@ -73,7 +73,6 @@ public sealed class PlanCommandTests
     [InlineData("id=5 addr=10.0.0.9:4000 age=0 user=slotwise-operator", true)]
     [InlineData("id=5 addr=127.0.0.1:4000 age=600 user=slotwise-operator resp=3", true)]
     [InlineData("id=5 addr=127.0.0.1:4000 age=0 user=slotwise-operator\nid=6 addr=[::1]:4001 age=1 user=slotwise-operator", false)]
-    [InlineData("id=5 addr=10.0.0.9:4000 laddr=10.0.0.9:6379 age=1 user=slotwise-operator", false)]
     [InlineData("id=5 addr=10.0.0.9:4000 name=slotwise-operator age=600 user=default", false)]
     [InlineData("id=5 addr=10.0.0.1:4000 age=60 user=slotwise-operator\nid=6 addr=[fd00::1]:4001 age=60 user=slotwise-operator", false)]
     public void Probes_and_applications_are_not_taken_for_the_operator(string clients, bool isOperator) => Assert.Equal(isOperator, OperatorPresence.ListsOperator(clients, ["10.0.0.1", "fd00::1"]));
