@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -160,11 +159,9 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         var output = "";
         await EventuallyAsync($"the doctor says {words}", async () =>
         {
-            var watch = Stopwatch.StartNew();
             var result = await run();
-            TestContext.Current.TestOutputHelper!.WriteLine($"after {watch.Elapsed.TotalSeconds:0.0} s: {result.Errors}");
             output = result.Output;
-            return result.ExitCode == 1 && result.Errors.TrimEnd().Split('\n') is [var line] && line.Contains(words, StringComparison.Ordinal) ? null : $"{result}";
+            return result is { ExitCode: 1, Took.TotalSeconds: < 5 } && result.Errors.TrimEnd().Split('\n') is [var line] && line.Contains(words, StringComparison.Ordinal) ? null : $"{result}";
         });
         return output;
     }

@@ -100,9 +100,9 @@ public sealed class PlanTests(KubernetesFixture kubernetes) : EndToEndTest(kuber
         running.Kill();
         await EventuallyAsync("it misses the operator", async () => await RunAsync(cluster, "", "orders") is var result && IsOneLine(result, "no operator looks after orders") ? null : $"{result}");
 
-        await cluster.AskAsync((await cluster.AddressesAsync())[1], "CLIENT", "PAUSE", "60000", "ALL");
-        var hung = await RunAsync(cluster, "", "orders");
-        Assert.True(IsOneLine(hung, "the server in pod orders-0-1 runs and does not answer"), $"{hung}");
+        await cluster.AskAsync((await cluster.AddressesAsync())[1], "CLIENT", "PAUSE", "600000", "ALL");
+        await EventuallyAsync("it names the server", async () =>
+            await RunAsync(cluster, "", "orders") is var result && IsOneLine(result, "the server in pod orders-0-1 runs and does not answer") ? null : $"{result}");
 
         Task<JsonNode> PlanFileAsync(string line) => PlanAsync(cluster, 1, cluster.Manifest(1, 1, Limit, line), "-f", "-");
 
@@ -164,8 +164,9 @@ public sealed class PlanTests(KubernetesFixture kubernetes) : EndToEndTest(kuber
     static Task<CommandResult> RunAsync(TestCluster cluster, string input, params string[] arguments) =>
         Command.RunAsync(KubernetesFixture.Program, ["plan", "-n", cluster.Namespace, .. arguments], input);
 
+    /// <summary>Callers try again, so a busy machine does not fail them.</summary>
     static bool IsOneLine(CommandResult result, string words) =>
-        result is { ExitCode: 1, Output: "" } && result.Errors.TrimEnd().Split('\n') is [var line] && line.Contains(words, StringComparison.Ordinal);
+        result is { ExitCode: 1, Output: "", Took.TotalSeconds: < 5 } && result.Errors.TrimEnd().Split('\n') is [var line] && line.Contains(words, StringComparison.Ordinal);
 
     static IEnumerable<JsonNode> Steps(JsonNode plan, string action) => plan["steps"]!.AsArray().OfType<JsonNode>().Where(step => Text(step["action"]) == action);
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using Slotwise.Bench.OnCluster;
 using Slotwise.Operator.Tests.Telemetry;
+using Slotwise.Testing;
 
 namespace Slotwise.Bench.Footprint;
 
@@ -37,7 +37,7 @@ sealed class OperatorProcess : IDisposable
 
     public static async Task<OperatorProcess> StartAsync(string program, string kubeconfig, string token, CancellationToken cancellationToken)
     {
-        var (port, metricsPort) = (FreePort(), FreePort());
+        var (port, metricsPort) = (FreePort.Find(), FreePort.Find());
         var start = Stopwatch.GetTimestamp();
         var arguments = new ProcessStartInfo(program, ["run", "--kubeconfig", kubeconfig, "--health-port", $"{port}", "--metrics-port", $"{metricsPort}", "--log-level", "warning"]);
         arguments.Environment["DOTNET_GCHeapHardLimit"] = HeapLimit;
@@ -86,13 +86,6 @@ sealed class OperatorProcess : IDisposable
         _process.Kill();
         _process.WaitForExit();
         _process.Dispose();
-    }
-
-    static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
     async Task ScrapeAsync(int port, string token)

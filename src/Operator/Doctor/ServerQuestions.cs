@@ -58,7 +58,7 @@ sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
             return (new(counts.Where(count => count.Keys > 0).ToDictionary()), Math.Min(Total(replies[0]), Total(replies[^1])));
         }
 
-        static long Total(RespValue keyspace) => Keyspace.Read(keyspace).KeysByDatabase.Values.Sum();
+        static long Total(RespValue keyspace) => Keyspace.Read(keyspace).KeyCount;
     }
 
     async Task<IReadOnlyDictionary<string, ServerAnswers>> AskEachAsync(

@@ -36,7 +36,7 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     }
 
     /// <summary>One line if pods are ready and no server answers; else null.</summary>
-    public string? FindOutOfReach(ClusterView view) => !IsOutOfReach(view.Observation) || view.Observation.Pods.First(pod => pod.IsServerReady) is not { } ready ? null
+    public string? FindOutOfReach(ClusterView view) => !view.Observation.IsOutOfReach || view.Observation.Pods.First(pod => pod.IsServerReady) is not { } ready ? null
         : _forwarded?.Failure is { } failure
             ? $"the pods of {name.Name} cannot be reached from here, nor through the API server ({failure}): ask for a role that allows get and create on pods/portforward, or run this inside the cluster"
             : $"no server of {name.Name} answers at its address ({ready.WhyNoAnswer}) or through the API server, though pods are ready: see kubectl logs -n {name.Namespace} {ready.Name}, and try again";
@@ -80,8 +80,6 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
 
         Api.Dispose();
     }
-
-    static bool IsOutOfReach(ClusterObservation observation) => !observation.Members.Any() && observation.Pods.Any(pod => pod.IsServerReady);
 
     static bool IsSilent(PodObservation pod) =>
         pod is { Server: null, IsStarting: false, IsTerminating: false, IsAtGate: false, IsRunning: true, StartProblem: null };

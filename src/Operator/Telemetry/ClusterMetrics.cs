@@ -93,7 +93,10 @@ sealed class ClusterMetrics : IFigureStore, IDisposable
             KeyValuePair<string, object?> ns = new("namespace", name.Namespace), cluster = new("rediscluster", name.Name);
             foreach (var (label, value) in series.Read(figures, now))
             {
-                yield return series.Label is null ? new Measurement<long>(value, ns, cluster) : new Measurement<long>(value, ns, cluster, new(series.Label, label));
+                // In the order of their names. OpenTelemetry keeps labels in any other order twice.
+                yield return series.Label is null ? new Measurement<long>(value, ns, cluster)
+                    : series.IsByShard ? new Measurement<long>(value, ns, cluster, new(series.Label, label))
+                    : new Measurement<long>(value, new(series.Label, label), ns, cluster);
             }
         }
     }

@@ -30,7 +30,7 @@ public static class Checks
     /// <summary>All findings, the most urgent first.</summary>
     public static IReadOnlyList<Finding> Run(Examination examination) =>
     [
-        .. All.Where(check => !(check.NeedsServers && examination.IsOutOfReach))
+        .. All.Where(check => !(check.NeedsServers && examination.View.Observation.IsOutOfReach))
             .SelectMany(check => check.Find(examination))
             .Distinct()
             .OrderBy(finding => finding.Urgency),

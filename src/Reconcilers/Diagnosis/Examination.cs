@@ -45,9 +45,6 @@ public sealed class Examination
     /// <summary>All disruption budgets of the namespace, also those of others.</summary>
     public IReadOnlyList<V1PodDisruptionBudget> Budgets { get; init; } = [];
 
-    /// <summary>Whether pods are ready and no server answers, as where pod addresses cannot be reached.</summary>
-    public bool IsOutOfReach => View.Members.Count == 0 && View.Observation.Pods.Any(pod => pod.IsServerReady);
-
     internal string Namespace => View.Observation.Key.Namespace;
 
     /// <summary>Whether the operator is changing the cluster, so that slots are open and servers differ.</summary>

@@ -44,7 +44,7 @@ static class OperatorCheck
         var reported = exam.View.Observation.Cluster.Status?.Conditions
             .FirstOrDefault(condition => condition is { Type: Conditions.Stalled, Status: "True" });
         if (reported is { Reason: { } reason, Message: { } message }
-            && (exam.IsOutOfReach || !exam.Plan.Refusals.Any(refusal => refusal.Reason == reason)))
+            && (exam.View.Observation.IsOutOfReach || !exam.Plan.Refusals.Any(refusal => refusal.Reason == reason)))
         {
             yield return Describe(reason, message, hidesKeys: false);
         }

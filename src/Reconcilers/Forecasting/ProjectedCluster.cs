@@ -123,7 +123,7 @@ sealed class ProjectedCluster
         {
             IsMaster = leader?.Id == member.Id,
             Slots = server.IsMaster ? server.Slots : SlotSet.Empty,
-            Data = (info.KeysByDatabase.Values.Sum(), info.DatasetMemory, info.FunctionLibraries),
+            Data = (info.KeyCount, info.DatasetMemory, info.FunctionLibraries),
             Overhead = Math.Max(0, info.UsedMemory - data.DatasetMemory),
             Version = ServerVersion.Of(info),
             Config = server.Config,

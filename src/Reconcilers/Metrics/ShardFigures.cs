@@ -44,7 +44,7 @@ public sealed record ShardFigures(int Index)
 
             // The same instance, so that a settled cluster keeps nothing new alive.
             Slots = slots.Equals(Slots) ? Slots : slots,
-            Data = info is null ? Data : (info.KeysByDatabase.Values.Sum(), info.DatasetMemory),
+            Data = info is null ? Data : (info.KeyCount, info.DatasetMemory),
             UsedMemory = info?.UsedMemory,
             MemoryLimit = info is null ? null
                 : info.MaxMemory > 0 ? info.MaxMemory

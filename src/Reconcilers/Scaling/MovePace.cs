@@ -9,7 +9,7 @@ public readonly record struct MoveSize(int Slots, long Keys, long Bytes)
         && server.Slots.Count is > 0 and var owned
             ? new MoveSize(
                 slots,
-                (long)Math.Round((double)server.Info.KeysByDatabase.Values.Sum() * slots / owned),
+                (long)Math.Round((double)server.Info.KeyCount * slots / owned),
                 (long)Math.Ceiling((double)server.Info.DatasetMemory * slots / owned))
             : new MoveSize(slots, 0, 0);
 

@@ -63,6 +63,9 @@ public sealed record ClusterObservation
     /// <summary>The pods whose servers answered and proved to belong to this cluster.</summary>
     public IEnumerable<PodObservation> Members => Pods.Where(pod => pod.Server is not null);
 
+    /// <summary>Whether pods are ready and no server answers, as where pod addresses cannot be reached.</summary>
+    public bool IsOutOfReach => !Members.Any() && Pods.Any(pod => pod.IsServerReady);
+
     /// <summary>Which masters hold keys of slots without a clear owner.</summary>
     public SlotKeys Keys { get; init; } = SlotKeys.None;
 

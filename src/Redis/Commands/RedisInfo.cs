@@ -108,6 +108,8 @@ public sealed class RedisInfo
         }
     }
 
+    public long KeyCount => KeysByDatabase.Values.Sum();
+
     public string? this[string field] => _fields.Find(field);
 
     public static RedisInfo Parse(string text) => new(Encoding.UTF8.GetBytes(text));

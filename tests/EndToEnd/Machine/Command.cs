@@ -6,7 +6,9 @@ namespace Slotwise.EndToEnd.Machine;
 /// <summary>What a program that ended left.</summary>
 sealed record CommandResult(string Line, int ExitCode, string Output, string Errors)
 {
-    public override string ToString() => $"{Line}: exit code {ExitCode}\n{Output}{Errors}";
+    public TimeSpan Took { get; init; }
+
+    public override string ToString() => $"{Line}: exit code {ExitCode} after {Took.TotalSeconds:0.0} s\n{Output}{Errors}";
 }
 
 /// <summary>Programs that are run to their end.</summary>
@@ -30,6 +32,7 @@ static class Command
         }
 
         var line = $"{program} {string.Join(' ', start.ArgumentList)}";
+        var started = Stopwatch.GetTimestamp();
         using var process = Start(start, line);
         var output = process.StandardOutput.ReadToEndAsync();
         var errors = process.StandardError.ReadToEndAsync();
@@ -46,7 +49,7 @@ static class Command
             Assert.Fail($"{line} did not end within {Bound.TotalSeconds} s");
         }
 
-        return new CommandResult(line, process.ExitCode, await output, await errors);
+        return new CommandResult(line, process.ExitCode, await output, await errors) { Took = Stopwatch.GetElapsedTime(started) };
     }
 
     static Process Start(ProcessStartInfo start, string line)

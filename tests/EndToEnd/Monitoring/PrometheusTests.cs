@@ -7,6 +7,7 @@ using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Install;
 using Slotwise.EndToEnd.Machine;
 using Slotwise.Entities.Tests;
+using Slotwise.Testing;
 
 namespace Slotwise.EndToEnd.Monitoring;
 

@@ -5,6 +5,7 @@ using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Machine;
 using Slotwise.Entities.Tests;
 using Slotwise.Operator.Tests.Telemetry;
+using Slotwise.Testing;
 
 namespace Slotwise.EndToEnd.Monitoring;
 

@@ -1,6 +1,5 @@
-using System.Net;
-using System.Net.Sockets;
 using Slotwise.Entities.Crd;
+using Slotwise.Testing;
 
 namespace Slotwise.Operator.Tests.CommandLine;
 
@@ -95,7 +94,7 @@ public sealed class CommandLineTests
         var file = Path.GetTempFileName();
         try
         {
-            var address = $"http://127.0.0.1:{FreePort()}";
+            var address = $"http://127.0.0.1:{FreePort.Find()}";
             await File.WriteAllTextAsync(file, ApiServer.KubeconfigFor(address));
 
             AssertOneLine(await SlotwiseProcess.RunAsync([.. command.Split(' '), "--kubeconfig", file]), address);
@@ -153,13 +152,6 @@ public sealed class CommandLineTests
         AssertOneLine(
             await SlotwiseProcess.RunAsync("status", "sample", "-n", "shop", "--kubeconfig", api.Kubeconfig),
             "there is no RedisCluster sample in namespace shop");
-    }
-
-    internal static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
     static void AssertOneLine(SlotwiseResult result, string contained)

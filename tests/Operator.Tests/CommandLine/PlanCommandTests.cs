@@ -24,6 +24,18 @@ public sealed class PlanCommandTests
         AssertOneLine(await PlanAsync(api, arguments), words);
     }
 
+    [Theory]
+    [InlineData("RedisCluster", "RedisCluster")]
+    [InlineData("ConfigMap", "Secret")]
+    public async Task A_file_without_exactly_one_cluster_takes_one_line(string first, string second)
+    {
+        await using var api = await StartAsync();
+        var file = Path.Combine(Path.GetDirectoryName(api.Kubeconfig)!, "new.yaml");
+        await File.WriteAllTextAsync(file, string.Join("---\n", ((string[])[first, second]).Select((kind, index) => $"apiVersion: redis.slotwise.dev/v1beta1\nkind: {kind}\nmetadata: {{name: c{index}}}\n")));
+
+        AssertOneLine(await PlanAsync(api, $"-f {file}"), file);
+    }
+
     [Fact]
     public async Task The_right_to_read_pods_is_named()
     {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Slotwise.Testing;
 
 namespace Slotwise.Operator.Tests.CommandLine;
 
@@ -13,7 +14,7 @@ public sealed class RunCommandTests
     public async Task It_is_healthy_and_ready_and_ends_well_when_asked_to()
     {
         await using var api = await ApiServer.StartAsync();
-        var port = CommandLineTests.FreePort();
+        var port = FreePort.Find();
         using var process = SlotwiseProcess.Start("run", "--kubeconfig", api.Kubeconfig, "--health-port", $"{port}");
         await Eventually.HoldsAsync(async () => await StatusAsync(port, "readyz") == HttpStatusCode.OK, "it is ready");
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(port, "healthz"));
@@ -29,7 +30,7 @@ public sealed class RunCommandTests
     public async Task Outside_a_terminal_every_line_of_the_log_is_json()
     {
         await using var api = await ApiServer.StartAsync();
-        var port = CommandLineTests.FreePort();
+        var port = FreePort.Find();
         using var process = SlotwiseProcess.Start("run", "--kubeconfig", api.Kubeconfig, "--health-port", $"{port}");
         await Eventually.HoldsAsync(async () => await StatusAsync(port, "readyz") == HttpStatusCode.OK, "it is ready");
 
@@ -45,7 +46,7 @@ public sealed class RunCommandTests
     {
         await using var api = await ApiServer.StartAsync();
         api.KnowsRedisCluster = false;
-        var port = CommandLineTests.FreePort();
+        var port = FreePort.Find();
         using var process = SlotwiseProcess.Start("run", "--kubeconfig", api.Kubeconfig, "--health-port", $"{port}");
         await Eventually.HoldsAsync(() => api.ClusterLists >= 2, "it asks again for the kind");
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(port, "healthz"));
@@ -76,7 +77,7 @@ public sealed class RunCommandTests
         await using var api = await ApiServer.StartAsync();
         var paths = new System.Collections.Concurrent.ConcurrentBag<string>();
         api.OnRequest = paths.Add;
-        var port = CommandLineTests.FreePort();
+        var port = FreePort.Find();
         using var process = SlotwiseProcess.Start(
             "run", "--kubeconfig", api.Kubeconfig, "--health-port", $"{port}", "--namespace", "shop", "--namespace", "bank");
         await Eventually.HoldsAsync(async () => await StatusAsync(port, "readyz") == HttpStatusCode.OK, "it is ready");
@@ -151,7 +152,7 @@ public sealed class RunCommandTests
             {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "slotwise", "namespace": "default", "resourceVersion": "7"},
              "spec": {"holderIdentity": "another", "leaseDurationSeconds": 3600}}
             """)!.AsObject();
-        var port = CommandLineTests.FreePort();
+        var port = FreePort.Find();
         using var process = SlotwiseProcess.Start("run", "--kubeconfig", api.Kubeconfig, "--health-port", $"{port}", "--leader-elect");
         await Eventually.HoldsAsync(async () => await StatusAsync(port, "readyz") == HttpStatusCode.OK, "it is ready");
 

@@ -3,8 +3,8 @@ using Slotwise.Entities.Tests;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Operator.Hosting;
 using Slotwise.Operator.Telemetry;
-using Slotwise.Operator.Tests.CommandLine;
 using Slotwise.Reconcilers.Metrics;
+using Slotwise.Testing;
 
 namespace Slotwise.Operator.Tests.Telemetry;
 
@@ -31,7 +31,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
     };
 
     readonly OperatorTelemetry _telemetry = OperatorTelemetry.Start(isScraped: true, TimeProvider.System)!;
-    readonly int _port = CommandLineTests.FreePort();
+    readonly int _port = FreePort.Find();
     IAsyncDisposable? _server;
 
     public async ValueTask InitializeAsync() => _server = await MetricsServer.StartAsync(_telemetry.Metrics, _port, check: null);

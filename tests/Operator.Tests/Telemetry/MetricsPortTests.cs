@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Slotwise.Operator.Tests.CommandLine;
+using Slotwise.Testing;
 
 namespace Slotwise.Operator.Tests.Telemetry;
 
@@ -8,7 +8,7 @@ public sealed class MetricsPortTests
 {
     const string TokenReviews = "/apis/authentication.k8s.io/v1/tokenreviews";
 
-    readonly int _port = CommandLineTests.FreePort();
+    readonly int _port = FreePort.Find();
 
     [Fact]
     public async Task Only_a_token_that_may_get_metrics_reads_them()
@@ -48,7 +48,7 @@ public sealed class MetricsPortTests
     public async Task The_leader_says_so_and_counts_its_requests()
     {
         await using var api = await ApiServer.StartAsync();
-        var standbyPort = CommandLineTests.FreePort();
+        var standbyPort = FreePort.Find();
         using var leader = StartOpen(api, _port);
         await Eventually.HoldsAsync(async () => (await Scrape.OfAsync("http", _port)).Values.GetValueOrDefault("slotwise_leader") == 1, "it leads");
         using var standby = StartOpen(api, standbyPort);

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Slotwise.EndToEnd.Machine;
+namespace Slotwise.Testing;
 
+/// <summary>A port of this machine on which nobody listens now.</summary>
 static class FreePort
 {
     public static int Find()
