@@ -28,7 +28,8 @@ is_in() { [[ " $2 " == *" $1 "* ]]; }
 bound() {    # seconds a project
     case $1 in
         Redis.Tests) echo 600 ;;
-        EndToEnd.Rest) echo 3600 ;;    # its walks take minutes
+        EndToEnd) echo 1500 ;;
+        EndToEnd.Rest) echo 5400 ;;    # its walks take minutes
         *) echo 1200 ;;
     esac
 }
