@@ -1,3 +1,5 @@
+using System.CommandLine.Parsing;
+using System.Globalization;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Operator.Live;
 using Slotwise.Operator.Plan;
@@ -15,8 +17,8 @@ static class PlanCommand
     {
         var name = new Argument<string?>("NAME") { Description = "The name of the RedisCluster", Arity = ArgumentArity.ZeroOrOne };
         var file = new Option<string?>("--filename", "-f") { Description = "Instead of NAME: a file with the changed RedisCluster; - for standard input", HelpName = "FILE" };
-        var shards = new Option<int?>("--shards") { Description = "With so many shards", HelpName = "N" };
-        var replicas = new Option<int?>("--replicas") { Description = "With so many replicas of each master", HelpName = "N" };
+        var shards = new Option<int?>("--shards") { Description = "With so many shards", HelpName = "N", CustomParser = ParseCount };
+        var replicas = new Option<int?>("--replicas") { Description = "With so many replicas of each master", HelpName = "N", CustomParser = ParseCount };
         var image = new Option<string?>("--image") { Description = "With this image", HelpName = "IMAGE" };
         var set = new Option<string[]>("--set") { Description = "With this directive in spec.config; DIRECTIVE- removes one. May be given several times", HelpName = "DIRECTIVE=VALUE" };
         var output = new Option<string>("--output", "-o") { Description = "For people or for programs", DefaultValueFactory = _ => "text" };
@@ -48,5 +50,18 @@ static class PlanCommand
             return forecast.Refusals.Count > 0 ? Refused : forecast.HasWork ? SomethingToDo : NothingToDo;
         });
         return command;
+    }
+
+    /// <summary>The parser's own message would name a .NET type. The range is for the resource's rules to judge.</summary>
+    static int? ParseCount(ArgumentResult result)
+    {
+        var text = result.Tokens[0].Value;
+        if (int.TryParse(text, CultureInfo.InvariantCulture, out var count))
+        {
+            return count;
+        }
+
+        result.AddError($"{result.Argument.Name} {text}: must be a whole number");
+        return null;
     }
 }

@@ -37,6 +37,15 @@ public sealed class PlanCommandTests
     }
 
     [Fact]
+    public async Task A_count_that_is_no_number_is_named_with_its_remedy()
+    {
+        var result = await SlotwiseProcess.RunAsync("plan", "orders", "--shards", "six");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.StartsWith("--shards six: must be a whole number\n", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_right_to_read_pods_is_named()
     {
         await using var api = await StartAsync();
