@@ -18,7 +18,7 @@ public sealed class RollingTests(KubernetesFixture kubernetes) : EndToEndTest(ku
     [InlineData("restarted-1", 1)]
     public async Task A_restart_and_a_change_of_configuration_lose_no_write(string name, int shards)
     {
-        var cluster = (await CreateNamespaceAsync(name)).Cluster(name);
+        var cluster = (await CreateNamespaceAsync(name)).Cluster(name) with { HasUsers = true };
         await cluster.ApplyAsync(shards, 1);
         await cluster.WaitUntilReadyAsync();
         var before = await UidsAsync(cluster);

@@ -7,14 +7,11 @@ using Slotwise.Testing;
 
 namespace Slotwise.EndToEnd.Clients;
 
-/// <summary>A cluster with TLS, a user and access from outside, what happens to it, and what its servers see of their clients.</summary>
+/// <summary>A cluster with TLS, users and access from outside, what happens to it, and what its servers see of their clients.</summary>
 sealed class ClientCluster(TestNamespace ns)
 {
     /// <summary>Servers that request no processor time starve beside their applications.</summary>
     public const string Resources = "resources: {requests: {cpu: 200m}}";
-
-    /// <summary>All that the user may do. docs/clients.md shows it.</summary>
-    static readonly string Rules = File.ReadAllText($"{ClientLibrary.Sources}/rules.txt").Trim();
 
     /// <summary>Without it, clients outside are told the hosts' addresses.</summary>
     static readonly string? Hostname = Environment.GetEnvironmentVariable("BY_NAME") == "1" ? "redis.example.test" : null;
@@ -34,7 +31,8 @@ sealed class ClientCluster(TestNamespace ns)
 
         await Cluster.ApplyAsync(3, 1, Resources, $"access: {{type: NodePort{(Hostname is null ? "" : $", hostname: {Hostname}")}}}");
         var users = (await Cluster.GetAsync())["spec"]!["users"]!;
-        users[0]!["rules"] = Rules;
+        users[0]!["rules"] = await RulesAsync("rules.txt");
+        users[1]!["rules"] = await RulesAsync("stackexchange/rules.txt");
         await Cluster.ChangeAsync($"\"users\": {users.ToJsonString()}");
         await Cluster.WaitUntilShapedAsync(3, 1, OneAtATime.ScalesWithin);
 
@@ -101,6 +99,9 @@ sealed class ClientCluster(TestNamespace ns)
     /// <summary>The commands that each server gets within some seconds, as MONITOR prints them.</summary>
     public async Task<(string Address, bool IsMaster, string[] Commands)[]> WatchAsync() => await Task.WhenAll((await Cluster.AddressesAsync()).Select(async address =>
         (address, await IsMasterAsync(address), (await Cluster.CliAsync(["-h", address, "MONITOR"], seconds: 5)).Output.Split('\n'))));
+
+    /// <summary>All that a user may do, as the pages show it.</summary>
+    static async Task<string> RulesAsync(string file) => (await File.ReadAllTextAsync($"{ClientLibrary.Sources}/{file}")).Trim();
 
     async Task<bool> IsMasterAsync(string address) => (await Cluster.AskAsync(address, "ROLE")).StartsWith("master", StringComparison.Ordinal);
 

@@ -1,3 +1,4 @@
+using Slotwise.EndToEnd.Clusters;
 using Slotwise.Entities.Tests;
 
 namespace Slotwise.EndToEnd.Clients;
@@ -18,8 +19,10 @@ sealed record ClientLibrary(string Name, params string[] Command)
 
         // Java's second compiler would take the processors from the servers.
         new("jedis", "java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", $"@{Built}/jedis/arguments", "Application"),
-        new("stackexchange", Path.Combine(AppContext.BaseDirectory, "Slotwise.StackExchangeApplication")),
+        new("stackexchange", Path.Combine(AppContext.BaseDirectory, "Slotwise.StackExchangeApplication")) { User = TestCluster.DotNetApplication },
     ];
+
+    public string User { get; init; } = TestCluster.Application;
 
     /// <summary>Jedis needs Maven Central, which not every machine reaches.</summary>
     public bool IsMissing => Name == "jedis" && !File.Exists($"{Built}/jedis/arguments");

@@ -1,3 +1,4 @@
+#!lua
 -- Counts a request once, however often it is sent. KEYS[1] is the counter, KEYS[2] names the request.
 local count = redis.call('GET', KEYS[2])
 if not count then

@@ -10,13 +10,22 @@ sealed partial record TestCluster
     /// <summary>The user that a secured cluster has beside <c>default</c>, with the same password.</summary>
     public const string Application = "application";
 
+    /// <summary>A second user, which may not ask for CLUSTER SLOTS. docs/clients/stackexchange.md says why StackExchange.Redis needs that.</summary>
+    public const string DotNetApplication = "dotnet";
+
     const string PasswordSecret = "clients";
+    const string UsualPassword = "password of all tests";
 
     /// <summary>Whether it demands a password, TLS and a certificate of clients. <c>make secured</c> says so of every cluster.</summary>
     public bool IsSecured { get; init; } = Environment.GetEnvironmentVariable("SECURED") == "1";
 
     /// <summary>The password of its clients; null where they give none.</summary>
-    public string? Password { get => field ?? (IsSecured ? "password of all tests" : null); init; }
+    public string? Password { get => field ?? (IsSecured ? UsualPassword : null); init; }
+
+    /// <summary>Whether it has the two users, which a cluster that is not secured can have too.</summary>
+    public bool HasUsers { get => field || IsSecured; init; }
+
+    public string UsersPassword => Password ?? UsualPassword;
 
     public int Port => IsSecured ? 6381 : 6379;
 
@@ -36,8 +45,14 @@ sealed partial record TestCluster
     string[] SecuredSpec => !IsSecured ? [] :
     [
         $"auth: {{enabled: true, passwordSecret: {{name: {PasswordSecret}}}}}",
-        $"users: [{{name: {Application}, passwordSecrets: [{{name: {PasswordSecret}}}], rules: \"~* &* +@all -@admin\"}}]",
         $"tls: {{secretName: {TlsSecret}, clientCertificates: Required}}",
+    ];
+
+    string[] UsersSpec => !HasUsers ? [] :
+    [
+        "users:",
+        $"- {{name: {Application}, passwordSecrets: [{{name: {PasswordSecret}}}], rules: \"~* &* +@all -@admin\"}}",
+        $"- {{name: {DotNetApplication}, passwordSecrets: [{{name: {PasswordSecret}}}], rules: \"~* &* +@all -@admin -cluster|slots\"}}",
     ];
 
     /// <summary>Runs redis-cli as a client of this cluster, however it ends.</summary>
@@ -64,11 +79,15 @@ sealed partial record TestCluster
         await SetSecretAsync(secret ?? TlsSecret, "kubernetes.io/tls", new() { ["tls.crt"] = issued.Certificate, ["tls.key"] = issued.Key, ["ca.crt"] = root });
     }
 
-    /// <summary>Makes the Secrets that a secured cluster names, unless the test has.</summary>
-    async Task SecureAsync()
+    /// <summary>Makes the Secrets that its spec names, unless the test has.</summary>
+    async Task MakeSecretsAsync()
     {
-        await SetPasswordAsync(Password!);
-        if (!Directory.Exists(TlsFolder))
+        if (HasUsers)
+        {
+            await SetPasswordAsync(UsersPassword);
+        }
+
+        if (IsSecured && !Directory.Exists(TlsFolder))
         {
             using var authority = new TestAuthority(DateTimeOffset.UtcNow);
             await SetCertificateAsync(authority.Issue(Names), authority.Root);

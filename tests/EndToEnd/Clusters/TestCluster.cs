@@ -39,11 +39,7 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
     /// <param name="more">Further lines of the spec.</param>
     public async Task ApplyAsync(int shards, int replicas, params string[] more)
     {
-        if (IsSecured)
-        {
-            await SecureAsync();
-        }
-
+        await MakeSecretsAsync();
         await Kubernetes.ApplyAsync(Manifest(shards, replicas, more));
     }
 
@@ -57,7 +53,7 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
           shards: {shards}
           replicasPerShard: {replicas}
           image: {Image}
-        {string.Concat(more.Concat(SecuredSpec).Select(line => $"  {line}\n"))}
+        {string.Concat(more.Concat(SecuredSpec).Concat(UsersSpec).Select(line => $"  {line}\n"))}
         """;
 
     /// <summary>Waits for its condition, and fails with what the conditions say.</summary>

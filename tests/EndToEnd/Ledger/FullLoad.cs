@@ -115,7 +115,7 @@ sealed record LoadReports(int ExitCode, LedgerReport Ours, LedgerReport Theirs, 
     public void AssertNothingWasNoticedByWhoFollows()
     {
         AssertNothingWasNoticed(Ours);
-        Assert.True(Theirs is { Lost: 0, Wrong: 0, Acknowledged: > 100 }, ToString());
+        Assert.True(Theirs is { IsClean: true, Acknowledged: > 100, Checked: > 100 }, ToString());
         Assert.True(ExitCode == 0, ToString());
     }
 

@@ -14,6 +14,7 @@ public sealed class ClientPagesTests
     [InlineData("clients/jedis.md", "jedis/src/main/java/Cluster.java")]
     [InlineData("clients/jedis.md", "jedis/stores.sh")]
     [InlineData("clients/stackexchange.md", "stackexchange/Connection.cs")]
+    [InlineData("clients/stackexchange.md", "stackexchange/rules.txt")]
     public void A_page_shows_the_whole_file(string page, string file)
     {
         var code = Repository.Read($"tests/EndToEnd/Clients/{file}");

@@ -24,7 +24,7 @@ async Task<object?> CarryOutAsync(string[] words) => words switch
 {
     ["set", var key, var value] => await database.StringSetAsync(key, value),
     ["get", var key] => await database.StringGetAsync(key),
-    ["replica", var key] => await redis.GetFromReplicaAsync(key),
+    ["replica", var key] => await database.StringGetAsync(key, CommandFlags.PreferReplica),
     ["mset", var first, var second, var value] => await database.StringSetAsync([new(first, value), new(second, value)]),
     ["mget", var first, var second] => string.Join(' ', await database.StringGetAsync([first, second])),
     ["script", var first, var second] => await database.ScriptEvaluateAsync(script, [first, second], flags: Repeatable),
