@@ -30,15 +30,17 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
 
     /// <summary>
     /// Servers are asked for their users while the password is there, so it stays until all have lost the user. A pod
-    /// that is still starting has a file with it.
+    /// that is still starting has a file with it. So has, for a minute, a container that restarts in place: it loses
+    /// the user wherever servers are asked for their users anyway.
     /// </summary>
     static OptionalUser Leaving(ClusterView view, string name, string? password)
     {
         var isLeft = password is not null && (view.Unreachable.Count > 0 || view.Observation.Pods.Any(MayHaveUser));
-        return new([], isLeft ? [name] : [], isLeft);
+        return new([], isLeft || view.Observation.Pods.Any(HasUser) ? [name] : [], isLeft);
 
-        bool MayHaveUser(PodObservation pod) =>
-            pod.Server is null || pod.Server.Users?.Any(user => user.Name == name) == true;
+        bool MayHaveUser(PodObservation pod) => pod.Server is null || HasUser(pod);
+
+        bool HasUser(PodObservation pod) => pod.Server?.Users?.Any(user => user.Name == name) == true;
     }
 
     static bool HasExporters(ClusterView view) =>

@@ -56,7 +56,7 @@ public static class ReplaceOutdatedPods
         return RuleResult.Join(turns.Except(postponed)
             .OrderByDescending(turn => turn.WhyUnready is not null)
             .ThenBy(turn => turn.Roll.IsDue)
-            .ThenByDescending(turn => turn.Roll.IsRolling)
+            .ThenByDescending(turn => (turn.Roll.IsRolling, turn.Roll.HasBegun))
             .ThenBy(turn => turn.Roll.Shard)
             .Take(MaxShards(view))
             .Select(turn => turn switch
@@ -149,7 +149,9 @@ public static class ReplaceOutdatedPods
         // is the first replica to be replaced then.
         if (replica is { Pod.IsReady: true } && outdated.Contains(master) && !master.Pod.IsReady)
         {
-            return Handovers.Plan(view, shard.Set, master, [.. members.Where(member => member.Pod.IsReady)]);
+            return HasNothingToHandOver(master)
+                ? RuleResult.Of([RollSteps.Replace(view, shard, master.Pod)])
+                : Handovers.Plan(view, shard.Set, master, [.. members.Where(member => member.Pod.IsReady)]);
         }
 
         var next = replica ?? master;
@@ -197,11 +199,13 @@ public static class ReplaceOutdatedPods
             : $"{other} is {lag} bytes behind {master}";
     }
 
+    /// <summary>Redis elects no successor for a master without slots.</summary>
+    static bool HasNothingToHandOver(Member master) => master.Server is { Slots.IsEmpty: true, HoldsKeys: false };
+
     /// <summary>Only the master is outdated. Once it has handed over it is a replica, and is replaced as one.</summary>
     static RuleResult PlanMaster(ClusterView view, ShardRoll shard, Member master, List<Member> members)
     {
-        // Redis elects no successor for a master without slots. This one has nothing to hand over.
-        if (master.Server is { Slots.IsEmpty: true, HoldsKeys: false })
+        if (HasNothingToHandOver(master))
         {
             return RuleResult.Of([RollSteps.Replace(view, shard, master.Pod)]);
         }

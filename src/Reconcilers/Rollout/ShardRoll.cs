@@ -38,6 +38,9 @@ public sealed record ShardRoll(
     /// <summary>Whether its template was replaced and some of its pods were not.</summary>
     public bool IsRolling => IsTemplateCurrent && Outdated.Count > 0;
 
+    /// <summary>The same for any template, also one that the spec has taken back since.</summary>
+    public bool HasBegun => Pods.Any(pod => Stamps.Of(pod.Pod.Metadata) != LiveStamp);
+
     /// <summary>
     /// Whether the StatefulSet controller has seen the template. Before that it may make another pod from the old one.
     /// </summary>

@@ -78,6 +78,9 @@ public interface IWorld
     /// <summary>The pods of that place in both clusters are deleted, and each one's successor gets the address that the other one's had.</summary>
     void ExchangeAddresses(Target target);
 
+    /// <summary>The cloud gives every load balancer another address.</summary>
+    void ChangeBalancers();
+
     /// <summary>The user patches the resource; an API server that finds it invalid refuses.</summary>
     /// <param name="patch">A JSON merge patch.</param>
     void PatchResource(string patch);

@@ -33,6 +33,7 @@ public static class IncidentText
             [PodCut.Kind, var target, var time] => new PodCut(Target.Parse(target), Time(time)),
             [LinkCut.Kind, var one, var way, var other, var time] => new LinkCut(Target.Parse(one), Target.Parse(other), way == ">", Time(time)),
             [BadNetwork.Kind, var loss, var delay, var time] => new BadNetwork(Share(loss), Time(delay), Time(time)),
+            [BalancerChange.Kind] => new BalancerChange(),
             [HostOff.Kind, var host, var time] => new HostOff(int.Parse(host, CultureInfo.InvariantCulture), Time(time)),
             [HostCut.Kind, var host, var time] => new HostCut(int.Parse(host, CultureInfo.InvariantCulture), Time(time)),
             [ResourceChange.Kind, ..] => new ResourceChange(line[(ResourceChange.Kind.Length + 1)..]),

@@ -71,3 +71,11 @@ public sealed record HostCut(int Host, TimeSpan For) : Incident(Kind)
 
     public override void Happen(IWorld world) => world.CutHost(Host, For);
 }
+
+/// <summary>The cloud gives every load balancer another address.</summary>
+public sealed record BalancerChange() : Incident(Kind)
+{
+    public const string Kind = "change-balancers";
+
+    public override void Happen(IWorld world) => world.ChangeBalancers();
+}

@@ -17,6 +17,8 @@ sealed class Caches(Store store)
 
     public LiveCache<V1StatefulSet> StatefulSets { get; } = new(store);
 
+    public LiveCache<V1Deployment> Deployments { get; } = new(store);
+
     public LiveCache<V1PersistentVolumeClaim> Claims { get; } = new(store);
 
     public LiveCache<V1PodDisruptionBudget> Budgets { get; } = new(store);

@@ -41,6 +41,9 @@ public sealed record KubernetesDelays
     /// <summary>From a pod's new address to the name server that tells it.</summary>
     public Between Names { get; init; } = Between.Milliseconds(50, 2000);
 
+    /// <summary>From a Service to the address of its load balancer.</summary>
+    public Between Cloud { get; init; } = Between.Milliseconds(1000, 90_000);
+
     /// <summary>A host from power on to its kubelet.</summary>
     public Between Boot { get; init; } = Between.Milliseconds(8000, 20_000);
 

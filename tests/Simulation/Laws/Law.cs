@@ -50,6 +50,11 @@ public abstract class Law(string number, string name)
     {
     }
 
+    /// <summary>The operator wrote a line to its log.</summary>
+    public virtual void Logged(string line)
+    {
+    }
+
     /// <summary>Some time has passed.</summary>
     public virtual void Tick()
     {

@@ -23,10 +23,12 @@ public static class LawBook
         new WantedShardsStay(),
         new EveryWorld(),
         new SecretsStaySecret(),
+        new ClosedUntilProtected(),
         new FailoversKeepApart(),
         new VotersKnowTheCandidate(),
         new OneWriter(),
         new TargetsServe(),
+        new NewShardsAreReachable(),
         new EndsWell(),
     ];
 }

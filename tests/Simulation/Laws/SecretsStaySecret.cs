@@ -13,4 +13,12 @@ sealed class SecretsStaySecret() : Law("12", "no secret is told")
             Violated($"{write.Kind} {write.ObjectName}", "holds a password", "whoever may read it may do anything");
         }
     }
+
+    public override void Logged(string line)
+    {
+        if (line.Contains(SeededPasswords.Mark, StringComparison.Ordinal))
+        {
+            Violated("the operator's log", $"holds a password: {line}", "whoever may read it may do anything");
+        }
+    }
 }

@@ -24,6 +24,9 @@ public sealed record OperatorWorld
     /// <summary>Decides what a pass does; null for the planner itself.</summary>
     public Func<ClusterView, Plan>? Plan { get; init; }
 
+    /// <summary>Gets every line of the operator's log.</summary>
+    public Action<string>? Logged { get; init; }
+
     /// <summary>Whether one leads at a time. Without, two work side by side.</summary>
     public bool ElectsLeaders { get; init; }
 

@@ -8,6 +8,7 @@ using Slotwise.Kubernetes.LeaderElection;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.State;
+using Slotwise.Simulation.Containers;
 using Slotwise.Simulation.Kubernetes;
 using Slotwise.Simulation.World;
 
@@ -91,20 +92,29 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
         api = world.WrapApi?.Invoke(process, api) ?? api;
         var redis = world.ConnectRedis(process, Address);
         var random = new Random(_random.Next());
-        var log = new TraceLog(world.Simulator, name);
+        var log = new TraceLog(world.Simulator, name, world.Logged);
         using var stop = new CancellationTokenSource();
         _stop = stop.Cancel;
         var informers = new ClusterInformers(api, [], time, random, log);
         var events = new EventRecorder(api, "slotwise", process.Name, time, log);
+        var routes = new SimulatedRouteChecks(new Gateways(world.Kubernetes), time);
+        var observer = new ClusterObserver(informers.Caches, redis, time) { Gateways = new GatewayObserver(informers.Caches, routes, FindImage) };
         var reconciler = new RedisClusterController(
-            informers.Caches, new ClusterObserver(informers.Caches, redis, time), api, redis, new SeededPasswords(random), events, time, new TraceLog<RedisClusterController>(log), world.Plan);
+            informers.Caches, observer, api, redis, new SeededPasswords(random), events, time, new TraceLog<RedisClusterController>(log), world.Plan);
         using var controller = new Controller<RedisCluster>(reconciler, RedisClusterController.Options, time, log);
         informers.Attach(controller);
+        routes.Changed = cluster => controller.Queue.Add(cluster);
         using var recording = new CancellationTokenSource();
         var recorder = world.WritesEvents ? events.RunAsync(recording.Token) : Task.CompletedTask;
         await new ControllerHost(informers.All, controller.RunAsync, BuildElector(api, process, random, log)).RunAsync(stop.Token);
         recording.Cancel();
         await recorder;
+    }
+
+    static bool FindImage(NamespacedName cluster, out string? image)
+    {
+        image = "slotwise:1";
+        return true;
     }
 
     LeaderElector? BuildElector(IKubernetesApi api, Process process, Random random, ILogger log) => world.ElectsLeaders

@@ -4,7 +4,7 @@ using Slotwise.Simulation.Clock;
 namespace Slotwise.Simulation.Operators;
 
 /// <summary>What the operator logs about changes and troubles goes into the trace.</summary>
-sealed class TraceLog(Simulator simulator, string who) : ILogger
+sealed class TraceLog(Simulator simulator, string who, Action<string>? logged = null) : ILogger
 {
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
@@ -15,6 +15,7 @@ sealed class TraceLog(Simulator simulator, string who) : ILogger
     {
         if (IsEnabled(logLevel))
         {
+            logged?.Invoke($"{formatter(state, exception)} {exception?.Message}");
             simulator.Trace.Add(who, exception is null ? formatter(state, exception) : $"{formatter(state, exception)} {exception.GetType().Name}");
         }
     }

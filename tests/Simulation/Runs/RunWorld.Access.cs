@@ -45,6 +45,7 @@ public sealed partial class RunWorld
                     select $"{server.Name} does not have user {user.Name} as it was asked for";
         var surplus = from server in Servers
                       from name in server.Users!.ClientNames.Except(wanted.Select(user => user.Name))
+                      where !(name == GatewaySettings.User && spec.IsExposed)
                       select $"{server.Name} still has user {name}";
         return wrong.Concat(surplus).FirstOrDefault();
     }

@@ -53,7 +53,8 @@ public sealed partial class RunWorld
         ?? AllServers.Except(Servers).Where(server => !server.View.IsServing).Select(server => $"{server.Name} does not serve").FirstOrDefault()
         ?? Servers.Where(server => !server.IsPaused).Select(FindUnrest).FirstOrDefault(unrest => unrest is not null)
         ?? FindWrongUser()
-        ?? FindWrongTls();
+        ?? FindWrongTls()
+        ?? FindWrongExposure();
 
     /// <summary>
     /// A host that is cut off is called ready for most of a minute, so that long nobody knows whether the processes ended that had everything; by a clock that was set back it is

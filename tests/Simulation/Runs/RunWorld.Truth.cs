@@ -59,7 +59,7 @@ public sealed partial class RunWorld
     public IReadOnlyList<string> ServiceAddresses =>
     [
         .. Kubernetes.Caches.Pods.List()
-            .Where(pod => pod.Metadata.Name!.StartsWith(Key.Name + "-", StringComparison.Ordinal) && pod.Status?.PodIP is not null && IsReady(pod))
+            .Where(pod => PlaceOf(pod.Metadata.Name!) is not null && pod.Status?.PodIP is not null && IsReady(pod))
             .Select(pod => pod.Status!.PodIP!),
     ];
 

@@ -71,6 +71,7 @@ public sealed partial class RunWorld
                 IsFirstRelease = scenario.Seed % 2 == 0 && process.Name == $"{OperatorName}#1",
             },
             Plan = Watch(CurrentStep.Follow(plan)),
+            Logged = line => ForEachLaw(law => law.Logged(line)),
             ElectsLeaders = scenario.Seed % 8 == 0,
             WritesEvents = true,
         };

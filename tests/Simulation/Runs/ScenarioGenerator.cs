@@ -38,7 +38,13 @@ public static class ScenarioGenerator
             AddAccessChanges(random, shape, incidents, () => new Appointed(DrawTime(random, begins), AccessWalk.Draw(random)));
         }
 
-        if (seed >= TlsWalk.FirstSeed)
+        if (seed >= ExposureWalk.FirstSeed)
+        {
+            incidents.Add(new Appointed(random.Next(2) == 0 ? TimeSpan.Zero : DrawTime(random, begins), ExposureWalk.SwitchOn(random)));
+            AddAccessChanges(random, shape, incidents, () => new Appointed(2 * DrawTime(random, begins), ExposureWalk.Draw(random, shape.Shards)));
+        }
+
+        if (seed is >= TlsWalk.FirstSeed and < ExposureWalk.FirstSeed || (seed >= ExposureWalk.FirstSeed && seed % 10 == 0))
         {
             // A switch takes minutes, so its steps are spread wider, and so is all else.
             incidents = [.. incidents.Select(incident => incident with { At = incident.At + (Trouble * (seed % 4)) })];

@@ -6,7 +6,7 @@ namespace Slotwise.Simulation.Runs;
 /// <summary>Steps of a random walk through spec.tls and the certificate.</summary>
 public static class TlsWalk
 {
-    /// <summary>Worlds from this seed on have TLS. Former roots and ports go after ten minutes, so they last several times as long as others.</summary>
+    /// <summary>Worlds from this seed on have TLS, as has every tenth of <see cref="ExposureWalk"/>. Former roots and ports go after ten minutes, so they last several times as long as others.</summary>
     public const ulong FirstSeed = 1_000_000;
 
     /// <summary>In place of a certificate's name: the Secret is deleted.</summary>

@@ -17,14 +17,19 @@ sealed class ControlPlane
         _caches = world.Caches;
         _hosts = new HostMonitor(world.Simulator, world.Store, _caches, world.Delays.Hosts, hosts);
         Budgets = new Budgets(world.Store, _caches);
+        LoadBalancers = new LoadBalancers(world.Store, _caches);
         world.Store.Listen(new GarbageCollector(world.Simulator, world.Store, Delay).Hear);
         HaveSetsFollowed();
+        HaveDeploymentsFollowed();
+        HaveServicesFollowed();
         HaveBudgetsFollowed();
         HaveClaimsFollowed();
         HavePodsScheduled();
     }
 
     public Budgets Budgets { get; }
+
+    public LoadBalancers LoadBalancers { get; }
 
     /// <summary>Starts what looks at hosts now and then.</summary>
     public void Start() => _hosts.Start();
@@ -53,6 +58,31 @@ sealed class ControlPlane
                 {
                     sets.Add(set);
                 }
+            }
+        });
+    }
+
+    void HaveDeploymentsFollowed()
+    {
+        var deployments = Loop(new DeploymentController(_world.Store, _caches).Look);
+        _caches.Deployments.AddHandler((before, after) => deployments.Add((after ?? before)!));
+        _caches.Pods.AddHandler((before, after) =>
+        {
+            if ((after ?? before)! is var pod && Owners.ControllerOf(pod) is { Kind: "Deployment" } owner)
+            {
+                deployments.Add(new NamespacedName(pod.Metadata.NamespaceProperty!, owner.Name));
+            }
+        });
+    }
+
+    void HaveServicesFollowed()
+    {
+        var services = new ControlLoop(_world.Simulator, () => _world.Draw(_world.Delays.Cloud), LoadBalancers.Look);
+        _caches.Services.AddHandler((_, after) =>
+        {
+            if (after is not null && LoadBalancers.IsUnsettled(after))
+            {
+                services.Add(after);
             }
         });
     }

@@ -37,6 +37,9 @@ public sealed class Host
 
     public string Zone { get; }
 
+    /// <summary>Where clients outside reach its node ports.</summary>
+    public string Address => string.Create(CultureInfo.InvariantCulture, $"192.0.2.{Index + 1}");
+
     public bool IsOn { get; private set; }
 
     /// <summary>When it last told the API server that it is alive.</summary>
@@ -166,6 +169,7 @@ public sealed class Host
 
     V1NodeStatus BuildStatus() => new()
     {
+        Addresses = [new V1NodeAddress(Type: "InternalIP", Address: Address)],
         Conditions = [new V1Condition { Type = "Ready", Status = "True", Reason = "KubeletReady", Message = "kubelet is posting ready status", LastTransitionTime = _world.Store.Now }],
     };
 }

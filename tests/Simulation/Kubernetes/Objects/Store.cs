@@ -88,7 +88,7 @@ sealed partial class Store(TimeProvider time, Random random)
             throw Refusal.Invalid(kind, obj.Metadata.Name, "metadata.resourceVersion", "must not be set on objects to be created");
         }
 
-        var made = kind.With(Rules.Complete(obj), obj.Metadata with { Uid = NewUid(), CreationTimestamp = Now, Generation = kind.HasGeneration ? 1 : null });
+        var made = kind.With(WithNodePort(null, Rules.Complete(obj)), obj.Metadata with { Uid = NewUid(), CreationTimestamp = Now, Generation = kind.HasGeneration ? 1 : null });
         Check(kind, null, made);
         var key = NamespacedName.Of(made);
         return Find(kind, key) is not null ? throw Refusal.AlreadyExists(kind, key.Name)

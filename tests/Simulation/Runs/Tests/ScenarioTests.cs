@@ -33,7 +33,7 @@ public sealed class ScenarioTests
     [Fact]
     public void Every_kind_of_incident_is_drawn()
     {
-        var drawn = Enumerable.Range(1, 3000).Concat(Enumerable.Range((int)TlsWalk.FirstSeed, 20)).SelectMany(seed => ScenarioGenerator.Draw((ulong)seed).Incidents).Select(incident => incident.What.Word).ToHashSet();
+        var drawn = Enumerable.Range(1, 3000).Concat(Enumerable.Range((int)ExposureWalk.FirstSeed, 100)).SelectMany(seed => ScenarioGenerator.Draw((ulong)seed).Incidents).Select(incident => incident.What.Word).ToHashSet();
 
         var kinds = typeof(Incident).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Incident))).Select(type => (string)type.GetField("Kind")!.GetValue(null)!);
         Assert.Empty(kinds.Except(drawn));

@@ -6,6 +6,7 @@ public sealed class SurveyTests
     [Theory]
     [InlineData(1UL, 500)]
     [InlineData(TlsWalk.FirstSeed, 20)]
+    [InlineData(ExposureWalk.FirstSeed, 50)]
     public void No_law_is_broken(ulong first, int seeds)
     {
         var survey = Survey.Of(first, seeds, enumeratesCrashes: false);
