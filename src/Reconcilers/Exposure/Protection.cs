@@ -35,7 +35,7 @@ public static class Protection
                     + "set spec.auth.gracePeriod to 0s once those inside have it"
             : user is null or { Login: AclUser.NoPassword } || access.Lacking(user).Count > 0
                 ? "not every server demands the password yet: see the condition PasswordRequired"
-            : view.Observation.Pods.FirstOrDefault(pod => pod is { Server: null, IsRunning: true }) is { } silent
+            : view.Observation.Pods.FirstOrDefault(pod => pod is { Server: null, NeverStarted: false }) is { } silent
                 ? $"{silent.Name} does not answer, and may not demand the password yet: see the condition Ready"
             : null;
     }

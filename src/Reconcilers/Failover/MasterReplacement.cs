@@ -198,6 +198,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             EndsBefore = NodeFate.EndsBefore(view),
             Addresses = lost.Returned is null ? lost.Addresses(view) : [],
             VoteRequests = mode == FailoverMode.Force ? replica.Server.Cluster.VoteRequestsSent : null,
+            ReplicationId = replica.Server.Info.ReplicationId,
             Fate = lost.Fate.Description,
             Despite = despite,
         }]);

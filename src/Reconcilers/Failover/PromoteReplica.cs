@@ -50,6 +50,12 @@ public sealed record PromoteReplica(
     public bool MayReturn { get; init; }
 
     /// <summary>
+    /// The history of the candidate's data when this was decided. It gets another one from a master that has started
+    /// again, and when it restarts itself.
+    /// </summary>
+    public string? ReplicationId { get; init; }
+
+    /// <summary>
     /// Why the candidate may lack writes, which no other server has either; null where it was in sync.
     /// </summary>
     public string? Despite { get; init; }
@@ -189,14 +195,20 @@ public sealed record PromoteReplica(
             : null;
 
     /// <summary>
-    /// Whether the candidate has heard from its master again, at an address that was unknown when this was decided. An
-    /// observation takes a second and a half while any server is silent.
+    /// Whether the candidate has heard from its master again. The master may be at an address that was unknown when
+    /// this was decided, as an observation takes a second and a half while any server is silent. Or it has started
+    /// while its former address was asked in vain.
     /// </summary>
     string? FindReturn(ClusterNodesTable nodes, RedisInfo info)
     {
         if (info.IsMasterSyncInProgress)
         {
             return $"{Candidate} is copying {MasterName}, which is back";
+        }
+
+        if (info.ReplicationId != ReplicationId)
+        {
+            return $"{Candidate} has restarted, or follows {MasterName} again";
         }
 
         return nodes.Find(MasterId) is { Ip.Length: > 0 } master && !Addresses.Any(address => address.Host == master.Ip)

@@ -50,6 +50,9 @@ public sealed class RedisInfo
     /// <summary>A full sync is under way.</summary>
     public bool IsMasterSyncInProgress => _fields.IsSet("master_sync_in_progress");
 
+    /// <summary>Names the history of its data. Every server makes up a new one when it starts as a master.</summary>
+    public string? ReplicationId => this["master_replid"];
+
     /// <summary>Bytes of the replication stream that the replica has applied.</summary>
     public long ReplicaOffset => Number("slave_repl_offset");
 
