@@ -1,4 +1,5 @@
 using Slotwise.Kubernetes.Models;
+using Slotwise.Operator.CommandLine;
 
 namespace Slotwise.Operator.Forwarding;
 
@@ -14,11 +15,12 @@ sealed class LiveMembers(NamespacedName cluster, ClusterPods pods, PodDialer dia
     volatile string? _lastToAnswer;
 
     /// <exception cref="PodAwayException">None answers.</exception>
+    /// <exception cref="UserErrorException">A right is missing, or TLS fits none.</exception>
     public async Task<Stream> ConnectAsync(CancellationToken cancellationToken)
     {
         var untried = new Queue<string>(pods.MostReadyFirst(_lastToAnswer).Take(MostTried));
         var tries = new List<Task<Stream>>();
-        var failure = new PodAwayException($"no pod of {cluster.Name} runs: if that lasts, see slotwise status {cluster.Name} -n {cluster.Namespace}");
+        Exception failure = new PodAwayException($"no pod of {cluster.Name} runs: if that lasts, see slotwise status {cluster.Name} -n {cluster.Namespace}");
         try
         {
             while (untried.Count + tries.Count > 0)
@@ -37,9 +39,10 @@ sealed class LiveMembers(NamespacedName cluster, ClusterPods pods, PodDialer dia
                     {
                         return await ended;
                     }
-                    catch (PodAwayException error)
+                    catch (Exception error) when (error is PodAwayException or UserErrorException)
                     {
-                        failure = error;
+                        // TLS may fit the next pod, as while roots change. If it fits none, that is the news.
+                        failure = error is PodAwayException && failure is not PodAwayException ? failure : error;
                     }
                 }
             }

@@ -33,7 +33,8 @@ public static class ExposureProblems
 
     static RuleResult FindSharedAddresses(ClusterView view)
     {
-        var remedy = view.Spec.Access!.Hostname is { } name
+        var name = view.Spec.Access!.Hostname;
+        var remedy = name is not null
             ? $"put {RedisClusterAccess.PodPlaceholder} into spec.access.hostname, which is {name}"
             : "remove what makes their load balancers share an address from spec.access.serviceAnnotations";
         return RuleResult.Of(
@@ -41,7 +42,8 @@ public static class ExposureProblems
             .. from route in Routes.Of(view)
                where route.Way.Host is not null
                orderby route.Way.Pod is null
-               group route.Target by new RedisEndpoint(route.Way.Host!, route.Way.Port) into sharing
+               let wanted = name is null ? null : ExternalServices.Fill(name, view.Observation.Key.Name, route.Way)
+               group route.Target by new RedisEndpoint(wanted ?? route.Way.Host!, route.Way.Port) into sharing
                where sharing.Count() > 1
                let more = sharing.Count() > 2 ? $" and {sharing.Count() - 2} more" : ""
                let who = string.Join(more.Length == 0 ? " and " : ", ", sharing.Take(2))

@@ -35,8 +35,12 @@ public static class Protection
                     + "set spec.auth.gracePeriod to 0s once those inside have it"
             : user is null or { Login: AclUser.NoPassword } || access.Lacking(user).Count > 0
                 ? "not every server demands the password yet: see the condition PasswordRequired"
-            : view.Observation.Pods.FirstOrDefault(pod => pod is { Server: null, NeverStarted: false }) is { } silent
-                ? $"{silent.Name} does not answer, and may not demand the password yet: see the condition Ready"
+            : view.Observation.Pods.FirstOrDefault(MayRunUnseen) is { } silent
+                ? $"{silent.Name} does not answer, and may not demand the password: if that lasts, mend or delete it"
             : null;
     }
+
+    /// <summary>A kubelet reports a start seconds late, so only a pod that cannot start has no server.</summary>
+    static bool MayRunUnseen(PodObservation pod) =>
+        pod is { Server: null } and not { NeverStarted: true, StartProblem: not null };
 }

@@ -63,8 +63,9 @@ public static class Routes
         var nodePort = service?.Metadata.DeletionTimestamp is null ? service?.Spec?.Ports?[0].NodePort : null;
         if (access.Type == AccessType.LoadBalancer)
         {
-            var balancer = BalancerOf(service);
-            return balancer is not null ? way with { Host = name ?? balancer, Port = ExternalServices.Port }
+            // One name for all pods would send redirections in circles.
+            var (balancer, own) = (BalancerOf(service), name == access.Hostname ? null : name);
+            return balancer is not null ? way with { Host = own ?? balancer, Port = ExternalServices.Port }
                 : before is not null && before.Port == nodePort ? before
                 : way;
         }

@@ -34,6 +34,7 @@ public static class ExternalServices
     {
         var (name, access) = (cluster.Metadata.Name!, cluster.Spec.Access!);
         var isBalanced = access.Type == AccessType.LoadBalancer;
+        var firstNodePort = isBalanced && access.AllocateLoadBalancerNodePorts == false ? null : access.FirstNodePort;
         var annotations = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (key, value) in access.ServiceAnnotations?.AsEnumerable() ?? [])
         {
@@ -48,7 +49,8 @@ public static class ExternalServices
                 Type = access.Type.ToString(),
 
                 // Many clouds refuse a load balancer of both families, or need an annotation for it.
-                IpFamilyPolicy = isBalanced ? null : "PreferDualStack",
+                // A Service keeps its former policy unless it is told another.
+                IpFamilyPolicy = isBalanced ? "SingleStack" : "PreferDualStack",
                 ExternalTrafficPolicy = (access.ExternalTrafficPolicy ?? TrafficPolicy.Cluster).ToString(),
                 LoadBalancerClass = isBalanced ? access.LoadBalancerClass : null,
                 AllocateLoadBalancerNodePorts = isBalanced ? access.AllocateLoadBalancerNodePorts : null,
@@ -61,7 +63,7 @@ public static class ExternalServices
                         Name = "redis",
                         Port = Port,
                         TargetPort = route.ListenPort,
-                        NodePort = access.FirstNodePort + route.ListenPort - FirstListenPort,
+                        NodePort = firstNodePort + route.ListenPort - FirstListenPort,
                         Protocol = "TCP",
                         AppProtocol = "tcp",
                     },

@@ -51,6 +51,10 @@ public sealed class ExposeServersTests
         { "a load balancer is on its way", One().Exposed(Balancers).Pending("orders-0-0-external", minutes: 4).Published(), "waits: LoadBalancerPending" },
         { "a load balancer stays away", One().Exposed(Balancers).Pending("orders-0-0-external", minutes: 6).Published(), "refuses: LoadBalancerPending" },
         { "pods share a name and a port", One().Exposed(Balancers with { Hostname = "redis.example" }), "refuses: SharedAddress" },
+        {
+            "a name that pods would share is kept from clients",
+            One().Exposed(Balancers).Then(spec => spec with { Access = Balancers with { Hostname = "redis.example" } }), "refuses: SharedAddress"
+        },
         { "pods share a name, and have ports of their own", One().Exposed(NodePorts with { Hostname = "redis.example" }) },
         { "a replica is to come", One().Exposed(Balancers).Then(spec => spec with { ReplicasPerShard = 1 }), "apply Service orders-0-1-external", Secret, Missing },
         { "a pod that is to go is restarting", Given.Cluster(2, 0).Exposed(Balancers).Then(spec => spec with { Shards = 1 }).Observed(seen => seen with { Pods = [seen.Pods[0]] }) },

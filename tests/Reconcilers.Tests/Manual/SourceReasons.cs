@@ -23,7 +23,7 @@ static partial class SourceReasons
         ("ExporterSidecar.cs", ["FallbackToLogsOnError", "Memory"]),
         ("ExposedCondition.cs", ["True"]),
         ("ExposureProblems.cs", ["Exposed", "ReplicaFailure", "True", "ContainerCreating", "PodInitializing", "Image", "Pending", "Running"]),
-        ("ExternalServices.cs", ["PreferDualStack"]),
+        ("ExternalServices.cs", ["PreferDualStack", "SingleStack"]),
         ("Gateway.cs", ["Opaque", "RollingUpdate", "RuntimeDefault", "FallbackToLogsOnError"]),
         ("GatewayObservation.cs", ["Ready", "True"]),
         ("GrowVolumes.cs", ["Bound", "True"]),
