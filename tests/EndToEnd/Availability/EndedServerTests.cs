@@ -84,7 +84,7 @@ public sealed class EndedServerTests(KubernetesFixture kubernetes) : EndToEndTes
     async Task<string?> LacksReplicaAsync(TestCluster cluster, string pod, Func<string, bool> hasId)
     {
         var address = await Kubernetes.KubectlAsync("get", "pod", pod, "-n", cluster.Namespace, "--ignore-not-found", "-o", "jsonpath={.status.podIP}");
-        var answer = await Machine.Command.RunAsync("redis-cli", ["-h", address.Length > 0 ? address : "0.0.0.0"], "CLUSTER MYID\nINFO replication\n");
+        var answer = await Machine.Command.RunAsync("timeout", ["3", "redis-cli", "-h", address.Length > 0 ? address : "0.0.0.0"], "CLUSTER MYID\nINFO replication\n");
         return hasId(answer.Output.Split('\n')[0]) && answer.Output.Contains("master_link_status:up", StringComparison.Ordinal) ? null : answer.ToString();
     }
 
