@@ -36,7 +36,7 @@ lint: build ## check style and formatting against .editorconfig
 test: ## build and run the tests; the last line is "N passed, N failed"
 	@build/test.sh
 
-end-to-end: setup ## what make test leaves out as it takes long: scaling under full load, crashes of the operator, trouble with the API server, clusters made again, walks, the chart, monitoring, plan and doctor; the last line is "N passed, N failed"
+end-to-end: setup ## what make test leaves out as it takes long: scaling under full load, crashes of the operator, trouble with the API server, clusters made again, mistakes, walks, the chart, monitoring, plan and doctor; the last line is "N passed, N failed"
 	@build/test.sh EndToEnd.Rest
 
 smoke: restore ## what a user does with a cluster, and what happens to it, under load on a Kubernetes on this machine or on that of KUBECONFIG; the last line is "N passed, N failed"

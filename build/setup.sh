@@ -13,7 +13,7 @@ fi
 
 . "$(dirname "$0")/packages.sh"
 install_missing redis-server:redis-server redis-cli:redis-tools bwrap:bubblewrap ip:iproute2 nft:nftables nsenter:util-linux ps:procps busybox:busybox lua5.1:lua5.1 \
-    gcc:gcc /usr/include/stdio.h:libc6-dev
+    gcc:gcc /usr/include/stdio.h:libc6-dev shellcheck:shellcheck
 install_missing prometheus:prometheus promtool:prometheus
 
 # The tests of the chart render it with the real helm.

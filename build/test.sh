@@ -20,10 +20,10 @@ part() {
     case $1 in
         Reconcilers.Tests) echo "-namespace- Slotwise.Reconcilers.Tests.Scripts" ;;
         EndToEnd)
-            printf -- "-namespace- Slotwise.EndToEnd.%s " Availability Large Platform Schema
+            printf -- "-namespace- Slotwise.EndToEnd.%s " Availability Large Mistakes Platform Schema
             printf -- "-class- Slotwise.EndToEnd.%s " "${rest[@]}"
             ;;
-        EndToEnd.Rest) printf -- "-class Slotwise.EndToEnd.%s " "${rest[@]}" ;;
+        EndToEnd.Rest) printf -- "-class Slotwise.EndToEnd.%s " "${rest[@]}" 'Mistakes.*' ;;
     esac
 }
 is_in() { [[ " $2 " == *" $1 "* ]]; }
