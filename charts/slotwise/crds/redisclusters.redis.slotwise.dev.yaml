@@ -1636,12 +1636,33 @@ spec:
                         minLength: 1
                         maxLength: 253
                       kind:
-                        description: An Issuer of the namespace, or a ClusterIssuer.
+                        description: Issuer, which is one of the namespace, ClusterIssuer, or the kind of an external issuer.
                         type: string
-                        enum:
-                        - Issuer
-                        - ClusterIssuer
+                        minLength: 1
+                        maxLength: 63
                         default: Issuer
+                      group:
+                        description: The API group of an external issuer, such as awspca.cert-manager.io.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                    required:
+                    - name
+                  caSecret:
+                    description: Roots that are trusted beside those of ca.crt. Name them where the issuer leaves ca.crt out, or puts only an intermediate there, as with an offline root.
+                    type: object
+                    properties:
+                      name:
+                        description: The Secret's name.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                      key:
+                        description: The key in the Secret's data.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                        default: ca.crt
                     required:
                     - name
                   mode:
@@ -1867,6 +1888,9 @@ spec:
             - rule: '!has(self.tls) || has(self.tls.secretName) != has(self.tls.certManager)'
               message: 'tls needs one source of its certificate: set either secretName, a Secret with tls.crt, tls.key and ca.crt, or certManager, an issuer'
               fieldPath: .tls
+            - rule: "!has(self.tls) || !has(self.tls.certManager) || has(self.tls.certManager.group) || self.tls.certManager.kind in ['Issuer', 'ClusterIssuer']"
+              message: 'tls.certManager.kind must be Issuer or ClusterIssuer unless it names an external issuer: correct the kind, or set tls.certManager.group'
+              fieldPath: .tls.certManager.kind
             - rule: '!has(self.metrics) || !self.metrics.enabled || self.metrics.port < 6379 || (self.metrics.port > 6381 && self.metrics.port < 20000) || self.metrics.port > 29999'
               message: 'metrics.port must not be 6379 to 6381 or 20000 to 29999, because the servers listen there: choose another port, such as 9121'
               fieldPath: .metrics.port

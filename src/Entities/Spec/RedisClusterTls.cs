@@ -13,6 +13,12 @@ public sealed record RedisClusterTls
     /// <summary>Instead of secretName: an issuer of cert-manager. The operator creates the Certificate NAME-tls with the names of all pods and Services.</summary>
     public CertManagerIssuer? CertManager { get; init; }
 
+    /// <summary>
+    /// Roots that are trusted beside those of ca.crt. Name them where the issuer leaves ca.crt out, or puts only an
+    /// intermediate there, as with an offline root.
+    /// </summary>
+    public RootsReference? CaSecret { get; init; }
+
     /// <summary>Whether clients must use TLS, or may also connect in the clear, as while they are moved over. A change replaces the pods.</summary>
     public TlsMode Mode { get; init; }
 
@@ -27,15 +33,25 @@ public sealed record CertManagerIssuer
     [StringLength(253, MinimumLength = 1)]
     public required string Name { get; init; }
 
-    /// <summary>An Issuer of the namespace, or a ClusterIssuer.</summary>
-    public IssuerKind Kind { get; init; }
+    /// <summary>Issuer, which is one of the namespace, ClusterIssuer, or the kind of an external issuer.</summary>
+    [StringLength(63, MinimumLength = 1)]
+    public string Kind { get; init => field = value ?? field; } = "Issuer";
+
+    /// <summary>The API group of an external issuer, such as awspca.cert-manager.io.</summary>
+    [StringLength(253, MinimumLength = 1)]
+    public string? Group { get; init; }
 }
 
-/// <summary>The kinds of issuer that cert-manager knows.</summary>
-public enum IssuerKind
+/// <summary>Names root certificates, as PEM, in a Secret of the same namespace.</summary>
+public sealed record RootsReference
 {
-    Issuer,
-    ClusterIssuer,
+    /// <summary>The Secret's name.</summary>
+    [StringLength(253, MinimumLength = 1)]
+    public required string Name { get; init; }
+
+    /// <summary>The key in the Secret's data.</summary>
+    [StringLength(253, MinimumLength = 1)]
+    public string Key { get; init => field = value ?? field; } = "ca.crt";
 }
 
 /// <summary>Whether connections in the clear are accepted.</summary>

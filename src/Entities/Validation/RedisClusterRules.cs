@@ -77,6 +77,20 @@ public static partial class RedisClusterRules
             FieldPath = ".tls",
             Check = cluster => When(cluster.Spec.Tls is { } tls && (tls.SecretName is null) == (tls.CertManager is null), "spec.tls", "set"),
         },
+        new()
+        {
+            Id = "tls-issuer-group",
+            Path = "spec",
+            Cel = "!has(self.tls) || !has(self.tls.certManager) || has(self.tls.certManager.group) "
+                + "|| self.tls.certManager.kind in ['Issuer', 'ClusterIssuer']",
+            Message = "tls.certManager.kind must be Issuer or ClusterIssuer unless it names an external issuer: "
+                + "correct the kind, or set tls.certManager.group",
+            FieldPath = ".tls.certManager.kind",
+            Check = cluster => When(
+                cluster.Spec.Tls?.CertManager is { Group: null, Kind: not ("Issuer" or "ClusterIssuer") },
+                "spec.tls.certManager.kind",
+                cluster.Spec.Tls?.CertManager?.Kind ?? ""),
+        },
     ];
 
     static IEnumerable<ValidationRule> Metrics() =>

@@ -13,12 +13,14 @@ public sealed record V1Certificate : KubernetesObject<V1Certificate>, IKubernete
 
 public sealed record V1CertificateSpec(
     string? SecretName,
-    V1ObjectReference? IssuerRef,
+    V1IssuerReference? IssuerRef,
     string? CommonName,
     IReadOnlyList<string>? DnsNames,
     IReadOnlyList<string>? IpAddresses,
     IReadOnlyList<string>? Usages,
     string? Duration,
     string? RenewBefore);
+
+public sealed record V1IssuerReference(string? Name, string? Kind, string? Group);
 
 public sealed record V1CertificateStatus(IReadOnlyList<V1Condition>? Conditions);

@@ -85,7 +85,7 @@ public static class RequestCertificate
             Metadata = ClusterMetadata.Owned(cluster, ClusterNames.Certificate(name)),
             Spec = new V1CertificateSpec(
                 SecretName: ClusterNames.Certificate(name),
-                IssuerRef: new V1ObjectReference { Name = issuer.Name, Kind = issuer.Kind.ToString() },
+                IssuerRef: new V1IssuerReference(issuer.Name, issuer.Kind, issuer.Group),
                 CommonName: name,
                 DnsNames: [.. services, .. names, .. outside.Except(addresses)],
                 IpAddresses: service.Spec?.ClusterIPs?.Concat(addresses).ToList(),

@@ -21,7 +21,7 @@ spec:
               required: [secretName, issuerRef]
               properties:
                 secretName: {type: string}
-                issuerRef: {type: object, required: [name], properties: {name: {type: string}, kind: {type: string}}}
+                issuerRef: {type: object, required: [name], properties: {name: {type: string}, kind: {type: string}, group: {type: string}}}
                 commonName: {type: string}
                 dnsNames: {type: array, items: {type: string}}
                 ipAddresses: {type: array, items: {type: string}}

@@ -62,6 +62,7 @@ static class RuleCases
         ("user-rules", "orders", """{"users":[{"name":"app","passwordSecrets":[{"name":"x"}],"rules":"off ~*"}]}""", "spec.users[0].rules"),
         ("tls-secret", "orders", """{"tls":{"mode":"Optional"}}""", "spec.tls"),
         ("tls-secret", "orders", """{"tls":{"secretName":"x","certManager":{"name":"ca"}}}""", "spec.tls"),
+        ("tls-issuer-group", "orders", """{"tls":{"certManager":{"name":"ca","kind":"issuer"}}}""", "spec.tls.certManager.kind"),
         ("metrics-port", "orders", """{"metrics":{"enabled":true,"port":6379}}""", "spec.metrics.port"),
         ("metrics-port", "orders", """{"metrics":{"enabled":true,"port":6381}}""", "spec.metrics.port"),
         ("metrics-port", "orders", """{"metrics":{"enabled":true,"port":20000}}""", "spec.metrics.port"),
