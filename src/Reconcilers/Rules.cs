@@ -27,6 +27,9 @@ public static class Rules
         // First, because everything else needs the Kubernetes objects.
         EnsureObjects.Plan,
 
+        // Whatever else is wrong: such pods never answer as members.
+        ReplaceCopiedPods.Plan,
+
         // Before any rule that writes a note: notes live on StatefulSets, and one of them may be missing right now.
         RecreateStatefulSets.Finish,
 
@@ -136,7 +139,15 @@ public static class Rules
             return Planning.Plan.Empty;
         }
 
+        // Until then the rules would not see the cluster's passwords, directives and notes.
+        var orphans = TakeOverOrphans.Plan(view);
+        if (orphans.Waits.Count > 0)
+        {
+            return new Plan(orphans.Steps, orphans.Waits, []);
+        }
+
         var plan = new PlanBuilder(view.Spec.Rebalance.MaxParallelMoves - (SlotPlan.Of(view)?.Jobs.Count ?? 0));
+        plan.Add(orphans);
         foreach (var rule in Healing)
         {
             plan.Add(rule(view));

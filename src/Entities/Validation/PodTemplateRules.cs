@@ -27,7 +27,7 @@ static class PodTemplateRules
     /// <summary>What the container of the server is made with; held in step with the template by a test.</summary>
     static readonly string[] OwnedVolumes = ["data", "config", "credentials", "pod", "run", "tmp"];
 
-    static readonly string[] OwnedVariables = ["POD_NAME", "POD_UID", "POD_IP", "CLUSTER_UID", "STABLE_HOST", "FIXED_CONFIG"];
+    static readonly string[] OwnedVariables = ["POD_NAME", "POD_UID", "POD_IP", "CLUSTER_UID", "STABLE_HOST", "FIXED_CONFIG", "ONLY_TLS"];
 
     static readonly string[] OwnedPlaces = ["/data", "/etc/slotwise", "/run/slotwise", "/tmp"];
 
@@ -126,6 +126,9 @@ static class PodTemplateRules
            select new FieldError($"{PodPath}.{field.Name}", Shown(field.Value), remedy),
         .. CheckSecurity(spec, PodPath),
         .. Items(spec, "volumes", PodPath).SelectMany(volume => CheckVolume(volume.Value, volume.Path)),
+        .. from container in Items(spec, "initContainers", PodPath)
+           where Text(container.Value, "name") == RedisContainer
+           select new FieldError($"{container.Path}.name", RedisContainer, "the server's container has this name: choose another one"),
         .. Items(spec, "initContainers", PodPath).Concat(Items(spec, "containers", PodPath)).SelectMany(item => CheckContainer(item.Value, item.Path)),
     ];
 

@@ -14,6 +14,10 @@ public interface IKubernetesApi
     Task<T> GetAsync<T>(string? ns, string name, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>;
 
+    /// <summary>An object's <c>metadata.managedFields</c>, which the models leave out. Empty where none are kept.</summary>
+    Task<JsonArray> GetFieldManagersAsync<T>(string? ns, string name, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> => Task.FromResult(new JsonArray());
+
     /// <summary>Reads one page.</summary>
     Task<KubernetesList<T>> ListAsync<T>(string? ns, ListOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>;

@@ -36,6 +36,14 @@ public sealed class KubernetesClient(
         where T : class, IKubernetesObject<T> =>
         ReadOneAsync(new Call(HttpMethod.Get, RequestUri.Object<T>(ns, name), Repeatable: true), T.JsonTypeInfo, cancellationToken);
 
+    public async Task<JsonArray> GetFieldManagersAsync<T>(string? ns, string name, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T>
+    {
+        var call = new Call(HttpMethod.Get, RequestUri.Object<T>(ns, name), Repeatable: true);
+        var whole = await ReadOneAsync(call, ClientJson.Default.JsonObject, cancellationToken);
+        return whole["metadata"]?["managedFields"] as JsonArray ?? [];
+    }
+
     public Task<KubernetesList<T>> ListAsync<T>(string? ns, ListOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> =>
         ListAsync<T>(ns, options, keep: item => item, cancellationToken);

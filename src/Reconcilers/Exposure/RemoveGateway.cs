@@ -23,7 +23,8 @@ public sealed record RemoveGateway(RedisCluster Cluster) : IStep
         where T : class, IKubernetesObject<T>
     {
         var live = await LiveObjects.FindAsync<T>(context.Kubernetes, Gateway.Owned(Cluster, Name), cancellationToken);
-        if (live is not null && live.Metadata.IsControlledBy(Cluster.Metadata.Uid))
+        if (live is not null
+            && (live.Metadata.IsControlledBy(Cluster.Metadata.Uid) || live.Metadata.IsOrphanOf(Cluster.Metadata.Name!)))
         {
             var delete = new DeleteObject<T>(Cluster.Metadata.NamespaceProperty!, Name, live.Metadata.Uid!);
             await delete.ExecuteAsync(context, cancellationToken);

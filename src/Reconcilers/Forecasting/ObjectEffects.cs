@@ -45,6 +45,12 @@ static class ObjectEffects
             ChangeOwners<V1PersistentVolumeClaim> change => () => objects.Change<V1PersistentVolumeClaim>(
                 change.Observed.Name!,
                 claim => claim with { Metadata = claim.Metadata with { OwnerReferences = change.Owners } }),
+            TakeOverObject<V1Secret> take => () => TakeOver(objects, take),
+            TakeOverObject<V1ConfigMap> take => () => TakeOver(objects, take),
+            TakeOverObject<V1StatefulSet> take => () => TakeOver(objects, take),
+            TakeOverObject<V1Service> take => () => TakeOver(objects, take),
+            TakeOverObject<V1NetworkPolicy> take => () => TakeOver(objects, take),
+            TakeOverObject<V1PodDisruptionBudget> take => () => TakeOver(objects, take),
             _ => null,
         };
         effect?.Invoke();
@@ -53,6 +59,11 @@ static class ObjectEffects
 
     public static void NoteDirectives(ProjectedObjects objects, ObjectReference map, DirectiveNotes notes) =>
         objects.Note<V1ConfigMap>(map.Name, [new(ClusterMetadata.DirectivesAnnotation, notes.ToString())]);
+
+    static void TakeOver<T>(ProjectedObjects objects, TakeOverObject<T> step)
+        where T : KubernetesObject<T>, IKubernetesObject<T> => objects.Change<T>(
+            step.Observed.Name!,
+            live => live with { Metadata = live.Metadata with { OwnerReferences = [step.Owner] } });
 
     /// <summary>It keeps its addresses, which a Certificate names.</summary>
     static void ApplyService(ProjectedObjects objects, V1Service desired)

@@ -64,7 +64,7 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
         };
         var ready = new V1Condition { Type = "Ready", Status = "True" };
         var pod = Pod with { Status = new(PodIP: Name, Conditions: [ready], ContainerStatuses: [container]) };
-        var identity = new ServerIdentity(seen.Cluster.Metadata.Uid!, pod.Metadata.Uid!);
+        var identity = new ServerIdentity(seen.ServersUid, pod.Metadata.Uid!);
         var cluster = ClusterInfo.Parse(string.Create(CultureInfo.InvariantCulture, $"""
             cluster_state:ok
             cluster_current_epoch:{int.MaxValue}

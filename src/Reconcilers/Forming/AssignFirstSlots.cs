@@ -68,9 +68,7 @@ public static class AssignFirstSlots
             return RuleResult.Of(new Wait("UnknownNode", problem, view.GossipInterval));
         }
 
-        var (ns, name) = (view.Observation.Key.Namespace, view.Observation.Key.Name);
-        var remedy = "if that node is gone for good and its keys are not needed, delete the cluster and, with storage, "
-            + $"its claims (kubectl delete pvc -n {ns} -l {RedisClusterLabels.Cluster}={name}), then create it again";
+        var remedy = "bring that node back: restore its claim, or raise spec.shards to what the volumes were made for";
         return RuleResult.Refuse("UnknownNode", $"{problem}; {remedy}");
     }
 
@@ -149,7 +147,7 @@ public static class AssignFirstSlots
         if (master.Server is { Slots.IsEmpty: true, HoldsKeys: true })
         {
             var message = $"{master} holds keys but owns no slot: slots {slots} are not assigned to it, as that could "
-                + "make old data visible; flush it, or delete its pod and volume";
+                + "make old data visible; see UnexpectedKeys in docs/conditions.md";
             return RuleResult.Refuse("UnexpectedKeys", message);
         }
 

@@ -63,7 +63,7 @@ public static class AttachReplicas
         if (member.Server is { IsMaster: true, HoldsKeys: true })
         {
             var message = $"{member} owns no slot but holds keys, which it would discard as a replica of {master}: "
-                + "save what is needed, then flush it or delete its pod";
+                + "see UnexpectedKeys in docs/conditions.md";
             return RuleResult.Refuse("UnexpectedKeys", message);
         }
 

@@ -14,7 +14,7 @@ public static class ForgetForeignNodes
 {
     public static RuleResult Plan(ClusterView view)
     {
-        var uid = view.Observation.Cluster.Metadata.Uid;
+        var uid = view.Observation.ServersUid;
         var intruders = view.Observation.UnknownNodes
             .Where(node => node.ClusterUid is { } proved && proved != uid)
             .ToList();

@@ -159,6 +159,10 @@ public static class Credentials
         },
     };
 
+    /// <summary>Whether a key of the Secret holds a password of one of the operator's own users.</summary>
+    public static bool IsOwnKey(string key) =>
+        key is OperatorPasswordKey or ReplicationPasswordKey or ExporterPasswordKey or GatewayPasswordKey;
+
     public static bool IsOwn(AclUser user) =>
         user.Name is OperatorUser or ReplicationUser or ExporterUser or GatewaySettings.User;
 

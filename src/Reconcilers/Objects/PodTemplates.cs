@@ -98,5 +98,8 @@ public sealed record TemplateExtras(string? Restart, string FixedConfig)
     /// <summary>Whether the server opens no port in the clear.</summary>
     public bool IsOnlyTls { get; init; }
 
+    /// <summary>The uid under which the servers run; null for that of the cluster.</summary>
+    public string? ServersUid { get; init; }
+
     public static readonly TemplateExtras None = new(null, "");
 }

@@ -175,7 +175,7 @@ static class RedisPod
             FromField("POD_NAME", "metadata.name"),
             FromField("POD_UID", "metadata.uid"),
             FromField("POD_IP", "status.podIP"),
-            new V1EnvVar { Name = "CLUSTER_UID", Value = cluster.Metadata.Uid },
+            new V1EnvVar { Name = "CLUSTER_UID", Value = extras.ServersUid ?? cluster.Metadata.Uid },
             new V1EnvVar { Name = "STABLE_HOST", Value = host },
             .. onlyTls,
         ];

@@ -19,7 +19,8 @@ public static class InvalidSpec
             RedisClusterValidation.TryValidateChange(view.Spec, ReadStorage(view), out errors);
         }
 
-        return [.. errors.Select(error => new Refusal("InvalidSpec", error.ToString()))];
+        var all = errors.Concat(NameCollisions.Find(view));
+        return [.. all.Select(error => new Refusal("InvalidSpec", error.ToString()))];
     }
 
     static IReadOnlyList<FieldError> CheckFields(ClusterView view) =>

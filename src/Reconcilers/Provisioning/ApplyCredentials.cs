@@ -33,7 +33,7 @@ public sealed record ApplyCredentials(
         var live = await LiveObjects.FindAsync<V1Secret>(context.Kubernetes, metadata, cancellationToken);
         if (live is not null && !live.Metadata.IsControlledBy(Cluster.Metadata.Uid) && !IsRestored(live))
         {
-            return LiveObjects.RefuseForeignObject(live, metadata);
+            return await LiveObjects.TakeOverOrRefuseAsync(context, live, metadata, cancellationToken);
         }
 
         var operatorPassword = Credentials.Read(live, Credentials.OperatorPasswordKey);
@@ -58,7 +58,7 @@ public sealed record ApplyCredentials(
             var taken = await LiveObjects.FindAsync<V1Secret>(context.Kubernetes, auth.Metadata, cancellationToken);
             if (taken is not null && !taken.Metadata.IsControlledBy(Cluster.Metadata.Uid))
             {
-                return LiveObjects.RefuseForeignObject(taken, auth.Metadata);
+                return await LiveObjects.TakeOverOrRefuseAsync(context, taken, auth.Metadata, cancellationToken);
             }
 
             if (Credentials.Read(taken, Credentials.ClientPasswordKey) is not null)
@@ -83,6 +83,7 @@ public sealed record ApplyCredentials(
 
     /// <summary>Whether the user created it again after it was deleted, as the refusal above asks for.</summary>
     bool IsRestored(V1Secret live) => HasServers
+        && !live.Metadata.IsOrphanOf(Cluster.Metadata.Name!)
         && live.Metadata.OwnerReferences?.Any(owner => owner.Controller == true) != true
         && Credentials.Read(live, Credentials.OperatorPasswordKey) is not null
         && Credentials.Read(live, Credentials.ReplicationPasswordKey) is not null;

@@ -111,8 +111,7 @@ public static class WaitForPods
         return claim.Spec?.StorageClassName is { } storageClass
             ? $" Claim {name} has no volume; its class (spec.storage.storageClassName) is {storageClass}: "
             + $"kubectl describe pvc {name} -n {claim.Metadata.NamespaceProperty} says why. "
-            + "A class cannot be changed: make that one work, "
-            + "or delete the RedisCluster and its claims and create it with another one"
+            + "A class cannot be changed: make that one work, or create another RedisCluster with another class"
             : $" Claim {name} has no volume, as spec.storage.storageClassName is not set "
             + "and the Kubernetes cluster has no default class: "
             + "kubectl annotate storageclass NAME storageclass.kubernetes.io/is-default-class=true "
@@ -127,8 +126,10 @@ public static class WaitForPods
             || IsUnschedulableFor(pod, "didn't match PersistentVolume's node affinity");
         return isKept && view.Observation.ClaimOf(pod.Name)?.Metadata is { Name: var claim, NamespaceProperty: var ns }
             ? " Its volume can only be used in the zone or on the host where it was made. "
-            + "If that is gone for good, and with it what is on the volume: "
-            + $"kubectl delete pvc {claim} -n {ns} --wait=false, then kubectl delete pod {pod.Name} -n {ns}"
+            + (view.MasterOf(pod.Shard) is { } master
+                ? $"{master} has the keys of the shard. If that place is gone for good, and the volume with it: "
+                    + $"kubectl delete pvc {claim} -n {ns} --wait=false, then kubectl delete pod {pod.Name} -n {ns}"
+                : $"Bring that back, as claim {claim} may hold the last copy of the shard's keys")
             : "";
     }
 
@@ -161,7 +162,7 @@ public static class WaitForPods
         var secret = ClusterNames.CredentialsSecret(view.Observation.Key.Name);
         return pod.WhyNoAnswer?.Contains("WRONGPASS", StringComparison.Ordinal) == true
             ? $": Secret {secret} was changed after the server started; "
-            + "put the last passwords back, or delete the pods one after the other"
+            + "put the last passwords back"
             : "";
     }
 }

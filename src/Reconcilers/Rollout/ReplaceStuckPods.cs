@@ -69,7 +69,7 @@ public static class ReplaceStuckPods
     /// <summary>Whether a pod of another template does not run and can end without losing data.</summary>
     static bool IsStuck(ClusterView view, ShardRoll shard, PodObservation pod)
     {
-        if (pod is not { Server: null, IsTerminating: false } || shard.IsCurrent(pod))
+        if (pod is not { Server: null, IsTerminating: false, IsBeingRestored: false } || shard.IsCurrent(pod))
         {
             return false;
         }

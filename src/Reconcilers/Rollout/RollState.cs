@@ -115,7 +115,11 @@ public sealed class RollState
     }
 
     static TemplateExtras Extras(ClusterView view, string? restart) =>
-        new(restart, ConfigState.Of(view).FixedLines) { IsOnlyTls = TlsState.Of(view).IsOnly };
+        new(restart, ConfigState.Of(view).FixedLines)
+        {
+            IsOnlyTls = TlsState.Of(view).IsOnly,
+            ServersUid = view.Observation.ServersUid,
+        };
 
     static string? RestartOf(V1ObjectMeta? metadata) =>
         metadata?.Annotations?.GetValueOrDefault(RedisClusterAnnotations.Restart);

@@ -13,6 +13,9 @@ public sealed record ClusterObservation
 
     public NamespacedName Key => NamespacedName.Of(Cluster);
 
+    /// <summary>The uid that the cluster's servers prove: its own, or that of the cluster that it took over.</summary>
+    public string ServersUid { get => field ?? Cluster.Metadata.Uid!; init; }
+
     // ---- Kubernetes
 
     /// <summary>

@@ -45,7 +45,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             || Credentials.Read(secret, Credentials.ExporterPasswordKey) is not null
             || Credentials.Read(secret, Credentials.GatewayPasswordKey) is not null;
         var published = PublishedRoutes.Of(cluster, objects);
-        var servers = new ServerObserver(redis, cluster, doors, credentials, config, listsUsers, cancellationToken);
+        var uid = PodOrigin.FindServersUid(cluster, objects.StatefulSets, labelled);
+        var servers = new ServerObserver(redis, uid, doors, credentials, config, listsUsers, cancellationToken);
         var pods = await Task.WhenAll(FindPods(cluster, objects, labelled).Select(servers.AskAsync));
         var notes = objects.StatefulSets.SelectMany(MemberNote.ReadAll).ToList();
         var observation = new ClusterObservation
@@ -53,6 +54,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             At = time.GetUtcNow(),
             WatchedSince = watchedSince,
             Cluster = cluster,
+            ServersUid = uid,
             Objects = objects,
             Pods = pods,
             EarlierPods = FindEarlierPods(cluster, objects, labelled),

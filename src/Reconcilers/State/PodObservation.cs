@@ -117,6 +117,10 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
         LastState: null or { Terminated: null },
     };
 
+    /// <summary>Whether Velero is still copying files onto its volume. The end of the pod would abort that.</summary>
+    public bool IsBeingRestored => Pod.Status?.InitContainerStatuses?
+        .Any(container => container is { Name: "restore-wait", State.Terminated: null }) == true;
+
     /// <summary>
     /// Whether its server should answer soon: it is starting or loading, and nothing known is in the way.
     /// </summary>

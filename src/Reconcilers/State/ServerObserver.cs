@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.State;
 /// result, not an error.
 /// </summary>
 /// <param name="redis">The Redis nodes.</param>
-/// <param name="cluster">The cluster to which they must prove to belong.</param>
+/// <param name="clusterUid">The cluster to which they must prove to belong.</param>
 /// <param name="doors">On which ports its servers are asked.</param>
 /// <param name="credentials">The operator's login; null while the Secret does not exist.</param>
 /// <param name="config">Asks for the directives that a pass compares.</param>
@@ -15,7 +15,7 @@ namespace Slotwise.Reconcilers.State;
 /// <param name="cancellationToken">Stops waiting.</param>
 sealed class ServerObserver(
     IRedisNodes redis,
-    RedisCluster cluster,
+    string clusterUid,
     ServerDoors doors,
     RedisCredentials? credentials,
     RedisCommand<IReadOnlyDictionary<string, string>> config,
@@ -114,7 +114,7 @@ sealed class ServerObserver(
             return pod with { WhyNoAnswer = reason };
         }
 
-        if (identity != new ServerIdentity(cluster.Metadata.Uid!, pod.Uid))
+        if (identity != new ServerIdentity(clusterUid, pod.Uid))
         {
             var other = $"{identity.PodUid} of cluster {identity.ClusterUid}";
             return pod with { WhyNoAnswer = $"{node.Endpoint} answers, but as another pod ({other})" };
@@ -184,7 +184,7 @@ sealed class ServerObserver(
         {
             RedisCommand[] questions = [Info, WaitsFor, EndedPredecessor];
             var replies = await gate.ExecuteAsync(questions, AnswerTimeout, cancellationToken);
-            var isGate = new ServerIdentity(cluster.Metadata.Uid!, pod.Uid).IsGate(Info.Read(replies[0]));
+            var isGate = new ServerIdentity(clusterUid, pod.Uid).IsGate(Info.Read(replies[0]));
             return isGate && replies[1].AsText() is { Length: > 0 } waitsFor
                 ? pod with { WhyNoAnswer = waitsFor, IsAtGate = true, EndedPredecessor = replies[2].AsText() }
                 : null;

@@ -2,7 +2,7 @@ namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>
 /// Creates or changes a Kubernetes object. If an object of that name exists that this cluster does not control, it is
-/// left alone and reported.
+/// left alone and reported. One of the cluster's <see cref="Orphans"/> is only taken over: the plan did not know it.
 /// </summary>
 /// <param name="Desired">The object with all fields that the operator sets.</param>
 /// <param name="ClusterUid">The cluster that must control the object if it exists.</param>
@@ -22,7 +22,7 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IStep
         var live = await LiveObjects.FindAsync<T>(context.Kubernetes, Desired.Metadata, cancellationToken);
         if (live is not null && !live.Metadata.IsControlledBy(ClusterUid))
         {
-            return LiveObjects.RefuseForeignObject(live, Desired.Metadata);
+            return await LiveObjects.TakeOverOrRefuseAsync(context, live, Desired.Metadata, cancellationToken);
         }
 
         try

@@ -34,11 +34,20 @@ static class LiveObjects
             : StepOutcome.Done("Changed", $"changed {name}");
     }
 
+    /// <summary>Deals with an object that has a name of ours, and that this cluster does not control.</summary>
+    public static async Task<StepOutcome> TakeOverOrRefuseAsync<T>(
+        StepContext context, T live, V1ObjectMeta desired, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> =>
+        ControllerOf(desired) is { } cluster && live.Metadata.IsOrphanOf(cluster.Name)
+            ? await new TakeOverObject<T>(live.Metadata, cluster, [.. desired.Annotations?.Keys ?? []])
+                .ExecuteAsync(context, cancellationToken)
+            : RefuseForeignObject(live, desired);
+
     /// <summary>
-    /// The outcome when an object exists that this cluster does not control. If it belongs to an earlier cluster of the
-    /// same name, it will go with that one; anything else the user has to decide.
+    /// An object of an earlier cluster of the same name will go with that one. Anything else the user has to decide.
+    /// The message never advises to delete the object: nobody knows what it holds.
     /// </summary>
-    public static StepOutcome RefuseForeignObject<T>(T live, V1ObjectMeta desired)
+    static StepOutcome RefuseForeignObject<T>(T live, V1ObjectMeta desired)
         where T : class, IKubernetesObject<T>
     {
         var name = $"{live.Kind} {live.Metadata.Name}";
@@ -50,9 +59,13 @@ static class LiveObjects
             return StepOutcome.Failed($"{name} of an earlier cluster is still being deleted");
         }
 
+        var remedy = live is V1Secret && live.Metadata.Name == ClusterNames.AuthSecret(cluster?.Name ?? "")
+            ? "to use its password or that of another Secret, name the Secret in spec.auth.passwordSecret"
+            : "give the cluster another name (metadata.name), or that object";
+        owner ??= live.Metadata.OwnerReferences is [var first, ..] ? first : null;
         return StepOutcome.Refused(owner is null
-            ? $"{name} exists and has no owner: delete it, or give the cluster another name"
-            : $"{name} exists and belongs to {owner.Kind} {owner.Name}: give the cluster another name");
+            ? $"{name} exists and has no owner, but the operator did not make it for this cluster: {remedy}"
+            : $"{name} exists and belongs to {owner.Kind} {owner.Name}: {remedy}");
     }
 
     static V1OwnerReference? ControllerOf(V1ObjectMeta metadata) =>

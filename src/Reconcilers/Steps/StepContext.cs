@@ -177,7 +177,7 @@ public sealed class StepContext(
 
     string? WhyNotThatPod(ServerReference server, RedisInfo info) =>
         !ServerIdentity.TryRead(info, out var identity, out var reason) ? reason
-        : identity != new ServerIdentity(observation.Cluster.Metadata.Uid!, server.PodUid)
+        : identity != new ServerIdentity(observation.ServersUid, server.PodUid)
             ? $"{server.Endpoint} is no longer {server.Pod}"
         : null;
 }

@@ -1506,6 +1506,13 @@ data:
         exit 127
     }
 
+    # A pod that a backup tool copied into another namespace has the identity and the passwords of the original, and its
+    # volume has the original's addresses: the server would join the original. The kubelet writes the true name here.
+    if grep -qs "[[:space:]]${STABLE_HOST%.*.svc}\.[^.]*\.svc" /etc/hosts && ! grep -qF "$STABLE_HOST" /etc/hosts; then
+        echo "start: this pod is a copy of $STABLE_HOST from another namespace: the operator replaces it" >&2
+        exit 1
+    fi
+
     # Some kinds of volumes ignore fsGroup, and their directory stays root's.
     [ -r "$data" ] && [ -w "$data" ] && [ -x "$data" ] || {
         echo "user $(id -u) may not write to the volume: it is read-only, or its StorageClass ignores fsGroup;" \

@@ -160,6 +160,12 @@ public sealed class RedisContainer : IContainer
             return;
         }
 
+        if (!StartFiles.HostnameOf(_start).EndsWith($".{_start.Pod.Metadata.NamespaceProperty}.svc", StringComparison.Ordinal))
+        {
+            _redis.Simulator.After(TimeSpan.Zero, () => Finish(new ContainerEnd(1, "Error", "this pod is a copy from another namespace")));
+            return;
+        }
+
         if (!Data.TryLock(this))
         {
             _redis.Simulator.After(LockRetry, PassGate);

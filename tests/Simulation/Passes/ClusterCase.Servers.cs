@@ -17,7 +17,9 @@ sealed partial class ClusterCase
 
     /// <summary>The servers of the cluster that run, in the order of their pods.</summary>
     public IReadOnlyList<ServerProcess> Servers =>
-        [.. Redis.Running.Where(server => server.Setup.ConfigFile.Contains(Cluster.Metadata.Uid!, StringComparison.Ordinal)).OrderBy(server => server.Name, StringComparer.Ordinal)];
+        [.. Redis.Running.Where(server => server.Setup.ConfigFile.Contains(ServersUid, StringComparison.Ordinal)).OrderBy(server => server.Name, StringComparer.Ordinal)];
+
+    string ServersUid => Reconcilers.State.PodOrigin.FindServersUid(Cluster, Caches.StatefulSets.OwnedBy(Key), Caches.Pods.OwnedBy(Key));
 
     /// <summary>The server that runs in a pod.</summary>
     public ServerProcess Server(string pod) => Servers.Single(server => server.Name == pod);

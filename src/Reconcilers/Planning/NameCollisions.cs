@@ -1,0 +1,60 @@
+using Slotwise.Entities.Validation;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Planning;
+
+/// <summary>
+/// Fields that name a Secret which the operator writes itself. The schema cannot tell: some of these names are free
+/// while a feature is off, and a key that a user has added to one of our Secrets works.
+/// </summary>
+static class NameCollisions
+{
+    public static IEnumerable<FieldError> Find(ClusterView view)
+    {
+        var spec = view.Spec;
+        var others = spec.ImagePullSecrets
+            .Select((secret, index) => (Field: $"spec.imagePullSecrets[{index}].name", secret.Name))
+            .Concat(spec.Tls?.SecretName is { } certificate ? [("spec.tls.secretName", certificate)] : [])
+            .Concat(spec.Tls?.CaSecret is { } roots ? [("spec.tls.caSecret.name", roots.Name)] : []);
+        var passwords = spec.Users
+            .SelectMany((user, index) => user.PasswordSecrets.Select((secret, place) =>
+                (Field: $"spec.users[{index}].passwordSecrets[{place}].name", Secret: secret)))
+            .Concat(spec.Auth is { Enabled: true, PasswordSecret: { } given }
+                ? [("spec.auth.passwordSecret.name", given)]
+                : []);
+        return
+            from use in passwords.Where(use => !IsUsable(view, use.Secret))
+                .Select(use => (use.Field, use.Secret.Name))
+                .Concat(others.Where(use => !HasKey(view, use.Name, "tls.crt")))
+            let content = ContentOf(view, use.Name)
+            where content is not null
+            select new FieldError(
+                use.Field,
+                use.Name,
+                $"the operator keeps {content} in a Secret of this name: copy your Secret to another name, and give "
+                + "that name here");
+    }
+
+    /// <summary>What the operator writes into the Secret of this name; null where the name is free.</summary>
+    static string? ContentOf(ClusterView view, string secret)
+    {
+        var cluster = view.Observation.Key.Name;
+        return secret == ClusterNames.CredentialsSecret(cluster) ? "its own passwords"
+            : secret == ClusterNames.Gateway(cluster) && view.Spec.IsExposed ? "the settings of the gateway"
+            : secret == ClusterNames.AuthSecret(cluster) && view.Spec.Auth is { Enabled: true, PasswordSecret: null }
+                ? "the generated password of clients"
+            : null;
+    }
+
+    /// <summary>Users may share the generated password, but no password of the operator's own users.</summary>
+    static bool IsUsable(ClusterView view, SecretKeyReference password) =>
+        (password.Name == ClusterNames.AuthSecret(view.Observation.Key.Name)
+            && password.Key == Credentials.ClientPasswordKey)
+        || (!Credentials.IsOwnKey(password.Key) && HasKey(view, password.Name, password.Key));
+
+    /// <summary>Whether one of the cluster's own Secrets has the key.</summary>
+    static bool HasKey(ClusterView view, string name, string key) => view.Observation.Objects.Secrets.Any(secret =>
+        secret.Metadata.Name == name
+        && (view.IsOurs(secret) || secret.Metadata.IsOrphanOf(view.Observation.Key.Name))
+        && secret.Data?.ContainsKey(key) == true);
+}

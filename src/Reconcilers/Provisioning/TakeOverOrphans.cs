@@ -1,0 +1,67 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Provisioning;
+
+/// <summary>
+/// Takes over the cluster's <see cref="Orphans"/>, as after a restore of its namespace. The Deployment and the
+/// Certificate are not in these caches, and are taken over when they are applied.
+/// </summary>
+public static class TakeOverOrphans
+{
+    /// <summary>Watches tell of the new owners; this is in case that a watch misses one.</summary>
+    static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
+
+    /// <summary>
+    /// It waits for the objects that hold passwords, directives and notes. Nothing else may be planned meanwhile: other
+    /// rules would take the cluster for a new one.
+    /// </summary>
+    public static RuleResult Plan(ClusterView view)
+    {
+        var (name, objects) = (view.Observation.Key.Name, view.Observation.Objects);
+        var gateway = ClusterNames.Gateway(name);
+
+        // A Secret that the spec names is the user's, who may have removed its owner in order to keep it.
+        var auth = ClusterNames.AuthSecret(name);
+        var isAuthOurs = view.Spec.Auth?.PasswordSecret?.Name != auth;
+        List<IStep> first =
+        [
+            .. TakeOver(view, objects.Secrets, secret => secret.Name == ClusterNames.CredentialsSecret(name)
+                || secret.Name == gateway
+                || (secret.Name == auth && isAuthOurs)),
+            .. TakeOver(view, objects.ConfigMaps, map => map.Name == ClusterNames.ConfigMap(name)),
+            .. TakeOver(view, objects.StatefulSets, set => IsOfShard(name, set)),
+        ];
+        IEnumerable<IStep> others =
+        [
+            .. TakeOver(view, objects.Services, service => IsService(name, service.Name!)),
+            .. TakeOver(view, objects.NetworkPolicies, policy => policy.Name == ClusterNames.NetworkPolicy(name)),
+            .. TakeOver(view, objects.DisruptionBudgets, budget => budget.Name == gateway || IsOfShard(name, budget)),
+        ];
+        var wait = new Wait("TakingOver", "objects of this cluster have no owner, and are taken over first", Slow);
+        return new RuleResult([.. first, .. others], first.Count > 0 ? [wait] : [], []);
+    }
+
+    static IEnumerable<IStep> TakeOver<T>(ClusterView view, IReadOnlyList<T> objects, Func<V1ObjectMeta, bool> isNamed)
+        where T : class, IKubernetesObject<T> =>
+        from orphan in objects
+        where orphan.Metadata.IsOrphanOf(view.Observation.Key.Name) && isNamed(orphan.Metadata)
+        let owner = ClusterMetadata.Owner(view.Observation.Cluster) with { Controller = true }
+        let annotations = orphan is V1Service service && ExternalServices.IsOne(service)
+            ? view.Spec.Access?.ServiceAnnotations?.Keys
+            : null
+        select new TakeOverObject<T>(orphan.Metadata, owner, [.. annotations ?? []]);
+
+    static bool IsOfShard(string cluster, V1ObjectMeta metadata) =>
+        ClusterMetadata.ShardOf(metadata) is { } shard && metadata.Name == ClusterNames.Shard(cluster, shard);
+
+    static bool IsService(string cluster, string name) =>
+        name == ClusterNames.ClientService(cluster)
+        || name == ClusterNames.NodesService(cluster)
+        || name == ExternalServices.NameOf(cluster, ExternalServices.FirstRoute)
+        || (name.Split('-') is [.., var shardText, var ordinalText, _]
+            && int.TryParse(shardText, NumberStyles.None, CultureInfo.InvariantCulture, out var shard)
+            && int.TryParse(ordinalText, NumberStyles.None, CultureInfo.InvariantCulture, out var ordinal)
+            && name == ExternalServices.NameOf(cluster, ExternalServices.RouteTo(cluster, shard, ordinal)));
+}

@@ -1,0 +1,39 @@
+using System.Text.Json;
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Kubernetes.Json;
+
+namespace Slotwise.Reconcilers.Steps;
+
+/// <summary>Makes the cluster the controller of one of its <see cref="Orphans"/>. The content stays as it is.</summary>
+/// <param name="Observed">The object as it was observed. If it has changed since, it is left alone.</param>
+/// <param name="Owner">The cluster.</param>
+/// <param name="Annotations">The annotations that the spec puts on the object.</param>
+public sealed record TakeOverObject<T>(
+    V1ObjectMeta Observed, V1OwnerReference Owner, IReadOnlyList<string> Annotations) : IStep
+    where T : class, IKubernetesObject<T>
+{
+    public string Description => $"take over {Name}";
+
+    string Name => $"{KubernetesKind.Of<T>().Kind} {Observed.Name}";
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var (ns, name) = (Observed.NamespaceProperty, Observed.Name!);
+        var owned = new V1ObjectMeta
+        {
+            Uid = Observed.Uid,
+            ResourceVersion = Observed.ResourceVersion,
+            OwnerReferences = [Owner],
+        };
+        var metadata = JsonSerializer.SerializeToNode(owned, KubernetesJson.Default.V1ObjectMeta)!;
+        var managers = await context.Kubernetes.GetFieldManagersAsync<T>(ns, name, cancellationToken);
+        if (FieldManagers.PassToOperator(managers, Annotations) is { } passed)
+        {
+            metadata["managedFields"] = passed;
+        }
+
+        var patch = new JsonObject { ["metadata"] = metadata };
+        await context.Kubernetes.MergePatchAsync<T>(ns, name, patch, subresource: null, cancellationToken);
+        return StepOutcome.Done("TakenOver", $"took over {Name}, which was made for this cluster and had no owner");
+    }
+}
