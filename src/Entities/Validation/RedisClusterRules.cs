@@ -70,6 +70,16 @@ public static partial class RedisClusterRules
     [
         new()
         {
+            Id = "bus-protection",
+            Path = "spec",
+            Cel = null,
+            Message = "config.cluster-bus-port-protected-mode must be no without tls, else no server starts: "
+                + "remove it, or set spec.tls",
+            Check = cluster => Directive(cluster, "cluster-bus-port-protected-mode", text =>
+                cluster.Spec.Tls is not null || !text.Equals("yes", StringComparison.OrdinalIgnoreCase)),
+        },
+        new()
+        {
             Id = "tls-secret",
             Path = "spec",
             Cel = "!has(self.tls) || has(self.tls.secretName) != has(self.tls.certManager)",

@@ -37,7 +37,8 @@ public sealed class ConfigState
         var name = ClusterNames.ConfigMap(view.Observation.Key.Name);
         Map = view.Observation.Objects.ConfigMaps.FirstOrDefault(map => map.Metadata.Name == name && view.IsOurs(map));
         Notes = DirectiveNotes.Of(Map);
-        Wanted = RedisConfig.Directives(WithoutRefusedTls(view.Observation), SmallestLimit(view));
+        Wanted = BusProtection.WithoutNeedlessOff(
+            RedisConfig.Directives(WithoutRefusedTls(view.Observation), SmallestLimit(view)), Map);
 
         // The pod templates count as notes too. Otherwise a deleted ConfigMap would change them and replace every pod.
         var sets = view.Observation.Objects.StatefulSets.Where(view.IsOurs);
@@ -171,9 +172,13 @@ public sealed class ConfigState
     /// <summary>The value that a directive should have on every server; null where servers decide.</summary>
     string? ValueOf(string name) => Wanted.GetValueOrDefault(name) ?? DefaultOf(name);
 
-    /// <summary>Servers that started with TLS never told the default that they go back to without it.</summary>
-    string? DefaultOf(string name) =>
-        Notes.Defaults.GetValueOrDefault(name) ?? (name == RedisConfig.EndpointType ? "ip" : null);
+    /// <summary>
+    /// Servers that started with TLS never told the default that they go back to without it. Without TLS they refuse
+    /// their own default of <see cref="BusProtection"/>.
+    /// </summary>
+    string? DefaultOf(string name) => name == BusProtection.Directive
+        ? BusProtection.Off
+        : Notes.Defaults.GetValueOrDefault(name) ?? (name == RedisConfig.EndpointType ? "ip" : null);
 
     /// <summary>The servers that answer and have another value than they should.</summary>
     List<Member> Lacking(string name) => ValueOf(name) is { } value && !IsRaised(name)

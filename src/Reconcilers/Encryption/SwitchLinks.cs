@@ -8,6 +8,9 @@ namespace Slotwise.Reconcilers.Encryption;
 /// </summary>
 public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks To, ServerLinks From) : IStep
 {
+    static readonly RedisCommand<IReadOnlyDictionary<string, string>> GetProtection =
+        ServerCommands.ConfigGet(BusProtection.Directive);
+
     public IReadOnlyList<ServerReference> Servers => [.. Nodes.Select(node => node.Server)];
 
     public string Description => $"have the links of {Servers.Count} servers be {To}";
@@ -15,7 +18,7 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         // Connections are open then, so the commands reach all servers within milliseconds.
-        var doubts = await Task.WhenAll(Servers.Select(server => context.VerifyAsync(server, cancellationToken)));
+        var doubts = await Task.WhenAll(Servers.Select(server => PrepareAsync(context, server, cancellationToken)));
         if (doubts.FirstOrDefault(doubt => doubt is not null) is { } doubt)
         {
             return StepOutcome.Failed($"the links between servers are left as they are: {doubt}");
@@ -33,6 +36,33 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
         return problems.Count > 0
             ? StepOutcome.Failed(problems[0].Message)
             : StepOutcome.Done("LinksChanged", $"the links of {Servers.Count} servers are {To}");
+    }
+
+    /// <summary>Why a server is not ready for the change; null where it is.</summary>
+    async Task<string?> PrepareAsync(
+        StepContext context, ServerReference server, CancellationToken cancellationToken) =>
+        await context.VerifyAsync(server, cancellationToken)
+        ?? (To == ServerLinks.Plain ? await AllowPlainBusAsync(context, server, cancellationToken) : null);
+
+    /// <summary>Only a server that reports <see cref="BusProtection"/> is told to switch it off.</summary>
+    static async Task<string?> AllowPlainBusAsync(
+        StepContext context, ServerReference server, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (replies, reason) = await context.ExecuteAsync(server, _ => null, [GetProtection], cancellationToken);
+            if (replies is not null && GetProtection.Read(replies[0]).Values.Contains("yes", StringComparer.Ordinal))
+            {
+                var set = ServerCommands.ConfigSet(BusProtection.Directive, BusProtection.Off);
+                (replies, reason) = await context.ExecuteAsync(server, _ => null, [set], cancellationToken);
+            }
+
+            return replies is null ? reason : replies[0].IsError ? $"{server} says {replies[0].ErrorText}" : null;
+        }
+        catch (RedisException e)
+        {
+            return e.Message;
+        }
     }
 
     static async Task<List<Problem>> SwitchAsync(

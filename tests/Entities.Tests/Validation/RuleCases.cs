@@ -23,6 +23,8 @@ static class RuleCases
         ("directive-name", "orders", """{"config":{"Maxmemory-Policy":"noeviction"}}""", "spec.config.Maxmemory-Policy"),
         ("directive-name", "orders", """{"config":{"hz 10\nport":"1"}}""", "spec.config.hz 10\nport"),
         ("directive-name", "orders", """{"config":{"hz\n":10}}""", "spec.config.hz\n"),
+        ("bus-protection", "orders", """{"config":{"cluster-bus-port-protected-mode":"yes"}}""",
+            "spec.config.cluster-bus-port-protected-mode"),
         ("directive-owned", "orders", """{"config":{"port":7000}}""", "spec.config.port"),
         ("directive-owned", "orders", """{"config":{"tls-port":7000}}""", "spec.config.tls-port"),
         ("directive-owned", "orders", """{"config":{"cluster-enabled":"no"}}""", "spec.config.cluster-enabled"),

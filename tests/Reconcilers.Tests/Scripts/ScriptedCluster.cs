@@ -120,11 +120,15 @@ sealed class ScriptedCluster : IAsyncDisposable
     }
 
     /// <summary>Has a program take some time before it does anything, in what is started from now on.</summary>
-    public void Slow(string program, int seconds = 1)
+    public void Slow(string program, int seconds = 1) =>
+        Wrap(program, string.Create(CultureInfo.InvariantCulture, $"sleep {seconds}"));
+
+    /// <summary>Has lines of shell run before a program, in what is started from now on.</summary>
+    public void Wrap(string program, string lines)
     {
         var file = Path.Combine(_directory.FullName, "busybox", program);
         File.Delete(file);
-        File.WriteAllText(file, string.Create(CultureInfo.InvariantCulture, $"#!/bin/sh\nsleep {seconds}\nexec /usr/bin/{program} \"$@\"\n"));
+        File.WriteAllText(file, $"#!/bin/sh\n{lines}\nexec /usr/bin/{program} \"$@\"\n");
         using var chmod = System.Diagnostics.Process.Start("chmod", ["+x", file]);
         chmod.WaitForExit();
     }

@@ -39,6 +39,11 @@ static class StartFiles
             all[line.Split(' ')[0]] = line.Split(' ')[1];
         }
 
+        if (ProfileOf(start.Container.Image).ProtectsBus && all.GetValueOrDefault("tls-cluster") != "yes")
+        {
+            all[BusProtection.Directive] = BusProtection.Off;
+        }
+
         if (HasOnlyTls(start))
         {
             all["port"] = "0";
@@ -88,6 +93,7 @@ static class StartFiles
     {
         _ when image?.Contains("valkey:9", StringComparison.Ordinal) == true => ServerProfile.Valkey9,
         _ when image?.Contains("valkey:8", StringComparison.Ordinal) == true => ServerProfile.Valkey81,
+        _ when image?.Contains("redis:8.12", StringComparison.Ordinal) == true => ServerProfile.Redis812,
         _ when image?.Contains("redis:8.4", StringComparison.Ordinal) == true => ServerProfile.Redis84,
         _ when image?.Contains("redis:8", StringComparison.Ordinal) == true => ServerProfile.Redis80,
         _ when image?.Contains("redis:7.2", StringComparison.Ordinal) == true => ServerProfile.Redis72,

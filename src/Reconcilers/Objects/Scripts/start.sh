@@ -117,12 +117,19 @@ rm -f "$data"/temp-*.rdb "$data"/temp-rewriteaof-*.aof
     exit 1
 }
 
+# Redis 8.12 starts without TLS only with "cluster-bus-port-protected-mode no", and older servers refuse that directive.
+# No version number tells which server this is, so it is asked. It cannot start from this file, and says why.
+bus_directive=cluster-bus-port-protected-mode
+printf '%s\n' 'cluster-enabled yes' 'port 0' 'cluster-config-file /dev/null/nodes.conf' > "$run/bus.conf"
+"$server" "$run/bus.conf" 2>&1 | grep -q "$bus_directive" || bus_directive=
+
 pass_gate
 
 file="$run/redis${decision:+-$decision}.conf"
 {
     echo "include $config/redis.conf"
     [ ! -e "$config/tls.conf" ] || echo "include $config/tls.conf"
+    [ -z "$bus_directive" ] || grep -qs '^tls-cluster yes' "$config/tls.conf" || echo "$bus_directive no"
     [ -z "${ONLY_TLS:-}" ] || echo 'port 0'
     # Only a pod with an exporter has this directory.
     [ ! -d /run/slotwise/exporter ] || printf '%s\n' 'unixsocket /run/slotwise/exporter/redis.sock' 'unixsocketperm 660'

@@ -114,6 +114,11 @@ static class CommandTable
     static RespValue SetConfig(ServerProcess server, RedisCommand command)
     {
         var values = Enumerable.Range(1, (command.Arguments.Length / 2) - 1).Select(pair => (command.ArgumentText(2 * pair), command.ArgumentText((2 * pair) + 1)));
+        if (server.Config.Refuse([.. values]) is { } refusal)
+        {
+            return RespValue.Error(refusal);
+        }
+
         if ((server.Tls.TryConfigure([.. values]) ? server.Config.Set([.. values]) : "ERR CONFIG SET failed - Unable to update TLS configuration") is { } error)
         {
             return RespValue.Error(error);

@@ -5,15 +5,24 @@ namespace Slotwise.Simulation.Redis.Server;
 /// <summary>redis.conf and what CONFIG SET made of it.</summary>
 sealed class ServerConfig
 {
+    const string Protection = "cluster-bus-port-protected-mode";
+
     readonly SortedDictionary<string, string> _values = new(Directives.Defaults.ToDictionary(), StringComparer.Ordinal);
 
     public ServerConfig(ServerSetup setup)
     {
+        if (setup.Profile.ProtectsBus)
+        {
+            _values[Protection] = "yes";
+        }
+
         _values["cluster-announce-ip"] = setup.Address;
         _values["cluster-announce-hostname"] = setup.Hostname;
         foreach (var (name, text) in setup.Directives)
         {
-            var (value, refusal) = Directives.Read(name, text, setup.Profile);
+            var (value, refusal) = IsProtection(name)
+                ? (text.Trim('"'), null)
+                : Directives.Read(name, text, setup.Profile);
             if (refusal is not null)
             {
                 Error = $"*** FATAL CONFIG FILE ERROR ({setup.Profile.Title} {setup.Profile.Version}) ***\nReading the configuration file\n>>> '{name} {text}'\n{refusal}";
@@ -21,6 +30,11 @@ sealed class ServerConfig
             }
 
             _values[name] = Directives.Repeat(name, value, _values[name]);
+        }
+
+        if (Error is null && LacksProtection([]))
+        {
+            Error = $"*** FATAL CONFIG FILE ERROR ***\n{Protection} is enabled but tls-cluster is disabled";
         }
 
         Read();
@@ -73,7 +87,7 @@ sealed class ServerConfig
     /// <summary>CONFIG SET: all or none; null, or the error.</summary>
     public string? Set(IReadOnlyList<(string Name, string Value)> values)
     {
-        if (values.Select(entry => Directives.RefuseSet(entry.Name, entry.Value)).FirstOrDefault(refusal => refusal is not null) is { } error)
+        if (Refuse(values) is { } error)
         {
             return error;
         }
@@ -85,6 +99,28 @@ sealed class ServerConfig
 
         Read();
         return null;
+    }
+
+    /// <summary>Why CONFIG SET would fail; null where it would not.</summary>
+    public string? Refuse(IReadOnlyList<(string Name, string Value)> values)
+    {
+        var refusals = from entry in values
+                       where !IsProtection(entry.Name)
+                       select Directives.RefuseSet(entry.Name, entry.Value);
+        return refusals.FirstOrDefault(refusal => refusal is not null) ?? (LacksProtection(values)
+            ? $"ERR CONFIG SET failed - can't disable tls-cluster while {Protection} is enabled"
+            : null);
+    }
+
+    /// <summary>Whether the directive is the protection of the bus, and this server knows it.</summary>
+    bool IsProtection(string name) => name == Protection && _values.ContainsKey(name);
+
+    /// <summary>The server judges the state that all changes together lead to.</summary>
+    bool LacksProtection(IReadOnlyList<(string Name, string Value)> changes)
+    {
+        return After(Protection) == "yes" && After("tls-cluster") != "yes";
+
+        string After(string name) => changes.LastOrDefault(change => change.Name == name).Value ?? Find(name);
     }
 
     void Read()
