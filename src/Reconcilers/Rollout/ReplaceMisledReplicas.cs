@@ -25,11 +25,18 @@ public static class ReplaceMisledReplicas
         }
 
         var reason = $"{replica} still copies from port {replica.Server.Info.MasterPort}";
+        var isOverdue = view.Observation.At - config.Since > Calm;
+        if (isOverdue && view.Spec.Update.Paused)
+        {
+            return RuleResult.Refuse(
+                "UpdatePaused", $"{reason}. Its pod is replaced when spec.update.paused is false");
+        }
+
         var isDue = view is { IsFormed: true, AllAgreeOnRoles: true, Unreachable.Count: 0 }
             && view.Members.All(member => !member.Pod.IsTerminating)
             && view.Members.All(member => member.Pod.IsServerReady || TlsState.CopiesFromWrongPort(member))
             && view.ShortestUptime > Calm
-            && view.Observation.At - config.Since > Calm
+            && isOverdue
             && (view.MasterOf(replica.Shard)?.Server.HoldsKeys == true || !replica.Server.HoldsKeys);
         return new RuleResult(
             isDue ? [RollSteps.Replace(view, shard, replica.Pod) with { Reason = reason }] : [],

@@ -16,6 +16,9 @@ public sealed class ReplaceMisledReplicasTests
         { "replicas copy by TLS", Encrypted("6381") },
         { "the links were just switched", Encrypted("6379", secondsAgo: 5), Waits },
         { "two replicas stay in the clear", Encrypted("6379"), Replace + "6379", Waits },
+        { "updates are paused", Encrypted("6379").Wants(Pause), "refuses: UpdatePaused" },
+        { "updates are paused, and the links were just switched", Encrypted("6379", 5).Wants(Pause), Waits },
+        { "updates are paused, and replicas copy by TLS", Encrypted("6381").Wants(Pause) },
         { "a pod does not answer", Encrypted("6379").Silent("orders-1-1"), Waits },
         { "a pod is being deleted", Encrypted("6379").Server("orders-1-1", server => server.IsTerminating = true), Waits },
         { "a master is not ready", Encrypted("6379").Server("orders-1-0", server => server.IsReady = false), Waits },
@@ -28,6 +31,8 @@ public sealed class ReplaceMisledReplicasTests
     [Theory]
     [MemberData(nameof(Rows))]
     public void Decides(string situation) => Table.Check(situation);
+
+    static RedisClusterSpec Pause(RedisClusterSpec spec) => spec with { Update = new() { Paused = true } };
 
     static Given Copying(string port) => Given.Cluster(2)
         .Server("orders-0-1", server => server.Info["master_port"] = port)
