@@ -90,6 +90,9 @@ public static class ClusterMetadata
     /// <summary>On the ConfigMap: what the servers said about directives.</summary>
     public const string DirectivesAnnotation = "slotwise.dev/directives";
 
+    /// <summary>On the ConfigMap: the hash of each set of scripts, and which sets are untried.</summary>
+    public const string ScriptsAnnotation = "slotwise.dev/scripts";
+
     /// <summary>On the Secret with the credentials: how servers report the rules of users.</summary>
     public const string UserRulesAnnotation = "slotwise.dev/user-rules";
 

@@ -17,7 +17,8 @@ public static class ConfigMaps
     public const string StopScript = "prestop.sh";
 
     /// <summary>
-    /// What the spec says of a shard, and the limits of a handover, as variables for the probe and the hook.
+    /// What the spec says of a shard, and the limits of a handover, as variables for the probe and the hook. Scripts
+    /// of earlier releases source this file too, so no variable may be removed or change its meaning.
     /// </summary>
     public const string ShardScript = "shard.sh";
 
@@ -42,7 +43,11 @@ public static class ConfigMaps
     /// </summary>
     public static readonly TimeSpan FilesAreUpdatedWithin = TimeSpan.FromMinutes(10);
 
-    static readonly SortedDictionary<string, string> Scripts = new(StringComparer.Ordinal)
+    /// <summary>
+    /// The scripts of this release. A name that was released stays: the sets of earlier releases are read by these
+    /// names.
+    /// </summary>
+    public static readonly PodScripts Scripts = new(new(StringComparer.Ordinal)
     {
         [StartScript] = ReadScript(StartScript),
         [GateScript] = ReadScript(GateScript),
@@ -52,17 +57,23 @@ public static class ConfigMaps
         [StopScript] = ReadScript(StopScript),
         [VolumeScript] = ReadScript(VolumeScript),
         [ReserveScript] = ReadScript(ReserveScript),
-    };
+    });
 
     /// <summary>The ConfigMap.</summary>
     /// <param name="cluster">The cluster.</param>
     /// <param name="directives">The directives that the operator does not own; null for those of the spec.</param>
     /// <param name="tls">What servers shall know about TLS; null for nothing.</param>
+    /// <param name="scripts">The sets of scripts; null for those of this release alone.</param>
     public static V1ConfigMap Build(
-        RedisCluster cluster, IReadOnlyDictionary<string, string>? directives = null, TlsConfig? tls = null)
+        RedisCluster cluster,
+        IReadOnlyDictionary<string, string>? directives = null,
+        TlsConfig? tls = null,
+        IReadOnlyList<ScriptSet>? scripts = null)
     {
+        scripts ??= [new ScriptSet(0, Scripts)];
         directives ??= RedisConfig.Directives(cluster, RedisConfig.MemoryLimit(cluster.Spec.Resources));
-        var data = new SortedDictionary<string, string>(Scripts, StringComparer.Ordinal)
+        var files = scripts.SelectMany(set => set.Entries).ToDictionary();
+        var data = new SortedDictionary<string, string>(files, StringComparer.Ordinal)
         {
             [RedisConfKey] = RedisConfig.Render(cluster, directives),
             [ShardScript] = RenderShardScript(cluster),
@@ -74,7 +85,13 @@ public static class ConfigMaps
 
         return new V1ConfigMap
         {
-            Metadata = ClusterMetadata.Owned(cluster, ClusterNames.ConfigMap(cluster.Metadata.Name!)),
+            Metadata = ClusterMetadata.Owned(cluster, ClusterNames.ConfigMap(cluster.Metadata.Name!)) with
+            {
+                Annotations = new SortedDictionary<string, string>(StringComparer.Ordinal)
+                {
+                    [ClusterMetadata.ScriptsAnnotation] = ScriptSet.NoteFor(scripts),
+                },
+            },
             Data = data,
         };
     }

@@ -30,8 +30,8 @@ public static class PodTemplates
         var annotations = own.Metadata!.Annotations!.ToDictionary();
         var stamped = new SortedDictionary<string, string>(annotations, StringComparer.Ordinal)
         {
-            [ClusterMetadata.TemplateAnnotation] =
-                ContentHash.Of(CanonicalTemplate.Of(FirstVersion(cluster, extras))),
+            [ClusterMetadata.TemplateAnnotation] = WithScriptSet(
+                ContentHash.Of(CanonicalTemplate.Of(FirstVersion(cluster, extras))), extras.ScriptSet),
         };
         return Merge(cluster, own with { Metadata = own.Metadata with { Annotations = stamped } });
     }
@@ -40,8 +40,21 @@ public static class PodTemplates
     public static string FirstReleaseStampFor(RedisCluster cluster, TemplateExtras extras) =>
         ContentHash.Of(FirstVersion(cluster, extras));
 
-    static JsonNode FirstVersion(RedisCluster cluster, TemplateExtras extras) =>
-        ToJson(Merge(cluster, TemplateVersions.ToFirstVersion(RedisPod.Build(cluster, 0, extras))));
+    static JsonNode FirstVersion(RedisCluster cluster, TemplateExtras extras) => ToJson(
+        Merge(cluster, TemplateVersions.ToFirstVersion(RedisPod.Build(cluster, 0, extras with { ScriptSet = 0 }))));
+
+    /// <summary>The stamp of the same template with another set of scripts: <c>HASH-NUMBER</c>.</summary>
+    /// <param name="stamp">The stamp of the template with set 0, which has no number.</param>
+    /// <param name="number">The number of the set.</param>
+    public static string WithScriptSet(string stamp, int number) =>
+        number == 0 ? stamp : string.Create(CultureInfo.InvariantCulture, $"{stamp}-{number}");
+
+    /// <summary>The number of the set of scripts that a pod or a template mounts.</summary>
+    public static int ScriptSetOf(V1ObjectMeta? metadata) =>
+        StampOf(metadata)?.Split('-') is [_, var digits]
+        && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : 0;
 
     static V1PodTemplateSpec Merge(RedisCluster cluster, V1PodTemplateSpec own) =>
         cluster.Spec.PodTemplate is { ValueKind: JsonValueKind.Object } given
@@ -100,6 +113,9 @@ public sealed record TemplateExtras(string? Restart, string FixedConfig)
 
     /// <summary>The uid under which the servers run; null for that of the cluster.</summary>
     public string? ServersUid { get; init; }
+
+    /// <summary>The number of the <see cref="Objects.ScriptSet"/> that the pods run.</summary>
+    public int ScriptSet { get; init; }
 
     public static readonly TemplateExtras None = new(null, "");
 }

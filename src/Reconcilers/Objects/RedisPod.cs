@@ -7,6 +7,7 @@ namespace Slotwise.Reconcilers.Objects;
 static class RedisPod
 {
     const string ConfigVolume = "config";
+    const string ScriptsVolume = "slotwise-scripts";
     const string CredentialsVolume = "credentials";
     const string RunVolume = "run";
     const string PodVolume = "pod";
@@ -73,7 +74,7 @@ static class RedisPod
             PriorityClassName = spec.Scheduling.PriorityClassName,
             Affinity = Placement.BuildAffinity(cluster, shard),
             Containers = [BuildRedis(cluster, extras)],
-            Volumes = BuildVolumes(cluster),
+            Volumes = [.. BuildVolumes(cluster), .. BuildScriptsVolume(cluster, extras.ScriptSet)],
         };
     }
 
@@ -107,7 +108,7 @@ static class RedisPod
             VolumeMounts =
             [
                 new V1VolumeMount { Name = ClusterNames.DataVolume, MountPath = RedisConfig.DataDirectory },
-                ReadOnly(ConfigVolume, RedisConfig.ConfigDirectory),
+                ReadOnly(extras.ScriptSet == 0 ? ConfigVolume : ScriptsVolume, RedisConfig.ConfigDirectory),
                 ReadOnly(CredentialsVolume, RedisConfig.CredentialsDirectory),
                 new V1VolumeMount { Name = RunVolume, MountPath = RedisConfig.RunDirectory },
                 ReadOnly(PodVolume, RedisConfig.PodDirectory),
@@ -190,6 +191,25 @@ static class RedisPod
         Name = name,
         ValueFrom = new V1EnvVarSource { FieldRef = new V1ObjectFieldSelector { FieldPath = path } },
     };
+
+    /// <summary>
+    /// The ConfigMap with a later set of scripts under the plain names: of two sources for one path, the kubelet takes
+    /// the last. The set is optional, so pods still start where an earlier release of the operator has removed it.
+    /// </summary>
+    static V1Volume[] BuildScriptsVolume(RedisCluster cluster, int number)
+    {
+        if (number == 0)
+        {
+            return [];
+        }
+
+        var all = new V1ConfigMapVolumeSource { Name = ClusterNames.ConfigMap(cluster.Metadata.Name!) };
+        var scripts = ConfigMaps.Scripts.Files.Keys
+            .Select(script => new V1KeyToPath { Key = ScriptSet.KeyOf(number, script), Path = script });
+        V1VolumeProjection[] sources =
+            [new() { ConfigMap = all }, new() { ConfigMap = all with { Items = [.. scripts], Optional = true } }];
+        return [new V1Volume { Name = ScriptsVolume, Projected = new V1ProjectedVolumeSource { Sources = sources } }];
+    }
 
     static V1Volume[] BuildVolumes(RedisCluster cluster)
     {

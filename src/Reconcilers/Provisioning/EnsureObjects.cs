@@ -53,8 +53,10 @@ public static class EnsureObjects
         }
 
         AddIfDifferent(steps, view, Policies.BuildNetworkPolicy(cluster), objects.NetworkPolicies);
-        var map = ConfigMaps.Build(cluster, ConfigState.Of(view).NextFile(), tls.NextConfig());
-        var details = map.Data![ConfigMaps.RedisConfKey] + map.Data.GetValueOrDefault(TlsConfig.Key);
+        var scripts = ScriptState.Of(view).Wanted;
+        var map = ConfigMaps.Build(cluster, ConfigState.Of(view).NextFile(), tls.NextConfig(), scripts);
+        var details = map.Data![ConfigMaps.RedisConfKey] + map.Data.GetValueOrDefault(TlsConfig.Key)
+            + ScriptSet.NoteFor(scripts);
         AddIfDifferent(steps, view, map, objects.ConfigMaps, details);
         for (var shard = 0; shard < cluster.Spec.Shards; shard++)
         {

@@ -62,6 +62,7 @@ public sealed class RollState
                 extras,
                 () => (PodTemplates.Build(cluster, shard, extras), PodTemplates.FirstReleaseStampFor(cluster, extras)));
             stamps.Learn(former, PodTemplates.StampOf(template.Metadata)!);
+            template = WithScripts(view, stamps, shard, extras, template);
             isCurrent = stamps.Of(live.Metadata) == stamps.Of(template.Metadata) && !SeenTemplate.IsChanged(view, set);
         }
 
@@ -69,6 +70,21 @@ public sealed class RollState
         var pods = view.Observation.Pods.Where(pod => pod.Shard == shard && pod.Ordinal < wanted).ToList();
         var lacksPods = pods.Count < Math.Min(wanted, set.Spec.Replicas ?? 1);
         return new ShardRoll(shard, set, stamps, template, isCurrent, pods, lacksPods);
+    }
+
+    /// <summary>The template with the scripts that its pods are to run.</summary>
+    static V1PodTemplateSpec WithScripts(
+        ClusterView view, TemplateStamps stamps, int shard, TemplateExtras extras, V1PodTemplateSpec plain)
+    {
+        var scripts = ScriptState.Of(view);
+        var stamp = PodTemplates.StampOf(plain.Metadata)!;
+        var number = scripts.Choose(number =>
+            scripts.PodsAndTemplates.Any(made => stamps.Of(made) == PodTemplates.WithScriptSet(stamp, number)));
+        var chosen = extras with { ScriptSet = number };
+        return number == 0 ? plain : view.Lasting.GetOrDerive(
+            string.Create(CultureInfo.InvariantCulture, $"{nameof(WithScripts)} {shard}"),
+            chosen,
+            () => PodTemplates.Build(view.Observation.Cluster, shard, chosen));
     }
 
     /// <summary>Whether a pod of the template with this stamp works. Others will, too.</summary>
@@ -95,7 +111,7 @@ public sealed class RollState
     {
         var cluster = _view.Observation.Cluster;
         var extras = Extras(_view, RestartOf(cluster.Metadata));
-        var wanted = PodTemplates.Build(cluster, shard, extras);
+        var wanted = WithScripts(_view, Stamps, shard, extras, PodTemplates.Build(cluster, shard, extras));
         if (IsProven(PodTemplates.StampOf(wanted.Metadata)))
         {
             return wanted;

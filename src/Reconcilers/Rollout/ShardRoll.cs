@@ -98,6 +98,11 @@ public static class RollReason
             reasons.Add("restart as requested");
         }
 
+        if (PodTemplates.ScriptSetOf(live.Metadata) < PodTemplates.ScriptSetOf(wanted.Metadata))
+        {
+            reasons.Add("the operator's new scripts");
+        }
+
         return reasons.Count == 0 ? Unknown : string.Join(", ", reasons);
     }
 

@@ -11,6 +11,9 @@ public sealed record ClusterObservation
 
     public required RedisCluster Cluster { get; init; }
 
+    /// <summary>The scripts that this operator brings.</summary>
+    public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
+
     public NamespacedName Key => NamespacedName.Of(Cluster);
 
     /// <summary>The uid that the cluster's servers prove: its own, or that of the cluster that it took over.</summary>

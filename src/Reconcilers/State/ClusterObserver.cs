@@ -22,6 +22,9 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
 
     public GatewayObserver Gateways { get; init; } = new(caches);
 
+    /// <summary>The scripts that this operator brings.</summary>
+    public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
+
     public async Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         var watchedSince = WatchedSince;
@@ -55,6 +58,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             WatchedSince = watchedSince,
             Cluster = cluster,
             ServersUid = uid,
+            Scripts = Scripts,
             Objects = objects,
             Pods = pods,
             EarlierPods = FindEarlierPods(cluster, objects, labelled),

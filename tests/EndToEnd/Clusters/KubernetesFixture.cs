@@ -105,10 +105,11 @@ public sealed class KubernetesFixture : IAsyncLifetime
     /// <summary>Starts a command of the operator's program that runs until it is told to end; at the latest all tests' end does.</summary>
     internal RunningProgram StartSlotwise(params IEnumerable<string> arguments) => StartSlotwise(arguments, variables: []);
 
-    /// <summary>The same with more environment variables.</summary>
-    internal RunningProgram StartSlotwise(IEnumerable<string> arguments, Dictionary<string, string> variables)
+    /// <summary>The same with more environment variables, or with another build of the program.</summary>
+    internal RunningProgram StartSlotwise(
+        IEnumerable<string> arguments, Dictionary<string, string> variables, string? otherProgram = null)
     {
-        var program = RunningProgram.Start(Program, _environment.Concat(variables).ToDictionary(), arguments);
+        var program = RunningProgram.Start(otherProgram ?? Program, _environment.Concat(variables).ToDictionary(), arguments);
         lock (_programs)
         {
             _programs.Add(program);

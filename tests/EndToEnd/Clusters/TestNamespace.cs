@@ -53,9 +53,10 @@ public sealed class TestNamespace : IAsyncDisposable
     public Task<string> KubectlAsync(params IEnumerable<string> arguments) => _kubernetes.KubectlAsync(["--namespace", Name, .. arguments]);
 
     /// <summary>Starts an operator for this namespace as a process of this machine, with exactly the rights that the chart grants. It ends with the namespace, or when it is killed.</summary>
-    internal async Task<RunningProgram> StartOperatorAsync(Dictionary<string, string>? variables = null)
+    internal async Task<RunningProgram> StartOperatorAsync(
+        Dictionary<string, string>? variables = null, string? otherProgram = null)
     {
-        var program = _kubernetes.StartSlotwise(["run", "--health-port", "0", "--kubeconfig", await LogInAsync(Release), "--namespace", Name], variables ?? []);
+        var program = _kubernetes.StartSlotwise(["run", "--health-port", "0", "--kubeconfig", await LogInAsync(Release), "--namespace", Name], variables ?? [], otherProgram);
         _operators.Add(program);
         return program;
     }

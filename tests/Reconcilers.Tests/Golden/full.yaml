@@ -34,6 +34,8 @@ metadata:
     app.kubernetes.io/managed-by: slotwise
     app.kubernetes.io/name: redis-cluster
     slotwise.dev/cluster: orders
+  annotations:
+    slotwise.dev/scripts: 0=HASH
   ownerReferences:
   - apiVersion: redis.slotwise.dev/v1beta1
     kind: RedisCluster
@@ -739,9 +741,6 @@ data:
     answers="$run/voters"
     stood_down=/data/stood-down
 
-    # To the pod's log. Kubernetes shows the output of a hook only when it fails.
-    [ ! -w /proc/1/fd/1 ] || exec >> /proc/1/fd/1 2>&1
-
     leave() {
         rm -rf "$answers"
         echo "handover: $1"
@@ -1003,6 +1002,12 @@ data:
     patience=$((grace - reserved_seconds))
     [ "$volume $(directive appendonly)" != 'yes yes' ] || [ "$patience" -lt 30 ] || patience=30
 
+    # The readiness probe of a new pod checks that this script runs up to here.
+    [ "${1:-}" != check ] || { echo works && exit 0; }
+
+    # To the pod's log. Kubernetes shows the output of a hook only when it fails.
+    [ ! -w /proc/1/fd/1 ] || exec >> /proc/1/fd/1 2>&1
+
     # A start takes only moments, unless the gate waits, and the gate ends at SIGTERM.
     for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
         is_starting || break
@@ -1181,6 +1186,17 @@ data:
         rm -f "$run/joining"
     }
 
+    # Whether the liveness probe and the preStop hook work; once for each pod. A rolling update waits only for readiness. It
+    # would spread scripts that end every server a minute later, or that stop a master without a handover.
+    do_other_scripts_work() {
+        [ ! -e "$run/scripts-work" ] || return 0
+        problem="its liveness probe fails, although the server answers"
+        /bin/sh "$0" liveness 1 || return 1
+        problem="its preStop hook fails"
+        [ "$(/bin/sh /etc/slotwise/config/prestop.sh check)" = works ] || return 1
+        : > "$run/scripts-work"
+    }
+
     # Whether clients may be sent here and the master of the shard may be evicted. If not, $problem says why, and $awaited
     # what may come at any moment.
     is_ready() {
@@ -1189,6 +1205,7 @@ data:
         problem="it loads its data, or did not answer: $info"
         [ "$loading" = 0 ] || return 1
         [ ! -e /data/unread ] || rm -f /data/unread
+        do_other_scripts_work || return 1
         case "$role" in
             master)
                 # For the preStop hook: since when this server has been the master, and when it stood down.

@@ -35,6 +35,9 @@ public sealed class GoldenTests
         ];
         var text = string.Join("---\n", objects.Select(obj => KubernetesYaml.Write(Readable(ToJson(obj)))));
 
+        // The scripts stand there in full, and their hash would only repeat each change.
+        text = text.Replace(ConfigMaps.Scripts.Hash, "HASH", StringComparison.Ordinal);
+
         var path = GoldenPath($"{name}.yaml");
         if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
         {

@@ -68,6 +68,12 @@ public sealed class RedisContainer : IContainer
 
     public void RunPreStop(Action done)
     {
+        if (StartFiles.IsBroken(_start, ConfigMaps.StopScript))
+        {
+            _redis.Simulator.After(TimeSpan.Zero, done);
+            return;
+        }
+
         var password = _start.ReadFile("credentials", Credentials.OperatorPasswordKey) ?? "";
         _hook = new HandoverHook(_redis.Simulator, _redis.NodesFor(_start.Address), _start, _tenure, _directives, password).Run(done);
     }
@@ -84,6 +90,14 @@ public sealed class RedisContainer : IContainer
 
     public bool Probe(string question)
     {
+        // The startup probe of later releases is a connection, not a script.
+        var isScript = question != "startup" || _start.Container.StartupProbe?.Exec is not null;
+        if ((isScript && StartFiles.IsBroken(_start, ConfigMaps.ProbeScript))
+            || (question == "readiness" && !_hasJoined && StartFiles.IsBroken(_start, ConfigMaps.StopScript)))
+        {
+            return false;
+        }
+
         var stays = _start.Container.ReadinessProbe?.Exec?.Command?.Count > ProbeOfFirstRelease;
         if (question == (stays ? "readiness" : "liveness") && Server is { IsRunning: true, IsPaused: false } && !(_redis.Simulator.Now - _tendedAt < TendInterval))
         {
@@ -163,6 +177,12 @@ public sealed class RedisContainer : IContainer
         if (!StartFiles.HostnameOf(_start).EndsWith($".{_start.Pod.Metadata.NamespaceProperty}.svc", StringComparison.Ordinal))
         {
             _redis.Simulator.After(TimeSpan.Zero, () => Finish(new ContainerEnd(1, "Error", "this pod is a copy from another namespace")));
+            return;
+        }
+
+        if (StartFiles.IsBroken(_start, ConfigMaps.StartScript))
+        {
+            Finish(new ContainerEnd(1, "Error", ""));
             return;
         }
 

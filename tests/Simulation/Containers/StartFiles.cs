@@ -15,6 +15,18 @@ static class StartFiles
     const string Config = "config";
     const string Credentials = "credentials";
 
+    /// <summary>The first line of a script that a test has broken. The models read nothing else of a script.</summary>
+    public const string Fault = "exit 1\n";
+
+    /// <summary>Whether a script fails at once, as the pod has it now. All scripts source query.sh.</summary>
+    public static bool IsBroken(ContainerStart start, string script)
+    {
+        var volume = start.Container.VolumeMounts!.First(mount => mount.MountPath == RedisConfig.ConfigDirectory).Name;
+        return Fails(script) || Fails(ConfigMaps.QueryScript);
+
+        bool Fails(string name) => start.ReadFile(volume, name)?.StartsWith(Fault, StringComparison.Ordinal) != false;
+    }
+
     /// <summary>redis.conf, the last of two equal directives wins, and what the script adds to it.</summary>
     public static SortedDictionary<string, string> ReadDirectives(ContainerStart start)
     {

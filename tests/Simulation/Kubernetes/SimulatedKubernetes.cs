@@ -37,7 +37,14 @@ public sealed class SimulatedKubernetes
         }
 
         Api = new ApiServer(this);
-        Caches.ConfigMaps.AddHandler((before, after) => TellPods((after ?? before)!.Metadata.Name!));
+        Caches.ConfigMaps.AddHandler((before, after) =>
+        {
+            // A note changes no file.
+            if (before?.Data is not { } old || after?.Data?.Count != old.Count || after.Data.Except(old).Any())
+            {
+                TellPods((after ?? before)!.Metadata.Name!);
+            }
+        });
         Caches.Secrets.AddHandler((before, after) => TellPods((after ?? before)!.Metadata.Name!));
     }
 

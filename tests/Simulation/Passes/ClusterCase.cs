@@ -4,6 +4,7 @@ using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers;
+using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 using Slotwise.Simulation.Clock;
@@ -103,6 +104,9 @@ sealed partial class ClusterCase
     /// <summary>Whether the operator writes pod templates as the first release did.</summary>
     public bool IsFirstRelease { get; set; }
 
+    /// <summary>The scripts that the operator brings: others stand for another release.</summary>
+    public PodScripts Scripts { get; set; } = ConfigMaps.Scripts;
+
     /// <summary>Writes so far, to Kubernetes and to Redis.</summary>
     public int Writes => Commands.Count + ObjectWrites.Count;
 
@@ -126,7 +130,7 @@ sealed partial class ClusterCase
         var log = new TraceLog(Simulator, Operator);
         var controller = new RedisClusterController(
             Caches,
-            new ClusterObserver(Caches, nodes, process.Time) { WatchedSince = WatchedSince },
+            new ClusterObserver(Caches, nodes, process.Time) { WatchedSince = WatchedSince, Scripts = Scripts },
             new WatchedApi(Kubernetes.Api.Connect(process, Operator), BeforeWrite, AfterWrite) { IsFirstRelease = IsFirstRelease },
             nodes,
             _passwords,

@@ -106,7 +106,8 @@ public sealed class FormingTests
         var name = world.Master(1).Name;
         world.Master(1).Kill();
         world.WaitUntil(() => world.Servers.Any(server => server.Name == name && server.View is { IsServing: false, IsLoading: false }));
-        world.Wait(0.5);
+        world.WaitUntil(() =>
+            world.Pod(name).Status!.ContainerStatuses![0] is { RestartCount: 1, State.Running: not null });
 
         var again = world.Pass();
 

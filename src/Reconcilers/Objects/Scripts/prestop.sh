@@ -17,9 +17,6 @@ run="/run/slotwise/$CLUSTER_UID/$POD_UID"
 answers="$run/voters"
 stood_down=/data/stood-down
 
-# To the pod's log. Kubernetes shows the output of a hook only when it fails.
-[ ! -w /proc/1/fd/1 ] || exec >> /proc/1/fd/1 2>&1
-
 leave() {
     rm -rf "$answers"
     echo "handover: $1"
@@ -280,6 +277,12 @@ since_copied() { echo $(($(elapsed) - copied_at)); }
 moment=8
 patience=$((grace - reserved_seconds))
 [ "$volume $(directive appendonly)" != 'yes yes' ] || [ "$patience" -lt 30 ] || patience=30
+
+# The readiness probe of a new pod checks that this script runs up to here.
+[ "${1:-}" != check ] || { echo works && exit 0; }
+
+# To the pod's log. Kubernetes shows the output of a hook only when it fails.
+[ ! -w /proc/1/fd/1 ] || exec >> /proc/1/fd/1 2>&1
 
 # A start takes only moments, unless the gate waits, and the gate ends at SIGTERM.
 for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do

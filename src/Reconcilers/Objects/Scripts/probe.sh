@@ -123,6 +123,17 @@ has_joined() {
     rm -f "$run/joining"
 }
 
+# Whether the liveness probe and the preStop hook work; once for each pod. A rolling update waits only for readiness. It
+# would spread scripts that end every server a minute later, or that stop a master without a handover.
+do_other_scripts_work() {
+    [ ! -e "$run/scripts-work" ] || return 0
+    problem="its liveness probe fails, although the server answers"
+    /bin/sh "$0" liveness 1 || return 1
+    problem="its preStop hook fails"
+    [ "$(/bin/sh /etc/slotwise/config/prestop.sh check)" = works ] || return 1
+    : > "$run/scripts-work"
+}
+
 # Whether clients may be sent here and the master of the shard may be evicted. If not, $problem says why, and $awaited
 # what may come at any moment.
 is_ready() {
@@ -131,6 +142,7 @@ is_ready() {
     problem="it loads its data, or did not answer: $info"
     [ "$loading" = 0 ] || return 1
     [ ! -e /data/unread ] || rm -f /data/unread
+    do_other_scripts_work || return 1
     case "$role" in
         master)
             # For the preStop hook: since when this server has been the master, and when it stood down.

@@ -207,7 +207,12 @@ public sealed class ForecastTests
         // Which pod of a new shard leads depends on the scheduler, so only the old shards have a certain order.
         Assert.Equal(12, PodsOf(forecast, ActionKind.ReplacePod).Count);
         Assert.Equal(Disturbances(forecast).Count, Disturbances(world).Count);
-        Assert.Equal(Disturbances(forecast).Take(12), Disturbances(world).Take(12));
+        Assert.Equal(OfOldShards(Disturbances(forecast)), OfOldShards(Disturbances(world)));
+
+        // Which replica takes over depends on the scheduler too.
+        static IEnumerable<string> OfOldShards(List<string> disturbances) => disturbances
+            .Select(disturbance => disturbance.Split(' ')[0])
+            .Where(pod => !pod.StartsWith("orders-3-", StringComparison.Ordinal));
     }
 
     static void AssertTimed(ClusterCase world, Change change)

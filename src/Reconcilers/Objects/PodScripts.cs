@@ -1,0 +1,17 @@
+using Slotwise.Kubernetes.Apply;
+
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>The scripts of one release. They source each other, so a pod gets all of them or none.</summary>
+/// <param name="files">The text of each script, by its name.</param>
+public sealed class PodScripts(SortedDictionary<string, string> files)
+{
+    public IReadOnlyDictionary<string, string> Files => files;
+
+    public string Hash { get; } = ContentHash.Of(
+        new JsonObject(files.Select(file => KeyValuePair.Create(file.Key, (JsonNode?)file.Value))));
+
+    /// <summary>The scripts of the first release neither start a server with TLS nor ask one by TLS.</summary>
+    public bool KnowTls =>
+        files.GetValueOrDefault(ConfigMaps.QueryScript)?.Contains(TlsConfig.Key, StringComparison.Ordinal) == true;
+}

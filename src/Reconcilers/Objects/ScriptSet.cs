@@ -1,0 +1,71 @@
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>
+/// The scripts of one release in a cluster's ConfigMap. A set never changes, so a running pod keeps its scripts
+/// whichever operator is installed. Set 0 has the plain names, which the pods of all releases mount. A later set has
+/// keys such as <c>scripts-1.start.sh</c>, and a pod template that asks for the set mounts them over the plain names.
+/// </summary>
+/// <param name="Number">Counts the sets of one cluster.</param>
+/// <param name="Scripts">The scripts.</param>
+/// <param name="IsUntried">Whether no pod has been ready with these scripts yet.</param>
+public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = false)
+{
+    const string Prefix = "scripts-";
+    const string Untried = "untried";
+
+    /// <summary>The entries of the ConfigMap.</summary>
+    public IEnumerable<KeyValuePair<string, string>> Entries =>
+        Scripts.Files.Select(file => KeyValuePair.Create(KeyOf(Number, file.Key), file.Value));
+
+    public static string KeyOf(int number, string script) =>
+        number == 0 ? script : string.Create(CultureInfo.InvariantCulture, $"{Prefix}{number}.{script}");
+
+    /// <summary>The note on the ConfigMap, such as <c>0=HASH 1=HASH,untried</c>.</summary>
+    public static string NoteFor(IEnumerable<ScriptSet> sets) => string.Join(' ', sets.Select(set => string.Create(
+        CultureInfo.InvariantCulture, $"{set.Number}={set.Scripts.Hash}{(set.IsUntried ? $",{Untried}" : "")}")));
+
+    /// <summary>
+    /// The sets of a ConfigMap, by number. Earlier releases wrote no note: their scripts count as they are.
+    /// </summary>
+    /// <param name="map">The ConfigMap.</param>
+    /// <param name="own">The operator's scripts. They replace a set that was edited by hand.</param>
+    public static IReadOnlyList<ScriptSet> ReadAll(V1ConfigMap map, PodScripts own)
+    {
+        var data = map.Data ?? new SortedDictionary<string, string>();
+        var note = map.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.ScriptsAnnotation) ?? "";
+        var noted = note.Split(' ').Select(entry => entry.Split('=', ',')).Where(words => words.Length > 1).ToList();
+        var numbers = data.Keys.Select(NumberOf).Concat(noted.Select(words => ParseNumber(words[0])));
+        return
+        [
+            .. from number in numbers.OfType<int>().Distinct().Order()
+               let words = noted.Find(words => ParseNumber(words[0]) == number)
+               let found = Read(data, number, own)
+               let isEdited = words is not null && words[1] != found.Hash
+               select new ScriptSet(number, isEdited ? own : found, IsUntried: words is [_, _, Untried])
+        ];
+    }
+
+    /// <summary>The set that a key of the ConfigMap belongs to; null unless the key is a start script.</summary>
+    static int? NumberOf(string key) => key == ConfigMaps.StartScript ? 0
+        : key.Split('-', '.') is [_, var digits, _, _]
+            && ParseNumber(digits) is { } number
+            && key == KeyOf(number, ConfigMaps.StartScript) ? number
+        : null;
+
+    static int? ParseNumber(string digits) =>
+        int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    static PodScripts Read(IReadOnlyDictionary<string, string> data, int number, PodScripts own)
+    {
+        var files = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var script in own.Files.Keys)
+        {
+            if (data.TryGetValue(KeyOf(number, script), out var text))
+            {
+                files[script] = text;
+            }
+        }
+
+        return files.SequenceEqual(own.Files) ? own : new PodScripts(files);
+    }
+}

@@ -1,0 +1,84 @@
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>
+/// Which sets of scripts a cluster keeps, and which set a pod template gets. A new operator only adds its set to the
+/// ConfigMap. The set reaches pods with the next change of their template, and so proves itself on one replica first.
+/// </summary>
+public sealed class ScriptState
+{
+    readonly ClusterObservation _observation;
+
+    ScriptState(ClusterView view)
+    {
+        _observation = view.Observation;
+        var (objects, own) = (_observation.Objects, _observation.Scripts);
+
+        // Whoever owns the ConfigMap: a restored one has no owner yet, and pods run its scripts.
+        var name = ClusterNames.ConfigMap(_observation.Key.Name);
+        Stored = objects.ConfigMaps.FirstOrDefault(map => map.Metadata.Name == name) is { } map
+            ? view.Lasting.GetOrDerive(
+                nameof(ScriptState),
+                (map.Metadata.Uid, map.Metadata.ResourceVersion, own),
+                () => ScriptSet.ReadAll(map, own))
+            : [];
+        PodsAndTemplates =
+        [
+            .. _observation.Pods.Select(pod => pod.Pod.Metadata),
+            .. objects.StatefulSets.Select(set => set.Spec?.Template.Metadata),
+        ];
+        Wanted = FindWanted();
+    }
+
+    /// <summary>The sets that the ConfigMap has.</summary>
+    public IReadOnlyList<ScriptSet> Stored { get; }
+
+    /// <summary>The sets that the ConfigMap should have: set 0, the sets in use, and the operator's own.</summary>
+    public IReadOnlyList<ScriptSet> Wanted { get; }
+
+    /// <summary>The metadata of everything that mounts a set.</summary>
+    public IReadOnlyList<V1ObjectMeta?> PodsAndTemplates { get; }
+
+    public static ScriptState Of(ClusterView view) =>
+        view.GetOrDerive(nameof(ScriptState), view => new ScriptState(view));
+
+    /// <summary>
+    /// The number of the set for a template. A template that exists keeps scripts that have worked: so an upgrade
+    /// restarts no pod (law 11), and a change that is taken back returns to the old scripts. Any other template gets
+    /// the operator's own scripts, which is also how they replace scripts that never worked.
+    /// </summary>
+    /// <param name="exists">Whether a pod or a StatefulSet has the template with the set of this number.</param>
+    public int Choose(Func<int, bool> exists)
+    {
+        var needsTls = _observation.Cluster.Spec.Tls is not null;
+        var kept = Wanted.LastOrDefault(set =>
+            !set.IsUntried && (!needsTls || set.Scripts.KnowTls) && exists(set.Number));
+        return (kept ?? Wanted.First(IsOwn)).Number;
+    }
+
+    bool IsOwn(ScriptSet set) => set.Scripts.Hash == _observation.Scripts.Hash;
+
+    List<ScriptSet> FindWanted()
+    {
+        var own = _observation.Scripts;
+        var used = PodsAndTemplates.Select(PodTemplates.ScriptSetOf).Append(0).Distinct().ToList();
+
+        // A set that was deleted cannot be brought back. The operator's own scripts take its place.
+        var missing = used
+            .Where(number => Stored.All(set => set.Number != number))
+            .Select(number => new ScriptSet(number, own, IsUntried: !_observation.WasFormed));
+        var sets = Stored.Concat(missing)
+            .Select(set => set.IsUntried && HasReadyPod(set) ? set with { IsUntried = false } : set)
+            .OrderBy(set => set.Number)
+            .ToList();
+        if (!sets.Exists(IsOwn))
+        {
+            sets.Add(new ScriptSet(sets[^1].Number + 1, own, IsUntried: true));
+        }
+
+        return sets.FindAll(set => used.Contains(set.Number) || IsOwn(set));
+    }
+
+    /// <summary>Only the server's container counts: a sidecar that fails says nothing about the scripts.</summary>
+    bool HasReadyPod(ScriptSet set) => _observation.Pods.Any(pod =>
+        PodTemplates.ScriptSetOf(pod.Pod.Metadata) == set.Number && (pod.IsReady || pod.Container?.Ready == true));
+}
