@@ -38,9 +38,9 @@ public sealed record CloseSlots(ServerReference Server, SlotSet Slots) : IStep
 }
 
 /// <summary>
-/// Corrects the node that one side of an abandoned move names as the other side: that node failed over, or the keys are
-/// elsewhere. The slots stay open meanwhile, because without a mark clients do not find the keys that have moved. For
-/// that, SETSLOT MIGRATING and IMPORTING simply replace the earlier mark.
+/// Has one side of an abandoned move name the other side: one of them failed over, or the keys are elsewhere. The slots
+/// stay open meanwhile, because without a mark clients do not find the keys that have moved. For that, SETSLOT
+/// MIGRATING and IMPORTING simply replace an earlier mark.
 /// </summary>
 /// <param name="Server">The owner of the slots, or the master that imports them.</param>
 /// <param name="Slots">The slots.</param>

@@ -13,13 +13,14 @@ namespace Slotwise.Reconcilers.Slots;
 /// <remarks>
 /// Marks on replicas are ignored, as a replica refuses to change them. It is asked again as a master (valkey #998).
 /// <para>
-/// Two accidents at once can hide keys: the target fails over, and the owner of the slot has lost its mark. Replicas of
-/// Redis do not know of open slots (those of Valkey 8 do), so nothing tells then that the new master holds such keys.
+/// Replicas of Redis do not know of open slots (those of Valkey 8 do), and only marked slots are searched for keys. So
+/// a slot keeps marks on two masters while keys of it are away from its owner, and keeps its last mark until every
+/// shard has a master that can be asked. Otherwise one failover would hide these keys.
 /// </para>
 /// </remarks>
 public static class OpenSlots
 {
-    /// <summary>Removes marks that lead nowhere, and corrects those that name the wrong node.</summary>
+    /// <summary>Removes marks that lead nowhere, and sets those that are missing or name the wrong node.</summary>
     public static RuleResult Close(ClusterView view)
     {
         var closed = new SlotGroups<Member>();
@@ -91,10 +92,7 @@ public static class OpenSlots
         var moves = new SlotGroups<(Member Source, Member Target)>();
         foreach (var (slot, decision) in Decide(view))
         {
-            // A master with contested slots may be about to follow another one. What moves to or from it then is lost.
-            if (decision is { Owner: { } owner, Target: { } target, Redirected: [] }
-                && !owner.Server.Slots.Overlaps(view.Claims.Contested)
-                && !target.Server.Slots.Overlaps(view.Claims.Contested))
+            if (decision is { Owner: { } owner, Target: { } target, Redirected: [], Silent: null })
             {
                 moves.Add((owner, target), slot);
             }
@@ -132,7 +130,11 @@ public static class OpenSlots
         var others = holders.Members.Where(holder => holder != owner).ToList();
         if (others.Count > 1)
         {
-            return new Decision(owner) { Conflict = string.Join(" and ", holders.Members) };
+            return new Decision(owner)
+            {
+                Conflict = string.Join(" and ", holders.Members),
+                Redirected = [.. others.SelectMany(holder => Mend(marks, holder, owner, isOwner: false))],
+            };
         }
 
         var migrating = marks.Find(mark => mark.IsMigrating && mark.Master == owner);
@@ -145,21 +147,51 @@ public static class OpenSlots
             return new Decision(owner) { Silent = $"node {migrating.Peer}" };
         }
 
-        var masters = marks.Select(mark => mark.Master).Distinct();
-        return target is null ? new Decision(owner) { Closed = [.. masters] } : new Decision(owner)
+        var masters = marks.Select(mark => mark.Master).Distinct().ToList();
+        var absent = view.GetOrDerive(nameof(FindAbsentMaster), FindAbsentMaster);
+        if (target is null)
+        {
+            // The owner's mark alone would send clients to a master that sends them back.
+            var closed = masters.FindAll(master => absent is null || master == owner);
+            return new Decision(owner) { Closed = closed, Silent = closed.Count < masters.Count ? absent : null };
+        }
+
+        // A master with contested slots may be about to follow another one. What moves to or from it then is lost.
+        if (owner.Server.Slots.Overlaps(view.Claims.Contested) || target.Server.Slots.Overlaps(view.Claims.Contested))
+        {
+            return new Decision(owner);
+        }
+
+        // The target first: it refuses the clients that the owner sends until it has its mark.
+        var mended = Mend(marks, target, owner, isOwner: false).Concat(Mend(marks, owner, target, isOwner: true));
+        List<Redirection> redirected = [.. mended.Take(1)];
+        return new Decision(owner)
         {
             Target = target,
-            Closed = [.. masters.Where(master => master != owner && master != target)],
-            Redirected =
-            [
-                .. from mark in marks
-                   where mark.Master == (mark.IsMigrating ? owner : target)
-                   let peer = mark.IsMigrating ? target : owner
-                   where mark.Peer != peer.Id
-                   select new Redirection(mark.Master, peer, mark.IsMigrating),
-            ],
+            Silent = absent,
+            Redirected = redirected,
+            Closed = redirected.Count > 0 ? [] : masters.FindAll(master => master != owner && master != target),
         };
     }
+
+    /// <summary>The mark that one side of a move needs; nothing where it has that mark.</summary>
+    static IEnumerable<Redirection> Mend(List<Mark> marks, Member master, Member peer, bool isOwner) =>
+        marks.Exists(mark => mark.Master == master && mark.IsMigrating == isOwner && mark.Peer == peer.Id)
+            ? []
+            : [new Redirection(master, peer, isOwner)];
+
+    /// <summary>
+    /// A master that does not answer and was not replaced yet, in words; null if there is none. It may import any slot,
+    /// as only its own table would tell.
+    /// </summary>
+    static string? FindAbsentMaster(ClusterView view) => (
+        from shard in Enumerable.Range(0, view.Spec.Shards).Union(view.SurplusShards)
+        where view.MasterOf(shard) is null
+        where view.Unreachable.Any(pod => ClusterNames.IsPodOf(view.Observation.Key.Name, shard, pod))
+            || view.Members.Any(member => member.Shard == shard
+                && member.Server.Myself.MasterId is { } followed
+                && view.Find(followed) is not { Server.IsMaster: true })
+        select $"the master of shard {shard}").FirstOrDefault();
 
     /// <summary>The node to which the owner migrates the slot, if that node imports it.</summary>
     static Member? FindAgreedTarget(Mark? migrating, List<Mark> marks) =>
@@ -193,7 +225,7 @@ public static class OpenSlots
     /// <summary>A master says of an open slot that it migrates it to the peer, or imports it from there.</summary>
     sealed record Mark(int Slot, Member Master, NodeId Peer, bool IsMigrating);
 
-    /// <summary>A master whose mark has to name another peer.</summary>
+    /// <summary>A master whose mark is missing, or has to name another peer.</summary>
     sealed record Redirection(Member Master, Member Peer, bool IsOwner);
 
     sealed record Decision(Member Owner)
@@ -204,7 +236,7 @@ public static class OpenSlots
         /// <summary>The masters whose marks lead nowhere.</summary>
         public List<Member> Closed { get; init; } = [];
 
-        /// <summary>The marks that must be corrected before the slot moves.</summary>
+        /// <summary>The marks that must be set before the slot moves.</summary>
         public List<Redirection> Redirected { get; init; } = [];
 
         /// <summary>Who may hold keys of the slot and did not say.</summary>

@@ -24,13 +24,43 @@ public sealed class OpenSlotsTests
         },
         {
             "the target holds keys and lost its mark: without the owner's mark clients would not find them",
-            Migrating("orders-1-0").Server("orders-1-0", HoldsKeys)
+            Migrating("orders-1-0").Server("orders-1-0", HoldsKeys),
+            "have orders-1-0 import slots 5 from orders-0-0"
+        },
+        {
+            "the owner lost its mark and the target holds keys",
+            Importing("orders-0-0").Server("orders-1-0", HoldsKeys),
+            "have orders-0-0 migrate slots 5 to orders-1-0"
+        },
+        {
+            "two masters import, and one holds keys: the other's mark stays until the owner has one",
+            ImportingTwice().Server("orders-1-0", HoldsKeys),
+            "have orders-0-0 migrate slots 5 to orders-1-0"
+        },
+        {
+            "two masters import, and the owner migrates to one",
+            ImportingTwice().Server("orders-0-0", owner => owner.Migrating = [(5, "orders-1-0")]),
+            "close slots 5 on orders-2-0"
+        },
+        {
+            "a master imports, and the master of a third shard does not answer",
+            Importing("orders-0-0").Silent("orders-2-0"),
+            "waits: Asking"
+        },
+        {
+            "a master imports, and the replica of a third shard does not answer",
+            Importing("orders-0-0").Silent("orders-2-1"),
+            "close slots 5 on orders-1-0"
+        },
+        {
+            "only the owner calls the slot open, and the master of a third shard does not answer",
+            Migrating("orders-1-0").Silent("orders-2-0"),
+            "close slots 5 on orders-0-0"
         },
         {
             "another master than the target holds the keys",
             Migrating("orders-1-0").Server("orders-1-0", Imports("orders-0-0")).Server("orders-2-0", HoldsKeys),
-            "have orders-0-0 migrate slots 5 to orders-2-0",
-            "close slots 5 on orders-1-0"
+            "have orders-2-0 import slots 5 from orders-0-0"
         },
         {
             "the target names a source that is not the owner",
@@ -40,6 +70,8 @@ public sealed class OpenSlotsTests
         {
             "two masters besides the owner hold keys",
             Migrating("orders-1-0").Server("orders-1-0", HoldsKeys).Server("orders-2-0", HoldsKeys),
+            "have orders-1-0 import slots 5 from orders-0-0",
+            "have orders-2-0 import slots 5 from orders-0-0",
             "refuses: SlotConflict"
         },
         {
@@ -117,37 +149,36 @@ public sealed class OpenSlotsTests
         },
         { "only the owner calls the slot open, and no master holds keys", Migrating("orders-1-0") },
         {
-            "the target holds keys and lost its mark",
-            Migrating("orders-1-0").Server("orders-1-0", HoldsKeys),
-            "move 1 slots from orders-0-0 to orders-1-0"
+            "the target holds keys and lost its mark: that is put right first",
+            Migrating("orders-1-0").Server("orders-1-0", HoldsKeys)
         },
         {
-            "the owner lost its mark and the target holds keys",
-            Importing("orders-0-0").Server("orders-1-0", HoldsKeys),
-            "move 1 slots from orders-0-0 to orders-1-0"
+            "the owner lost its mark and the target holds keys: that is put right first",
+            Importing("orders-0-0").Server("orders-1-0", HoldsKeys)
         },
+        { "the master of a third shard does not answer: it may import the slot too", Moving().Silent("orders-2-0") },
         {
             "the owner names another target than the one with the keys: that is put right first",
             Migrating("orders-1-0").Server("orders-2-0", HoldsKeys)
         },
         {
             "the owner has a contested slot and may lose all of them",
-            Migrating("orders-1-0").Server("orders-1-0", HoldsKeys)
+            Moving()
                 .Server("orders-2-0", third => third.Slots = third.Slots.Union(SlotSet.Of(6)))
         },
         {
             "the target has a contested slot and may lose all of them",
-            Migrating("orders-1-0").Server("orders-1-0", HoldsKeys)
+            Moving()
                 .Server("orders-2-0", third => third.Slots = third.Slots.Union(SlotSet.Of(6000)))
         },
         {
             "the owner shares its epoch with another master",
-            Migrating("orders-1-0").Server("orders-1-0", HoldsKeys).Server("orders-2-0", third => third.Epoch = 1),
+            Moving().Server("orders-2-0", third => third.Epoch = 1),
             "waits: SettlingEpochs"
         },
         {
             "the owner's StatefulSet is missing: nothing can be noted on it",
-            Migrating("orders-1-0").Server("orders-1-0", HoldsKeys).Observed(WithoutStatefulSets)
+            Moving().Observed(WithoutStatefulSets)
         },
     };
 
@@ -172,6 +203,12 @@ public sealed class OpenSlotsTests
     static Given Importing(string source) => Given.Cluster(3)
         .Servers(server => server.KeysIn = SlotSet.Empty)
         .Server("orders-1-0", Imports(source));
+
+    static Given ImportingTwice() => Importing("orders-0-0").Server("orders-2-0", Imports("orders-0-0"));
+
+    /// <summary>Both sides have their marks, and the target holds keys.</summary>
+    static Given Moving() =>
+        Migrating("orders-1-0").Server("orders-1-0", Imports("orders-0-0")).Server("orders-1-0", HoldsKeys);
 
     static Action<GivenServer> Imports(string source) => target => target.Importing = [(5, source)];
 

@@ -1,0 +1,90 @@
+using Slotwise.Kubernetes.Models;
+using Slotwise.Simulation.Redis.Server;
+
+namespace Slotwise.Simulation.Passes.Healing;
+
+/// <summary>A slot that somebody marked IMPORTING at two masters. Their replicas do not know of the marks.</summary>
+public sealed class TwoImportersTests
+{
+    const int Slot = 100;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Keys_are_served_after_the_importer_that_holds_them_has_ended(bool migratesToTheOther)
+    {
+        var world = Importing();
+        world.Write(world.Master(1), world.NewKey(Slot));
+        if (migratesToTheOther)
+        {
+            world.Tell(world.Master(0), "CLUSTER", "SETSLOT", Slot, "MIGRATING", world.Master(2).View.Id);
+        }
+
+        Replace(world, world.Master(1));
+        world.Settle();
+
+        world.AssertWhole(3, 1);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Keys_are_served_whichever_write_of_the_repair_their_master_ends_at(int write)
+    {
+        var world = Importing();
+        var (holder, last) = (world.Master(1), world.Writes + write);
+        world.Write(holder, world.NewKey(Slot));
+        world.Wait(0.1);
+        world.Writing = () =>
+        {
+            if (world.Writes == last)
+            {
+                world.Simulator.After(TimeSpan.Zero, holder.Kill);
+            }
+        };
+
+        world.Run(5);
+        world.Settle();
+
+        Assert.False(holder.IsRunning);
+        world.AssertWhole(3, 1);
+    }
+
+    [Fact]
+    public void A_conflict_outlasts_the_ends_of_both_importers_until_the_user_decides()
+    {
+        var world = Importing();
+        var wrong = world.NewKey(Slot);
+        world.Write(world.Master(2), wrong);
+        world.Forget(Slotwise.Redis.SlotSet.Of(Slot));
+        world.Write(world.Master(1), $"{{{wrong}}}:right");
+
+        foreach (var shard in (int[])[1, 2])
+        {
+            Replace(world, world.Master(shard));
+            world.Run(30);
+
+            Assert.Equal(("False", "SlotConflict"), (world.Condition("Ready").Status, world.Condition("Stalled").Reason));
+        }
+
+        world.Ask(world.Master(2), new("ASKING"), new("DEL", wrong));
+        world.Settle();
+        world.AssertWhole(3, 1);
+    }
+
+    static ClusterCase Importing()
+    {
+        var world = ClusterCase.Formed();
+        world.Tell(world.Master(1), "CLUSTER", "SETSLOT", Slot, "IMPORTING", world.Master(0).View.Id);
+        world.Tell(world.Master(2), "CLUSTER", "SETSLOT", Slot, "IMPORTING", world.Master(0).View.Id);
+        return world;
+    }
+
+    static void Replace(ClusterCase world, ServerProcess master)
+    {
+        world.Wait(0.1);
+        master.Kill();
+        world.Delete<V1Pod>(master.Name, grace: 0);
+    }
+}
