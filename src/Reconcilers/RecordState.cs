@@ -120,7 +120,10 @@ public static class RecordState
             && former.Id != master.Id
             && !WasAskedFor(view, history, master, former))
         {
-            var note = new FailoverNote(master.Id, former.Id, view.Observation.At);
+            var note = new FailoverNote(master.Id, former.Id, view.Observation.At)
+            {
+                CandidateClock = master.Server.Info.ClockMilliseconds,
+            };
             notes[ClusterMetadata.FailoverAnnotation] = history.With(note).ToString();
         }
     }

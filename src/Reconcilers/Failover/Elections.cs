@@ -25,7 +25,7 @@ static class Elections
         return history.Notes.Where(note => note.Master == master).Max(note =>
         {
             var hasVotes = canWait || view.Find(note.Candidate) is not { } candidate || !NeverStood(candidate);
-            return Until(view, note.At, hasVotes ? VoterMemory(view) + Decision : HandoverLimits.Duration);
+            return Until(view, note.Latest(view), hasVotes ? VoterMemory(view) + Decision : HandoverLimits.Duration);
         });
     }
 
@@ -41,7 +41,7 @@ static class Elections
     public static TimeSpan? UntilCandidateForgets(
         ClusterView view, FailoverHistory history, Member candidate, bool canWait)
     {
-        var asked = history.LastOf(candidate.Id);
+        var asked = history.LastOf(candidate.Id)?.Latest(view);
         if (NeverStood(candidate))
         {
             return Until(view, asked, HandoverLimits.Duration);
@@ -93,7 +93,7 @@ static class Elections
     /// </summary>
     public static TimeSpan? UntilAttemptEnds(ClusterView view, FailoverHistory history) =>
         history.Last is { } last && view.Find(last.Candidate) is { Server.IsMaster: false }
-            ? Until(view, last.At, HandoverLimits.Duration)
+            ? Until(view, last.Latest(view), HandoverLimits.Duration)
             : null;
 
     /// <summary>

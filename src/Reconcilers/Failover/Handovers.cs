@@ -33,8 +33,11 @@ public static class Handovers
             return Await(view, $"{master} does not hand over while {ending.Name} is being deleted");
         }
 
-        // Others made it the master. The next pass finds that noted, with the time from which it counts.
-        if (FindNotedMaster(view, master.Shard) is { } noted && noted.Id != master.Id)
+        // Others made it the master. The next pass finds that noted, with the time from which it counts. A guest is
+        // never noted.
+        if (view.MasterOf(master.Shard) == master
+            && FindNotedMaster(view, master.Shard) is { } noted
+            && noted.Id != master.Id)
         {
             return Await(view, $"{master} became master a moment ago");
         }
@@ -141,7 +144,7 @@ public sealed record Handover(
         }
 
         var purpose = $"note on StatefulSet {Set} that {Candidate} is to take over from {Master}";
-        var noted = await History.NoteAsync(Set, purpose, context, cancellationToken);
+        var noted = await History.NoteAsync(Set, Candidate.Server, purpose, context, cancellationToken);
         if (noted.Result != StepResult.Done)
         {
             return noted;

@@ -80,7 +80,7 @@ public sealed record PromoteReplica(
         }
 
         var purpose = $"note on StatefulSet {Set} that {Candidate} is to replace {MasterName}";
-        var noted = await History.NoteAsync(Set, purpose, context, cancellationToken);
+        var noted = await History.NoteAsync(Set, Candidate.Server, purpose, context, cancellationToken);
         if (noted.Result != StepResult.Done)
         {
             return noted;

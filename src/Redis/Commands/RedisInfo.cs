@@ -28,6 +28,9 @@ public sealed class RedisInfo
     /// <summary>The process started at most this long ago.</summary>
     public TimeSpan LongestAge => Uptime + (_fields.FindNumber("server_time_usec") is { } now ? TimeSpan.FromMicroseconds(now % 1_000_000) : TimeSpan.FromSeconds(1));
 
+    /// <summary>The server's own clock, in milliseconds since 1970; null where it does not tell.</summary>
+    public long? ClockMilliseconds => _fields.FindNumber("server_time_usec") / 1000;
+
     public bool IsLoading => _fields.IsSet("loading");
 
     public bool IsMaster => _fields.Has("role", "master"u8);

@@ -87,6 +87,9 @@ sealed partial class ClusterCase
     /// <summary>Since when the operator says that it works.</summary>
     public DateTimeOffset WatchedSince { get; set; }
 
+    /// <summary>How wrong the operator's clock is.</summary>
+    public TimeSpan ClockError { get; set; }
+
     /// <summary>The commands by which the operator changed something, in order.</summary>
     public List<CommandSeen> Commands { get; } = [];
 
@@ -125,6 +128,7 @@ sealed partial class ClusterCase
     public TimeSpan? Pass(Action? planned = null)
     {
         var process = _process = new Process(Simulator, Operator);
+        process.Time.WallClockError = ClockError;
         var nodes = Redis.NodesFor(Operator);
         process.Ended += nodes.Close;
         var log = new TraceLog(Simulator, Operator);
