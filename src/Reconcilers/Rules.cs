@@ -67,6 +67,7 @@ public static class Rules
         IntroduceNodes.Plan,
 
         // After ownership and introductions, which decide who the masters are.
+        GuestMasters.Plan,
         AttachReplicas.Plan,
         ExcludeOlderReplicas.Plan,
         WaitForAgreement.Plan,

@@ -13,9 +13,11 @@ namespace Slotwise.Reconcilers.Failover;
 /// </remarks>
 /// <param name="Id">Its node id.</param>
 /// <param name="Name">Its pod, or, if that is unknown, its id.</param>
-/// <param name="Shard">The shard of its replicas.</param>
+/// <param name="Shard">Its shard, or, if that is unknown, that of a replica.</param>
 /// <param name="Fate">What is known of the end of its process.</param>
-/// <param name="Replicas">Its replicas that answer, the one with most of the data first.</param>
+/// <param name="Replicas">
+/// Its replicas that answer, the one with most of the data first. Among equals, those of its own shard come first.
+/// </param>
 public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate, IReadOnlyList<Member> Replicas)
 {
     /// <summary>A master that has run for longer is empty because a user emptied it.</summary>
@@ -41,9 +43,10 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
         var returned = from master in view.Masters where IsEmptied(view, master) select OfReturned(view, master);
         var silent = from replica in view.Members
                      where replica.Server.Myself.MasterId is { } followed && view.Find(followed) is null
-                     group replica by (Id: replica.Server.Myself.MasterId!.Value, replica.Shard) into replicas
-                     where OwnsUnservedSlots(view, replicas.Key.Id)
-                     select OfSilent(view, replicas.Key.Id, replicas.Key.Shard, replicas);
+                     where !GuestMasters.HoldsOnlyKeysOfOwnMaster(view, replica)
+                     group replica by replica.Server.Myself.MasterId!.Value into replicas
+                     where OwnsUnservedSlots(view, replicas.Key)
+                     select OfSilent(view, replicas.Key, [.. replicas]);
         return [.. returned.Concat(silent).OrderBy(lost => lost.Shard).ThenBy(lost => lost.Id)];
     }
 
@@ -53,7 +56,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     public static bool IsEmptied(ClusterView view, Member master) =>
         master.Server is { IsMaster: true, HoldsKeys: false, Info.IsLoading: false }
         && master.Server.Info.Uptime < JustStarted
-        && view.Members.Any(replica => HoldsKeysOf(master, replica));
+        && view.Members.Any(replica => HoldsKeysOf(view, master, replica));
 
     /// <summary>Where the master answers if it has restarted.</summary>
     public IReadOnlyList<RedisEndpoint> Addresses(ClusterView view)
@@ -71,15 +74,18 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     static LostMaster OfReturned(ClusterView view, Member master)
     {
         var fate = new NodeFate(ProcessEnd.Proven, "it came back without its keys");
-        var replicas = MostDataFirst(view.Members.Where(replica => HoldsKeysOf(master, replica)));
+        var replicas = MostDataFirst(view.Members.Where(replica => HoldsKeysOf(view, master, replica)), master.Shard);
         return new LostMaster(master.Id, master.ToString(), master.Shard, fate, replicas) { Returned = master };
     }
 
-    static LostMaster OfSilent(ClusterView view, NodeId id, int shard, IEnumerable<Member> replicas)
+    static LostMaster OfSilent(ClusterView view, NodeId id, List<Member> replicas)
     {
         var trace = NodeTrace.Of(view, id);
         var pod = view.Observation.Pods.FirstOrDefault(pod => pod.Name == trace?.Pod);
-        return new LostMaster(id, trace?.Pod ?? id.ToString(), shard, NodeFate.Of(view, id), MostDataFirst(replicas))
+        var name = trace?.Pod ?? id.ToString();
+        var shard = Enumerable.Range(0, view.Spec.Shards).Union(view.SurplusShards)
+            .FirstOrDefault(shard => ClusterNames.IsPodOf(view.Observation.Key.Name, shard, name), replicas[0].Shard);
+        return new LostMaster(id, name, shard, NodeFate.Of(view, id), MostDataFirst(replicas, shard))
         {
             Trace = trace,
             EndedAt = pod is not null && trace!.IsIn(pod) ? EndOf(pod.Container) : null,
@@ -108,15 +114,16 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     static bool OwnsUnservedSlots(ClusterView view, NodeId id) => view.Members.Any(member =>
         member.Server.Nodes.Find(id) is { } entry && !entry.Slots.Except(view.Claims.Claimed).IsEmpty);
 
-    static bool HoldsKeysOf(Member master, Member replica) =>
+    static bool HoldsKeysOf(ClusterView view, Member master, Member replica) =>
         replica.Server.Myself.MasterId == master.Id
         && replica.Server is { HoldsKeys: true, IsInSync: false, Info.IsLoading: false }
-        && replica.Server.Info.Uptime >= master.Server.Info.Uptime;
+        && replica.Server.Info.Uptime >= master.Server.Info.Uptime
+        && !GuestMasters.HoldsOnlyKeysOfOwnMaster(view, replica);
 
-    static List<Member> MostDataFirst(IEnumerable<Member> replicas) =>
+    static List<Member> MostDataFirst(IEnumerable<Member> replicas, int shard) =>
     [
         .. from replica in replicas
-           orderby replica.Server.Info.ReplicaOffset descending, replica.Ordinal
+           orderby replica.Server.Info.ReplicaOffset descending, replica.Shard != shard, replica.Ordinal
            select replica,
     ];
 }

@@ -166,6 +166,7 @@ sealed class ActionWords(ClusterView view)
         var isOutdated = RollState.Of(view).Shards.Any(shard => shard.Outdated.Contains(master.Pod));
         var reason = master.Ordinal >= view.Spec.NodesPerShard ? $"{master} is to be removed"
             : isOutdated ? $"{master} is to be replaced"
+            : view.Find(step.Candidate.Id)?.Shard != master.Shard ? $"{master} serves the slots of another shard"
             : "masters share a host or a zone";
         return new(step, ActionKind.Handover, $"hand over from {master} to {step.Candidate}", reason)
         {

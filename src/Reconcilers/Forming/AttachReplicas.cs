@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
@@ -15,7 +16,7 @@ public static class AttachReplicas
         from member in view.Members
         where member.Server is { Slots.IsEmpty: true, Info.IsLoading: false }
         let master = view.LeaderOf(member.Shard)
-        where master is not null && master.Id != member.Id
+        where master is not null && master.Id != member.Id && !GuestMasters.IsSuccessor(view, member)
         select member.Server.Myself.MasterId == master.Id
             ? CheckReplica(view, member, master)
             : Attach(view, member, master));
@@ -88,6 +89,11 @@ public static class AttachReplicas
         if (replica.Server.Myself.MasterId is not { } followed)
         {
             return true;
+        }
+
+        if (GuestMasters.HoldsOnlyKeysOfOwnMaster(view, replica))
+        {
+            return false;
         }
 
         // A former master that follows the new one has given up its own keys, so a copy of them counts no more.

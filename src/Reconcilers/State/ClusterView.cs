@@ -163,13 +163,19 @@ public sealed class ClusterView
 
     /// <summary>
     /// The member of the shard that is a master and owns slots. If there are several, which a repair will sort out, the
-    /// one with the highest epoch: the other nodes will believe that one.
+    /// noted master stays while no other claims its slots. Else it is the one with the highest epoch: the other nodes
+    /// will believe that one.
     /// </summary>
-    public Member? MasterOf(int shard) => Members
-        .Where(member => member.Shard == shard && member.Server is { IsMaster: true, Slots.IsEmpty: false })
-        .OrderByDescending(member => member.Server.Myself.ConfigEpoch)
-        .ThenBy(member => member.Ordinal)
-        .FirstOrDefault();
+    public Member? MasterOf(int shard)
+    {
+        var owners = Masters.Where(master => master.Shard == shard && !master.Server.Slots.IsEmpty).ToList();
+        return owners.Count < 2
+            ? owners.FirstOrDefault()
+            : owners.OrderByDescending(Stays).ThenByDescending(master => master.Server.Myself.ConfigEpoch).First();
+
+        bool Stays(Member master) =>
+            Notes.Any(note => note.IsMaster && note.Id == master.Id) && !master.Server.Slots.Overlaps(Claims.Contested);
+    }
 
     /// <summary>
     /// A member of the shard whose volume is full; null if there is none. Such a shard has no room for keys of other
