@@ -8,7 +8,7 @@ public static class ScenarioGenerator
     /// <summary>Incidents happen within this time from the beginning: in some runs while the cluster forms, in most of them later.</summary>
     static readonly TimeSpan Trouble = TimeSpan.FromSeconds(75);
 
-    static readonly string[] Images = ["redis:7.0", "redis:7.0", "redis:8.0", "redis:8.4", "valkey:8.1", "valkey:9.0"];
+    static readonly string[] Images = ["redis:7.0", "redis:7.0", "redis:8.0", "redis:8.12", "valkey:8.1", "valkey:9.0"];
     static readonly string[] Redis = ["redis:7.0", "redis:8.0"];
     static readonly string[] Valkey = ["valkey:8.1", "valkey:9.0"];
     static readonly int[] NodeTimeouts = [2000, 5000, 15000];
