@@ -1,15 +1,23 @@
+using System.Globalization;
+
 namespace Slotwise.Operator.CommandLine;
 
 static class NumberRanges
 {
-    /// <summary>Refuses a number outside of a range. The parser itself refuses what is no number.</summary>
+    /// <summary>Refuses what is no whole number, for which the parser would name a .NET type, or outside of a range.</summary>
     public static Option<T> Within<T>(this Option<T> option, int least, int most, string? range = null)
     {
         option.Validators.Add(result =>
         {
-            if (result.Tokens.Count == 1 && int.TryParse(result.Tokens[0].Value, out var value) && (value < least || value > most))
+            if (result.Tokens is not [{ Value: var text }])
             {
-                result.AddError($"{option.Name} {value}: must be {range ?? $"{least} to {most}"}");
+                return;
+            }
+
+            var isNumber = int.TryParse(text, CultureInfo.InvariantCulture, out var value);
+            if (!isNumber || value < least || value > most)
+            {
+                result.AddError($"{option.Name} {text}: must be {(isNumber ? "" : "a whole number, ")}{range ?? $"{least} to {most}"}");
             }
         });
         return option;

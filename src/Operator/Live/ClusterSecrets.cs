@@ -41,7 +41,10 @@ sealed class ClusterSecrets(KubernetesClient kubernetes, RedisCluster resource, 
     {
         if (tls is not null)
         {
-            return new ServerDoors(_name, [tls]);
+            // Servers keep their certificates for a while after spec.tls is removed.
+            return resource.Spec.Tls is not null || TlsFiles.Of(credentials).Ids.Any()
+                ? new ServerDoors(_name, [tls])
+                : throw new UserErrorException($"--ca-file: {_name.Name} has no TLS (spec.tls is not set): leave the option out");
         }
 
         if (TlsFiles.Of(credentials).Ids.Any())

@@ -50,7 +50,7 @@ static class ResourcePatch
         }
         catch (JsonException error)
         {
-            throw new UserErrorException($"{error.Path?.TrimStart('$', '.')}: a value is missing or of the wrong type ({error.Message}): see kubectl explain rediscluster.spec", error);
+            throw new UserErrorException($"{error.Path?.TrimStart('$', '.')}: a value is missing or of the wrong type: see kubectl explain rediscluster.spec", error);
         }
     }
 

@@ -38,6 +38,9 @@ public sealed class CommandLineTests
     [Theory]
     [InlineData("check", "Required argument 'NAME' missing for command: 'check'")]
     [InlineData("run --health-port 70000", "--health-port 70000: must be 0 to 65535")]
+    [InlineData("run --health-port http", "--health-port http: must be a whole number, 0 to 65535")]
+    [InlineData("status sample --until-ready --timeout 5m", "--timeout 5m: must be a whole number, at least 1 second")]
+    [InlineData("load sample --rate 1e99", "--rate 1e99: must be a whole number, 0 to 10000000")]
     [InlineData("run --log-level loud", "'loud' not recognized")]
     [InlineData("status sample --until-ready --timeout 0", "--timeout 0: must be at least 1 second")]
     [InlineData("check sample --keys 0", "--keys 0: must be 1 to 10000000")]
@@ -51,6 +54,7 @@ public sealed class CommandLineTests
         var result = await SlotwiseProcess.RunAsync(arguments.Split(' '));
 
         Assert.Equal(1, result.ExitCode);
+        Assert.DoesNotContain("System.", result.Errors, StringComparison.Ordinal);
         Assert.Contains(message, result.Errors);
         Assert.DoesNotContain("   at ", result.Errors);
     }

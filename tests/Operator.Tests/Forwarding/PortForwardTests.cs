@@ -112,6 +112,17 @@ public sealed class PortForwardTests
     }
 
     [Fact]
+    public async Task Roots_for_a_cluster_without_TLS_are_refused()
+    {
+        using var authority = new TestAuthority(DateTimeOffset.UtcNow);
+        await using var api = await ForwardingApi.StartAsync(1);
+        var file = $"{api.Server.Kubeconfig}.root";
+        await File.WriteAllTextAsync(file, authority.Root);
+
+        await AssertRefusedAsync(Start(api, ["--ca-file", file]), "--ca-file: sample has no TLS (spec.tls is not set)");
+    }
+
+    [Fact]
     public async Task Without_the_Secrets_it_needs_the_right_roots()
     {
         using var authority = new TestAuthority(DateTimeOffset.UtcNow);
