@@ -23,6 +23,9 @@ podDisruptionBudget:
 # The namespaces whose RedisClusters are looked after, each with a Role of its own. None means all, with a ClusterRole.
 namespaces: []
 
+# Whether the operator may ask if a pod will be admitted before it gives one up. That needs the right to create pods.
+admissionCheck: true
+
 crds:
   # Whether a hook upgrades an outdated definition of RedisCluster. If false, apply the definition yourself.
   upgrade: true

@@ -91,7 +91,7 @@ public sealed partial class RedisClusterController(
         Figures?.Keep(key, ClusterFigures.After(Figures.Find(key), view, status, ends));
         var reportAgain = await ReportAsync(view, plan, status, cancellationToken);
         measure.Conclude(plan, ends);
-        var lookAgain = LookAgain(key, plan, outcomes);
+        var lookAgain = LookAgain(key, plan, [.. refused, .. outcomes]);
         return new ReconcileResult(reportAgain > TimeSpan.Zero && reportAgain < lookAgain ? reportAgain : lookAgain);
     }
 
@@ -116,7 +116,7 @@ public sealed partial class RedisClusterController(
         var steps = outcomes.Select(outcome => outcome.Outcome.Result switch
         {
             StepResult.Done => outcome.Step.Servers.Count > 0 ? AfterChange : AfterWrite,
-            StepResult.Refused => Settled,
+            StepResult.Refused => outcome.Outcome.StandsFor ?? Settled,
             _ => AfterFailure,
         });
         return waits.Concat(steps).Append(Settled).Min();

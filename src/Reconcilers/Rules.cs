@@ -42,6 +42,8 @@ public static class Rules
 
         // After promotion, so that the status names a lost master before it names a missing pod.
         WaitForPods.Plan,
+        ReportRefusedPods.Plan,
+        KeepServersInService.Plan,
 
         // Before all repairs of the topology: none succeeds between servers of which only one encrypts.
         RequestCertificate.Plan,
@@ -87,6 +89,9 @@ public static class Rules
         // cluster.
         ReplaceStuckPods.Plan,
         MakeRoomForPods.Plan,
+
+        // After the rule above, which says so where an update brought the sidecar.
+        UnreadyPods.RefuseSidecars,
 
         // Such a replica may be out of sync, so it cannot wait for a healthy cluster.
         ReplaceMisledReplicas.Plan,

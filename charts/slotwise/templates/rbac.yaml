@@ -10,6 +10,7 @@ metadata:
     {{- include "slotwise.labels" $ | nindent 4 }}
 rules:
   {{- include "slotwise.rules" $ }}
+  {{- include "slotwise.admissionRules" $ }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -64,6 +65,7 @@ metadata:
     {{- include "slotwise.labels" . | nindent 4 }}
 rules:
   {{- include "slotwise.rules" . }}
+  {{- include "slotwise.admissionRules" . }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

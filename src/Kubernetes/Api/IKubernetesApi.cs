@@ -38,6 +38,14 @@ public interface IKubernetesApi
         where T : class, IKubernetesObject<T>;
 
     /// <summary>
+    /// Has the server check a creation in full, admission included, and store nothing. A name that is taken is refused
+    /// last. The object is JSON, as a policy may judge fields that the models do not know.
+    /// </summary>
+    /// <returns>The object as admission would change it.</returns>
+    Task<T> DryRunCreateAsync<T>(string ns, JsonObject obj, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T>;
+
+    /// <summary>
     /// Server-side apply. The object has its name and the owned fields only, no resourceVersion and no status. Fields
     /// that the manager applied before and no longer gives are removed.
     /// </summary>

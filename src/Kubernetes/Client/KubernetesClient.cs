@@ -94,11 +94,19 @@ public sealed class KubernetesClient(
         return ReadOneAsync(call, T.JsonTypeInfo, cancellationToken);
     }
 
+    public Task<T> DryRunCreateAsync<T>(string ns, JsonObject obj, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T>
+    {
+        var body = JsonSerializer.SerializeToUtf8Bytes(obj, ClientJson.Default.JsonObject);
+        var call = new Call(HttpMethod.Post, $"{KubernetesKind.Of<T>().Path(ns)}?dryRun=All", Repeatable: false, body, "application/json");
+        return ReadOneAsync(call with { IsDryRun = true }, T.JsonTypeInfo, cancellationToken);
+    }
+
     public Task<T> ApplyAsync<T>(T obj, ApplyOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(obj, T.JsonTypeInfo);
-        var call = new Call(HttpMethod.Patch, RequestUri.Apply(obj, options), Repeatable: true, body, "application/apply-patch+yaml");
+        var call = new Call(HttpMethod.Patch, RequestUri.Apply(obj, options), Repeatable: true, body, "application/apply-patch+yaml") { IsDryRun = options.DryRun };
         return ReadOneAsync(call, T.JsonTypeInfo, cancellationToken);
     }
 
@@ -195,7 +203,7 @@ public sealed class KubernetesClient(
 
     async Task<T> SendOnceAsync<T>(Call call, AnswerReader<T> read, CancellationToken cancellationToken)
     {
-        if (IsDryRun && call.Method != HttpMethod.Get)
+        if (IsDryRun && !call.IsDryRun && call.Method != HttpMethod.Get)
         {
             // A deletion or an eviction reads its options from its body, and would overlook the query.
             call = call.Method == HttpMethod.Patch
@@ -237,6 +245,9 @@ public sealed class KubernetesClient(
 
     sealed record Call(HttpMethod Method, string Uri, bool Repeatable, byte[]? Body = null, string? ContentType = null)
     {
+        /// <summary>Whether the URI asks for a dry run already.</summary>
+        public bool IsDryRun { get; init; }
+
         public HttpRequestMessage ToMessage()
         {
             var message = new HttpRequestMessage(Method, Uri);

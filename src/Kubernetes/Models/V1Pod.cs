@@ -73,6 +73,12 @@ public sealed record V1PodSpec
 
     public string? RuntimeClassName { get; init; }
 
+    /// <summary>What the runtime class costs besides the containers. Admission sets it.</summary>
+    public IReadOnlyDictionary<string, Quantity>? Overhead { get; init; }
+
+    /// <summary>Amounts for the whole pod, which count instead of the sum of its containers.</summary>
+    public V1ResourceRequirements? Resources { get; init; }
+
     /// <summary>The pod is not scheduled while there are any; whoever added one removes it.</summary>
     public IReadOnlyList<V1PodSchedulingGate>? SchedulingGates { get; init; }
 }

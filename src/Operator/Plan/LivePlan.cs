@@ -54,12 +54,14 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
 
         var observation = WithSecrets(await ObserveAsync(wanted, cancellationToken), secrets);
         var forecast = Rehearse(observation, refuse: _ => null, cancellationToken);
-        if (await TryStepsAsync(observation, forecast, cancellationToken) is { Count: > 0 } refusals)
+        var refusals = await TryStepsAsync(observation, forecast, cancellationToken);
+        var (successor, added) = await TryPodsAsync(observation, forecast, cancellationToken);
+        if (refusals.Count > 0 || successor is not null)
         {
-            forecast = Rehearse(observation, step => refusals.GetValueOrDefault(step.GetType()), cancellationToken);
+            forecast = Rehearse(observation, step => PodOutlook.SuccessorOf(step) is null ? refusals.GetValueOrDefault(step.GetType()) : successor, cancellationToken);
         }
 
-        return forecast with { Remarks = [.. forecast.Remarks, .. _remarks] };
+        return forecast with { Refusals = added is null ? forecast.Refusals : [.. forecast.Refusals, added], Remarks = [.. forecast.Remarks, .. _remarks] };
     }
 
     /// <summary>Whether the message is that of a missing right of the user, not that of an admission rule, which would hold for the operator too.</summary>
@@ -111,15 +113,34 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
         return trouble is null ? view.Observation : throw new UserErrorException(trouble);
     }
 
+    /// <summary>Its requests may take long: an admission webhook has up to 30 s.</summary>
+    StepContext ContextFor(ClusterObservation observation) => new(observation, live.Api.Client, live.Redis, new RandomPasswordSource(), TimeProvider.System);
+
+    /// <summary>Dry runs of the pods that replace others, and of those that are added.</summary>
+    async Task<(Refusal? Successor, Refusal? Added)> TryPodsAsync(ClusterObservation observation, Forecast forecast, CancellationToken cancellationToken)
+    {
+        if (!PodOutlook.HasNewPods(forecast))
+        {
+            return default;
+        }
+
+        if (!await live.Api.AskAsync((client, token) => PodOutlook.MayAskAsync(client, observation.Key.Namespace, token), cancellationToken))
+        {
+            _remarks.Add("You may not create pods, so it was not checked whether the API server admits the new ones.");
+            return default;
+        }
+
+        var context = ContextFor(observation);
+        return (await PodOutlook.RefuseSuccessorAsync(forecast, context, cancellationToken), await PodOutlook.RefuseAddedAsync(forecast, observation, context, cancellationToken));
+    }
+
     /// <summary>Dry runs of the steps whose fate only the API server knows. The first of each sort speaks for the others.</summary>
     async Task<Dictionary<Type, Refusal>> TryStepsAsync(ClusterObservation observation, Forecast forecast, CancellationToken cancellationToken)
     {
         var refusals = new Dictionary<Type, Refusal>();
         foreach (var step in forecast.Actions.Select(action => action.Step).Where(step => step is ChangeTemplate or GrowClaims).DistinctBy(step => step.GetType()))
         {
-            var outcomes = await live.Api.AskAsync(
-                (client, token) => StepExecutor.ExecuteAsync([step], new StepContext(observation, client, live.Redis, new RandomPasswordSource(), TimeProvider.System), token),
-                cancellationToken);
+            var outcomes = await StepExecutor.ExecuteAsync([step], ContextFor(observation), cancellationToken);
             if (outcomes[0].Outcome is not { Result: StepResult.Refused } refused)
             {
                 continue;

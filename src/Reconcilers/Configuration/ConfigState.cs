@@ -78,7 +78,7 @@ public sealed class ConfigState
         // A new cluster has no servers that a bad value could keep from starting again, so the user can correct it.
         if (!_view.Observation.WasFormed || (_view.Members.Count == 0 && File is null))
         {
-            return Copy(Wanted);
+            return MemoryLimit.ForNewServers(_view, Copy(Wanted));
         }
 
         var file = Copy(File);

@@ -22,45 +22,76 @@ public static class MemoryLimit
         consequence: "maxmemory stays as it is");
 
     /// <summary>
-    /// Only a value of the user can be too high: one that is derived from the limit is below it. What servers have
-    /// already is not refused, as a cluster that works must not fail after an upgrade of the operator.
+    /// The directives for the servers of a new cluster. They start with the <c>maxmemory</c> that follows from their
+    /// limit if that of the user is above it.
     /// </summary>
-    static Refusal? RefuseAboveLimit(ClusterView view)
+    public static SortedDictionary<string, string> ForNewServers(
+        ClusterView view, SortedDictionary<string, string> directives)
     {
-        if (InvalidSpec.Of(view).Count > 0
-            || !view.Spec.Config.ContainsKey(Directive)
-            || RedisConfig.MemoryLimit(view.Spec.Resources) is not (> 0 and var limit))
+        if (!view.Observation.WasFormed && FindExceededLimit(view) is { } limit)
         {
-            return null;
+            directives[Directive] = $"{RedisConfig.MaxMemory(view.Spec, limit)}";
         }
 
+        return directives;
+    }
+
+    /// <summary>The warning for servers that have a <c>maxmemory</c> above their limit already; else null.</summary>
+    public static string? WarnAboveLimit(ClusterView view) =>
+        FindExceededLimit(view) is { } limit && view.Members.Count > 0 && IsCarriedOut(view, limit)
+            ? Describe(view, limit, consequence: "")
+            : null;
+
+    /// <summary>
+    /// What servers have already is not refused, as a cluster that works must not fail after an upgrade of the
+    /// operator.
+    /// </summary>
+    static Refusal? RefuseAboveLimit(ClusterView view) =>
+        FindExceededLimit(view) is { } limit && !IsCarriedOut(view, limit)
+            ? new Refusal("MaxMemoryAboveLimit", Describe(view, limit, ", so servers do not get this value"))
+            : null;
+
+    /// <summary>
+    /// The limit of the pods, if <c>maxmemory</c> is above it. Only a value of the user can be: one that is derived
+    /// from the limit is below it.
+    /// </summary>
+    static decimal? FindExceededLimit(ClusterView view) =>
+        view.Spec.Config.Keys.Contains(Directive, StringComparer.OrdinalIgnoreCase)
+        && InvalidSpec.Of(view).Count == 0
+        && (RedisConfig.MemoryLimit(view.Spec.Resources) ?? FindImposedLimit(view)) is > 0 and var limit
+        && DirectiveText.Amount(ConfigState.Of(view).Wanted[Directive]) is { } wanted
+        && (wanted == 0 || wanted > limit)
+            ? limit
+            : null;
+
+    /// <summary>The smallest limit that admission gave to a pod whose template has none.</summary>
+    static decimal? FindImposedLimit(ClusterView view) => (
+        from pod in view.Observation.Pods
+        let template = view.StatefulSet(pod.Shard)?.Spec?.Template
+        where template is not null
+            && PodTemplates.StampOf(template.Metadata) == PodTemplates.StampOf(pod.Pod.Metadata)
+            && RedisConfig.MemoryLimit(PodTemplates.RedisOf(template)?.Resources) is null
+        select LimitOf(pod)).Min();
+
+    static decimal? LimitOf(PodObservation pod) => RedisConfig.MemoryLimit(
+        pod.Pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer)?.Resources);
+
+    static string Describe(ClusterView view, decimal limit, string consequence)
+    {
         var value = ConfigState.Of(view).Wanted[Directive];
-        if (DirectiveText.Amount(value) is not { } wanted
-            || (wanted > 0 && wanted <= limit)
-            || IsCarriedOut(view, limit))
-        {
-            return null;
-        }
-
-        var meaning = wanted == 0 ? "no limit" : ByteText.Of(wanted);
-        var byDefault = ByteText.Of(RedisConfig.MaxMemory(view.Spec, limit)!.Value);
-        return new Refusal(
-            "MaxMemoryAboveLimit",
-            $"spec.config.maxmemory is {value} ({meaning}), but a pod may use {ByteText.Of((long)limit)}: "
-            + "the kernel would end a server before it evicts a key or refuses a write, "
-            + "so running servers keep the value that they have. "
-            + $"Remove it, and maxmemory is {byDefault}, or raise spec.resources.limits.memory");
+        var meaning = DirectiveText.Amount(value) is > 0 and var wanted ? ByteText.Of(wanted) : "no limit";
+        var source = RedisConfig.MemoryLimit(view.Spec.Resources) is null ? " (by a LimitRange or a webhook)" : "";
+        return $"spec.config.maxmemory is {value} ({meaning}), "
+            + $"but the memory limit of a pod is {ByteText.Of((long)limit)}{source}: "
+            + $"the kernel would end a server before it evicts a key or refuses a write{consequence}. "
+            + $"Remove it, and maxmemory is {ByteText.Of(RedisConfig.MaxMemory(view.Spec, limit)!.Value)}, "
+            + "or raise spec.resources.limits.memory";
     }
 
     /// <summary>Whether all pods have this limit, and all servers the <c>maxmemory</c> of the spec.</summary>
-    static bool IsCarriedOut(ClusterView view, decimal limit)
-    {
-        var containers =
-            from pod in view.Observation.Pods
-            select pod.Pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer);
-        return containers.All(container => RedisConfig.MemoryLimit(container?.Resources) == limit)
-            && !ConfigState.Of(view).Changes().Any(change => change.Name == Directive);
-    }
+    static bool IsCarriedOut(ClusterView view, decimal limit) =>
+        view.Observation.Pods.All(pod => LimitOf(pod) == limit)
+        && !ConfigState.Of(view).Changes().Any(change => change.Name == Directive);
 
     /// <summary>Why masters cannot bear these directives; null where they can.</summary>
     /// <param name="view">What was observed.</param>

@@ -132,12 +132,23 @@ public sealed record Handover(
 {
     static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
 
+    /// <summary>
+    /// The pod that is to replace the master's; null if that pod stays. No master hands over for a pod that the API
+    /// server would refuse.
+    /// </summary>
+    public NewPods? Successor { get; init; }
+
     public IReadOnlyList<ServerReference> Servers => [Candidate.Server, Master.Server];
 
     public string Description => $"have {Candidate} take over from {Master}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
+        if (Successor is not null && await Successor.RefuseAsync(context, cancellationToken) is { } refusal)
+        {
+            return refusal;
+        }
+
         if (await FindObstacleAsync(context, cancellationToken) is { } obstacle)
         {
             return StepOutcome.Skipped(obstacle);

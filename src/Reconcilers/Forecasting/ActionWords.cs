@@ -73,6 +73,7 @@ sealed class ActionWords(ClusterView view)
         Handover handover => [HandOver(handover)],
         MoveSlots move => [Move(move)],
         ChangeStatefulSet or ChangeDirectiveNotes or ChangeClaim or ForgetSavedSet => [],
+        AskAboutMissingPod or MarkServingPod => [],
         AnnotatePod { Name: ClusterMetadata.FilesAnnotation } => [],
         _ => [new(step, ActionKind.Repair, step.Description, "the cluster is not whole")],
     };

@@ -117,7 +117,11 @@ sealed class ProjectedCluster
     static ProjectedNode Copy(ClusterView view, Member member)
     {
         var (server, info) = (member.Server, member.Server.Info);
-        var pod = member.Pod.Pod with { Metadata = member.Pod.Pod.Metadata with { DeletionTimestamp = null } };
+        var metadata = member.Pod.Pod.Metadata;
+
+        // Every pod is ready here, so none needs the label that keeps it in the Service.
+        var labels = ProjectedObjects.With(metadata.Labels, [new(ClusterMetadata.ServingLabel, null)]);
+        var pod = member.Pod.Pod with { Metadata = metadata with { DeletionTimestamp = null, Labels = labels } };
         var leader = view.LeaderOf(member.Shard);
         var data = (server.IsMaster ? member : leader ?? member).Server.Info;
         return new ProjectedNode(member.Shard, member.Ordinal, pod, member.Id, view.Observation.At - info.Uptime)

@@ -23,6 +23,11 @@ static class Remarks
             yield break;
         }
 
+        foreach (var warning in SpecWarnings.Find(last))
+        {
+            yield return $"{warning.Message}.";
+        }
+
         if (spec.Update.Paused && RollState.Of(last) is { Reason: { } reason, PodsLeft: var pods })
         {
             yield return $"spec.update.paused is true: {pods} pods are replaced only when it is false ({reason}).";

@@ -120,6 +120,12 @@ public static class ClusterMetadata
     /// </summary>
     public const string RespreadAnnotation = "slotwise.dev/respread";
 
+    /// <summary>On the StatefulSet of a shard: since when the API server refuses a pod that the shard lacks.</summary>
+    public const string PodRefusedAnnotation = "slotwise.dev/pod-refused";
+
+    /// <summary>On pods whose servers serve, while the Service of clients cannot go by the readiness of pods.</summary>
+    public const string ServingLabel = "slotwise.dev/serving";
+
     /// <summary>The labels that select every pod of the cluster.</summary>
     public static SortedDictionary<string, string> Selector(RedisCluster cluster) => new(StringComparer.Ordinal)
     {

@@ -36,16 +36,21 @@ public static class Services
     /// <summary>Where clients find a first node, from which they learn the others.</summary>
     /// <param name="cluster">The cluster.</param>
     /// <param name="onlyTls">Whether the ordinary port leads to TLS too, as there is nothing else.</param>
-    /// <param name="allPods">Whether it also leads to pods that are not ready.</param>
-    public static V1Service BuildClient(RedisCluster cluster, bool onlyTls = false, bool allPods = false) => new()
+    /// <param name="pods">The pods that it leads to.</param>
+    public static V1Service BuildClient(RedisCluster cluster, bool onlyTls = false, ServedPods pods = default) => new()
     {
         Metadata = ClusterMetadata.Owned(cluster, ClusterNames.ClientService(cluster.Metadata.Name!)),
         Spec = new V1ServiceSpec
         {
             Type = "ClusterIP",
             IpFamilyPolicy = AllFamilies,
-            PublishNotReadyAddresses = allPods ? true : null,
-            Selector = ClusterMetadata.Selector(cluster),
+            PublishNotReadyAddresses = pods == ServedPods.Ready ? null : true,
+            Selector = pods == ServedPods.Labelled
+                ? new(ClusterMetadata.Selector(cluster), StringComparer.Ordinal)
+                {
+                    [ClusterMetadata.ServingLabel] = "true",
+                }
+                : ClusterMetadata.Selector(cluster),
             Ports =
             [
                 Port("redis", ClusterPorts.Data) with { TargetPort = onlyTls ? ClusterPorts.Tls : ClusterPorts.Data },
@@ -59,4 +64,14 @@ public static class Services
     /// </summary>
     static V1ServicePort Port(string name, int port) =>
         new() { Name = name, Port = port, TargetPort = port, Protocol = "TCP", AppProtocol = "tcp" };
+}
+
+/// <summary>The pods that the Service of clients leads to.</summary>
+public enum ServedPods
+{
+    Ready,
+
+    /// <summary>Those with <see cref="ClusterMetadata.ServingLabel"/>, ready or not.</summary>
+    Labelled,
+    All,
 }

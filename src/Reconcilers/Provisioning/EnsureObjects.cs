@@ -2,7 +2,6 @@ using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
-using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
@@ -43,9 +42,9 @@ public static class EnsureObjects
         var waits = new List<Wait>();
         AddCredentials(steps, view);
         AddIfDifferent(steps, view, Services.BuildNodes(cluster), objects.Services);
-        var allPods = DoExportersEmptyTheService(view);
-        var client = Services.BuildClient(cluster, tls.IsOnly, allPods);
-        AddIfDifferent(steps, view, client, objects.Services, $"{tls.IsOnly} {allPods}");
+        var served = KeepServersInService.Choose(view);
+        var client = Services.BuildClient(cluster, tls.IsOnly, served);
+        AddIfDifferent(steps, view, client, objects.Services, $"{tls.IsOnly} {served}");
         if (!tls.MayStart && !view.Observation.WasFormed && objects.StatefulSets.Count == 0)
         {
             // EncryptServers says what is wrong with the certificate. No server starts in the clear meanwhile.
@@ -70,13 +69,6 @@ public static class EnsureObjects
         var volumes = GrowVolumes.Plan(view);
         return new RuleResult([.. steps, .. volumes.Steps], [.. waits, .. volumes.Waits], []);
     }
-
-    /// <summary>
-    /// Whether servers are ready and no pod is. Kubernetes calls no pod ready whose exporter does not run, and new
-    /// clients would find no server at all.
-    /// </summary>
-    static bool DoExportersEmptyTheService(ClusterView view) =>
-        !view.Observation.Pods.Any(pod => pod.IsReady) && view.Members.Any(member => NodeHealth.IsReady(view, member));
 
     /// <summary>Existing passwords stay. The step generates missing ones, as a plan must hold no secret.</summary>
     static void AddCredentials(List<IStep> steps, ClusterView view)

@@ -47,10 +47,11 @@ public static class WaitForPods
             { Server: { } server, IsReady: false } when IsJoining(server) => null,
 
             // The server answers, and tells more about itself than a probe.
-            { IsReady: false } => new Wait(WaitingForPods, $"{name} is not ready for the kubelet yet", Slow)
-            {
-                IsLocal = true,
-            },
+            { IsReady: false } pod =>
+                new Wait(WaitingForPods, $"{name} is not ready: {UnreadyPods.Explain(view, pod)}", Slow)
+                {
+                    IsLocal = true,
+                },
             _ => null,
         };
     }
@@ -80,6 +81,7 @@ public static class WaitForPods
 
     static string Explain(ClusterView view, PodObservation pod) => string.Concat(
         Unschedulable(pod) ?? pod.WhyNoAnswer,
+        string.Concat(UnreadyPods.FaultsOf(pod).Select(fault => $", and {fault}")),
         HintOnClaim(view, pod),
         HintOnVolume(view, pod),
         HintOnSpread(view, pod),

@@ -12,11 +12,16 @@ namespace Slotwise.Reconcilers.Rollout;
 /// The generations of all StatefulSets of the cluster, by uid. Which shard's turn it is follows from all of them: with
 /// a stale cache the template of another shard would be changed before the pods of the last one were replaced.
 /// </param>
+/// <param name="Successors">
+/// The pods of the template. It stays as it is if the API server would refuse them, as the StatefulSet could not bring
+/// back a pod that somebody else deletes.
+/// </param>
 /// <param name="Reason">Why, for people.</param>
 public sealed record ChangeTemplate(
     V1StatefulSet Desired,
     ObjectReference Set,
     IReadOnlyDictionary<string, long?> Observed,
+    NewPods Successors,
     string Reason) : IStep
 {
     /// <summary>What <c>kubectl rollout restart</c> writes on a pod template.</summary>
@@ -42,6 +47,16 @@ public sealed record ChangeTemplate(
 
             // With the resourceVersion the API server refuses the write if the set has changed since it was read.
             var metadata = Desired.Metadata with { Uid = Set.Uid, ResourceVersion = live.Metadata.ResourceVersion };
+
+            // Webhooks may change the template, and pods are made from the result.
+            var dryRun = new ApplyOptions { FieldManager = RedisClusterLabels.FieldManager, DryRun = true };
+            var unversioned = Desired with { Metadata = metadata with { ResourceVersion = null } };
+            var outlook = await context.Kubernetes.ApplyAsync(unversioned, dryRun, cancellationToken);
+            if (await Successors.RefuseAsync(outlook, context, cancellationToken) is { } refusal)
+            {
+                return refusal;
+            }
+
             var applied = await new ObjectApplier(context.Kubernetes).ApplyIfChangedAsync(
                 Desired with { Metadata = metadata }, live: null, cancellationToken);
             return SeenTemplate.IsNew(applied.Object)

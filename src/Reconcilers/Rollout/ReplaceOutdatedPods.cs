@@ -1,4 +1,3 @@
-using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
@@ -112,7 +111,8 @@ public static class ReplaceOutdatedPods
         // Not before its turn: until then a lost host brings back pods of a template that is known to work.
         if (!shard.IsTemplateCurrent)
         {
-            return RuleResult.Of([RollSteps.ChangeTemplate(view, shard)]);
+            var others = RollState.Of(view).Shards.Where(other => other.Shard != shard.Shard);
+            return RuleResult.Of([RollSteps.ChangeTemplate(view, shard, others)]);
         }
 
         if (!shard.IsTemplateObserved)
@@ -151,7 +151,7 @@ public static class ReplaceOutdatedPods
         {
             return HasNothingToHandOver(master)
                 ? RuleResult.Of([RollSteps.Replace(view, shard, master.Pod)])
-                : Handovers.Plan(view, shard.Set, master, [.. members.Where(member => member.Pod.IsReady)]);
+                : RollSteps.HandOver(view, shard, master, members.Where(member => member.Pod.IsReady));
         }
 
         var next = replica ?? master;
@@ -212,7 +212,7 @@ public static class ReplaceOutdatedPods
 
         if (view.Spec.NodesPerShard > 1)
         {
-            return Handovers.Plan(view, shard.Set, master, [.. members.Where(member => shard.IsCurrent(member.Pod))]);
+            return RollSteps.HandOver(view, shard, master, members.Where(member => shard.IsCurrent(member.Pod)));
         }
 
         // The spec wants no replica any more, and one is still there: RemoveReplicas comes first.

@@ -32,6 +32,9 @@ public sealed record ReplacePod(
     /// </summary>
     public bool IsEvicted { get; init; }
 
+    /// <summary>The pod that takes its place. The pod stays if the API server would refuse that one.</summary>
+    public NewPods? Successor { get; init; }
+
     public IReadOnlyList<ServerReference> Servers => Server is null ? [] : [Server.Server];
 
     public int Stage => Stages.Redis;
@@ -40,6 +43,11 @@ public sealed record ReplacePod(
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
+        if (Successor is not null && await Successor.RefuseAsync(context, cancellationToken) is { } refusal)
+        {
+            return refusal;
+        }
+
         if (Server is not null)
         {
             var (replies, doubt) = await context.ExecuteAsync(

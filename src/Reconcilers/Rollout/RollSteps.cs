@@ -1,16 +1,21 @@
+using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>The two steps in which pods are replaced.</summary>
+/// <summary>The steps in which pods are replaced. Each first asks whether the new pods will be admitted.</summary>
 public static class RollSteps
 {
     /// <summary>
     /// Gives the StatefulSet of a shard the wanted pod template, and leaves everything else of it as it is: other rules
     /// decide how many pods it has, and its claim templates are immutable.
     /// </summary>
-    public static ChangeTemplate ChangeTemplate(ClusterView view, ShardRoll shard)
+    /// <param name="view">What was observed.</param>
+    /// <param name="shard">The shard.</param>
+    /// <param name="later">The shards that follow: an update does not begin if a quota would stop it half-way.</param>
+    public static ChangeTemplate ChangeTemplate(ClusterView view, ShardRoll shard, params IEnumerable<ShardRoll> later)
     {
         var live = shard.Set.Spec!;
         var wanted = StatefulSets.Build(view.Observation.Cluster, shard.Shard);
@@ -34,7 +39,22 @@ public static class RollSteps
         };
         var observed = view.Observation.Objects.StatefulSets
             .ToDictionary(set => set.Metadata.Uid!, set => set.Metadata.Generation);
-        return new ChangeTemplate(desired, ObjectReference.Of(shard.Set), observed, shard.Reason);
+        var first = shard.Outdated is [var next, ..]
+            ? next.Name
+            : ClusterNames.Pod(view.Observation.Key.Name, shard.Shard, 0);
+        var successors = new NewPods(ObjectReference.Of(shard.Set), first)
+        {
+            Counted = [.. later.Prepend(shard).SelectMany(other => other.Outdated).Select(pod => pod.Name)],
+        };
+        return new ChangeTemplate(desired, ObjectReference.Of(shard.Set), observed, successors, shard.Reason);
+    }
+
+    /// <summary>Has a master hand over, so that its pod can be replaced.</summary>
+    public static RuleResult HandOver(ClusterView view, ShardRoll shard, Member master, IEnumerable<Member> candidates)
+    {
+        var plan = Handovers.Plan(view, shard.Set, master, [.. candidates]);
+        var successor = new NewPods(ObjectReference.Of(shard.Set), master.Pod.Name);
+        return plan.Steps is [Handover step] ? plan with { Steps = [step with { Successor = successor }] } : plan;
     }
 
     /// <summary>Ends a pod, so that its StatefulSet makes a new one.</summary>
@@ -44,6 +64,8 @@ public static class RollSteps
         var version = member is null ? pod.Pod.Metadata.ResourceVersion : null;
         return new ReplacePod(view.Observation.Key.Namespace, pod.Name, pod.Uid, version, member?.Node, shard.Reason)
         {
+            Successor = new NewPods(ObjectReference.Of(shard.Set), pod.Name),
+
             // The budget also counts pods that are to be removed, so it is not asked while there are any. A shard
             // without replicas has no budget of ours.
             IsEvicted = member is not null

@@ -32,10 +32,14 @@ public static class SeenTemplate
 
     static string? StampOf(V1StatefulSet set) => PodTemplates.StampOf(set.Spec?.Template.Metadata);
 
-    /// <summary>Only of what the models know, as the caches keep nothing else.</summary>
+    /// <summary>
+    /// Only of what the models know, as the caches keep nothing else. Fields that the models learnt later are left out,
+    /// so that the notes of earlier releases stay true.
+    /// </summary>
     static string HashOf(V1StatefulSet set)
     {
-        var known = set.Spec!.Template with { Whole = null };
+        var pod = set.Spec!.Template.Spec is { } spec ? spec with { Overhead = null, Resources = null } : null;
+        var known = set.Spec.Template with { Whole = null, Spec = pod };
         return ContentHash.Of(JsonSerializer.SerializeToNode(known, KubernetesJson.Default.V1PodTemplateSpec)!);
     }
 }

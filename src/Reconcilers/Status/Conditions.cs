@@ -28,6 +28,7 @@ public static class Conditions
     public const string Encrypted = "Encrypted";
     public const string CertificateExpiring = "CertificateExpiring";
     public const string Exposed = "Exposed";
+    public const string SpecWarning = "SpecWarning";
 
     /// <summary>How many messages a condition quotes before it only counts the others.</summary>
     const int MaxMessages = 3;
@@ -58,6 +59,7 @@ public static class Conditions
             JudgeBalance(view),
             JudgeQuorum(view),
             .. MeshedCondition.Judge(view),
+            .. SpecWarnings.Judge(view),
             .. JudgeVolumes(view),
             .. JudgePassword(view),
             .. JudgeTls(view),

@@ -23,7 +23,7 @@ public static class StatusReport
         Status = status,
     };
 
-    /// <summary>The events for changes of Ready, Stalled and Exposed.</summary>
+    /// <summary>The events for changes of Ready, Stalled, SpecWarning and Exposed.</summary>
     public static IEnumerable<(EventType Type, string Reason, string Note)> Transitions(
         RedisClusterStatus? before,
         RedisClusterStatus after)
@@ -40,10 +40,12 @@ public static class StatusReport
             yield return (EventType.Warning, "NotReady", $"The cluster is no longer ready: {ready.Message}");
         }
 
-        if (Find(after, Conditions.Stalled) is { Status: "True" } stalled
-            && Find(before, Conditions.Stalled)?.Message != stalled.Message)
+        foreach (var type in (string[])[Conditions.Stalled, Conditions.SpecWarning])
         {
-            yield return (EventType.Warning, stalled.Reason ?? Conditions.Stalled, stalled.Message ?? "");
+            if (Find(after, type) is { Status: "True" } trouble && Find(before, type)?.Message != trouble.Message)
+            {
+                yield return (EventType.Warning, trouble.Reason ?? type, trouble.Message ?? "");
+            }
         }
 
         // These two stall nothing, and mislead clients outside.

@@ -25,11 +25,11 @@ sealed class RefusedSteps(TimeProvider time)
         IReadOnlyList<IStep> steps) =>
     [
         .. from step in steps
-           where step.Servers.Count > 0
            let refusal = Find(cluster, step)
            where refusal is { Outcome.MayChange: false }
+               && (step.Servers.Count > 0 || refusal.Outcome.StandsFor is not null)
                && refusal.Request == RequestOf(cluster)
-               && time.GetElapsedTime(refusal.At) < AskAgainAfter
+               && time.GetElapsedTime(refusal.At) < (refusal.Outcome.StandsFor ?? AskAgainAfter)
            select (step, refusal.Outcome),
     ];
 

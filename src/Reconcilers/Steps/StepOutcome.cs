@@ -18,6 +18,11 @@ public sealed record StepOutcome(StepResult Result, string Message, string? Even
     /// </summary>
     public bool MayChange { get; init; }
 
+    /// <summary>
+    /// For how long a refusal stands before the step is tried again, where asking is costly; null for the usual time.
+    /// </summary>
+    public TimeSpan? StandsFor { get; init; }
+
     /// <summary>What the step sent to another shard; null if it moves no keys itself.</summary>
     public MovedData? Moved { get; init; }
 

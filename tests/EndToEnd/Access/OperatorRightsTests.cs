@@ -11,6 +11,7 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
     /// <summary>Rights that this run cannot need, and why.</summary>
     static readonly SortedDictionary<string, string> NotNeeded = new(StringComparer.Ordinal)
     {
+        ["create /persistentvolumeclaims"] = "asked only about a pod that stays missing, as in AdmissionTests",
         ["patch events.k8s.io/events"] = "the same event is only counted for ten minutes",
         ["update redis.slotwise.dev/redisclusters/finalizers"] = "no request: admission asks for it where OwnerReferencesPermissionEnforcement is on",
     };
@@ -25,7 +26,7 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
 
         string[] granted =
         [
-            .. from rule in OperatorRights.Reconciling.Concat(OperatorRights.LeaderElection).Concat(OperatorRights.Metrics)
+            .. from rule in OperatorRights.Reconciling.Concat(OperatorRights.Admission).Concat(OperatorRights.LeaderElection).Concat(OperatorRights.Metrics)
                where rule.Group != CertManagerTests.Group
                from verb in rule.Verbs
                select $"{verb} {rule.Group}/{rule.Resource}",

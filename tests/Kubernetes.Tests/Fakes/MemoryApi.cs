@@ -47,6 +47,9 @@ public sealed class MemoryApi(TimeProvider time) : IKubernetesApi
         return _objects.ContainsKey(key) ? throw Refusal(HttpStatusCode.Conflict, "AlreadyExists") : Write(key, obj, "create");
     }
 
+    public Task<T> DryRunCreateAsync<T>(string ns, JsonObject obj, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> => throw new NotSupportedException();
+
     public async Task<T> ApplyAsync<T>(T obj, ApplyOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {

@@ -51,6 +51,10 @@ public sealed class ScriptedApi : IKubernetesApi
     public Task<T> CreateAsync<T>(T obj, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => throw new NotSupportedException();
 
+    public Task<T> DryRunCreateAsync<T>(string ns, JsonObject obj, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> =>
+        throw new NotSupportedException();
+
     public Task<T> ApplyAsync<T>(T obj, ApplyOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => throw new NotSupportedException();
 

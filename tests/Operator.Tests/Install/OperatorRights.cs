@@ -58,6 +58,17 @@ public static class OperatorRights
         new("redis.slotwise.dev", "redisclusters/status", ["patch"]),
     ];
 
+    /// <summary>
+    /// What it needs to ask whether pods will be admitted. It creates both kinds only as a dry run, which a role cannot
+    /// express.
+    /// </summary>
+    public static IReadOnlyList<AccessRule> Admission { get; } =
+    [
+        new("", "persistentvolumeclaims", ["create"]),
+        new("", "pods", ["create"]),
+        new("", "resourcequotas", ["list"]),
+    ];
+
     /// <summary>What it needs to ask who may read its metrics.</summary>
     public static IReadOnlyList<AccessRule> Metrics { get; } =
     [

@@ -9,10 +9,16 @@ namespace Slotwise.Operator.Tests.Install;
 /// </summary>
 public sealed partial class RightsTests
 {
-    [Theory]
-    [InlineData("config/rbac/role.yaml")]
-    [InlineData("charts/slotwise/templates/_rules.tpl")]
-    public void The_role_grants_exactly_what_a_pass_uses(string file) => AssertGenerated(file, OperatorRights.Reconciling);
+    [Fact]
+    public void The_role_grants_exactly_what_a_pass_uses() =>
+        AssertGenerated("config/rbac/role.yaml", [.. OperatorRights.Reconciling, .. OperatorRights.Admission]);
+
+    [Fact]
+    public void The_chart_grants_the_same_in_two_parts()
+    {
+        AssertGenerated("charts/slotwise/templates/_rules.tpl", OperatorRights.Reconciling);
+        AssertGenerated("charts/slotwise/templates/_admission.tpl", OperatorRights.Admission);
+    }
 
     [Theory]
     [InlineData("config/rbac/leader_election_role.yaml")]

@@ -28,6 +28,7 @@ static partial class SourceReasons
         ("GatewayObservation.cs", ["Ready", "True"]),
         ("GrowVolumes.cs", ["Bound", "True"]),
         ("HostObservation.cs", ["Ready", "True", "ExternalIP", "InternalIP"]),
+        ("KeepServersInService.cs", ["Ready"]),
         ("MakeRoomForPods.cs", ["Insufficient"]),
         ("MeshCheck.cs", ["True"]),
         ("OperatorCheck.cs", ["True"]),
@@ -35,6 +36,7 @@ static partial class SourceReasons
         // Only the message of this wait is reported, by ScalingGates, under the reason of the operation that it holds.
         ("PlanBuilder.cs", ["Healing"]),
         ("PodObservation.cs", ["Ready", "True", "False", "PodScheduled", "ContainerCreating", "PodInitializing"]),
+        ("PodUsage.cs", ["Always", "Exists", "DoesNotExist", "In", "Terminating", "NotTerminating", "BestEffort", "NotBestEffort", "PriorityClass"]),
         ("Policies.cs", ["Ingress"]),
         ("ProjectedCluster.cs", ["Bound"]),
         ("ProjectedNode.cs", ["Ready", "True"]),
@@ -52,6 +54,7 @@ static partial class SourceReasons
         ("Services.cs", ["ClusterIP", "None", "PreferDualStack"]),
         ("StatefulSets.cs", ["Parallel", "OnDelete", "Retain", "ReadWriteOnce"]),
         ("StatusReport.cs", ["True", "False"]),
+        ("UnreadyPods.cs", ["Ready", "ReadinessGatesNotReady", "CrashLoopBackOff", "ContainerCreating", "PodInitializing"]),
         ("VersionCheck.cs", ["Redis", "Valkey"]),
         ("VolumeCheck.cs", ["Lost"]),
         ("WaitForPods.cs", ["ContainerCreating", "PodInitializing", "PodScheduled", "False", "Bound"]),

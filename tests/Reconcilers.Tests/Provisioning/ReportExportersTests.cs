@@ -46,9 +46,9 @@ public sealed class ReportExportersTests
         { "the spec has another image already", Exporting().Wants(OtherImage).ExporterIs(NoImage, Pod) },
     };
 
-    /// <summary>What all rules together do, besides writing notes.</summary>
+    /// <summary>What all rules together do, besides writing notes and labels.</summary>
     static readonly RuleTable Passes = new(view =>
-        Rules.Plan(view).Steps.Select(step => step.Description).Where(step => !step.StartsWith("note ", StringComparison.Ordinal)))
+        Rules.Plan(view).Steps.Where(step => step is not MarkServingPod).Select(step => step.Description).Where(step => !step.StartsWith("note ", StringComparison.Ordinal)))
     {
         { "all run", Exporting() },
         { "that of a master does not run: nobody takes over, and nothing is replaced", Exporting().ExporterIs(NoImage, "orders-1-0") },

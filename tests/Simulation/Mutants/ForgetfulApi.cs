@@ -20,6 +20,10 @@ sealed class ForgetfulApi(IKubernetesApi inner, Func<SortedDictionary<string, st
     public Task<T> CreateAsync<T>(T obj, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => inner.CreateAsync(obj, cancellationToken);
 
+    public Task<T> DryRunCreateAsync<T>(string ns, JsonObject obj, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> =>
+        inner.DryRunCreateAsync<T>(ns, obj, cancellationToken);
+
     public Task<T> ApplyAsync<T>(T obj, ApplyOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => inner.ApplyAsync(obj, options, cancellationToken);
 

@@ -87,6 +87,10 @@ public sealed class ApiClient : IKubernetesApi
         where T : class, IKubernetesObject<T> =>
         AskAsync(Request<T>("create", obj.Metadata.NamespaceProperty, obj.Metadata.Name ?? ""), () => Store.Create(obj, Writer), cancellationToken);
 
+    public Task<T> DryRunCreateAsync<T>(string ns, JsonObject obj, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> =>
+        AskAsync(Request<T>("dry-run", ns, ""), () => Store.DryRunCreate<T>(obj), cancellationToken);
+
     public Task<T> ApplyAsync<T>(T obj, ApplyOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {

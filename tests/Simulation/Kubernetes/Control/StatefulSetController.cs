@@ -11,6 +11,9 @@ sealed class StatefulSetController(Store store, Caches caches)
     /// <summary>For what no event tells: a claim, or somebody else's pod, that has to go first.</summary>
     static readonly TimeSpan Retry = TimeSpan.FromSeconds(1);
 
+    /// <summary>How often in a row the API server has refused what a set makes.</summary>
+    readonly SortedDictionary<NamespacedName, int> _refusals = [];
+
     public TimeSpan? Look(NamespacedName key)
     {
         if (caches.StatefulSets.Get(key) is not { } set)
@@ -24,9 +27,21 @@ sealed class StatefulSetController(Store store, Caches caches)
         }
 
         var pods = Adopt(set);
-        var isHeld = set.Metadata.DeletionTimestamp is null && !TrySettle(set, pods);
+        TimeSpan? again;
+        try
+        {
+            again = set.Metadata.DeletionTimestamp is null && !TrySettle(set, pods) ? Retry : null;
+            _refusals.Remove(key);
+        }
+        catch (KubernetesApiException)
+        {
+            // The back-off of a controller's queue: from 5 ms to 1000 s.
+            _refusals[key] = _refusals.GetValueOrDefault(key) + 1;
+            again = TimeSpan.FromSeconds(Math.Min(1000, 0.0025 * Math.Pow(2, _refusals[key])));
+        }
+
         Report(set, pods);
-        return isHeld ? Retry : null;
+        return again;
     }
 
     /// <summary>Whether a pod is the set's by its name and labels.</summary>

@@ -47,7 +47,7 @@ sealed partial class Store(TimeProvider time, Random random)
     /// <param name="ns">Null for all namespaces.</param>
     /// <param name="labels">A label, or <c>label=value</c>; null for all objects.</param>
     public IEnumerable<T> List<T>(string? ns = null, string? labels = null)
-        where T : class, IKubernetesObject<T> => EntriesOf(ObjectKind.Of<T>()).Values.Select(entry => (T)entry.Object)
+        where T : class, IKubernetesObject<T> => EntriesOf(ObjectKind.Of<T>()).Values.Select(entry => (T)WithUse(entry.Object))
         .Where(obj => (ns is null || obj.Metadata.NamespaceProperty == ns) && Labels.Match(labels, obj.Metadata.Labels));
 
     /// <summary>Makes an object for a controller.</summary>
@@ -89,6 +89,7 @@ sealed partial class Store(TimeProvider time, Random random)
         }
 
         var made = kind.With(WithNodePort(null, Rules.Complete(obj)), obj.Metadata with { Uid = NewUid(), CreationTimestamp = Now, Generation = kind.HasGeneration ? 1 : null });
+        made = Admit(made);
         Check(kind, null, made);
         var key = NamespacedName.Of(made);
         return Find(kind, key) is not null ? throw Refusal.AlreadyExists(kind, key.Name)

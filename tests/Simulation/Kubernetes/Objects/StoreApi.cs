@@ -21,6 +21,10 @@ sealed class StoreApi(Store store, string writer) : IKubernetesApi
     public Task<T> CreateAsync<T>(T obj, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => Answer(() => store.Create(obj, writer));
 
+    public Task<T> DryRunCreateAsync<T>(string ns, JsonObject obj, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> =>
+        Answer(() => store.DryRunCreate<T>(obj));
+
     public Task<T> ApplyAsync<T>(T obj, ApplyOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => Answer(() => store.Apply(obj, options));
 

@@ -27,9 +27,18 @@ sealed class WatchedApi(IKubernetesApi inner, Func<ObjectWrite, bool> before, Fu
         where T : class, IKubernetesObject<T> =>
         WriteAsync(Of<T>("create", obj.Metadata.NamespaceProperty, obj.Metadata.Name ?? "", null, ToJson(obj)), () => inner.CreateAsync(obj, cancellationToken));
 
+    public Task<T> DryRunCreateAsync<T>(string ns, JsonObject obj, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> =>
+        inner.DryRunCreateAsync<T>(ns, obj, cancellationToken);
+
     public Task<T> ApplyAsync<T>(T obj, ApplyOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
+        if (options.DryRun)
+        {
+            return inner.ApplyAsync(obj, options, cancellationToken);
+        }
+
         var written = IsFirstRelease && obj is V1StatefulSet set ? (T)(object)AsFirstRelease(set) : obj;
         return WriteAsync(Of<T>("apply", obj.Metadata.NamespaceProperty, obj.Metadata.Name ?? "", options.Subresource, ToJson(written)), () => inner.ApplyAsync(written, options, cancellationToken));
     }

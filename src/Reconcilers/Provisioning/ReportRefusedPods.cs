@@ -1,0 +1,77 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Provisioning;
+
+/// <summary>Finds out why a StatefulSet does not make a pod that it lacks.</summary>
+public static class ReportRefusedPods
+{
+    public static RuleResult Plan(ClusterView view) =>
+        RuleResult.Of([.. RollState.Of(view).Shards.Select(shard => PlanShard(view, shard)).OfType<IStep>()]);
+
+    static IStep? PlanShard(ClusterView view, ShardRoll shard)
+    {
+        var set = ObjectReference.Of(shard.Set);
+        var note = view.Annotation(shard.Shard, ClusterMetadata.PodRefusedAnnotation);
+        if (!shard.LacksPods)
+        {
+            return note is null ? null : AskAboutMissingPod.Note(set, since: null);
+        }
+
+        var ordinal = Enumerable.Range(0, view.Spec.NodesPerShard)
+            .First(ordinal => view.Observation.Pod(shard.Shard, ordinal) is null);
+        var pod = ClusterNames.Pod(view.Observation.Key.Name, shard.Shard, ordinal);
+        var isNoted = DateTimeOffset.TryParse(note, CultureInfo.InvariantCulture, out var since);
+        var hasClaim = view.Observation.ClaimOf(pod) is not null;
+        return shard.IsTemplateObserved
+            ? new AskAboutMissingPod(new NewPods(set, pod), hasClaim, isNoted ? since : null)
+            : null;
+    }
+}
+
+/// <summary>Asks the API server whether it refuses a pod that does not exist, and is refused in its words.</summary>
+/// <param name="Pod">The pod.</param>
+/// <param name="HasClaim">Whether its claim exists.</param>
+/// <param name="RefusedSince">When the API server first refused it; null if it did not.</param>
+public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffset? RefusedSince) : IStep
+{
+    /// <summary>A quota goes on counting a pod for a moment after its end.</summary>
+    static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    public int Stage => Stages.Last;
+
+    public string Description => $"ask the API server whether it admits {Pod.Name}";
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var since = RefusedSince ?? context.Time.GetUtcNow();
+        var set = await context.Kubernetes.GetAsync<V1StatefulSet>(Pod.Set.Namespace, Pod.Set.Name, cancellationToken);
+        if (await Pod.RefuseMissingAsync(set, HasClaim, context, cancellationToken) is not { } refusal)
+        {
+            // After refusals, Kubernetes waits up to 17 minutes for its next try. Any write to the set ends that wait.
+            return RefusedSince is null
+                ? StepOutcome.Skipped($"nothing refuses {Pod.Name}")
+                : await Note(Pod.Set, since: null).ExecuteAsync(context, cancellationToken);
+        }
+
+        if (RefusedSince is null
+            && await Note(Pod.Set, since).ExecuteAsync(context, cancellationToken) is { Result: StepResult.Refused })
+        {
+            return refusal;
+        }
+
+        var isNew = (context.Time.GetUtcNow() - since).Duration() < Patience;
+        return isNew ? StepOutcome.Skipped(refusal.Message) : refusal;
+    }
+
+    internal static ChangeStatefulSet Note(ObjectReference set, DateTimeOffset? since) => new(
+        set,
+        ClusterMetadata.PodRefusedAnnotation,
+        since?.ToString("O", CultureInfo.InvariantCulture),
+        $"note on StatefulSet {set} that its pods are {(since is null ? "admitted" : "refused")}")
+    {
+        Stage = Stages.Last,
+    };
+}

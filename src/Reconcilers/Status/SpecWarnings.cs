@@ -1,0 +1,46 @@
+using Slotwise.Reconcilers.Configuration;
+using Slotwise.Reconcilers.State;
+using static Slotwise.Reconcilers.Status.Conditions;
+
+namespace Slotwise.Reconcilers.Status;
+
+/// <summary>What in a spec is accepted, as earlier releases accepted it, and is most likely a mistake.</summary>
+static class SpecWarnings
+{
+    public static IEnumerable<Verdict> Find(ClusterView view)
+    {
+        if (MemoryLimit.WarnAboveLimit(view) is { } warning)
+        {
+            yield return new(SpecWarning, true, "MaxMemoryAboveLimit", warning);
+        }
+
+        if (view.Spec is { IsExposed: false, Access: { } access } && FindIgnored(access) is [_, ..] ignored)
+        {
+            yield return new(
+                SpecWarning,
+                true,
+                "AccessIgnored",
+                $"spec.access has {string.Join(" and ", ignored)}, but its type is Internal, the default, "
+                + "so clients outside get no address: set spec.access.type to NodePort or LoadBalancer, "
+                + "or remove spec.access");
+        }
+    }
+
+    /// <summary>The condition, which is present only while there is a warning.</summary>
+    public static IEnumerable<Verdict> Judge(ClusterView view) => Find(view).ToList() is [var first, ..] all
+        ? [first with { Message = Join(all.Select(warning => warning.Message)) }]
+        : [];
+
+    static List<string> FindIgnored(RedisClusterAccess access)
+    {
+        (string Field, bool IsSet)[] fields =
+        [
+            ($"hostname {access.Hostname}", access.Hostname is not null),
+            ("serviceAnnotations", access.ServiceAnnotations is { Count: > 0 }),
+            ("loadBalancerClass", access.LoadBalancerClass is not null),
+            ("loadBalancerSourceRanges", access.LoadBalancerSourceRanges is { Count: > 0 }),
+            ("firstNodePort", access.FirstNodePort is not null),
+        ];
+        return [.. fields.Where(field => field.IsSet).Select(field => field.Field)];
+    }
+}

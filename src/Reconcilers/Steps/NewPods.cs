@@ -1,0 +1,150 @@
+namespace Slotwise.Reconcilers.Steps;
+
+/// <summary>
+/// Asks the API server, by a dry run, whether it would admit the pods that a StatefulSet is to make. A StatefulSet
+/// takes any template: LimitRanges, quotas, Pod Security and webhooks judge only its pods. Where the operator may not
+/// ask, pods count as admitted.
+/// </summary>
+/// <param name="Set">The StatefulSet.</param>
+/// <param name="Name">The pod that is asked about.</param>
+public sealed record NewPods(ObjectReference Set, string Name)
+{
+    /// <summary>Nothing tells the operator when the rules of a namespace change, so it asks again.</summary>
+    static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(10);
+
+    /// <summary>A webhook may answer with a whole report.</summary>
+    const int MaxWords = 1000;
+
+    /// <summary>
+    /// The pods that the quotas must have room for, in the order in which they come. Each takes the place of the pod
+    /// that has its name now.
+    /// </summary>
+    public IReadOnlyList<string> Counted { get; init; } = [Name];
+
+    /// <summary>Why the step that gives up the pod must not go on; null where it may.</summary>
+    public async Task<StepOutcome?> RefuseAsync(StepContext context, CancellationToken cancellationToken) =>
+        await RefuseAsync(
+            await context.Kubernetes.GetAsync<V1StatefulSet>(Set.Namespace, Set.Name, cancellationToken),
+            context,
+            cancellationToken);
+
+    /// <summary>The same for a StatefulSet as it would be after a change.</summary>
+    public Task<StepOutcome?> RefuseAsync(V1StatefulSet set, StepContext context, CancellationToken token) =>
+        JudgeAsync(
+            () => AskAboutPodAsync(set, context.Kubernetes, token),
+            $"no pod is replaced, as the API server would refuse the successor of {Name}",
+            "Correct the spec or that rule, or revert the change",
+            context.Time);
+
+    /// <summary>Why a pod that does not exist is not created; null if nothing refuses the pod or its claim.</summary>
+    public Task<StepOutcome?> RefuseMissingAsync(
+        V1StatefulSet set, bool hasClaim, StepContext context, CancellationToken token) =>
+        JudgeAsync(
+            async () => (hasClaim ? null : await AskAboutClaimAsync(set, context.Kubernetes, token))
+                ?? await AskAboutPodAsync(set, context.Kubernetes, token),
+            $"{Name} cannot be created, as the API server refuses it",
+            "Correct the spec or that rule",
+            context.Time);
+
+    static async Task<StepOutcome?> JudgeAsync(Func<Task<string?>> ask, string what, string remedy, TimeProvider time)
+    {
+        var start = time.GetTimestamp();
+        string? words;
+        try
+        {
+            words = await ask();
+        }
+        catch (KubernetesUnreachableException e) when (time.GetElapsedTime(start) > AskAgainAfter)
+        {
+            words = $"{e.Message}, as when an admission webhook hangs";
+        }
+
+        if (words is null)
+        {
+            return null;
+        }
+
+        // A webhook that hangs holds up the pass, and a failover may be waiting for the next one.
+        var rest = 5 * time.GetElapsedTime(start);
+        var line = words[..Math.Min(words.Length, MaxWords)].ReplaceLineEndings(" ").TrimEnd(' ', '.');
+        return StepOutcome.Refused($"{what}: {line}. {remedy}", "PodRefused") with
+        {
+            StandsFor = rest > AskAgainAfter ? rest : AskAgainAfter,
+        };
+    }
+
+    async Task<string?> AskAboutClaimAsync(V1StatefulSet set, IKubernetesApi api, CancellationToken token) =>
+        StatefulSetPods.ClaimFor(set, Name) is { } claim
+            ? (await DryRunAsync<V1PersistentVolumeClaim>(api, claim, token)).Refusal
+            : null;
+
+    async Task<string?> AskAboutPodAsync(V1StatefulSet set, IKubernetesApi api, CancellationToken token)
+    {
+        // Quotas judge last, and only the first one that is exceeded speaks. It counts the outgoing pod too.
+        var (admitted, refusal) = await DryRunAsync<V1Pod>(api, StatefulSetPods.PodFor(set, Name), token);
+        var exceeded = ExceededQuota.Read(refusal);
+        if (exceeded is null && (refusal is not null || Counted.Count <= 1))
+        {
+            return refusal;
+        }
+
+        var quotas = await ListQuotasAsync(api, token);
+        if (exceeded is null && quotas.Count > 0 && admitted is null)
+        {
+            // The name was taken, so the answer did not show what admission adds to the pod.
+            var unnamed = StatefulSetPods.PodFor(set, Name);
+            unnamed["metadata"]!.AsObject().Remove("name");
+            (admitted, _) = await DryRunAsync<V1Pod>(api, unnamed, token);
+        }
+
+        if (exceeded is null && (quotas.Count == 0 || admitted is null))
+        {
+            return null;
+        }
+
+        var cluster = set.Metadata.Labels?.GetValueOrDefault(RedisClusterLabels.Cluster);
+        var options = new ListOptions { LabelSelector = $"{RedisClusterLabels.Cluster}={cluster}", Limit = null };
+        var pods = (await api.ListAsync<V1Pod>(Set.Namespace, options, token)).Items;
+        var outgoing = Counted.Select(name => pods.FirstOrDefault(pod => pod.Metadata.Name == name)).ToList();
+        var incoming = admitted?.Spec ?? PodUsage.Estimate(set.Spec!.Template.Spec!, outgoing.FirstOrDefault()?.Spec);
+        return QuotaRoom.Refuse(quotas, exceeded, incoming, outgoing);
+    }
+
+    async Task<IReadOnlyList<V1ResourceQuota>> ListQuotasAsync(IKubernetesApi api, CancellationToken token)
+    {
+        try
+        {
+            return (await api.ListAsync<V1ResourceQuota>(Set.Namespace, new ListOptions { Limit = null }, token)).Items;
+        }
+        catch (KubernetesApiException e) when (e.IsForbidden)
+        {
+            return [];
+        }
+    }
+
+    /// <returns>Neither of the two if the name is taken, or if the question is not allowed.</returns>
+    async Task<(T? Admitted, string? Refusal)> DryRunAsync<T>(
+        IKubernetesApi api, JsonObject obj, CancellationToken token)
+        where T : class, IKubernetesObject<T>
+    {
+        try
+        {
+            return (await api.DryRunCreateAsync<T>(Set.Namespace, obj, token), null);
+        }
+        catch (KubernetesApiException e)
+            when (e.IsAlreadyExists || Says(e, "cannot create resource") || Says(e, "does not support dry run"))
+        {
+            return (null, null);
+        }
+        catch (KubernetesApiException e)
+            when (e is { IsInvalid: true } or { IsForbidden: true, IsNamespaceTerminating: false }
+                || Says(e, "webhook")
+                || Says(e, "denied request"))
+        {
+            // A webhook or a policy chooses its own code, and a webhook that is down causes a 500.
+            return (null, e.Message);
+        }
+    }
+
+    static bool Says(KubernetesApiException e, string words) => e.Message.Contains(words, StringComparison.Ordinal);
+}

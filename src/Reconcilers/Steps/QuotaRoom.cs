@@ -1,0 +1,100 @@
+using System.Text.RegularExpressions;
+
+namespace Slotwise.Reconcilers.Steps;
+
+/// <summary>
+/// Whether quotas have room for pods that take the place of others. The API server cannot say: it judges one pod, and
+/// counts the outgoing pod beside its successor.
+/// </summary>
+public static class QuotaRoom
+{
+    /// <summary>Why the pods do not fit; null where they do.</summary>
+    /// <param name="quotas">The quotas of the namespace; empty where they cannot be read.</param>
+    /// <param name="exceeded">What the API server said about one more pod; null if that pod would fit.</param>
+    /// <param name="incoming">Each of the new pods.</param>
+    /// <param name="outgoing">For each new pod in turn, the pod that goes first; null for none.</param>
+    public static string? Refuse(
+        IReadOnlyList<V1ResourceQuota> quotas,
+        ExceededQuota? exceeded,
+        V1PodSpec incoming,
+        IReadOnlyList<V1Pod?> outgoing)
+    {
+        var refusals =
+            from quota in quotas.Append(exceeded?.Quota).OfType<V1ResourceQuota>().DistinctBy(NameOf)
+            let isNamed = exceeded is not null && NameOf(quota) == NameOf(exceeded.Quota)
+            where isNamed || PodUsage.IsCounted(incoming, quota) == true
+            from limit in quota.Status?.Hard ?? new SortedDictionary<string, Quantity>()
+            let needed = exceeded?.Requested(limit.Key) ?? PodUsage.Of(incoming, limit.Key)
+            where needed > 0
+            let used = quota.Status!.Used?.GetValueOrDefault(limit.Key) ?? default
+            from count in Enumerable.Range(1, outgoing.Count)
+            let more = outgoing.Take(count).Sum(pod => needed - Freed(pod, quota, limit.Key))
+            where used.Amount + more > limit.Value.Amount
+            let isSaid = isNamed && count == 1 && exceeded!.Requested(limit.Key) is not null
+            orderby !isSaid, count
+            select isSaid
+                ? exceeded!.Words + (outgoing[0] is null ? "" : ", also without the outgoing pod")
+                : $"exceeded quota: {NameOf(quota)}, {(count == 1 ? "the new pod needs" : $"{count} new pods need")} "
+                    + $"{limit.Key}={Show(more, limit.Key)} more, used: {limit.Key}={used}, "
+                    + $"limited: {limit.Key}={limit.Value}";
+        return refusals.FirstOrDefault();
+    }
+
+    static decimal Freed(V1Pod? pod, V1ResourceQuota quota, string resource) =>
+        pod?.Spec is { } spec && PodUsage.IsCounted(spec, quota) != false ? PodUsage.Of(spec, resource) : 0;
+
+    static string? NameOf(V1ResourceQuota quota) => quota.Metadata.Name;
+
+    static string Show(decimal amount, string resource) =>
+        resource.EndsWith("cpu", StringComparison.Ordinal) ? $"{(long)(amount * 1000)}m"
+        : amount != 0 && amount % (1 << 20) == 0 ? $"{(long)(amount / (1 << 20))}Mi"
+        : $"{(long)amount}";
+}
+
+/// <summary>A refusal by a quota. The API server names only the resources that are exceeded.</summary>
+public sealed partial class ExceededQuota
+{
+    readonly SortedDictionary<string, Quantity> _requested;
+
+    ExceededQuota(string words, GroupCollection parts)
+    {
+        Words = words;
+        _requested = ReadAmounts(parts["requested"]);
+        Quota = new V1ResourceQuota
+        {
+            Metadata = new V1ObjectMeta { Name = parts["name"].Value },
+            Status = new V1ResourceQuotaStatus(ReadAmounts(parts["limited"]), ReadAmounts(parts["used"])),
+        };
+    }
+
+    public string Words { get; }
+
+    /// <summary>As much of the quota as the words tell.</summary>
+    public V1ResourceQuota Quota { get; }
+
+    /// <summary>Null for any other refusal.</summary>
+    public static ExceededQuota? Read(string? refusal) =>
+        Message().Match(refusal ?? "") is { Success: true } match ? new ExceededQuota(refusal!, match.Groups) : null;
+
+    /// <summary>What the pod needs of a resource after admission; null if the words do not tell.</summary>
+    public decimal? Requested(string resource) =>
+        _requested.TryGetValue(resource, out var amount) ? amount.Amount : null;
+
+    static SortedDictionary<string, Quantity> ReadAmounts(Group list)
+    {
+        var amounts = new SortedDictionary<string, Quantity>(StringComparer.Ordinal);
+        foreach (var entry in list.Value.Split(','))
+        {
+            if (entry.Split('=') is [var resource, var text] && Quantity.TryParse(text, out var amount))
+            {
+                amounts[resource] = amount;
+            }
+        }
+
+        return amounts;
+    }
+
+    [GeneratedRegex(@"^pods ""[^""]*"" is forbidden: exceeded quota: (?<name>\S+), "
+        + @"requested: (?<requested>\S+), used: (?<used>\S+), limited: (?<limited>\S+)$")]
+    private static partial Regex Message();
+}
