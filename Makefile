@@ -30,7 +30,8 @@ build: restore ## build everything
 	@$(DOTNET_BUILD) Operator.sln
 
 # The build runs the analyzers, so the formatter need not run them again.
-lint: build ## check style and formatting against .editorconfig
+lint: build ## check style and formatting against .editorconfig, and shell scripts with shellcheck
+	@build/shellcheck.sh
 	@dotnet format Operator.sln --verify-no-changes --no-restore --diagnostics IMPORTS
 
 test: ## build and run the tests; the last line is "N passed, N failed"
@@ -47,10 +48,8 @@ conformance: restore ## what we rely on in Kubernetes, case by case, on a Kubern
 	@$(DOTNET_BUILD) tests/EndToEnd
 	@build/conformance.sh
 
-availability: setup ## what make test leaves out: the scripts in the pods on real servers, failover, handover, rolling updates, volumes and sixty servers end to end
-	@$(DOTNET_BUILD) tests/Reconcilers.Tests
+availability: setup ## what make test leaves out: failover, handover, rolling updates, volumes and sixty servers end to end
 	@$(DOTNET_BUILD) tests/EndToEnd
-	@tests/Reconcilers.Tests/bin/$(CONFIGURATION)/net10.0/Slotwise.Reconcilers.Tests -noLogo -noColor -namespace Slotwise.Reconcilers.Tests.Scripts
 	@GRACE=10 build/end-to-end.sh 5400 tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -parallelMode none -namespace Slotwise.EndToEnd.Availability -namespace Slotwise.EndToEnd.Large
 
 secured: setup ## scaling, rolling updates and failover once more, with a password, a user and TLS; TLS in all versions; redis-py and ioredis

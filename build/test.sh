@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs the test projects:   build/test.sh [PROJECT...]   such as Redis.Tests; none means all but those that have a command of their own
+# Runs the test projects:   build/test.sh [PROJECT...]   such as Redis.Tests or Reconcilers.Tests.Scripts; none means all but those that have a command of their own
 # (make scenarios, make smoke) and what takes longer (EndToEnd.Rest: make end-to-end). The last line says "N passed, N failed"; a project that fails as a whole counts as one failed.
 set -uo pipefail
 cd "$(dirname "$0")/.."
@@ -7,7 +7,7 @@ cd "$(dirname "$0")/.."
 configuration=${CONFIGURATION:-Release}
 workers=2
 apart="Scenarios Smoke"     # have a command of their own
-alone="Simulation EndToEnd EndToEnd.Rest"       # take both processors: share the machine with nobody
+alone="Reconcilers.Tests.Scripts Simulation EndToEnd EndToEnd.Rest"       # take both processors: share the machine with nobody
 # Which tests of a project. What is left out here and has no Rest is run by make availability and make conformance.
 rest=(    # what takes longer, of Slotwise.EndToEnd
     Walks.SpecWalkTests Scaling.ScalingTests Scaling.ScalingCrashTests Scaling.RevertTests Trouble.OperatorCrashTests Trouble.ApiTroubleTests RecreationTests
@@ -19,6 +19,8 @@ rest=(    # what takes longer, of Slotwise.EndToEnd
 part() {
     case $1 in
         Reconcilers.Tests) echo "-namespace- Slotwise.Reconcilers.Tests.Scripts" ;;
+        # The scripts in the pods, on real servers. These tests mostly wait, so many run at a time.
+        Reconcilers.Tests.Scripts) echo "-namespace Slotwise.$1 -preEnumerateTheories -parallelMode all -maxThreads 8" ;;
         EndToEnd)
             printf -- "-namespace- Slotwise.EndToEnd.%s " Availability Large Mistakes Platform Schema
             printf -- "-class- Slotwise.EndToEnd.%s " "${rest[@]}"
@@ -72,6 +74,7 @@ run() {
     bound=$(bound "$name")
     local log=$results/$name.log counts=$results/$name.xml
     local project=${name%.Rest}
+    project=${project%.Scripts}
     # The simulation does nothing but compute: a heap that is collected seldom saves an eighth of its time, and code that is made better from the first moment on
     # some seconds. Only the environment can ask for it.
     [ "$name" != Simulation ] || export DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0
@@ -113,6 +116,7 @@ if [ ${#projects[@]} -eq 0 ]; then
         name=$(basename "$project" .csproj)
         is_in "$name" "$apart" || projects+=("$name")
     done
+    projects=(Reconcilers.Tests.Scripts "${projects[@]}")
     build/setup.sh || { broken+=("set-up"); failed=1; finish; }
 fi
 check restore dotnet restore Operator.sln --nologo -v quiet || finish

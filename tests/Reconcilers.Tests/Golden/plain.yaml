@@ -139,7 +139,7 @@ data:
         if [ "$(tail -c "$damaged" "$file" | tr -d '\000' | head -c 1 | wc -c)" -gt 0 ]; then
             kept="$folder-cut-off-$(date +%s)"
             tail -c "$damaged" "$file" > "$kept" 2> /dev/null || true
-            [ "$(cat "$kept" 2> /dev/null | wc -c)" -eq "$damaged" ] || {
+            [ "$(wc -c 2> /dev/null < "$kept" || echo 0)" -eq "$damaged" ] || {
                 rm -f "$kept" && echo "gate: $unreadable, and the volume has no room to keep a copy of them" && return 1
             }
         fi
@@ -1215,7 +1215,7 @@ data:
                 [ ! -f "$run/master-since" ] || { touch /data/stood-down && rm "$run/master-since"; }
                 echo "$master_replid2" > "$run/history"
                 problem="the link to the master is $master_link_status"
-                [ "$master_link_status" = up ] || { awaited=link && return 1; }
+                [ "$master_link_status" = up ] || { awaited='link' && return 1; }
                 problem="the master has been silent for $master_last_io_seconds_ago s"
                 [ "$master_last_io_seconds_ago" -le "$longest_silence" ] || return 1
                 # While this pod is not ready, the disruption budget of the shard protects the master from eviction.
@@ -1604,7 +1604,7 @@ data:
         domain=$(printf '%s' "${STABLE_HOST#*.}" | sed 's/\./\\./g')
         sed -e '/ myself,/b' -e '/^vars /b' \
             -e 's/^\([0-9a-f]*\) [^ ,]*\([^ ]*\) \([^ ]*\) /\1 :0@0\2 \3,noaddr /' \
-            -e "/^[0-9a-f]* :0@0,[^ ,]*\.$domain[, ]/!s/^\([0-9a-f]* :0@0\),[^ ,]*/\1,/" \
+            -e "/^[0-9a-f]* :0@0,[^ ,]*\.${domain}[, ]/!s/^\([0-9a-f]* :0@0\),[^ ,]*/\1,/" \
             "$data/nodes.conf" > "$data/nodes.conf.new" || true
         replace_table || { echo "start: $data/nodes.conf cannot be written: the volume needs room" >&2 && exit 1; }
     }

@@ -92,7 +92,7 @@ cut_end() {
     if [ "$(tail -c "$damaged" "$file" | tr -d '\000' | head -c 1 | wc -c)" -gt 0 ]; then
         kept="$folder-cut-off-$(date +%s)"
         tail -c "$damaged" "$file" > "$kept" 2> /dev/null || true
-        [ "$(cat "$kept" 2> /dev/null | wc -c)" -eq "$damaged" ] || {
+        [ "$(wc -c 2> /dev/null < "$kept" || echo 0)" -eq "$damaged" ] || {
             rm -f "$kept" && echo "gate: $unreadable, and the volume has no room to keep a copy of them" && return 1
         }
     fi

@@ -152,7 +152,7 @@ is_ready() {
             [ ! -f "$run/master-since" ] || { touch /data/stood-down && rm "$run/master-since"; }
             echo "$master_replid2" > "$run/history"
             problem="the link to the master is $master_link_status"
-            [ "$master_link_status" = up ] || { awaited=link && return 1; }
+            [ "$master_link_status" = up ] || { awaited='link' && return 1; }
             problem="the master has been silent for $master_last_io_seconds_ago s"
             [ "$master_last_io_seconds_ago" -le "$longest_silence" ] || return 1
             # While this pod is not ready, the disruption budget of the shard protects the master from eviction.

@@ -101,7 +101,7 @@ forget_other_cluster() {
     domain=$(printf '%s' "${STABLE_HOST#*.}" | sed 's/\./\\./g')
     sed -e '/ myself,/b' -e '/^vars /b' \
         -e 's/^\([0-9a-f]*\) [^ ,]*\([^ ]*\) \([^ ]*\) /\1 :0@0\2 \3,noaddr /' \
-        -e "/^[0-9a-f]* :0@0,[^ ,]*\.$domain[, ]/!s/^\([0-9a-f]* :0@0\),[^ ,]*/\1,/" \
+        -e "/^[0-9a-f]* :0@0,[^ ,]*\.${domain}[, ]/!s/^\([0-9a-f]* :0@0\),[^ ,]*/\1,/" \
         "$data/nodes.conf" > "$data/nodes.conf.new" || true
     replace_table || { echo "start: $data/nodes.conf cannot be written: the volume needs room" >&2 && exit 1; }
 }
