@@ -88,6 +88,7 @@ public static class Rules
         // Pods that do not run are replaced at once, as nobody is disturbed. All other replacements wait for a healthy
         // cluster.
         ReplaceStuckPods.Plan,
+        ReplaceLockedOutPods.Plan,
         MakeRoomForPods.Plan,
 
         // After the rule above, which says so where an update brought the sidecar.

@@ -3,7 +3,8 @@ namespace Slotwise.Operator.CommandLine;
 /// <summary>How a command logs in to the servers. Without these options password and roots are read from the cluster's Secrets.</summary>
 sealed class LoginOptions
 {
-    const int LongestFile = 64 << 10;
+    /// <summary>As much as a Secret holds: a bundle of roots has hundreds of kilobytes.</summary>
+    const int LongestFile = 1 << 20;
 
     readonly Option<string?> _user = new("--user") { Description = "The user to log in as. Default: default", HelpName = "NAME" };
 

@@ -10,7 +10,6 @@ namespace Slotwise.Operator.Gateway;
 sealed class LoadedTls
 {
     readonly GatewayTls _texts;
-    readonly X509Certificate2Collection _authorities = [];
     readonly X509Certificate2Collection _pinned = [];
     readonly string _pinnedText;
     readonly Identity _current;
@@ -20,12 +19,9 @@ sealed class LoadedTls
     public LoadedTls(GatewayTls texts, LoadedTls? former)
     {
         _texts = texts;
-        _authorities.ImportFromPem(texts.Authorities);
-        var chain = new X509Certificate2Collection();
-        chain.ImportFromPem(texts.Certificate);
-        _current = new Identity(
-            new ClientCertificate(texts.Certificate, texts.Key),
-            SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(texts.Certificate, texts.Key), chain, offline: true));
+        _ = Policy(); // roots that cannot be read fail here, and not in every handshake
+        var identity = new ClientCertificate(texts.Certificate, texts.Key);
+        _current = new Identity(identity, identity.Load());
         _former = former?._current.Texts == _current.Texts ? former._former : former?._current;
         _pinnedText = $"{texts.Certificate}\n{_former?.Texts.Certificate}";
         _pinned.ImportFromPem(_pinnedText);
@@ -64,23 +60,15 @@ sealed class LoadedTls
     public RedisTls ForLogin(string hostname, Identity? identity) =>
         new(_texts.Authorities) { ServerName = hostname, Certificate = identity?.Texts, Pinned = _pinnedText };
 
-    X509ChainPolicy Policy()
-    {
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
-        policy.CustomTrustStore.AddRange(_authorities);
-        return policy;
-    }
+    X509ChainPolicy Policy() => TrustedRoots.PolicyOf(_texts.Authorities);
 
     bool IsTrustedClient(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) =>
-        errors == SslPolicyErrors.None || (shown is null && _texts.ClientCertificates != ClientCertificates.Required);
+        TrustedRoots.Accepts(shown, chain, errors)
+        || (shown is null && _texts.ClientCertificates != ClientCertificates.Required);
 
     /// <summary>The cluster's own certificate is trusted also when it has expired.</summary>
-    bool IsTrustedServer(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) => errors == SslPolicyErrors.None
+    bool IsTrustedServer(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) =>
+        TrustedRoots.Accepts(shown, chain, errors)
         || (errors == SslPolicyErrors.RemoteCertificateChainErrors && _pinned.Any(known => known.RawDataMemory.Span.SequenceEqual(shown!.GetRawCertData())));
 
     /// <summary>A certificate with its key, as text and as read.</summary>

@@ -57,7 +57,11 @@ sealed class ClusterSecrets(KubernetesClient kubernetes, RedisCluster resource, 
             return ServerDoors.Plain;
         }
 
-        return await TryReadAsync<V1Secret>(name, cancellationToken) is { } secret && ServerCertificate.Read(secret, [], out _) is { } read
+        var moreRoots = resource.Spec.Tls!.CaSecret is { } roots
+            ? Credentials.Read(await TryReadAsync<V1Secret>(roots.Name, cancellationToken), roots.Key)
+            : null;
+        return await TryReadAsync<V1Secret>(name, cancellationToken) is { } secret
+            && ServerCertificate.Read(secret, [], out _, moreRoots) is { } read
             ? new ServerDoors(_name, [new RedisTls(read.Authorities) { Certificate = new ClientCertificate(read.Certificate, read.Key) }])
             : null;
     }

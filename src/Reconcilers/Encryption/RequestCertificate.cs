@@ -14,6 +14,12 @@ public static class RequestCertificate
     /// <summary>An issuer that takes longer is most likely missing or broken.</summary>
     static readonly TimeSpan IssuedWithin = TimeSpan.FromMinutes(1);
 
+    /// <summary>What is asked for. An issuer may give another.</summary>
+    static readonly TimeSpan Life = TimeSpan.FromDays(90);
+
+    /// <summary>The least renewBefore that cert-manager takes, and here also the least time between renewals.</summary>
+    static readonly TimeSpan Shortest = TimeSpan.FromMinutes(5);
+
     public static RuleResult Plan(ClusterView view)
     {
         var seen = view.Observation;
@@ -27,12 +33,13 @@ public static class RequestCertificate
         var isMissing = seen.NamedSecrets.TryGetValue(name, out var secret) && secret is null;
         var service = seen.Objects.Services.FirstOrDefault(service =>
             service.Metadata.Name == ClusterNames.ClientService(seen.Key.Name) && view.IsOurs(service));
-        if ((!seen.Certificates.TryGetValue(name, out var live) && !isMissing) || service is null)
+        var given = GivenCertificate.Of(view);
+        if ((!seen.Certificates.TryGetValue(name, out var live) && !isMissing) || service is null || given is null)
         {
             return RuleResult.Nothing;
         }
 
-        var desired = Build(seen.Cluster, issuer, service, FindOutsideNames(view));
+        var desired = Build(seen.Cluster, issuer, service, FindOutsideNames(view), RenewBefore(given.Certificate));
         if (live is null || !ObjectApplier.IsApplied(desired, live))
         {
             var step = new ApplyObject<V1Certificate>(desired, seen.Cluster.Metadata.Uid!)
@@ -68,10 +75,31 @@ public static class RequestCertificate
     }
 
     /// <summary>
-    /// A wildcard names the pods, so that scaling needs no new certificate. It is renewed at half of its life, well
-    /// before the condition CertificateExpiring warns.
+    /// Has the certificate renewed at half of the time for which it can be used, well before the condition
+    /// CertificateExpiring warns. cert-manager counts from the certificate's own end, but a root may end earlier, and an
+    /// issuer may give less than was asked for. While the root is not renewed, each certificate is renewed sooner.
     /// </summary>
-    static V1Certificate Build(RedisCluster cluster, CertManagerIssuer issuer, V1Service service, List<string> outside)
+    /// <returns>Null for the default of cert-manager, a third of whatever life the certificate has.</returns>
+    static TimeSpan? RenewBefore(ServerCertificate? issued)
+    {
+        if (issued is not { OwnDates: var (from, until) })
+        {
+            return null;
+        }
+
+        var kept = new[] { (issued.Until - from) / 2, Shortest }.Max();
+        var before = new[] { until - from - kept, Life - Shortest }.Min();
+        return before < Shortest ? null : before;
+    }
+
+    /// <summary>As cert-manager writes it, so that the live object does not differ.</summary>
+    static string Text(TimeSpan time) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{(time.TotalHours < 1 ? "" : $"{(int)time.TotalHours}h")}{time.Minutes}m{time.Seconds}s");
+
+    /// <summary>A wildcard names the pods, so that scaling needs no new certificate.</summary>
+    static V1Certificate Build(
+        RedisCluster cluster, CertManagerIssuer issuer, V1Service service, List<string> outside, TimeSpan? renewBefore)
     {
         var addresses = outside.FindAll(host => IPAddress.TryParse(host, out _));
         var (ns, name) = (cluster.Metadata.NamespaceProperty, cluster.Metadata.Name!);
@@ -90,8 +118,8 @@ public static class RequestCertificate
                 DnsNames: [.. services, .. names, .. outside.Except(addresses)],
                 IpAddresses: service.Spec?.ClusterIPs?.Concat(addresses).ToList(),
                 Usages: ["digital signature", "key encipherment", "server auth", "client auth"],
-                Duration: "2160h0m0s",
-                RenewBefore: "1080h0m0s"),
+                Duration: Text(Life),
+                RenewBefore: renewBefore is { } time ? Text(time) : null),
         };
     }
 }

@@ -27,16 +27,9 @@ public sealed class TlsState
         _offered = [.. view.Members.Select(SettingsOf).OfType<TlsSettings>()];
         Config = TlsConfig.Of(ConfigState.Of(view).Map);
 
-        // A Secret that was not read yet is no problem: its first reading starts the next pass. RequestCertificate
-        // tells of one that cert-manager has not written.
-        if (ClusterNames.TlsSecret(view.Observation.Cluster) is { } name
-            && view.Observation.NamedSecrets.TryGetValue(name, out var secret)
-            && (secret is not null || view.Spec.Tls!.CertManager is null))
+        if (GivenCertificate.Of(view) is { } given)
         {
-            (Certificate, var problem) = secret is null ? (null, "it does not exist: create it") : Read(secret);
-            var field = view.Spec.Tls!.CertManager is null ? "secretName" : "certManager";
-            var message = $"spec.tls.{field}: Secret {name}: {problem}; until then servers get no other certificate";
-            Problem = problem is null ? null : new Refusal("BadCertificate", message);
+            (Certificate, Problem) = (given.Problem is null ? given.Certificate : null, given.Problem);
             _files = Certificate is null ? Stored : Stored.With(Certificate);
         }
 
@@ -44,10 +37,10 @@ public sealed class TlsState
         {
             var inFile = Config?.Settings?.Ids.Where(other => HasJustChanged || other == Config.Settings.Certificate);
             var withOtherRoots = _offered.Select(settings => settings.Certificate).Union(inFile ?? [])
-                .Where(other => _files.RootsOf(other) is { } roots && roots != _files.RootsOf(id))
+                .Where(other => _files.HaveOtherRoots(id, other))
                 .Order(StringComparer.Ordinal);
             var clients = view.Spec.Tls?.ClientCertificates ?? Config?.Settings?.ClientCertificates ?? default;
-            Goal = new TlsSettings(id, string.Join('-', [id, .. withOtherRoots]), clients);
+            Goal = new TlsSettings(id, _files.NameOfRoots([id, .. withOtherRoots]), clients);
         }
     }
 
@@ -100,7 +93,31 @@ public sealed class TlsState
         HasJustChanged || IsAnySilent
             ? _files.Ids
             : _offered.Append(Config?.Settings).SelectMany(settings => settings?.Ids ?? []),
-        Goal);
+        Goal,
+        MostShown,
+        InterimRoots);
+
+    /// <summary>The certificate that most servers show, or else start with.</summary>
+    string? MostShown => _offered.Select(settings => settings.Certificate).Append(Config?.Settings?.Certificate)
+        .GroupBy(id => id)
+        .MaxBy(same => (same.Count(), same.Key == Config?.Settings?.Certificate))!.Key;
+
+    /// <summary>
+    /// The roots of the first round, where the old and the new root have one name; else null. Servers may then trust
+    /// only the first of the two, so the old one stays first until they show the new certificate.
+    /// </summary>
+    string? InterimRoots => Goal is { } goal && MostShown is { } shown
+        && goal.Ids.Contains(shown) && _files.HaveNamesakes(shown, goal.Certificate)
+            ? string.Join('-', goal.Ids.OrderBy(id => id != shown))
+            : null;
+
+    /// <summary>
+    /// Whether no server can be asked to try a correction, as the file keeps all from starting or from answering. Once
+    /// there may be keys, a server that runs in silence is reason to leave the file alone.
+    /// </summary>
+    bool IsLockedOut => StartsEncrypted && _view.Members.Count == 0 && (!_view.Observation.WasFormed
+        || (_view.Observation.Pods.Any(pod => pod is { HasEnded: true, Restarts: > 0 })
+            && _view.Observation.Pods.All(pod => !pod.IsRunning || pod.IsAtGate)));
 
     public static TlsState Of(ClusterView view) => view.GetOrDerive(nameof(TlsState), view => new TlsState(view));
 
@@ -125,7 +142,11 @@ public sealed class TlsState
         && !_offered.TrueForAll(settings => settings.Ids.Contains(Goal.Certificate))
         && SettingsOf(member) is { } shown
         && _files.IsValid(shown.Certificate, _view.Observation.At)
-            ? Goal with { Certificate = shown.Certificate }
+            ? Goal with
+            {
+                Certificate = shown.Certificate,
+                Authorities = InterimRoots is { } roots && !Stored.IsCut(roots) ? roots : Goal.Authorities,
+            }
             : Goal;
 
     /// <summary>
@@ -151,26 +172,9 @@ public sealed class TlsState
         // Silence proves nothing. But a new cluster needs a file, and no server can join with an expired certificate.
         var hasFile = ConfigState.Of(_view).Map is not null;
         var isDue = (members.Count > 0 ? members.All(one => SettingsOf(one) == Goal && IsEncrypted(one)) : !hasFile)
+            || IsLockedOut
             || (Config?.Settings is { } old && !_files.IsValid(old.Certificate, now));
         var plainUntil = hasFile && !StartsEncrypted ? now : Config?.PlainUntil;
         return isDue ? new TlsConfig(Goal, now) { PlainUntil = plainUntil } : Config;
-    }
-
-    (ServerCertificate? Certificate, string? Problem) Read(V1Secret secret)
-    {
-        var key = _view.Observation.Key;
-        var pods = from shard in Enumerable.Range(0, _view.Spec.Shards)
-                   from ordinal in Enumerable.Range(0, _view.Spec.NodesPerShard)
-                   select ClusterNames.StableHost(key, ClusterNames.Pod(key.Name, shard, ordinal));
-        var service = $"{ClusterNames.ClientService(key.Name)}.{key.Namespace}.svc";
-        var (read, problem) = _view.Lasting.GetOrDerive(
-            nameof(ServerCertificate),
-            (secret.Metadata.Uid, secret.Metadata.ResourceVersion),
-            () => (ServerCertificate.Read(secret, [.. pods, service], out var problem), problem));
-        problem ??= read!.Until <= _view.Observation.At
-                ? $"it ended on {read.Until:yyyy-MM-dd HH:mm} UTC, by its own date or an issuer's: renew it"
-            : read.From > _view.Observation.At ? $"it is valid only from {read.From:yyyy-MM-dd HH:mm} UTC on"
-            : null;
-        return (problem is null ? read : null, problem);
     }
 }

@@ -55,8 +55,9 @@ public static class ExposeServers
         // It shows servers a certificate of its own, so it must check those of clients as soon as the spec says so.
         var mode = view.Spec.Tls?.Mode ?? TlsMode.Optional;
         var clients = view.Spec.Tls?.ClientCertificates ?? shown.ClientCertificates;
+        var roots = clients == ClientCertificates.None ? tls.Stored.AllRoots : tls.Stored.RootsOfClients;
         return tls.Stored.Find(shown.Certificate) is var (certificate, key)
-            ? settings with { Tls = new(certificate, key, tls.Stored.AllRoots, mode, clients) }
+            ? settings with { Tls = new(certificate, key, roots, mode, clients) }
             : null;
     }
 

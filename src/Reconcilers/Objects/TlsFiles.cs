@@ -1,9 +1,17 @@
+using System.Runtime.CompilerServices;
+using Slotwise.Kubernetes.Apply;
+
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
 /// The certificates in the Secret with the credentials, which every pod mounts. The name of a file has the id of its
 /// certificate, so its content never changes: a server reads a certificate and its key at two moments.
 /// </summary>
+/// <remarks>
+/// Several copies of a large bundle of roots do not fit into a Secret. Then the files of roots that servers are leaving
+/// are cut down to the roots of the servers themselves. Servers are never given the name of such a file again, as a pod
+/// may have either content (<see cref="NameOfRoots"/>).
+/// </remarks>
 public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
 {
     public const string Prefix = "tls-";
@@ -11,9 +19,24 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     /// <summary>The file with <see cref="AllRoots"/>, for the scripts in the pods.</summary>
     public const string AllRootsKey = "tls-roots";
 
+    /// <summary>The most that one file of roots may have.</summary>
+    public const int LongestRoots = 640 << 10;
+
+    /// <summary>For all files. The rest of a Secret's 1 MiB is for the most users with the longest rules.</summary>
+    const int Room = 704 << 10;
+
     const string NewestKey = "tls-newest";
+    const string CutMark = "# Only the roots of the servers: the others did not fit into the Secret.\n";
+
+    /// <summary>A pass asks several times, and the files of a Secret may have a megabyte.</summary>
+    static readonly ConditionalWeakTable<V1Secret, TlsFiles> Decoded = [];
 
     readonly SortedDictionary<string, string> _byName = new(files.ToDictionary(), StringComparer.Ordinal);
+
+    /// <summary>The certificate in the user's Secret, which has all its roots even if its file was cut.</summary>
+    ServerCertificate? _given;
+
+    string? _allRoots;
 
     public IReadOnlyDictionary<string, string> ByName => _byName;
 
@@ -25,16 +48,39 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
         where name.EndsWith(".crt", StringComparison.Ordinal)
         select Path.GetFileNameWithoutExtension(name)[Prefix.Length..];
 
-    /// <summary>The roots of all certificates: while they are replaced, a server may show any of them.</summary>
-    public string AllRoots => string.Join('\n', Ids.Select(RootsOf).Distinct());
+    /// <summary>The roots that signed the certificates: while these are replaced, a server may show any.</summary>
+    public string AllRoots => _allRoots ??= PemCertificate.Join(Ids.SelectMany(OwnRootsOf));
 
-    public static TlsFiles Of(V1Secret? secret) => new(
-        from file in secret?.Data ?? Enumerable.Empty<KeyValuePair<string, byte[]>>()
+    /// <summary>The same with the roots that only clients may have.</summary>
+    public string RootsOfClients => Unite([.. Ids.OrderBy(id => id != Newest)]);
+
+    public static TlsFiles Of(V1Secret? secret) => secret is null ? new([]) : Decoded.GetValue(secret, stored => new(
+        from file in stored.Data ?? Enumerable.Empty<KeyValuePair<string, byte[]>>()
         where file.Key.StartsWith(Prefix, StringComparison.Ordinal)
-        select KeyValuePair.Create(file.Key, Encoding.UTF8.GetString(file.Value)));
+        select KeyValuePair.Create(file.Key, Encoding.UTF8.GetString(file.Value))));
 
     /// <summary>The roots of one certificate, or of several whose ids are joined by hyphens.</summary>
-    public string? RootsOf(string ids) => _byName.GetValueOrDefault($"{Prefix}{ids}.ca");
+    public string? RootsOf(string ids) => _byName.GetValueOrDefault(FileOfRoots(ids));
+
+    /// <summary>Whether a file of roots was cut down to those of the servers.</summary>
+    public bool IsCut(string ids) => RootsOf(ids)?.StartsWith(CutMark, StringComparison.Ordinal) == true;
+
+    /// <summary>The ids joined by hyphens, the first of them repeated until no file that was cut has that name.</summary>
+    public string NameOfRoots(IReadOnlyList<string> ids) =>
+        string.Join('-', ids) is var name && IsCut(name) ? NameOfRoots([.. ids, ids[0]]) : name;
+
+    /// <summary>Whether servers with the roots of one certificate may distrust what those of the other trust.</summary>
+    public bool HaveOtherRoots(string id, string other) =>
+        id != other && RootsOf(other) is { } roots && (roots != RootsOf(id) || IsCut(id));
+
+    /// <summary>
+    /// Whether two certificates have different roots of the same name. Without key identifiers, OpenSSL trusts only the
+    /// first of the two in a file.
+    /// </summary>
+    public bool HaveNamesakes(string id, string other) =>
+        OwnRootsOf(id).Find(root => root.IsRoot) is { } own
+        && OwnRootsOf(other).Find(own.IsIssuedBy) is { } namesake
+        && namesake != own;
 
     public ClientCertificate? Find(string id) =>
         _byName.TryGetValue($"{Prefix}{id}.crt", out var text) && _byName.TryGetValue($"{Prefix}{id}.key", out var key)
@@ -48,10 +94,10 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     /// <summary>The same with a certificate that is the newest from now on.</summary>
     public TlsFiles With(ServerCertificate certificate)
     {
-        var (id, files) = (certificate.Id, new TlsFiles(_byName));
+        var (id, files) = (certificate.Id, new TlsFiles(_byName) { _given = certificate });
         files._byName[$"{Prefix}{id}.crt"] = certificate.Certificate;
         files._byName[$"{Prefix}{id}.key"] = certificate.Key;
-        files._byName[$"{Prefix}{id}.ca"] = certificate.Authorities;
+        files._byName[FileOfRoots(id)] = IsCut(id) ? RootsOf(id)! : certificate.Authorities;
         files._byName[NewestKey] = id;
         return files;
     }
@@ -59,25 +105,80 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     /// <summary>The files that are left when only some certificates are needed.</summary>
     /// <param name="ids">Those that are in use.</param>
     /// <param name="wanted">What servers shall have; null where they give up TLS.</param>
-    public TlsFiles Keep(IEnumerable<string> ids, TlsSettings? wanted)
+    /// <param name="shown">The certificate that most servers show. The scripts try its root first.</param>
+    /// <param name="interim">The roots that servers trust on their way to the wanted ones; null for none.</param>
+    public TlsFiles Keep(IEnumerable<string> ids, TlsSettings? wanted, string? shown = null, string? interim = null)
     {
         var needed = ids.Concat(wanted?.Ids ?? []).ToList();
-        var files = new TlsFiles(_byName.Where(file =>
-            Path.GetFileNameWithoutExtension(file.Key).Split('-').Skip(1).All(needed.Contains)));
+        var files = new TlsFiles(_byName.Where(file => IdsIn(file.Key).All(needed.Contains)));
         if (wanted is not null)
         {
-            files._byName[$"{Prefix}{wanted.Authorities}.ca"] = string.Join('\n', wanted.Ids.Select(RootsOf));
+            foreach (var name in new[] { wanted.Authorities, interim }.OfType<string>())
+            {
+                string[] parts = [.. name.Split('-').Distinct()];
+                var isFinal = IsCut(name) || (RootsOf(name) is not null && (parts.Length == 1 || parts.Any(IsCut)));
+                files._byName[FileOfRoots(name)] = isFinal ? RootsOf(name)! : Unite(parts);
+            }
+
             files._byName[NewestKey] = wanted.Certificate;
         }
 
-        if (files.AllRoots is { Length: > 0 } roots)
+        var roots = PemCertificate.Join(files.Ids.OrderBy(id => id != shown).SelectMany(OwnRootsOf));
+        if (roots.Length > 0)
         {
             files._byName[AllRootsKey] = roots;
         }
 
+        files.MakeRoom(FileOfRoots(wanted?.Authorities ?? ""), shown);
         return files;
     }
 
     /// <summary>Changes with any content, and shows none: a plan is shown and logged.</summary>
-    public override string ToString() => string.Join(' ', [.. _byName.Keys, Newest]);
+    public override string ToString() => _byName.Count == 0
+        ? ""
+        : string.Join(' ', [.. _byName.Keys, Newest, ContentHash.Of($"{Size} {_byName.GetValueOrDefault(AllRootsKey)}")]);
+
+    int Size => _byName.Values.Sum(text => text.Length);
+
+    static string FileOfRoots(string ids) => $"{Prefix}{ids}.ca";
+
+    static string[] IdsIn(string file) => Path.GetFileNameWithoutExtension(file).Split('-')[1..];
+
+    /// <summary>The few of a certificate's roots that can have signed it.</summary>
+    List<PemCertificate> OwnRootsOf(string id)
+    {
+        var shown = PemCertificate.AllOf(Find(id)?.Certificate ?? "");
+        var trusted = PemCertificate.AllOf(RootsOf(id) ?? "");
+        return shown.Count == 0 ? [] : shown[0].FindIssuers([.. trusted, .. shown.Skip(1)]).FindAll(trusted.Contains);
+    }
+
+    /// <summary>All roots of a certificate. Where its file was cut, they are still in the files that it shares.</summary>
+    IEnumerable<PemCertificate> AllRootsOf(string id) =>
+        _given?.Id == id ? PemCertificate.AllOf(_given.Authorities)
+        : !IsCut(id) ? PemCertificate.AllOf(RootsOf(id) ?? "")
+        : OwnRootsOf(id).Concat(
+            from file in _byName
+            where file.Key.EndsWith(".ca", StringComparison.Ordinal) && IdsIn(file.Key).Contains(id)
+            from root in PemCertificate.AllOf(file.Value)
+            select root);
+
+    /// <summary>Each root once. If that is too much, the certificates after the first add only their own.</summary>
+    string Unite(string[] ids) =>
+        PemCertificate.Join(ids.SelectMany(AllRootsOf)) is { Length: <= LongestRoots } all
+            ? all
+            : PemCertificate.Join(AllRootsOf(ids[0]).Concat(ids.SelectMany(OwnRootsOf)));
+
+    /// <summary>Cuts files of roots until all fit, last those with which servers may still start.</summary>
+    void MakeRoom(string wanted, string? shown)
+    {
+        var others = from name in _byName.Keys
+                     where name != wanted && name.EndsWith(".ca", StringComparison.Ordinal)
+                     orderby IdsIn(name)[0] == shown
+                     select name;
+        foreach (var name in others.ToList().TakeWhile(_ => Size > Room))
+        {
+            var cut = CutMark + PemCertificate.Join(IdsIn(name).SelectMany(OwnRootsOf));
+            _byName[name] = cut.Length < _byName[name].Length ? cut : _byName[name];
+        }
+    }
 }

@@ -50,7 +50,8 @@ public sealed record ClusterCaches
         var references = cluster.Spec.Users.SelectMany(user => user.PasswordSecrets)
             .Concat(cluster.Spec.Auth is { Enabled: true, PasswordSecret: { } password } ? [password] : []);
         string[] certificates = ClusterNames.TlsSecret(cluster) is { } secret ? [secret] : [];
-        var names = references.Select(reference => reference.Name).Concat(certificates);
+        string[] roots = cluster.Spec.Tls?.CaSecret is { } more ? [more.Name] : [];
+        var names = references.Select(reference => reference.Name).Concat(certificates).Concat(roots);
         return names.Distinct(StringComparer.Ordinal)
             .Select(name => new NamespacedName(cluster.Metadata.NamespaceProperty!, name));
     }

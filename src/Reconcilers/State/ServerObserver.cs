@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.State;
@@ -57,6 +58,8 @@ sealed class ServerObserver(
                 WhyNoAnswer = e.Message,
                 IsLoading = e is RedisServerException { Code: "LOADING" },
                 IsRefused = e is RedisConnectionException { IsRefused: true },
+                FailsHandshake = e is RedisConnectionException { IsRefused: false, InnerException: not SocketException }
+                    and not (RedisTimeoutException or RedisAuthenticationException),
             };
         }
     }

@@ -1,5 +1,5 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Slotwise.Redis;
@@ -24,46 +24,29 @@ public sealed record RedisTls(string Authorities)
     public override int GetHashCode() => HashCode.Combine(ServerName);
 
     /// <exception cref="System.Security.Cryptography.CryptographicException">A text cannot be read.</exception>
-    [SuppressMessage("Reliability", "CA2000", Justification = "the connection uses the certificate until it ends")]
-    public SslClientAuthenticationOptions For(RedisEndpoint endpoint)
+    public SslClientAuthenticationOptions For(RedisEndpoint endpoint) => new()
     {
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-        };
-        policy.CustomTrustStore.ImportFromPem(Authorities);
-        return new SslClientAuthenticationOptions
-        {
-            TargetHost = ServerName ?? endpoint.Host,
-            CertificateChainPolicy = policy,
-            ClientCertificateContext = Certificate?.Load(),
-            RemoteCertificateValidationCallback = Pinned.Length == 0 ? null : IsTrusted,
-        };
-    }
+        TargetHost = ServerName ?? endpoint.Host,
+        CertificateChainPolicy = TrustedRoots.PolicyOf(Authorities),
+        ClientCertificateContext = Certificate?.Load(),
+        RemoteCertificateValidationCallback = IsTrusted,
+    };
 
-    bool IsTrusted(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
-    {
-        if (errors != SslPolicyErrors.RemoteCertificateChainErrors)
-        {
-            return errors == SslPolicyErrors.None;
-        }
-
-        var pinned = new X509Certificate2Collection();
-        pinned.ImportFromPem(Pinned);
-        return pinned.Any(known => known.RawData.SequenceEqual(shown!.GetRawCertData()));
-    }
+    bool IsTrusted(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) =>
+        TrustedRoots.Accepts(shown, chain, errors)
+        || (errors == SslPolicyErrors.RemoteCertificateChainErrors
+            && TrustedRoots.Load(Pinned).Any(known => known.RawData.SequenceEqual(shown!.GetRawCertData())));
 }
 
 /// <summary>A certificate with its chain, and its key.</summary>
 public sealed record ClientCertificate(string Certificate, string Key)
 {
+    static readonly ConditionalWeakTable<ClientCertificate, SslStreamCertificateContext> Loaded = [];
+
     public override string ToString() => "a certificate";
 
-    internal SslStreamCertificateContext Load()
-    {
-        var chain = new X509Certificate2Collection();
-        chain.ImportFromPem(Certificate);
-        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(Certificate, Key), chain, offline: true);
-    }
+    /// <summary>Reads the texts for handshakes, once.</summary>
+    /// <exception cref="System.Security.Cryptography.CryptographicException">A text cannot be read.</exception>
+    public SslStreamCertificateContext Load() =>
+        Loaded.GetValue(this, texts => CertificateKeys.CreateContext(texts.Certificate, texts.Key));
 }

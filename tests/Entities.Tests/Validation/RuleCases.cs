@@ -92,6 +92,8 @@ static class RuleCases
         ("orders", """{"users":[{"name":"app","passwordSecrets":[{"name":"x"},{"name":"x","key":"old"}],"rules":"~on:* ~#* &> +@read -get (~y +@write)\n"},{"name":"mydefault","passwordSecrets":[{"name":"x"}]}]}"""),
         ("orders", """{"auth":{"enabled":false},"users":[],"metrics":{"enabled":false},"access":{"type":"Internal","announceHostname":"Any Text"}}"""),
         ("orders", """{"access":{"type":"LoadBalancer","hostname":"{pod}.redis.example.com","loadBalancerSourceRanges":["203.0.113.0/24"],"gateway":{"replicas":3}}}"""),
+        ("orders", """{"tls":{"certManager":{"name":"ca","kind":"AWSPCAIssuer","group":"awspca.cert-manager.io"}}}"""),
+        ("orders", """{"tls":{"certManager":{"name":"ca"},"caSecret":{"name":"root"}}}"""),
         ("orders", """{"metrics":{"enabled":true}}"""),
         ("orders", """{"metrics":{"enabled":false,"port":6379}}"""),
         ("orders", """{"metrics":{"enabled":true,"port":6378}}"""),

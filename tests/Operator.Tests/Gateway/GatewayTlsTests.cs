@@ -80,6 +80,39 @@ public sealed class GatewayTlsTests
     }
 
     [Fact]
+    public async Task An_Ed25519_certificate_and_its_intermediate_are_shown_to_clients_and_servers()
+    {
+        const string Script = "authority root; authority middle root; key tls ED25519; leaf tls middle";
+        using var files = new OpenSslFiles(["*.orders-nodes.shop.svc", LoopbackCluster.OutsideHost], Script);
+        await using var cluster = await LoopbackCluster.StartAsync(1, hasTls: true);
+        var chain = files["tls.crt"] + files["middle.crt"];
+        var tls = cluster.Settings.Tls! with { Certificate = chain, Key = files["tls.key"], Authorities = files["root.crt"] };
+        await GiveAsync(cluster, tls);
+
+        await using var gateway = await RunningGateway.StartAsync(cluster, cluster.Settings with { Tls = tls });
+
+        using var client = await Caller.ConnectWithTlsAsync(gateway.AnyPort, files["root.crt"]);
+        Assert.Equal(files["tls.crt"].Trim(), client.ServerCertificate);
+        Assert.Equal("+PONG", await client.AskAsync("PING"));
+    }
+
+    [Theory]
+    [InlineData("old")]
+    [InlineData("new")]
+    public async Task A_server_is_trusted_with_either_of_two_roots_of_one_name(string shown)
+    {
+        const string Script = "ids=$no_ids subject=same; leaf old old; leaf new new";
+        using var files = new OpenSslFiles(["*.orders-nodes.shop.svc"], Script);
+        await using var cluster = await LoopbackCluster.StartAsync(1, hasTls: true, "--tls-auth-clients", "no");
+        var tls = cluster.Settings.Tls! with { Authorities = files["old.crt"] + files["new.crt"] };
+        await GiveAsync(cluster, tls with { Certificate = files[$"{shown}.crt"], Key = files[$"{shown}.key"] });
+
+        await using var gateway = await RunningGateway.StartAsync(cluster, cluster.Settings with { Tls = tls });
+
+        Assert.Equal("+PONG", await Caller.AskAsync(gateway.AnyPort, "PING"));
+    }
+
+    [Fact]
     public async Task Plain_clients_are_served_after_the_certificate_has_expired()
     {
         await using var cluster = await LoopbackCluster.StartAsync(1, hasTls: true, "--tls-auth-clients", "optional");

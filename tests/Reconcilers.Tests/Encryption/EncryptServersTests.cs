@@ -142,6 +142,41 @@ public sealed class EncryptServersTests
         Assert.Equal(all, TlsConfig.Of(new V1ConfigMap { Data = new SortedDictionary<string, string> { [TlsConfig.Key] = all.ToString() } }));
     }
 
+    /// <summary>An earlier release stored such files, and no server started with them.</summary>
+    [Fact]
+    public void A_correction_replaces_stored_files_that_no_server_can_load()
+    {
+        var folded = new ServerCertificate(
+            First.Certificate.Replace('\n', ' '), First.Key, First.Authorities.Replace('\n', ' '), default, default);
+        var given = Given.Cluster(1).WantsTls().Stores(folded).StartsWith(Config(folded, minutesAgo: 60))
+            .Silent("orders-0-0").Silent("orders-0-1");
+
+        var state = TlsState.Of(given.CertificateIs(Secret(First)).Build());
+        var settings = state.NextConfig()!.Settings!;
+        Assert.Equal(First.Id, settings.Certificate);
+        Assert.Equal(First.Authorities, state.Files.RootsOf(settings.Authorities));
+        Assert.Equal(First.Authorities, state.Files.ByName[TlsFiles.AllRootsKey]);
+    }
+
+    [Fact]
+    public void Further_roots_are_read_from_their_own_Secret()
+    {
+        var given = Plain()
+            .Wants(spec => spec with { Tls = spec.Tls! with { CaSecret = new() { Name = "root", Key = "tls.crt" } } });
+        TlsState With(V1Secret? roots) => TlsState.Of(given.Observed(seen => seen with
+        {
+            NamedSecrets = new SortedDictionary<string, V1Secret?>(StringComparer.Ordinal)
+            {
+                [SecretName] = Secret(First.Certificate, First.Key, roots: ""),
+                ["root"] = roots,
+            },
+        }).Build());
+
+        Assert.StartsWith("spec.tls.caSecret: Secret root: it does not exist", With(null).Problem!.Message, StringComparison.Ordinal);
+        Assert.Contains("it has no key tls.crt", With(new()).Problem!.Message, StringComparison.Ordinal);
+        Assert.Equal(First, With(Secret(First.Authorities, key: "", roots: "")).Certificate);
+    }
+
     /// <summary>No server starts in the clear that shall not be so.</summary>
     [Fact]
     public void A_new_cluster_waits_for_its_certificate()

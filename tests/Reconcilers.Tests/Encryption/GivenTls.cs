@@ -50,8 +50,8 @@ static class GivenTls
     public static V1Secret Secret(ServerCertificate certificate) =>
         Secret(certificate.Certificate, certificate.Key, certificate.Authorities);
 
-    public static ServerCertificate Read(V1Secret secret) =>
-        ServerCertificate.Read(secret, ["orders-0-0.orders-nodes.default.svc"], out var problem)
+    public static ServerCertificate Read(V1Secret secret, string name = "orders-0-0.orders-nodes.default.svc") =>
+        ServerCertificate.Read(secret, [name], out var problem)
         ?? throw new InvalidOperationException(problem);
 
     /// <summary>The user's Secret; null where it does not exist.</summary>

@@ -28,6 +28,13 @@ static class Certificates
     public const string OverAThirdLeft = "over-a-third-left";
     public const string UnderAThirdLeft = "under-a-third-left";
 
+    /// <summary>Its root has the name of the first root. Of two such roots, OpenSSL trusts only the earlier.</summary>
+    public const string OfNamesakeRoot = "of-namesake-root";
+
+    /// <summary>These pass every check. No server loads the one, and no handshake succeeds with the other.</summary>
+    public const string Unloadable = "unloadable";
+    public const string Unusable = "unusable";
+
     static readonly DateTimeOffset Start = Clock.SimulatedTime.Start;
     static readonly RSA Key = ComputeKey();
     static readonly string KeyText = Key.ExportPkcs8PrivateKeyPem();
@@ -42,6 +49,9 @@ static class Certificates
         Issue(Expired, root: 1, Start.AddMinutes(-5)),
         Issue(OverAThirdLeft, root: 1, Start.AddDays(34.0 / 66)),
         Issue(UnderAThirdLeft, root: 1, Start.AddDays(32.0 / 68)),
+        Issue(OfNamesakeRoot, root: 1, Start.AddDays(90), rootSerial: 2),
+        Issue(Unloadable, root: 1, Start.AddDays(90)),
+        Issue(Unusable, root: 1, Start.AddDays(90)),
     ];
 
     public static Issued Named(string name) => All.Single(issued => issued.Name == name);
@@ -58,9 +68,17 @@ static class Certificates
     };
 
     public static bool IsTrusted(string certificate, string roots, DateTimeOffset now) =>
-        Array.Find(All, issued => issued.Text == certificate) is { } known && known.Until > now && roots.Contains(known.Root, StringComparison.Ordinal);
+        Array.Find(All, issued => issued.Text == certificate) is { } known
+        && known.Until > now
+        && All.Where(other => other.RootNumber == known.RootNumber && roots.Contains(other.Root, StringComparison.Ordinal))
+            .MinBy(other => roots.IndexOf(other.Root, StringComparison.Ordinal))?.Root == known.Root;
 
-    static Issued Issue(string name, int root, DateTimeOffset until)
+    /// <summary>OpenSSL overlooks a block whose first line goes on.</summary>
+    public static bool CanBeLoaded(string certificate) =>
+        certificate.StartsWith("-----BEGIN CERTIFICATE-----\n", StringComparison.Ordinal)
+        && certificate != Named(Unloadable).Text;
+
+    static Issued Issue(string name, int root, DateTimeOffset until, byte rootSerial = 1)
     {
         var signer = X509SignatureGenerator.CreateForRSA(Key, RSASignaturePadding.Pkcs1);
         var authority = new CertificateRequest($"CN=root {root}", Key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
@@ -70,15 +88,15 @@ static class Certificates
         names.AddDnsName("orders.default.svc");
         var request = new CertificateRequest($"CN={name}", Key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         request.CertificateExtensions.Add(names.Build());
-        using var own = authority.Create(authority.SubjectName, signer, Start.AddYears(-1), Start.AddYears(1), [1]);
+        using var own = authority.Create(authority.SubjectName, signer, Start.AddYears(-1), Start.AddYears(1), [rootSerial]);
         using var issued = request.Create(authority.SubjectName, signer, Start.AddDays(-1), until, Encoding.ASCII.GetBytes(name));
-        return new Issued(name, issued.ExportCertificatePem(), own.ExportCertificatePem(), until);
+        return new Issued(name, issued.ExportCertificatePem(), own.ExportCertificatePem(), root, until);
     }
 
     /// <summary>With the exponent 3 and primes that leave 2 when divided by it, the private exponent needs no search.</summary>
     static RSA ComputeKey()
     {
-        var (p, q) = (PrimeAfter(new BigInteger(15) << 508), PrimeAfter(new BigInteger(12) << 508));
+        var (p, q) = ((new BigInteger(15) << 1020) + 2879, (new BigInteger(12) << 1020) + 1037);
         var d = ((2 * (p - 1) * (q - 1)) + 1) / 3;
         return RSA.Create(new RSAParameters
         {
@@ -92,11 +110,8 @@ static class Certificates
             InverseQ = Bytes(BigInteger.ModPow(q, p - 2, p)),
         });
 
-        static BigInteger PrimeAfter(BigInteger multipleOfSix) =>
-            Enumerable.Range(1, int.MaxValue).Select(step => multipleOfSix + (6 * step) - 1).First(number => BigInteger.ModPow(2, number - 1, number).IsOne);
-
         static byte[] Bytes(BigInteger number) => number.ToByteArray(isUnsigned: true, isBigEndian: true);
     }
 
-    public sealed record Issued(string Name, string Text, string Root, DateTimeOffset Until);
+    public sealed record Issued(string Name, string Text, string Root, int RootNumber, DateTimeOffset Until);
 }

@@ -24,13 +24,18 @@ sealed class ServerTls(ServerProcess server)
     DateTimeOffset Now => server.World.Epoch + server.Now;
 
     /// <summary>Takes up the directives as they are after a change, and reads the files that it names.</summary>
-    /// <returns>False where a file is missing; nothing has changed then.</returns>
+    /// <returns>False where a file is missing or unfit; nothing has changed then.</returns>
     public bool TryConfigure(IReadOnlyList<(string Name, string Value)> changes)
     {
         var port = Number(Directive("tls-port"));
         if (port != 0 && (Own is null || changes.Any(change => change.Name.StartsWith("tls-", StringComparison.Ordinal))))
         {
             if (File("tls-cert-file") is not { } certificate || File("tls-key-file") is not { } key || File("tls-ca-cert-file") is not { } roots)
+            {
+                return false;
+            }
+
+            if (!Certificates.CanBeLoaded(certificate))
             {
                 return false;
             }
@@ -62,7 +67,8 @@ sealed class ServerTls(ServerProcess server)
 
         var shown = own.Certificate!.Certificate;
         var asks = isBus ? "yes" : server.Config.Find("tls-auth-clients");
-        return (caller.Pinned.Contains(shown, StringComparison.Ordinal) || Certificates.IsTrusted(shown, caller.Authorities, Now))
+        return shown != Certificates.Named(Certificates.Unusable).Text
+            && (caller.Pinned.Contains(shown, StringComparison.Ordinal) || Certificates.IsTrusted(shown, caller.Authorities, Now))
             && (asks == "no" || (caller.Certificate is { } theirs ? Certificates.IsTrusted(theirs.Certificate, own.Authorities, Now) : asks == "optional"));
     }
 

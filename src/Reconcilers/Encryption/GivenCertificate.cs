@@ -1,0 +1,64 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Encryption;
+
+/// <summary>The certificate in the Secrets that the spec names.</summary>
+/// <param name="Certificate">Null where there is none, or servers could use it at no time.</param>
+/// <param name="Problem">Why servers cannot use it now.</param>
+public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? Problem)
+{
+    /// <summary>Null without TLS, and while a Secret was not read yet: its first reading starts the next pass.</summary>
+    public static GivenCertificate? Of(ClusterView view)
+    {
+        var (seen, tls) = (view.Observation, view.Spec.Tls);
+        V1Secret? rootsSecret = null;
+        if (ClusterNames.TlsSecret(seen.Cluster) is not { } name
+            || !seen.NamedSecrets.TryGetValue(name, out var secret)
+            || (tls!.CaSecret is not null && !seen.NamedSecrets.TryGetValue(tls.CaSecret.Name, out rootsSecret)))
+        {
+            return null;
+        }
+
+        const string Missing = "it does not exist: create it";
+        if (tls.CaSecret is { } roots && rootsSecret?.Data?.GetValueOrDefault(roots.Key) is not { Length: > 0 })
+        {
+            var lack = rootsSecret is null ? Missing : $"it has no key {roots.Key}: put the roots there";
+            return new(null, Refuse("caSecret", roots.Name, lack));
+        }
+
+        // RequestCertificate tells of a Secret that cert-manager has not written.
+        var field = tls.CertManager is null ? "secretName" : "certManager";
+        if (secret is null)
+        {
+            return new(null, tls.CertManager is null ? Refuse(field, name, Missing) : null);
+        }
+
+        var (read, problem) = view.Lasting.GetOrDerive(
+            nameof(ServerCertificate),
+            (VersionOf(secret), VersionOf(rootsSecret)),
+            () => Read(view, secret, rootsSecret));
+        problem ??= read!.Until <= seen.At
+                ? $"it ended on {read.Until:yyyy-MM-dd HH:mm} UTC, by its own date or an issuer's: renew it"
+            : read.From > seen.At ? $"it is valid only from {read.From:yyyy-MM-dd HH:mm} UTC on"
+            : null;
+        return new(read, problem is null ? null : Refuse(field, name, problem));
+    }
+
+    static (string?, string?) VersionOf(V1Secret? secret) => (secret?.Metadata.Uid, secret?.Metadata.ResourceVersion);
+
+    static Refusal Refuse(string field, string secret, string problem) => new(
+        "BadCertificate", $"spec.tls.{field}: Secret {secret}: {problem}; until then servers get no other certificate");
+
+    static (ServerCertificate? Certificate, string? Problem) Read(ClusterView view, V1Secret secret, V1Secret? roots)
+    {
+        var (key, tls) = (view.Observation.Key, view.Spec.Tls!);
+        var pods = from shard in Enumerable.Range(0, view.Spec.Shards)
+                   from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+                   select ClusterNames.StableHost(key, ClusterNames.Pod(key.Name, shard, ordinal));
+        var service = $"{ClusterNames.ClientService(key.Name)}.{key.Namespace}.svc";
+        var moreRoots = tls.CaSecret is null ? null : Credentials.Read(roots, tls.CaSecret.Key);
+        var asksClients = tls.ClientCertificates != ClientCertificates.None;
+        return (ServerCertificate.Read(secret, [.. pods, service], out var problem, moreRoots, asksClients), problem);
+    }
+}

@@ -1,0 +1,53 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>A certificate and its issuers up to a trusted root, with every signature checked.</summary>
+/// <param name="Links">The certificate first, the root last.</param>
+/// <param name="From">From when on all of them are valid.</param>
+/// <param name="Until">When the first of them ends.</param>
+sealed record CertificateChain(IReadOnlyList<PemCertificate> Links, DateTimeOffset From, DateTimeOffset Until)
+{
+    /// <summary>
+    /// The chains of a certificate, the longest-lived first. There are several where a root was renewed with its key.
+    /// Whether they are valid today is asked in every pass.
+    /// </summary>
+    /// <param name="shown">The certificate, and those that servers send with it.</param>
+    /// <param name="trusted">The roots, among which intermediates may stand.</param>
+    /// <param name="faults">What was wrong with the roots of the right name.</param>
+    public static List<CertificateChain> FindAll(
+        IReadOnlyList<PemCertificate> shown, IReadOnlyList<PemCertificate> trusted, out List<string> faults)
+    {
+        var issuers = shown[0].FindIssuers([.. trusted, .. shown.Skip(1)]);
+        var loaded = issuers.Prepend(shown[0]).Distinct().ToDictionary(link => link, link => link.Load());
+        var chains = new List<CertificateChain>();
+        var leaf = loaded[shown[0]];
+        faults = [];
+
+        // One root at a time: a chain is built only with the first root of a name.
+        foreach (var root in issuers.Where(issuer => issuer.IsRoot && trusted.Contains(issuer)))
+        {
+            using var chain = new X509Chain { ChainPolicy = TrustedRoots.PolicyOf("") };
+            chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
+            chain.ChainPolicy.VerificationTime = leaf.NotAfter.AddSeconds(-1);
+            chain.ChainPolicy.CustomTrustStore.Add(loaded[root]);
+            chain.ChainPolicy.ExtraStore.AddRange(
+                issuers.Where(link => !link.IsRoot || !trusted.Contains(link)).Select(link => loaded[link]).ToArray());
+            var isSound = chain.Build(leaf);
+            var links = chain.ChainElements.Select(element => element.Certificate).ToList();
+            if (isSound)
+            {
+                chains.Add(new CertificateChain(
+                    [.. links.Select(link => loaded.First(known => known.Value.Thumbprint == link.Thumbprint).Key)],
+                    links.Max(link => link.NotBefore.ToUniversalTime()),
+                    links.Min(link => link.NotAfter.ToUniversalTime())));
+            }
+
+            faults.AddRange(chain.ChainStatus.Select(status => status.StatusInformation.Trim()).Except(faults));
+            links.ForEach(link => link.Dispose());
+        }
+
+        loaded.Values.ToList().ForEach(link => link.Dispose());
+        return [.. chains.OrderByDescending(chain => chain.Until)];
+    }
+}

@@ -1,0 +1,77 @@
+using System.Formats.Asn1;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>
+/// What OpenSSL demands of the certificates of a chain besides their signatures, as the images of Redis and Valkey set
+/// it up: TLS 1.3 and security level 2. A server starts with some that break these rules, and then nobody can connect.
+/// </summary>
+static class ChainRules
+{
+    public const string ServerUse = "1.3.6.1.5.5.7.3.1";
+    public const string ClientUse = "1.3.6.1.5.5.7.3.2";
+    public const string AnyUse = "2.5.29.37.0";
+
+    const string Rsa = "1.2.840.113549.1.1.1";
+    const string RsaPss = "1.2.840.113549.1.1.10";
+    const string EllipticCurve = "1.2.840.10045.2.1";
+    const string Ed25519 = "1.3.101.112";
+    const int FewestRsaBits = 2048;
+    const string Kinds = "RSA of at least 2048 bits, ECDSA on P-256, P-384 or P-521, or Ed25519";
+
+    /// <summary>P-256, P-384 and P-521, as they are encoded in a certificate.</summary>
+    static readonly string[] Curves = ["06082A8648CE3D030107", "06052B81040022", "06052B81040023"];
+
+    /// <summary>RSA with MD5 and SHA-1, and ECDSA and DSA with SHA-1.</summary>
+    static readonly string[] WeakSignatures =
+        ["1.2.840.113549.1.1.4", "1.2.840.113549.1.1.5", "1.2.840.10045.4.1", "1.2.840.10040.4.3"];
+
+    /// <summary>What is wrong with the servers' own certificate, and the remedy; null if nothing is.</summary>
+    public static string? FindProblemOfLeaf(PemCertificate leaf)
+    {
+        const X509KeyUsageFlags Signing = X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyAgreement;
+        using var read = leaf.Load();
+        var curve = Convert.ToHexString(read.GetKeyAlgorithmParameters() ?? []);
+        var usage = read.Extensions.OfType<X509KeyUsageExtension>().FirstOrDefault()?.KeyUsages ?? Signing;
+        return read.GetKeyAlgorithm() switch
+        {
+            not (Rsa or RsaPss or EllipticCurve or Ed25519) =>
+                $"its key has the algorithm {read.PublicKey.Oid.FriendlyName ?? read.GetKeyAlgorithm()}, "
+                + $"with which servers finish no handshake: have one issued for {Kinds}",
+            EllipticCurve when !Curves.Contains(curve) =>
+                $"its key is on no named curve with which TLS 1.3 signs: have one issued for {Kinds}",
+            _ when (usage & Signing) == 0 =>
+                "its key may not sign, which Redis nodes do as clients of each other: "
+                + "have one issued with the usage \"digital signature\"",
+            _ => FindProblem(leaf, "it"),
+        };
+    }
+
+    /// <summary>The same for an intermediate or a root.</summary>
+    public static string? FindProblemOfIssuer(PemCertificate issuer) => FindProblem(issuer, $"its issuer {issuer}");
+
+    static string? FindProblem(PemCertificate certificate, string which)
+    {
+        using var read = certificate.Load();
+        if (read.GetKeyAlgorithm() is Rsa or RsaPss && CountRsaBits(read) is < FewestRsaBits and var bits)
+        {
+            return $"{which} has an RSA key of {bits} bits, which OpenSSL refuses as too small: use {Kinds}";
+        }
+
+        // Nobody relies on the signature of a root.
+        if (!certificate.IsRoot && WeakSignatures.Contains(read.SignatureAlgorithm.Value))
+        {
+            return $"{which} is signed with SHA-1 or MD5, which OpenSSL refuses: have it signed with SHA-256";
+        }
+
+        var uses = read.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
+        return uses is null || (uses[ServerUse] is not null && uses[ClientUse] is not null)
+            ? null
+            : $"{which} may not be used by servers and by clients, and Redis nodes are both to each other: "
+                + "have one issued with the usages \"server auth\" and \"client auth\"";
+    }
+
+    static long CountRsaBits(X509Certificate2 certificate) =>
+        new AsnReader(certificate.GetPublicKey(), AsnEncodingRules.BER).ReadSequence().ReadInteger().GetBitLength();
+}

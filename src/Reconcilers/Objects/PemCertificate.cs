@@ -1,0 +1,113 @@
+using System.Formats.Asn1;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>
+/// A certificate with the two names that link it into a chain. A bundle has hundreds, and only the few of one chain are
+/// worth the time and memory that <see cref="Load"/> takes.
+/// </summary>
+/// <param name="Text">As PEM, in one spelling for all files.</param>
+/// <param name="Subject">Whom it names.</param>
+/// <param name="Issuer">Who signed it.</param>
+sealed record PemCertificate(string Text, string Subject, string Issuer)
+{
+    /// <summary>More than any real chain has, with all renewals of its issuers.</summary>
+    const int MostIssuers = 32;
+
+    static readonly Asn1Tag TagZero = new(TagClass.ContextSpecific, 0, isConstructed: true);
+    static readonly ConditionalWeakTable<string, List<PemCertificate>> Known = [];
+
+    public bool IsRoot => IsIssuedBy(this);
+
+    /// <summary>The certificates of a file, without those that cannot be read.</summary>
+    public static IReadOnlyList<PemCertificate> AllOf(string text) =>
+        Known.GetValue(text, file => Read(PemFile.Read(file), out _));
+
+    /// <param name="file">The file.</param>
+    /// <param name="damaged">The number of the first certificate that cannot be read; null if all can.</param>
+    public static List<PemCertificate> Read(PemFile file, out int? damaged)
+    {
+        var certificates = new List<PemCertificate>();
+        damaged = null;
+        foreach (var (index, block) in file.Blocks.Where(block => block.IsCertificate).Index())
+        {
+            try
+            {
+                var reader = new AsnReader(block.Content, AsnEncodingRules.BER);
+                var certificate = Parse(reader.ReadEncodedValue());
+                certificates.AddRange(IsRejected(reader) ? [] : [certificate]);
+            }
+            catch (Exception e) when (e is AsnContentException or CryptographicException)
+            {
+                damaged ??= index + 1;
+            }
+        }
+
+        return certificates;
+    }
+
+    public static string Join(IEnumerable<PemCertificate> certificates) =>
+        string.Join('\n', certificates.Select(certificate => certificate.Text).Distinct());
+
+    /// <summary>Whether the other has the name of this one's issuer. No signature is checked.</summary>
+    public bool IsIssuedBy(PemCertificate other) => Issuer.Equals(other.Subject, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The candidates that can be in this certificate's chain by their names, the nearest first.</summary>
+    public List<PemCertificate> FindIssuers(IReadOnlyList<PemCertificate> candidates)
+    {
+        var found = new List<PemCertificate>();
+        for (var next = -1; next < found.Count; next++)
+        {
+            var issuers = candidates.Where((next < 0 ? this : found[next]).IsIssuedBy).Except(found);
+            found.AddRange([.. issuers.Take(MostIssuers - found.Count)]);
+        }
+
+        return found;
+    }
+
+    /// <exception cref="CryptographicException">It is damaged.</exception>
+    public X509Certificate2 Load() => X509Certificate2.CreateFromPem(Text);
+
+    public override string ToString() => Quote(Subject);
+
+    /// <summary>A name for a message.</summary>
+    public static string Quote(string name) =>
+        $"\"{string.Concat(name.Where(letter => !char.IsControl(letter)).Take(100))}\"";
+
+    static PemCertificate Parse(ReadOnlyMemory<byte> encoded)
+    {
+        var fields = new AsnReader(encoded, AsnEncodingRules.BER).ReadSequence().ReadSequence();
+        if (fields.PeekTag() == TagZero)
+        {
+            fields.ReadEncodedValue(); // version
+        }
+
+        fields.ReadEncodedValue(); // serial number
+        fields.ReadEncodedValue(); // signature algorithm
+        var issuer = new X500DistinguishedName(fields.ReadEncodedValue().Span);
+        fields.ReadEncodedValue(); // validity
+        var subject = new X500DistinguishedName(fields.ReadEncodedValue().Span);
+        return new(PemEncoding.WriteString("CERTIFICATE", encoded.Span), subject.Name, issuer.Name);
+    }
+
+    /// <summary>Whether the notes that follow a TRUSTED CERTIFICATE say that it must not be trusted for TLS.</summary>
+    static bool IsRejected(AsnReader rest)
+    {
+        for (var notes = rest.HasData ? rest.ReadSequence() : rest; notes.HasData; notes.ReadEncodedValue())
+        {
+            for (var uses = notes.PeekTag() == TagZero ? notes.Clone().ReadSequence(TagZero) : null;
+                uses is { HasData: true };)
+            {
+                if (uses.ReadObjectIdentifier() is ChainRules.ServerUse or ChainRules.ClientUse or ChainRules.AnyUse)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+}
