@@ -10,6 +10,13 @@ public static class RedisClusterValidation
     /// <param name="errors">Every field at fault; empty if there is none.</param>
     public static bool TryValidate(RedisCluster resource, out IReadOnlyList<FieldError> errors)
     {
+        // First and alone, as the other checks would take long and find much in so much.
+        errors = [.. RepeatedSize.Check(resource.Spec)];
+        if (errors.Count > 0)
+        {
+            return false;
+        }
+
         errors =
         [
             // zero shards have a rule of their own, with a better remedy

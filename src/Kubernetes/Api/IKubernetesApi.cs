@@ -34,6 +34,14 @@ public interface IKubernetesApi
     IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(string? ns, WatchOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>;
 
+    /// <summary>
+    /// The same for a caller that keeps only a part of each object. A watch holds on to its last event, so over HTTP the
+    /// part is taken at once; other watches leave that to the caller.
+    /// </summary>
+    IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(
+        string? ns, WatchOptions options, Func<T, T> keep, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> => WatchAsync<T>(ns, options, cancellationToken);
+
     Task<T> CreateAsync<T>(T obj, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>;
 

@@ -30,7 +30,7 @@ public sealed record InformerOptions<T>
 
     public string? FieldSelector { get; init; }
 
-    /// <summary>Removes unneeded fields before an object is kept, to save memory.</summary>
+    /// <summary>Removes unneeded fields before an object is kept, to save memory. It may run twice.</summary>
     public Func<T, T>? Transform { get; init; }
 
     /// <summary>The resource that a transformed object belongs to; null for none.</summary>
@@ -172,7 +172,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
                     answers = true;
                 }
 
-                await foreach (var change in api.WatchAsync<T>(options.Namespace, watch, cancellationToken))
+                await foreach (var change in api.WatchAsync<T>(options.Namespace, watch, Trim, cancellationToken))
                 {
                     events++;
                     _trouble = null;

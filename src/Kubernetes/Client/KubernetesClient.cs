@@ -24,6 +24,13 @@ public sealed class KubernetesClient(
     readonly ILogger _logger = logger ?? NullLogger<KubernetesClient>.Instance;
     readonly ResiliencePipeline _retry = RequestRetry.Create(time);
     readonly SemaphoreSlim _inFlight = new(MaxRequestsInFlight);
+    readonly SemaphoreSlim _largeEvents = new(2);
+
+    /// <summary>
+    /// A resource can name hundreds of Secrets of a megabyte. Only few are read at a time, so that they fill neither the
+    /// memory nor the queue of all other requests. Namespaces mostly have turns of their own.
+    /// </summary>
+    readonly SemaphoreSlim[] _secretLists = [.. Enumerable.Range(0, 8).Select(_ => new SemaphoreSlim(2))];
 
     /// <summary>Whether the server only checks patches and stores nothing. No other write is sent then.</summary>
     public bool IsDryRun { get; init; }
@@ -52,6 +59,10 @@ public sealed class KubernetesClient(
         where T : class, IKubernetesObject<T>
     {
         var call = new Call(HttpMethod.Get, RequestUri.List<T>(ns, options), Repeatable: true);
+        var turns = typeof(T) == typeof(V1Secret)
+            ? _secretLists[(uint)(ns ?? "").GetHashCode(StringComparison.Ordinal) % _secretLists.Length]
+            : null;
+        await (turns?.WaitAsync(cancellationToken) ?? Task.CompletedTask);
         try
         {
             return await SendAsync(call, ReadPageAsync, cancellationToken);
@@ -59,6 +70,10 @@ public sealed class KubernetesClient(
         catch (JsonException exception)
         {
             throw Unreadable(call, exception);
+        }
+        finally
+        {
+            turns?.Release();
         }
 
         async Task<KubernetesList<T>> ReadPageAsync(HttpContent content, Action onProgress, CancellationToken ended)
@@ -68,7 +83,12 @@ public sealed class KubernetesClient(
         }
     }
 
-    public async IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(string? ns, WatchOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(
+        string? ns, WatchOptions options, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> => WatchAsync<T>(ns, options, keep: item => item, cancellationToken);
+
+    public async IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(
+        string? ns, WatchOptions options, Func<T, T> keep, [EnumeratorCancellation] CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
         var call = new Call(HttpMethod.Get, RequestUri.Watch<T>(ns, options), Repeatable: false);
@@ -79,7 +99,8 @@ public sealed class KubernetesClient(
         using var overdue = new CancellationTokenSource(options.Timeout + RequestTimeout, time);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, overdue.Token);
         await using var stream = await response.Content.ReadAsStreamAsync(ended.Token);
-        await using var events = WatchReader.ReadAsync<T>(stream, _logger, ended.Token).GetAsyncEnumerator(ended.Token);
+        await using var events = WatchReader.ReadAsync(stream, keep, _largeEvents, _logger, ended.Token)
+            .GetAsyncEnumerator(ended.Token);
         while (await MoveNextAsync(events, call, cancellationToken))
         {
             yield return events.Current;
@@ -176,6 +197,8 @@ public sealed class KubernetesClient(
     {
         _transport.Dispose();
         _inFlight.Dispose();
+        _largeEvents.Dispose();
+        Array.ForEach(_secretLists, turns => turns.Dispose());
     }
 
     async Task<TAnswer> ReadOneAsync<TAnswer>(Call call, JsonTypeInfo<TAnswer> type, CancellationToken cancellationToken)

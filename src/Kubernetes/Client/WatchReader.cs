@@ -8,10 +8,22 @@ namespace Slotwise.Kubernetes.Client;
 /// <summary>Reads the events of a watch: one JSON object a line, cut into pieces wherever the network likes.</summary>
 static partial class WatchReader
 {
-    public static async IAsyncEnumerable<WatchEvent<T>> ReadAsync<T>(Stream stream, ILogger logger, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>A watch that has this much of an event waits for its turn before it reads on.</summary>
+    const int LargeEvent = 32 << 10;
+
+    /// <param name="stream">The body of the answer.</param>
+    /// <param name="keep">Takes the part of an object that is needed.</param>
+    /// <param name="turns">Shared by all watches: hundreds get a large event at once when a namespace is deleted.</param>
+    public static async IAsyncEnumerable<WatchEvent<T>> ReadAsync<T>(
+        Stream stream,
+        Func<T, T> keep,
+        SemaphoreSlim turns,
+        ILogger logger,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
         var pipe = PipeReader.Create(stream);
+        var hasTurn = false;
         try
         {
             while (true)
@@ -20,22 +32,41 @@ static partial class WatchReader
                 var buffer = result.Buffer;
                 while (TryTakeLine(ref buffer, result.IsCompleted, out var line))
                 {
-                    if (ReadEvent<T>(line, logger) is { } change)
+                    var change = ReadEvent(line, keep, logger);
+                    EndTurn();
+                    if (change is not null)
                     {
                         yield return change;
                     }
                 }
 
+                var isLarge = buffer.Length > LargeEvent;
                 pipe.AdvanceTo(buffer.Start, buffer.End);
                 if (result.IsCompleted)
                 {
                     yield break;
                 }
+
+                if (isLarge && !hasTurn)
+                {
+                    await turns.WaitAsync(cancellationToken);
+                    hasTurn = true;
+                }
             }
         }
         finally
         {
+            EndTurn();
             await pipe.CompleteAsync();
+        }
+
+        void EndTurn()
+        {
+            if (hasTurn)
+            {
+                hasTurn = false;
+                turns.Release();
+            }
         }
     }
 
@@ -59,7 +90,7 @@ static partial class WatchReader
         return true;
     }
 
-    static WatchEvent<T>? ReadEvent<T>(ReadOnlySequence<byte> line, ILogger logger)
+    static WatchEvent<T>? ReadEvent<T>(ReadOnlySequence<byte> line, Func<T, T> keep, ILogger logger)
         where T : class, IKubernetesObject<T>
     {
         if (line.IsEmpty || (line.Length == 1 && line.FirstSpan[0] == (byte)'\r'))
@@ -78,11 +109,11 @@ static partial class WatchReader
         switch (type)
         {
             case "ADDED":
-                return ReadChange<T>(WatchEventType.Added, ref reader);
+                return ReadChange(WatchEventType.Added, keep, ref reader);
             case "MODIFIED":
-                return ReadChange<T>(WatchEventType.Modified, ref reader);
+                return ReadChange(WatchEventType.Modified, keep, ref reader);
             case "DELETED":
-                return ReadChange<T>(WatchEventType.Deleted, ref reader);
+                return ReadChange(WatchEventType.Deleted, keep, ref reader);
             case "BOOKMARK":
                 var mark = JsonSerializer.Deserialize(ref reader, KubernetesJson.Default.V1ConfigMap); // any kind will do to read metadata
                 return new WatchEvent<T>(WatchEventType.Bookmark, null, mark?.Metadata.ResourceVersion ?? "");
@@ -94,11 +125,11 @@ static partial class WatchReader
         }
     }
 
-    static WatchEvent<T> ReadChange<T>(WatchEventType type, ref Utf8JsonReader reader)
+    static WatchEvent<T> ReadChange<T>(WatchEventType type, Func<T, T> keep, ref Utf8JsonReader reader)
         where T : class, IKubernetesObject<T>
     {
         var changed = JsonSerializer.Deserialize(ref reader, T.JsonTypeInfo) ?? throw new JsonException("a watch event has no object");
-        return new WatchEvent<T>(type, changed, changed.Metadata.ResourceVersion ?? "");
+        return new WatchEvent<T>(type, keep(changed), changed.Metadata.ResourceVersion ?? "");
     }
 
     static bool MoveTo(ReadOnlySpan<byte> field, ref Utf8JsonReader reader)

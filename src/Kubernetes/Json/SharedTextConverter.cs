@@ -6,15 +6,33 @@ namespace Slotwise.Kubernetes.Json;
 /// </summary>
 sealed class SharedTextConverter : JsonConverter<string>
 {
+    const int Slots = 4096;
+    const int LongestKept = 128;
+
     /// <summary>By hash. A text replaces another of the same slot, so this needs no lock and does not grow.</summary>
-    readonly string?[] _recent = new string?[4096];
+    readonly string?[] _recent = new string?[Slots];
+
+    /// <summary>The same for long texts, which are known only for as long as an object has them.</summary>
+    readonly WeakReference<string>?[] _recentLong = new WeakReference<string>?[Slots];
 
     public override string Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         var text = reader.GetString()!;
-        var slot = (uint)text.GetHashCode(StringComparison.Ordinal) % _recent.Length;
-        var known = _recent[slot];
-        return known == text ? known : _recent[slot] = text;
+        var slot = (uint)text.GetHashCode(StringComparison.Ordinal) % Slots;
+        if (text.Length <= LongestKept)
+        {
+            var known = _recent[slot];
+            return known == text ? known : _recent[slot] = text;
+        }
+
+        var reference = _recentLong[slot] ??= new WeakReference<string>(text);
+        if (reference.TryGetTarget(out var alive) && alive == text)
+        {
+            return alive;
+        }
+
+        reference.SetTarget(text);
+        return text;
     }
 
     public override string ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

@@ -38,7 +38,7 @@ static class LiveCaches
             Claims = await claims,
             NetworkPolicies = await policies,
             DisruptionBudgets = await budgets,
-            NamedSecrets = await named,
+            NamedSecrets = ClusterCaches.SecretsIn(await named),
             Certificates = await certificates,
             Gateways = await gateways,
             GatewayPods = _ => gatewayPods,

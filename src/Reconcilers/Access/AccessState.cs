@@ -191,11 +191,13 @@ public sealed class AccessState
         }
 
         var password = secret?.Data?.GetValueOrDefault(source.Key);
-        string[] words = [.. ClientUsers.LoginWords(password ?? [])];
+        var isTooLong = password?.Length > Credentials.LongestPassword;
+        string[] words = isTooLong ? [] : [.. ClientUsers.LoginWords(password ?? [])];
         if (words.Length == 0)
         {
             var problem = secret is null ? $"there is no Secret {source.Name} in this namespace"
                 : password is null ? $"Secret {source.Name} has no key {source.Key}"
+                : isTooLong ? $"key {source.Key} of Secret {source.Name} has over 16 KiB, more than a login may have"
                 : $"key {source.Key} of Secret {source.Name} is empty";
             _problems.Add(new Refusal(
                 "PasswordMissing",

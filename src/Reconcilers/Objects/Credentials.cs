@@ -20,6 +20,9 @@ public static class Credentials
     public const string ReplicationPasswordKey = "replication-password";
     public const string AclFileKey = "users.acl";
 
+    /// <summary>Servers end the connection of a client that sends a longer word before it has logged in.</summary>
+    public const int LongestPassword = 16 << 10;
+
     /// <summary>The key of the Secret with the generated password of clients.</summary>
     public const string ClientPasswordKey = "password";
 

@@ -1,3 +1,5 @@
+using Slotwise.Kubernetes.Apply;
+
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
@@ -38,19 +40,44 @@ static class PodTemplateMerge
 
     static void Merge(JsonArray own, JsonArray added)
     {
+        // Comparing each element with all others would take minutes for the longest lists.
+        var marked = new SortedDictionary<string, SortedSet<int>>(StringComparer.Ordinal);
+        for (var index = 0; index < own.Count; index++)
+        {
+            Mark(index);
+        }
+
         foreach (var element in added)
         {
-            var same = own.FirstOrDefault(candidate => IsSame(candidate, element));
-            if (same is JsonObject fields && element is JsonObject more)
-            {
-                Merge(fields, more);
-            }
-            else if (same is null)
+            var candidates = MarksOf(element).SelectMany(mark => marked.GetValueOrDefault(mark) ?? []).Order();
+            var same = candidates.FirstOrDefault(index => IsSame(own[index], element), -1);
+            if (same < 0)
             {
                 own.Add(element?.DeepClone());
+                Mark(own.Count - 1);
+            }
+            else if (own[same] is JsonObject fields && element is JsonObject more)
+            {
+                Merge(fields, more);
+                Mark(same);
+            }
+        }
+
+        void Mark(int index)
+        {
+            foreach (var mark in MarksOf(own[index]))
+            {
+                marked.TryAdd(mark, []);
+                marked[mark].Add(index);
             }
         }
     }
+
+    /// <summary>Two elements that are the same have one of these in common.</summary>
+    static IEnumerable<string> MarksOf(JsonNode? element) => ElementKeys
+        .Where(key => Has(element, key))
+        .Select(key => $"{key} {element![key]}")
+        .DefaultIfEmpty(element is null || ElementKeys.Any(key => Has(element, key)) ? "" : ContentHash.Of(element));
 
     static bool IsSame(JsonNode? one, JsonNode? other)
     {

@@ -1,3 +1,4 @@
+using Slotwise.Entities.Validation;
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Configuration;
@@ -215,6 +216,12 @@ public static class EnsureObjects
         if (view.Observation.Pods.FirstOrDefault(pod => pod.Shard == shard) is { } orphan)
         {
             waits.Add(new Wait("Adopting", $"{orphan.Name} belongs to no StatefulSet yet", Slow));
+        }
+
+        // The others follow in the passes that these start.
+        if (steps.Count(step => step is ApplyObject<V1StatefulSet>) >= RepeatedSize.StatefulSetsAtOnce(view.Spec))
+        {
+            return;
         }
 
         var cluster = view.Observation.Cluster;

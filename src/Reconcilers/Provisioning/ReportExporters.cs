@@ -21,7 +21,7 @@ public static class ReportExporters
             from shard in RollState.Of(view).Shards
             from pod in shard.Pods
             where shard.IsCurrent(pod) && pod is { IsTerminating: false, Exporter: not null }
-            let problem = Explain(ExporterSidecar.Of(shard.Template)!, pod.Name, pod.Exporter!)
+            let problem = Explain(ExporterSidecar.Of(shard.Pattern)!, pod.Name, pod.Exporter!)
             where problem is not null
             select new Refusal("ExporterFailing", $"{problem}, or set spec.metrics.enabled to false{Warn(pod)}");
         return RuleResult.Of([.. refusals]);

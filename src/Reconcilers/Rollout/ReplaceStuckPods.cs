@@ -1,3 +1,4 @@
+using Slotwise.Entities.Validation;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
@@ -53,6 +54,7 @@ public static class ReplaceStuckPods
 
         var stranded = lacksMemory ? [] : roll.Shards.SelectMany(shard => ReplaceStranded(view, shard));
         var steps = InTurn(view, stuck, isTrying).SelectMany(shard => PlanShard(view, shard));
+        steps = stuck.Count == 0 ? steps : steps.Take(RepeatedSize.StatefulSetsAtOnce(view.Spec));
         return new RuleResult([.. steps, .. stranded], [], refusals);
     }
 
@@ -92,7 +94,7 @@ public static class ReplaceStuckPods
         pod is { IsRunning: true, IsLoading: false, IsAtGate: false }
         && (NeverHadSlots(shard) || view.IsFormed)
         && ServiceMesh.Of(view.Observation.Cluster, pod.Pod) is { } mesh
-        && mesh.IsKeptOutBy(view.Observation.Cluster, shard.Template.Metadata!);
+        && mesh.IsKeptOutBy(view.Observation.Cluster, shard.Pattern.Metadata!);
 
     /// <summary>Whether no server of the shard was ever noted, as any is that has slots.</summary>
     static bool NeverHadSlots(ShardRoll shard) => MemberNote.ReadAll(shard.Set).Count == 0;

@@ -50,41 +50,49 @@ public sealed class RollState
     {
         var cluster = view.Observation.Cluster;
         var live = set.Spec!.Template;
-        var template = live;
+        var (pattern, template) = (live, new Lazy<V1PodTemplateSpec>(live));
         var isCurrent = true;
         if (InvalidSpec.Of(view).Count == 0)
         {
             // Taking the annotation off asks for no other restart, so the template keeps its last value.
             var restart = RestartOf(cluster.Metadata) ?? RestartOf(live.Metadata);
             var extras = Extras(view, restart);
-            (template, var former) = view.Lasting.GetOrDerive(
-                $"{nameof(PodTemplates)} {set.Metadata.Name}",
+            var former = view.Lasting.GetOrDerive(
+                $"{nameof(PodTemplates.FirstReleaseStampFor)} {PlaceOf(view, extras)}",
                 extras,
-                () => (PodTemplates.Build(cluster, shard, extras), PodTemplates.FirstReleaseStampFor(cluster, extras)));
-            stamps.Learn(former, PodTemplates.StampOf(template.Metadata)!);
-            template = WithScripts(view, stamps, shard, extras, template);
-            isCurrent = stamps.Of(live.Metadata) == stamps.Of(template.Metadata) && !SeenTemplate.IsChanged(view, set);
+                () => PodTemplates.FirstReleaseStampFor(cluster, extras));
+            stamps.Learn(former, PodTemplates.StampOf(PatternOf(view, extras).Metadata)!);
+            var chosen = WithScripts(view, stamps, extras);
+            pattern = PatternOf(view, chosen);
+            template = shard == 0 ? new(pattern) : new(() => PodTemplates.Build(cluster, shard, chosen));
+            isCurrent = stamps.Of(live.Metadata) == stamps.Of(pattern.Metadata) && !SeenTemplate.IsChanged(view, set);
         }
 
         var wanted = view.Spec.NodesPerShard;
         var pods = view.Observation.Pods.Where(pod => pod.Shard == shard && pod.Ordinal < wanted).ToList();
         var lacksPods = pods.Count < Math.Min(wanted, set.Spec.Replicas ?? 1);
-        return new ShardRoll(shard, set, stamps, template, isCurrent, pods, lacksPods);
+        return new ShardRoll(shard, set, stamps, pattern, template, isCurrent, pods, lacksPods);
     }
 
-    /// <summary>The template with the scripts that its pods are to run.</summary>
-    static V1PodTemplateSpec WithScripts(
-        ClusterView view, TemplateStamps stamps, int shard, TemplateExtras extras, V1PodTemplateSpec plain)
+    /// <summary>The template of the first shard, which stands for all wherever their labels do not matter.</summary>
+    static V1PodTemplateSpec PatternOf(ClusterView view, TemplateExtras extras) => view.Lasting.GetOrDerive(
+        $"{nameof(PatternOf)} {PlaceOf(view, extras)}",
+        extras,
+        () => PodTemplates.Build(view.Observation.Cluster, 0, extras));
+
+    /// <summary>Tells apart the results that one pass may need side by side.</summary>
+    static string PlaceOf(ClusterView view, TemplateExtras extras) =>
+        (extras.ScriptSet == 0 ? "first " : "later ")
+        + (extras.Restart == RestartOf(view.Observation.Cluster.Metadata) ? "" : extras.Restart);
+
+    /// <summary>The extras with the scripts that pods are to run.</summary>
+    static TemplateExtras WithScripts(ClusterView view, TemplateStamps stamps, TemplateExtras extras)
     {
         var scripts = ScriptState.Of(view);
-        var stamp = PodTemplates.StampOf(plain.Metadata)!;
+        var stamp = PodTemplates.StampOf(PatternOf(view, extras).Metadata)!;
         var number = scripts.Choose(number =>
             scripts.PodsAndTemplates.Any(made => stamps.Of(made) == PodTemplates.WithScriptSet(stamp, number)));
-        var chosen = extras with { ScriptSet = number };
-        return number == 0 ? plain : view.Lasting.GetOrDerive(
-            string.Create(CultureInfo.InvariantCulture, $"{nameof(WithScripts)} {shard}"),
-            chosen,
-            () => PodTemplates.Build(view.Observation.Cluster, shard, chosen));
+        return extras with { ScriptSet = number };
     }
 
     /// <summary>Whether a pod of the template with this stamp works. Others will, too.</summary>
@@ -111,7 +119,7 @@ public sealed class RollState
     {
         var cluster = _view.Observation.Cluster;
         var extras = Extras(_view, RestartOf(cluster.Metadata));
-        var wanted = WithScripts(_view, Stamps, shard, extras, PodTemplates.Build(cluster, shard, extras));
+        var wanted = PodTemplates.Build(cluster, shard, WithScripts(_view, Stamps, extras));
         if (IsProven(PodTemplates.StampOf(wanted.Metadata)))
         {
             return wanted;
@@ -127,7 +135,7 @@ public sealed class RollState
         }
 
         // A template made from the spec is complete. A live one has lost whatever the models do not know.
-        return PodTemplates.ForShard(proven.IsTemplateCurrent ? proven.Template : proven.Set.Spec!.Template, shard);
+        return PodTemplates.ForShard(proven.IsTemplateCurrent ? proven.Pattern : proven.Set.Spec!.Template, shard);
     }
 
     static TemplateExtras Extras(ClusterView view, string? restart) =>

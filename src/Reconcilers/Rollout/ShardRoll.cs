@@ -10,7 +10,8 @@ namespace Slotwise.Reconcilers.Rollout;
 /// <param name="Shard">The index of the shard.</param>
 /// <param name="Set">Its StatefulSet.</param>
 /// <param name="Stamps">Compares the templates of pods and StatefulSets.</param>
-/// <param name="Template">The pod template that the spec asks for.</param>
+/// <param name="Pattern">The wanted template, except for the shard that its labels name. All shards share it.</param>
+/// <param name="Own">The wanted template itself. A large one is costly, so it is built only for a step.</param>
 /// <param name="IsTemplateCurrent">Whether the StatefulSet has that template.</param>
 /// <param name="Pods">The pods that exist, without those above <c>replicasPerShard</c>, by ordinal.</param>
 /// <param name="LacksPods">Whether one of its pods does not exist.</param>
@@ -18,13 +19,17 @@ public sealed record ShardRoll(
     int Shard,
     V1StatefulSet Set,
     TemplateStamps Stamps,
-    V1PodTemplateSpec Template,
+    V1PodTemplateSpec Pattern,
+    Lazy<V1PodTemplateSpec> Own,
     bool IsTemplateCurrent,
     IReadOnlyList<PodObservation> Pods,
     bool LacksPods)
 {
+    /// <summary>The pod template that the spec asks for.</summary>
+    public V1PodTemplateSpec Template => Own.Value;
+
     /// <summary>The stamp of the template that the spec asks for.</summary>
-    public string? Stamp { get; } = Stamps.Of(Template.Metadata);
+    public string? Stamp { get; } = Stamps.Of(Pattern.Metadata);
 
     /// <summary>The stamp of the template that the StatefulSet has.</summary>
     public string? LiveStamp => Stamps.Of(Set.Spec?.Template.Metadata);
@@ -54,7 +59,7 @@ public sealed record ShardRoll(
     /// <summary>Why its pods are replaced, for people.</summary>
     public string Reason => IsTemplateCurrent
         ? Set.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.UpdateAnnotation) ?? RollReason.Unknown
-        : RollReason.Describe(Set.Spec!.Template, Template);
+        : RollReason.Describe(Set.Spec!.Template, Pattern);
 }
 
 /// <summary>Why pods are replaced, in a few words for people.</summary>

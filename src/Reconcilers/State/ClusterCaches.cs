@@ -27,7 +27,8 @@ public sealed record ClusterCaches
 
     public required IObjectCache<V1Node> Hosts { get; init; }
 
-    public required INamedObjects<V1Secret> NamedSecrets { get; init; }
+    /// <summary>The Secrets that a resource names, as far as they were read; null for one that does not exist.</summary>
+    public required Func<RedisCluster, IReadOnlyDictionary<string, V1Secret?>> NamedSecrets { get; init; }
 
     public required INamedObjects<V1Certificate> Certificates { get; init; }
 
@@ -66,6 +67,10 @@ public sealed record ClusterCaches
     public static IEnumerable<NamespacedName> GatewaysOf(RedisCluster cluster) => cluster.Spec.IsExposed
         ? [new(cluster.Metadata.NamespaceProperty!, ClusterNames.Gateway(cluster.Metadata.Name!))]
         : [];
+
+    /// <summary>The <see cref="NamedSecrets"/> of a cache that holds them whole.</summary>
+    public static Func<RedisCluster, IReadOnlyDictionary<string, V1Secret?>> SecretsIn(INamedObjects<V1Secret> cache) =>
+        cluster => ClusterObserver.ReadNamed(cache, SecretsNamedBy(cluster));
 
     /// <summary>The cluster of the pod with this uid; null if there is no such pod.</summary>
     public NamespacedName? FindClusterOf(string podUid) =>

@@ -31,7 +31,7 @@ public sealed class ClusterInformers
         _attachments.Add(controller => controller.WatchRelated(hosts, FindClustersOn));
 
         Action<RedisCluster?, RedisCluster?>? followNames = null;
-        var secrets = AddNamed<V1Secret>(ClusterCaches.SecretsNamedBy);
+        var secrets = AddNamed(NamedSecretValues.InformersOf, NamedSecretValues.OptionsOf);
         var certificates = AddNamed<V1Certificate>(ClusterCaches.CertificatesOf);
         var gateways = AddNamed<V1Deployment>(ClusterCaches.GatewaysOf);
         var gatewayPods = AddNamed<V1Pod>(
@@ -60,7 +60,7 @@ public sealed class ClusterInformers
             StatefulSets = AddOwned<V1StatefulSet>(Trim, IsReport),
             Claims = AddOwned<V1PersistentVolumeClaim>(),
             Hosts = hosts,
-            NamedSecrets = secrets,
+            NamedSecrets = cluster => NamedSecretValues.Read(secrets, cluster),
             Certificates = certificates,
             Gateways = gateways,
             GatewayPods = gatewayPods.List,

@@ -67,7 +67,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             Doors = doors,
             Published = published,
             Gateway = Gateways.Observe(cluster, published),
-            NamedSecrets = ReadNamed(caches.NamedSecrets, ClusterCaches.SecretsNamedBy(cluster)),
+            NamedSecrets = caches.NamedSecrets(cluster),
             Certificates = ReadNamed(caches.Certificates, ClusterCaches.CertificatesOf(cluster)),
         };
 
@@ -84,7 +84,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         };
     }
 
-    static SortedDictionary<string, T?> ReadNamed<T>(INamedObjects<T> cache, IEnumerable<NamespacedName> names)
+    internal static SortedDictionary<string, T?> ReadNamed<T>(INamedObjects<T> cache, IEnumerable<NamespacedName> names)
         where T : class, IKubernetesObject<T>
     {
         var read = new SortedDictionary<string, T?>(StringComparer.Ordinal);

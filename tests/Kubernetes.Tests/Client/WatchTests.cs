@@ -50,6 +50,21 @@ public sealed class WatchTests
     }
 
     [Fact]
+    public async Task Many_watches_take_turns_with_large_events_and_keep_only_a_part()
+    {
+        await using var server = await ApiServer.StartAsync();
+        var large = Answers.Event("ADDED", Answers.ConfigMap("a", "11", new string('x', 300_000)));
+        server.Answer = context => context.SendAsync(large + large);
+        using var client = server.CreateClient();
+
+        var watches = await Task.WhenAll(Enumerable.Range(0, 10).Select(async _ => await client
+            .WatchAsync<V1ConfigMap>("shop", From10, map => map with { Data = null }, CancellationToken.None)
+            .ToListAsync()));
+
+        Assert.All(watches, events => Assert.Equal([null, null], events.Select(change => change.Object!.Data)));
+    }
+
+    [Fact]
     public async Task The_type_may_stand_behind_the_object_and_the_last_line_needs_no_end()
     {
         await using var server = await ApiServer.StartAsync();

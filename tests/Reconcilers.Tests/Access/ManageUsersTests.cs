@@ -54,6 +54,7 @@ public sealed class ManageUsersTests
         { "the Secret is missing", Protected(One).SecretHolds(null), "refuses: PasswordMissing" },
         { "the Secret has another key", Protected(One).SecretHolds("one", key: "pass"), "refuses: PasswordMissing" },
         { "the password is empty", Protected(One).SecretHolds("\n"), "refuses: PasswordMissing" },
+        { "the password is too long for a login", Protected(One).SecretHolds(new string('x', 16385)), "refuses: PasswordMissing" },
         { "a new user is noted first", Given.Cluster(3).HasUsers(ClientUsers.Open).Wants(App).SecretHolds("one") },
         { "a new user was noted", Given.Cluster(3).HasUsers(WithNewApp).Wants(App).SecretHolds("one"), SetApp },
         { "a user has other rules than before", WithApp("~* +@write").Wants(App).SecretHolds("one"), SetApp },

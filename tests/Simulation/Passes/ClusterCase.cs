@@ -61,7 +61,7 @@ sealed partial class ClusterCase
             Hosts = Kubernetes.Caches.Nodes,
             Certificates = new LiveCache<V1Certificate>(Kubernetes.Store),
             Gateways = new LiveCache<V1Deployment>(Kubernetes.Store),
-            NamedSecrets = Kubernetes.Caches.Secrets,
+            NamedSecrets = ClusterCaches.SecretsIn(Kubernetes.Caches.Secrets),
         };
         Kubernetes.Caches.Pods.AddHandler(Caches.EndedPods.OnPodChanged);
         WatchedSince = Simulator.Time.GetUtcNow().AddHours(-1);

@@ -1,0 +1,75 @@
+using Slotwise.Kubernetes.Cache;
+
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>
+/// Follows only those values of a user's Secret that a resource names. A resource can name hundreds of Secrets, and
+/// each may hold a megabyte of other things.
+/// </summary>
+/// <remarks>
+/// An informer is known as <c>SECRET/KEY,KEY</c>, so a resource that names another key reads the Secret anew. The key
+/// of a password is marked, as no more of it is kept than shows that it is too long.
+/// </remarks>
+public static class NamedSecretValues
+{
+    const char PasswordMark = '?';
+
+    static readonly string[] CertificateKeys =
+        [ServerCertificate.CertificateKey, ServerCertificate.PrivateKey, ServerCertificate.AuthoritiesKey];
+
+    /// <summary>The names of a resource's informers, one for each Secret.</summary>
+    public static IEnumerable<NamespacedName> InformersOf(RedisCluster cluster)
+    {
+        var (spec, certificate) = (cluster.Spec, ClusterNames.TlsSecret(cluster));
+        var passwords = spec.Users.SelectMany(user => user.PasswordSecrets)
+            .Concat(spec.Auth?.PasswordSecret is { } password ? [password] : []);
+        var keys = passwords.Select(source => (source.Name, Key: PasswordMark + source.Key))
+            .Concat(certificate is null ? [] : CertificateKeys.Select(key => (Name: certificate, Key: key)))
+            .Concat(spec.Tls?.CaSecret is { } roots ? [(roots.Name, roots.Key)] : [])
+            .ToLookup(source => source.Name, source => source.Key);
+        return from secret in ClusterCaches.SecretsNamedBy(cluster)
+               let sorted = keys[secret.Name].Distinct().Order(StringComparer.Ordinal)
+               select secret with { Name = $"{secret.Name}/{string.Join(',', sorted)}" };
+    }
+
+    public static InformerOptions<V1Secret> OptionsOf(NamespacedName informer) => new()
+    {
+        Namespace = informer.Namespace,
+        FieldSelector = $"metadata.name={SecretOf(informer)}",
+        Transform = secret => Trim(secret, informer.Name[(informer.Name.LastIndexOf('/') + 1)..].Split(',')),
+    };
+
+    /// <summary>The Secrets of a resource that have been read, by name; null for one that does not exist.</summary>
+    public static SortedDictionary<string, V1Secret?> Read(NamedInformers<V1Secret> informers, RedisCluster cluster)
+    {
+        var read = new SortedDictionary<string, V1Secret?>(StringComparer.Ordinal);
+        foreach (var informer in InformersOf(cluster))
+        {
+            if (informers.List(informer) is { } found)
+            {
+                read[SecretOf(informer)] = found.Count == 0 ? null : found[0];
+            }
+        }
+
+        return read;
+    }
+
+    static string SecretOf(NamespacedName informer) => informer.Name[..informer.Name.LastIndexOf('/')];
+
+    static V1Secret Trim(V1Secret secret, string[] keys)
+    {
+        var data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
+        foreach (var (key, value) in secret.Data?.AsEnumerable() ?? [])
+        {
+            if (keys.Contains(key) || keys.Contains(PasswordMark + key))
+            {
+                var isWhole = keys.Contains(key) || value.Length <= Credentials.LongestPassword;
+                data[key] = isWhole ? value : value[..(Credentials.LongestPassword + 1)];
+            }
+        }
+
+        // kubectl apply repeats the whole Secret in an annotation.
+        var metadata = secret.Metadata with { Annotations = null, Labels = null, Finalizers = null };
+        return secret with { Metadata = metadata, Data = data };
+    }
+}

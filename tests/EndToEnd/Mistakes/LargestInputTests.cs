@@ -1,0 +1,148 @@
+using System.Text.Json;
+using Slotwise.EndToEnd.Access;
+using Slotwise.EndToEnd.Clusters;
+using Slotwise.Testing;
+
+namespace Slotwise.EndToEnd.Mistakes;
+
+/// <summary>
+/// The operator's memory beside a cluster with the largest inputs that the API server admits. It is explicit, as it
+/// writes some 300 MB to etcd. With SLOTWISE_PROGRAM it measures the native program, and else only its growth.
+/// </summary>
+public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
+{
+    const int Users = 64;
+    const int Secrets = 4 * Users;
+    const int MostMebibytes = 128;
+
+    /// <summary>What the native program needs for one small cluster.</summary>
+    const int IdleMebibytes = 46;
+
+    /// <summary>What the runtime takes of the chart's 256 MiB, in hex.</summary>
+    static readonly Dictionary<string, string> HeapLimit = new() { ["DOTNET_GCHeapHardLimit"] = "C000000" };
+
+    [Fact(Explicit = true)]
+    public async Task The_operator_stays_small_and_serves_other_clusters()
+    {
+        var ns = await CreateNamespaceAsync("largest", hasOperator: false);
+        var program = await ns.StartOperatorAsync(HeapLimit);
+        var small = ns.Cluster("small") with { IsSecured = false };
+        var large = ns.Cluster("large") with { IsSecured = false };
+        await small.ApplyAsync(1, 0);
+        await small.WaitUntilReadyAsync();
+        var isNative = Environment.GetEnvironmentVariable("SLOTWISE_PROGRAM") is not null;
+        var most = isNative ? MostMebibytes : program.MostMebibytes + MostMebibytes - IdleMebibytes;
+        var peaks = new List<double>();
+        Measure("one small cluster");
+
+        await CreatePasswordsAsync(ns);
+        var roots = Bundle();
+        await RenewAsync(ns, large, roots);
+        await ApplyAsync(ns, large, shards: 1, Variables(count: 6000, length: 80));
+        await small.ChangeAsync("\"replicasPerShard\": 1");
+        await small.WaitUntilShapedAsync(1, 1, Patience);
+        await large.WaitUntilReadyAsync();
+        await large.WaitForConditionAsync("Reconciling", "Settled");
+        Measure("the largest Secrets, users, config and podTemplate");
+
+        var renewed = await RenewAsync(ns, large, roots);
+        await large.WaitUntilShownAsync(renewed);
+        await large.WaitForConditionAsync("Reconciling", "Settled");
+        Measure("a new root");
+
+        program.Kill();
+        program = await ns.StartOperatorAsync(HeapLimit);
+        await ApplyAsync(ns, large, shards: 100, Variables(count: 6000, length: 80));
+        await large.WaitForConditionAsync("Stalled", "InvalidSpec", "spec.podTemplate");
+        Measure("a new operator, and a hundred shards");
+
+        // As many shards as are admitted. Their pods wait for a host, which costs the operator no less.
+        await ApplyAsync(ns, large, shards: 1, Variables(count: 6000, length: 80));
+        var wide = Json("wide", ns, new { shards = 8, replicasPerShard = 0, image = large.Image, podTemplate = Variables(6000, 170), scheduling = new { nodeSelector = new { host = "none" } } });
+        await RunAsync(wide, "create", "-f", "-");
+        await EventuallyAsync("every shard has its pod", async () =>
+            await ns.KubectlAsync("get", "pod", "wide-7-0", "--ignore-not-found", "-o", "name") == "" ? "wide-7-0 is missing" : null);
+        await ns.Cluster("wide").WaitForConditionAsync("Reconciling", "Unschedulable");
+        Measure("a second cluster with as many large shards as are admitted");
+
+        await ns.KubectlAsync("delete", "--raw", $"/api/v1/namespaces/{ns.Name}/secrets?labelSelector=passwords");
+        await large.WaitForConditionAsync("Stalled", "PasswordMissing");
+        Measure("all passwords deleted at once");
+        Assert.InRange(peaks.Max(), 1, most);
+
+        void Measure(string when)
+        {
+            peaks.Add(program.MostMebibytes);
+            TestContext.Current.TestOutputHelper!.WriteLine($"{peaks[^1]:F0} MiB at most: {when}");
+        }
+    }
+
+    async Task CreatePasswordsAsync(TestNamespace ns)
+    {
+        var filler = Convert.ToBase64String(System.Security.Cryptography.RandomNumberGenerator.GetBytes(1_040_000));
+        for (var index = 0; index < Secrets; index++)
+        {
+            var metadata = new { name = $"password-{index}", labels = new { passwords = "" } };
+            var secret = new { metadata, data = new { filler }, stringData = new { password = $"secret {index}" } };
+            await RunAsync(JsonSerializer.Serialize(secret), "create", "--raw", $"/api/v1/namespaces/{ns.Name}/secrets", "-f", "-");
+        }
+    }
+
+    /// <summary>Nearly as many roots as servers can be given.</summary>
+    static string Bundle() => string.Join('\n', Enumerable.Range(0, 1000).Select(_ =>
+    {
+        using var authority = new TestAuthority(DateTimeOffset.UtcNow);
+        return authority.Root;
+    }));
+
+    async Task<string> RenewAsync(TestNamespace ns, TestCluster cluster, string roots)
+    {
+        using var authority = new TestAuthority(DateTimeOffset.UtcNow);
+        var issued = authority.Issue(cluster.Names);
+
+        // The test's own client learns of the root in this way.
+        await cluster.SetCertificateAsync(issued, authority.Root, secret: "unused");
+        var stringData = new Dictionary<string, string>
+        {
+            ["tls.crt"] = issued.Certificate,
+            ["tls.key"] = issued.Key,
+            ["ca.crt"] = $"{roots}\n{authority.Root}",
+        };
+        var metadata = new { name = cluster.TlsSecret, @namespace = ns.Name };
+        await ApplyOnServerAsync(JsonSerializer.Serialize(new { apiVersion = "v1", kind = "Secret", metadata, stringData }));
+        return issued.Certificate;
+    }
+
+    Task ApplyAsync(TestNamespace ns, TestCluster cluster, int shards, object podTemplate)
+    {
+        var users = from user in Enumerable.Range(0, Users)
+                    let passwordSecrets = Enumerable.Range(4 * user, 4).Select(index => new { name = $"password-{index}" })
+                    let rules = string.Join(' ', Enumerable.Range(0, 400).Select(key => $"~u{user:00}:{key:000}*"))
+                    select new { name = $"user{user}", passwordSecrets, rules };
+
+        // Few directives take a long value. The operator handles those that servers refuse no differently.
+        var config = new Dictionary<string, string> { ["latency-tracking-info-percentiles"] = string.Join(' ', Enumerable.Repeat("50", 340)) };
+        var tls = new { secretName = cluster.TlsSecret, clientCertificates = "Optional" };
+        var spec = new { shards, replicasPerShard = 1, image = cluster.Image, auth = new { enabled = true }, users, config, tls, podTemplate };
+        return ApplyOnServerAsync(Json(cluster.Name, ns, spec));
+    }
+
+    static object Variables(int count, int length)
+    {
+        var env = from index in Enumerable.Range(0, count)
+                  select new { name = $"V{index}", value = $"{index}".PadRight(length, 'x') };
+        return new { spec = new { containers = new[] { new { name = "redis", env } } } };
+    }
+
+    static string Json(string name, TestNamespace ns, object spec) => JsonSerializer.Serialize(
+        new { apiVersion = "redis.slotwise.dev/v1beta1", kind = "RedisCluster", metadata = new { name, @namespace = ns.Name }, spec });
+
+    /// <summary>A plain apply repeats the object in an annotation, which has room for a quarter of it.</summary>
+    Task ApplyOnServerAsync(string manifest) => RunAsync(manifest, "apply", "--server-side", "-f", "-");
+
+    async Task RunAsync(string input, params string[] arguments)
+    {
+        var result = await Kubernetes.TryKubectlAsync(input, arguments);
+        Assert.True(result.ExitCode == 0, result.Errors);
+    }
+}
