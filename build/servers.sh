@@ -31,3 +31,7 @@ bring redis-8.0 trixie redis-server
 bring valkey-8.1 trixie valkey-server
 bring valkey-9 sid valkey-server
 rm -f "$servers/log"
+
+# Debian has no Redis this new. The image redis:8.8 is made of the same files.
+. "$(dirname "$0")/cluster/programs.sh"
+conda redis-8.8 redis-server=8.8

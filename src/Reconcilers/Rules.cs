@@ -11,6 +11,7 @@ using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Storage;
+using Slotwise.Reconcilers.Trials;
 
 namespace Slotwise.Reconcilers;
 
@@ -89,6 +90,7 @@ public static class Rules
         // cluster.
         ReplaceStuckPods.Plan,
         ReplaceLockedOutPods.Plan,
+        ReplaceCorrectedPods.Plan,
         MakeRoomForPods.Plan,
 
         // After the rule above, which says so where an update brought the sidecar.
@@ -103,6 +105,10 @@ public static class Rules
 
         // Independent of all others: a password is changed also while a shard is down.
         ManageUsers.Plan,
+
+        // The rules above give a new value to no server before it has passed here. Certificates come last, as they may
+        // wait for a kubelet.
+        view => TryNewValues.Plan(view, FindNewValues),
 
         // Last, because nothing waits for notes.
         RecordState.Plan,
@@ -172,6 +178,9 @@ public static class Rules
         plan.Add(ExposeServers.Plan(view));
         return plan.Build();
     }
+
+    static IEnumerable<NewValue> FindNewValues(ClusterView view) =>
+        [.. NewRules.Of(view), .. NewDirectives.Of(view).Values, .. NewCertificate.Of(view)];
 
     static void Change(ClusterView view, PlanBuilder plan)
     {

@@ -12,6 +12,7 @@ public sealed record ServerProgram(IReadOnlyList<string> Server, IReadOnlyList<s
 public static class ServerPrograms
 {
     const string Store = "/var/cache/slotwise/servers";
+    const string FromConda = "/var/cache/slotwise/redis-8.8/bin";
 
     /// <param name="product"><c>redis</c> or <c>valkey</c>.</param>
     /// <param name="version">As much of it as matters: <c>9</c>, <c>8.1</c>.</param>
@@ -34,6 +35,11 @@ public static class ServerPrograms
             var libraries = Directory.EnumerateDirectories(Path.Combine(place, "usr/lib"), "*-linux-gnu*").First(folder => Directory.EnumerateFiles(folder, "ld-linux-*").Any());
             string[] Command(string program) => [Directory.EnumerateFiles(libraries, "ld-linux-*").First(), "--library-path", libraries, Path.Combine(place, "usr/bin", program)];
             yield return new ServerProgram(Command($"{product}-server"), Command($"{product}-cli"), "");
+        }
+
+        if (File.Exists($"{FromConda}/{product}-server"))
+        {
+            yield return new ServerProgram([$"{FromConda}/{product}-server"], [$"{FromConda}/{product}-cli"], "");
         }
     }
 

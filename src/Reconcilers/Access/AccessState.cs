@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Trials;
 
 namespace Slotwise.Reconcilers.Access;
 
@@ -9,7 +10,7 @@ namespace Slotwise.Reconcilers.Access;
 /// </summary>
 /// <remarks>
 /// A container that restarts in place starts from the ACL file, and no server starts with a rule that it does not know.
-/// So rules get into the file only after a running server has taken them.
+/// So rules get into the file only after their trial, and after every server has taken them.
 /// </remarks>
 public sealed class AccessState
 {
@@ -85,6 +86,30 @@ public sealed class AccessState
            select member.Reference,
     ];
 
+    /// <summary>
+    /// The servers that lack what <see cref="Admit"/> allows. A server that tries the wanted rules keeps them.
+    /// </summary>
+    public IReadOnlyList<ServerReference> Lacking(AclUser admitted, AclUser wanted) =>
+    [
+        .. from server in Lacking(admitted)
+           where FindNewRules(wanted)?.FindTrial(_view)?.Run?.PodUid != server.PodUid
+           select server,
+    ];
+
+    /// <summary>
+    /// The user as all servers may have it now: with the rules in the file until its new rules have passed their trial.
+    /// Null for a user that is not in the file, until then.
+    /// </summary>
+    public AclUser? Admit(AclUser user) => FindNewRules(user)?.IsProven(_view) == false ? InFile(user) : user;
+
+    /// <summary>The user's rules as a value to try; null where they are the operator's own, or in the file.</summary>
+    public NewValue? FindNewRules(AclUser user) =>
+        user.Name == AclUser.Default
+        || Credentials.IsOwn(user)
+        || _before?.Find(user.Name)?.Rules == AclUser.Parse(user.Line)!.Rules
+            ? null
+            : _view.GetOrDerive($"rules of {user}", view => NewRules.Describe(view, user, Readings, IsNoted(user)));
+
     /// <summary>The last of the user's old logins that is still accepted; null if there is none.</summary>
     public OldLogin? OldLoginOf(string user) => _oldLogins.Where(old => old.User == user).MaxBy(old => old.Since);
 
@@ -102,10 +127,19 @@ public sealed class AccessState
     /// The user with rules that every server has taken; null for a new user as long as one of them has not. All pods
     /// share the file, and during an upgrade the older servers may not know a rule.
     /// </summary>
-    public AclUser? InFile(AclUser user) =>
-        user.Name == AclUser.Default || AreTakenEverywhere(user) ? user
-        : _before?.Find(user.Name) is { } before ? user with { Rules = before.Rules }
+    AclUser? InFile(AclUser user) =>
+        FindNewRules(user) is not { } rules || AreTakenEverywhere(rules) ? user
+        : _before?.Find(user.Name) is { } before && !MayStopStarts(before) ? user with { Rules = before.Rules }
         : null;
+
+    /// <summary>
+    /// Whether servers fail to start, and rules that the user has replaced may be why. Such a user leaves the file, so
+    /// that the servers start, and a replica can try the correction. Running servers keep the user meanwhile.
+    /// </summary>
+    bool MayStopStarts(AclUser before) => FailedStarts.Of(_view).Any(end =>
+        _view.Members.Count == 0
+        || NewRules.RefuseFatal(before) is not null
+        || end.Message?.Contains("ACL", StringComparison.Ordinal) == true);
 
     /// <summary>
     /// Whether the Secret names the user, as it must before a server gets it: if the operator ends right then, and the
@@ -122,12 +156,11 @@ public sealed class AccessState
         where InFile(user) is null
         select FindNote(user) ?? new OldLogin(user.Name, OldLogin.New, _view.Observation.At);
 
-    bool AreTakenEverywhere(AclUser user) =>
-        Readings.AreTaken(user)
-        && _view.Unreachable.Count == 0
-        && _view.Members.All(member => member.Server.Users?.Any(other => IsWithRules(other, user)) == true);
-
-    bool IsWithRules(AclUser reported, AclUser user) => reported.Name == user.Name && Readings.AreSame(user, reported);
+    bool AreTakenEverywhere(NewValue rules) =>
+        rules.IsProven(_view)
+        && rules.Lacking.Count == 0
+        && rules.Servers.Count == _view.Members.Count
+        && _view.Unreachable.Count == 0;
 
     /// <summary>
     /// Users that the operator made and that the spec has no more. They are remembered for a while, as a container that

@@ -34,12 +34,12 @@ public static class ManageUsers
 
         List<UserChange> changes =
         [
-            .. from user in access.Users
-               where access.IsNoted(user)
-               let lacking = access.Lacking(user)
+            .. from wanted in access.Users
+               let user = access.Admit(wanted)
+               where user is not null && access.IsNoted(user)
+               let lacking = access.Lacking(user, wanted)
                where lacking.Count > 0
-               let before = access.InFile(user)
-               select new UserChange(user, lacking, before, before is null ? [] : access.Lacking(before)),
+               select new UserChange(user, lacking),
         ];
         IReadOnlyList<ServerReference> surplus =
         [

@@ -38,6 +38,10 @@ public sealed record RuleReadings(IReadOnlyDictionary<string, string> ByUser)
     public bool AreSame(AclUser user, AclUser reported) =>
         AreTaken(user) && Words(user.Name).Skip(1).Contains(reported.Reading);
 
+    /// <summary>Whether the users that a server reports include this user with these rules.</summary>
+    public bool AreAmong(AclUser user, IReadOnlyList<AclUser> reported) =>
+        reported.Any(other => other.Name == user.Name && AreSame(user, other));
+
     /// <summary>Adds how a server reports the rules of a user.</summary>
     public RuleReadings With(AclUser user, AclUser reported)
     {

@@ -3,10 +3,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Access;
 
-/// <summary>
-/// Sets users on running servers and reads them back. One server tries new rules first: what it refuses is changed
-/// nowhere, and the other users are changed all the same.
-/// </summary>
+/// <summary>Sets users on running servers and reads them back. A user that is refused holds no other back.</summary>
 /// <param name="Changes">The users that servers lack.</param>
 /// <param name="Surplus">The users to delete.</param>
 /// <param name="WithSurplus">The servers that have any of these.</param>
@@ -33,7 +30,7 @@ public sealed record SetUsers(
         var run = new Run(context, Readings, cancellationToken);
         foreach (var change in Changes)
         {
-            await run.ChangeAsync(change);
+            await run.SetAsync(change.User, change.Servers);
         }
 
         if (run.Readings.ToString() != Readings.ToString())
@@ -63,19 +60,6 @@ public sealed record SetUsers(
 
         public SortedSet<string> Failures { get; } = new(StringComparer.Ordinal);
 
-        public async Task ChangeAsync(UserChange change)
-        {
-            var trials = Readings.AreTaken(change.User) ? 0 : 1;
-            var refusing = await SetAsync(change.User, change.Servers.Take(trials));
-            refusing = refusing.Count > 0 ? change.Servers : await SetAsync(change.User, change.Servers.Skip(trials));
-
-            // During an upgrade the older servers may not know a rule. Their passwords change all the same.
-            if (change.Before is { } before)
-            {
-                await SetAsync(before, refusing.Intersect(change.ServersWithoutBefore));
-            }
-        }
-
         public async Task DeleteAsync(ServerReference server, IReadOnlyList<string> users)
         {
             if (await AskAsync(server, ServerCommands.AclDeleteUsers(users)) is [{ IsError: true } error])
@@ -84,13 +68,11 @@ public sealed record SetUsers(
             }
         }
 
-        /// <summary>Sets a user on servers, and returns those that refuse its rules.</summary>
-        async Task<IReadOnlyList<ServerReference>> SetAsync(AclUser user, IEnumerable<ServerReference> servers)
+        public async Task SetAsync(AclUser user, IEnumerable<ServerReference> servers)
         {
             var asked = servers.Except(_silent).ToList();
             var set = ServerCommands.AclSetUser(user.Name, user.Words);
             var replies = await Task.WhenAll(asked.Select(server => AskAsync(server, set, ServerCommands.AclList)));
-            var refusing = new List<ServerReference>();
             foreach (var (server, reply) in asked.Zip(replies))
             {
                 switch (reply)
@@ -98,7 +80,6 @@ public sealed record SetUsers(
                     case null:
                         break;
                     case [{ ErrorCode: "ERR" } refusal, ..]:
-                        refusing.Add(server);
                         Refusals.Add(
                             $"spec.users[{user.Name}].rules: servers refuse them: {refusal.ErrorText}; "
                             + "the user keeps the rules that it had: correct them");
@@ -111,8 +92,6 @@ public sealed record SetUsers(
                         break;
                 }
             }
-
-            return refusing;
         }
 
         void Learn(ServerReference server, AclUser user, RespValue list)
@@ -154,10 +133,4 @@ public sealed record SetUsers(
 /// <summary>A user that some servers lack.</summary>
 /// <param name="User">The user as it should be.</param>
 /// <param name="Servers">The servers that lack it.</param>
-/// <param name="Before">The same user with the rules in the file; null for a new user.</param>
-/// <param name="ServersWithoutBefore">The servers that lack even that.</param>
-public sealed record UserChange(
-    AclUser User,
-    IReadOnlyList<ServerReference> Servers,
-    AclUser? Before,
-    IReadOnlyList<ServerReference> ServersWithoutBefore);
+public sealed record UserChange(AclUser User, IReadOnlyList<ServerReference> Servers);

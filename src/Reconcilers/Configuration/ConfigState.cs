@@ -5,22 +5,9 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// The directives that servers should have, those that they have, and those that may stand in redis.conf, the file
-/// from which they start. Nothing here decides anything.
+/// The directives that servers should have, those that they have, and those in redis.conf, the file from which they
+/// start. Nothing here decides anything.
 /// </summary>
-/// <remarks>
-/// A container that restarts in place reads the file, so one bad value in it would keep every server from starting
-/// again. Therefore:
-/// <para>A value gets into the file only after every server that answers has taken it.</para>
-/// <para>
-/// A directive that servers take only when they start never gets into the file. It stands in the pod template
-/// (<see cref="FixedLines"/>): the first pod of the new template is its trial, and all others keep what they have.
-/// </para>
-/// <para>
-/// While no server answers, the file stays as it is. Only a directive that a server names as the reason why it does not
-/// start follows the spec, so that a correction gets through.
-/// </para>
-/// </remarks>
 public sealed class ConfigState
 {
     readonly ClusterView _view;
@@ -34,8 +21,7 @@ public sealed class ConfigState
     ConfigState(ClusterView view)
     {
         _view = view;
-        var name = ClusterNames.ConfigMap(view.Observation.Key.Name);
-        Map = view.Observation.Objects.ConfigMaps.FirstOrDefault(map => map.Metadata.Name == name && view.IsOurs(map));
+        Map = view.ConfigMap;
         Notes = DirectiveNotes.Of(Map);
         Wanted = BusProtection.WithoutNeedlessOff(
             RedisConfig.Directives(WithoutRefusedTls(view.Observation), SmallestLimit(view)), Map);
@@ -49,6 +35,14 @@ public sealed class ConfigState
         _removed.UnionWith(lines.Where(line => line.Value is null).Select(line => line.Name));
         File = ReadFile();
         FixedLines = WriteFixedLines(lines);
+        LiveValues =
+        [
+            .. from name in Wanted.Keys.Union(File?.Keys ?? []).Union(TrialNotes.Of(view).Directives)
+                   .Order(StringComparer.Ordinal)
+               let value = Wanted.GetValueOrDefault(name) ?? DefaultOf(name)
+               where value is not null && !IsFixed(name)
+               select KeyValuePair.Create(name, value),
+        ];
     }
 
     /// <summary>The ConfigMap; null where there is none.</summary>
@@ -64,35 +58,20 @@ public sealed class ConfigState
     public IReadOnlyDictionary<string, string>? File { get; }
 
     /// <summary>
-    /// The lines of configuration that pods are started with in addition to the file. A directive that was removed is
-    /// named in a comment: that changes the template, so the pods are replaced.
+    /// The lines of configuration that pods are started with in addition to the file: the directives that servers take
+    /// only when they start. The first pod of a new template is their trial. A directive that was removed is named in a
+    /// comment: that changes the template, so the pods are replaced.
     /// </summary>
     public string FixedLines { get; }
 
+    /// <summary>
+    /// The directives that can be set on running servers, with the values that they should have. A directive that was
+    /// removed should have its default.
+    /// </summary>
+    public IReadOnlyList<KeyValuePair<string, string>> LiveValues { get; }
+
     public static ConfigState Of(ClusterView view) =>
         view.GetOrDerive(nameof(ConfigState), view => new ConfigState(view));
-
-    /// <summary>The directives that may stand in the file now.</summary>
-    public SortedDictionary<string, string> NextFile()
-    {
-        // A new cluster has no servers that a bad value could keep from starting again, so the user can correct it.
-        if (!_view.Observation.WasFormed || (_view.Members.Count == 0 && File is null))
-        {
-            return MemoryLimit.ForNewServers(_view, Copy(Wanted));
-        }
-
-        var file = Copy(File);
-        if (_view.Members.Count == 0)
-        {
-            CorrectBlamed(file);
-        }
-        else
-        {
-            FollowServers(file);
-        }
-
-        return file;
-    }
 
     /// <summary>Directives that the user removed and whose defaults are unknown.</summary>
     public IReadOnlyList<string> RemovedWithoutDefault() =>
@@ -103,91 +82,43 @@ public sealed class ConfigState
     ];
 
     /// <summary>Directives that can be set on running servers and that some of them lack.</summary>
-    public IReadOnlyList<DirectiveChange> Changes()
-    {
-        var changes = new List<DirectiveChange>();
-        foreach (var name in Wanted.Keys.Union(File?.Keys ?? []).Order(StringComparer.Ordinal))
-        {
-            if (ValueOf(name) is { } value && !_fixed.Contains(name) && Lacking(name) is { Count: > 0 } lacking)
-            {
-                var isNew = File?.ContainsKey(name) != true;
-                changes.Add(new DirectiveChange(name, value, isNew, [.. lacking.Select(member => member.Reference)]));
-            }
-        }
+    public IReadOnlyList<DirectiveChange> Changes() =>
+    [
+        .. from entry in LiveValues
+           let lacking = Lacking(entry.Key, entry.Value)
+           where lacking.Count > 0
+           select Change(entry.Key, entry.Value, lacking),
+    ];
 
-        return changes;
-    }
+    public DirectiveChange Change(string name, string value, IReadOnlyList<Member> servers) =>
+        new(name, value, IsNew: File?.ContainsKey(name) != true, [.. servers.Select(member => member.Reference)]);
 
-    /// <summary>No server answers: only directives that keep servers from starting follow the spec.</summary>
-    void CorrectBlamed(SortedDictionary<string, string> file)
-    {
-        foreach (var name in file.Keys.Where(IsBlamed).ToList())
-        {
-            if (!_fixed.Contains(name) && Wanted.TryGetValue(name, out var value))
-            {
-                file[name] = value;
-            }
-            else
-            {
-                file.Remove(name);
-            }
-        }
-    }
+    /// <summary>Whether servers take the directive only when they start.</summary>
+    public bool IsFixed(string name) => _fixed.Contains(name);
 
-    /// <summary>Servers answer: the file follows what all of them have.</summary>
-    void FollowServers(SortedDictionary<string, string> file)
-    {
-        foreach (var (name, value) in Wanted)
-        {
-            if (!_fixed.Contains(name) && Lacking(name).Count == 0)
-            {
-                file[name] = value;
-            }
-        }
+    /// <summary>Whether the user removed the directive, and only new pods bring its default back.</summary>
+    public bool IsLeftToNextStart(string name) =>
+        !Wanted.ContainsKey(name) && _removed.Contains(name) && DefaultOf(name) is null;
 
-        foreach (var name in file.Keys.Where(name => !Wanted.ContainsKey(name)).ToList())
-        {
-            if (DefaultOf(name) is not null ? Lacking(name).Count == 0 : _removed.Contains(name))
-            {
-                file.Remove(name);
-            }
-        }
-    }
-
-    /// <summary>
-    /// Whether the last words of a server that ended name the directive in quotes. They do where it cannot be read
-    /// (<c>&gt;&gt;&gt; 'save 1'</c>) or where another value would help (<c>set the 'aof-load-truncated' configuration
-    /// option to yes</c>).
-    /// </summary>
-    bool IsBlamed(string name)
-    {
-        var ends =
-            from pod in _view.Observation.Pods
-            select pod.Container?.State?.Terminated ?? pod.Container?.LastState?.Terminated;
-        return ends.Select(end => end?.Message ?? "").Any(words =>
-            words.Contains($"'{name}'", StringComparison.Ordinal)
-            || words.Contains($"'{name} ", StringComparison.Ordinal));
-    }
-
-    /// <summary>The value that a directive should have on every server; null where servers decide.</summary>
-    string? ValueOf(string name) => Wanted.GetValueOrDefault(name) ?? DefaultOf(name);
+    /// <summary>The value that a server starts with today; null where that is unknown.</summary>
+    public string? FormerValue(string name) => File?.GetValueOrDefault(name) ?? DefaultOf(name);
 
     /// <summary>
     /// Servers that started with TLS never told the default that they go back to without it. Without TLS they refuse
     /// their own default of <see cref="BusProtection"/>.
     /// </summary>
-    string? DefaultOf(string name) => name == BusProtection.Directive
+    public string? DefaultOf(string name) => name == BusProtection.Directive
         ? BusProtection.Off
         : Notes.Defaults.GetValueOrDefault(name) ?? (name == RedisConfig.EndpointType ? "ip" : null);
 
-    /// <summary>The servers that answer and have another value than they should.</summary>
-    List<Member> Lacking(string name) => ValueOf(name) is { } value && !IsRaised(name)
-        ? [.. _view.Members.Where(member => !Has(member, name, value))]
-        : [];
+    /// <summary>The servers that answer and have another value.</summary>
+    public List<Member> Lacking(string name, string value) =>
+        IsRaised(name) ? [] : [.. _view.Members.Where(member => !Has(member, name, value))];
 
     /// <summary>While a large key moves, cluster-node-timeout is higher than configured on purpose.</summary>
-    bool IsRaised(string name) => name == NodeTimeouts.Directive && _view.Observation.Objects.StatefulSets.Any(set =>
-        _view.IsOurs(set) && NodeTimeouts.ReadNote(set) is not null);
+    public bool IsRaised(string name) => name == NodeTimeouts.Directive
+        && _view.Observation.Objects.StatefulSets.Any(set =>
+            _view.IsOurs(set) && NodeTimeouts.ReadNote(set) is not null);
 
     bool Has(Member member, string name, string value)
     {

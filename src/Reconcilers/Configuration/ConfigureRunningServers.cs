@@ -5,7 +5,10 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Configuration;
 
-/// <summary>Sets directives on running servers, and restores a time-out that the move of a large key raised.</summary>
+/// <summary>
+/// Sets directives that have passed their trial on running servers, and restores a time-out that the move of a large
+/// key raised.
+/// </summary>
 public static class ConfigureRunningServers
 {
     public static RuleResult Plan(ClusterView view) => RuleResult.Of([.. RestoreTimeout(view), .. SetDirectives(view)]);
@@ -29,7 +32,7 @@ public static class ConfigureRunningServers
 
     static IEnumerable<IStep> SetDirectives(ClusterView view)
     {
-        if (InvalidSpec.Of(view).Count > 0 || !view.Observation.WasFormed)
+        if (InvalidSpec.Of(view).Count > 0)
         {
             yield break;
         }
@@ -42,7 +45,7 @@ public static class ConfigureRunningServers
         }
 
         var map = ObjectReference.Of(live);
-        var removed = config.RemovedWithoutDefault();
+        var removed = view.Observation.WasFormed ? config.RemovedWithoutDefault() : [];
         if (removed.Count > 0)
         {
             yield return new ChangeDirectiveNotes(
@@ -52,12 +55,7 @@ public static class ConfigureRunningServers
             yield break;
         }
 
-        var changes = config.Changes();
-        if (MemoryLimit.RefuseMaxMemory(view) is not null)
-        {
-            changes = [.. changes.Where(change => change.Name != MemoryLimit.Directive)];
-        }
-
+        var changes = NewDirectives.Of(view).Changes();
         if (changes.Count > 0)
         {
             yield return new ConfigureServers(changes, map, config.Notes);

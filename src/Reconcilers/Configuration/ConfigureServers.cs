@@ -4,8 +4,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// Sets directives on running servers and reads them back. One server is tried first, which takes all of them or none.
-/// Only then are the others asked. So a bad value changes nothing, and the user reads the server's own words about it.
+/// Sets directives on running servers and reads them back. The first server tells their defaults, which of them
+/// servers take only when they start, and how servers report the values. The user reads a refusal in its own words.
 /// </summary>
 /// <param name="Changes">The directives.</param>
 /// <param name="Map">The ConfigMap, on which is noted what is learnt.</param>
@@ -27,10 +27,10 @@ public sealed record ConfigureServers(
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var trial = Changes[0].Servers[0];
-        if (await ReadAsync(context, trial, cancellationToken) is not { } before)
+        var first = Changes[0].Servers[0];
+        if (await ReadAsync(context, first, cancellationToken) is not { } before)
         {
-            return StepOutcome.Skipped($"{trial} is not the same server any more");
+            return StepOutcome.Skipped($"{first} is not the same server any more");
         }
 
         var notes = AddDefaults(before);
@@ -41,12 +41,18 @@ public sealed record ConfigureServers(
         }
 
         var changes = Changes.ToList();
-        while (changes.Count > 0 && await SetAsync(context, trial, changes, cancellationToken) is { } refusal)
+        while (changes.Count > 0 && await SetAsync(context, first, changes, cancellationToken) is { } refusal)
         {
+            // A busy server, or one that has been replaced, says nothing about the values.
+            if (!refusal.StartsWith("ERR", StringComparison.Ordinal))
+            {
+                return StepOutcome.Failed(refusal);
+            }
+
             if (changes.Find(change => IsStartOnly(change, refusal)) is not { } startOnly)
             {
                 return StepOutcome.Refused(
-                    $"spec.config: {trial} refuses {Words(changes)}: {refusal}; "
+                    $"spec.config: {first} refuses {Words(changes)}: {refusal}; "
                     + "nothing is changed: correct or remove it",
                     "BadConfig");
             }
@@ -55,7 +61,7 @@ public sealed record ConfigureServers(
             notes = notes.WithFixed(startOnly.Name);
         }
 
-        var readings = changes.Count == 0 ? before : await ReadAsync(context, trial, cancellationToken) ?? before;
+        var readings = changes.Count == 0 ? before : await ReadAsync(context, first, cancellationToken) ?? before;
         notes = AddReadings(notes, changes, readings);
         if (notes.ToString() != Notes.ToString()
             && await NoteAsync(context, notes, "note how servers take directives", cancellationToken) is { } failure)
@@ -67,7 +73,7 @@ public sealed record ConfigureServers(
             ? StepOutcome.Done(
                 "ConfigFixed",
                 $"servers take {Names(Changes)} only when they start: pods are replaced for it")
-            : await SetOnOthersAsync(context, trial, changes, readings, cancellationToken);
+            : await SetOnOthersAsync(context, first, changes, readings, cancellationToken);
     }
 
     /// <summary>The default of a directive can be read only before it is set for the first time.</summary>
@@ -106,12 +112,12 @@ public sealed record ConfigureServers(
 
     async Task<StepOutcome> SetOnOthersAsync(
         StepContext context,
-        ServerReference trial,
+        ServerReference first,
         IReadOnlyList<DirectiveChange> changes,
         IReadOnlyDictionary<string, string> readings,
         CancellationToken cancellationToken)
     {
-        var others = Changes.SelectMany(change => change.Servers).Distinct().Where(server => server != trial).ToList();
+        var others = Changes.SelectMany(change => change.Servers).Distinct().Where(server => server != first).ToList();
         var refusals = await Task.WhenAll(others.Select(server =>
         {
             List<DirectiveChange> lacking = [.. changes.Where(change => change.Servers.Contains(server))];

@@ -70,11 +70,14 @@ public static class EncryptServers
         {
             var steps = from member in lacking
                         where tls.Stored.RootsOf(goal.Authorities) is not null
-                        let offer = tls.Wanted(member).Directives
-                        let isPlain = TlsState.LinksOf(member) == ServerLinks.Plain
-                        let directives = isPlain ? offer.Append(ServerLinks.Unannounced) : offer
-                        select new SetTls(member.Reference, [.. directives], "takes");
+                        where NewCertificate.Admits(view, tls.Wanted(member))
+                        select SetTls.Offer(tls, member);
             return Wait([.. steps], $"{lacking.Count} servers are given certificate {goal.Certificate}");
+        }
+
+        if (!NewCertificate.Admits(view, goal) && tls.IsUniform)
+        {
+            return Wait([], $"certificate {goal.Certificate} has not passed its trial yet");
         }
 
         // The hook of a pod asks others before it hands over. It reads in a file of its pod how.

@@ -17,6 +17,14 @@ public sealed record SetTls(
 
     public string Description => $"have {Server} change TLS";
 
+    /// <summary>Gives a server the certificate and the roots that it should offer now.</summary>
+    public static SetTls Offer(TlsState tls, Member member)
+    {
+        var offer = tls.Wanted(member).Directives;
+        var isPlain = TlsState.LinksOf(member) == ServerLinks.Plain;
+        return new SetTls(member.Reference, isPlain ? [.. offer, ServerLinks.Unannounced] : offer, "takes");
+    }
+
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var answer = await context.ExecuteAsync(

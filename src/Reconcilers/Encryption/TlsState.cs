@@ -1,6 +1,7 @@
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Trials;
 
 namespace Slotwise.Reconcilers.Encryption;
 
@@ -35,12 +36,11 @@ public sealed class TlsState
 
         if ((IsWanted || StartsEncrypted) && _files.Newest is { } id)
         {
-            var inFile = Config?.Settings?.Ids.Where(other => HasJustChanged || other == Config.Settings.Certificate);
-            var withOtherRoots = _offered.Select(settings => settings.Certificate).Union(inFile ?? [])
-                .Where(other => _files.HaveOtherRoots(id, other))
-                .Order(StringComparer.Ordinal);
             var clients = view.Spec.Tls?.ClientCertificates ?? Config?.Settings?.ClientCertificates ?? default;
-            Goal = new TlsSettings(id, _files.NameOfRoots([id, .. withOtherRoots]), clients);
+            Newest = SettingsFor(id, clients);
+            Goal = !NewCertificate.HasFailed(view, Newest) ? Newest
+                : Config?.Settings is { } good ? SettingsFor(good.Certificate, good.ClientCertificates)
+                : null;
         }
     }
 
@@ -57,9 +57,12 @@ public sealed class TlsState
     public Refusal? Problem { get; }
 
     /// <summary>
-    /// What all servers should offer; null while there is no certificate. If the user's Secret is bad or gone, it has
-    /// the last good one: a change that has begun is finished, and a server that restarts is taken back in.
+    /// What the spec asks servers to offer; null while there is no certificate. If the user's Secret is bad or gone, it
+    /// has the last good one: a change that has begun is finished, and a server that restarts is taken back in.
     /// </summary>
+    public TlsSettings? Newest { get; }
+
+    /// <summary>What all servers should offer: <see cref="Newest"/>, unless that has failed its trial.</summary>
     public TlsSettings? Goal { get; }
 
     /// <summary>Whether servers should encrypt. They have to until the last that has only TLS is replaced.</summary>
@@ -136,6 +139,16 @@ public sealed class TlsState
     /// <summary>Whether a server has no port in the clear.</summary>
     public static bool HasOnlyTls(Member member) => member.Server.Config.GetValueOrDefault("port") == "0";
 
+    /// <summary>The certificate with its roots, and with those of the certificates that are still in use.</summary>
+    TlsSettings SettingsFor(string id, ClientCertificates clients)
+    {
+        var inFile = Config?.Settings?.Ids.Where(other => HasJustChanged || other == Config.Settings.Certificate);
+        var withOtherRoots = _offered.Select(settings => settings.Certificate).Union(inFile ?? [])
+            .Where(other => _files.HaveOtherRoots(id, other))
+            .Order(StringComparer.Ordinal);
+        return new TlsSettings(id, _files.NameOfRoots([id, .. withOtherRoots]), clients);
+    }
+
     /// <summary>What a server should offer now: its former certificate, until all trust the new root.</summary>
     public TlsSettings Wanted(Member member) =>
         Goal!.Authorities != Goal.Certificate
@@ -171,9 +184,12 @@ public sealed class TlsState
 
         // Silence proves nothing. But a new cluster needs a file, and no server can join with an expired certificate.
         var hasFile = ConfigState.Of(_view).Map is not null;
-        var isDue = (members.Count > 0 ? members.All(one => SettingsOf(one) == Goal && IsEncrypted(one)) : !hasFile)
+        var isProven = NewCertificate.Admits(_view, Goal);
+        var isEverywhere = isProven && members.All(one => SettingsOf(one) == Goal && IsEncrypted(one));
+        var mustNotWait = isProven || !members.Any(member => FirstServer.IsSpare(_view, member));
+        var isDue = (members.Count > 0 ? isEverywhere : !hasFile)
             || IsLockedOut
-            || (Config?.Settings is { } old && !_files.IsValid(old.Certificate, now));
+            || (Config?.Settings is { } old && !_files.IsValid(old.Certificate, now) && mustNotWait);
         var plainUntil = hasFile && !StartsEncrypted ? now : Config?.PlainUntil;
         return isDue ? new TlsConfig(Goal, now) { PlainUntil = plainUntil } : Config;
     }

@@ -10,6 +10,7 @@ using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Storage;
+using Slotwise.Reconcilers.Trials;
 
 namespace Slotwise.Reconcilers.Forecasting;
 
@@ -72,9 +73,10 @@ sealed class ActionWords(ClusterView view)
             [new(step, ActionKind.ReplacePod, $"replace pod {replace.Name}", replace.Reason) { Pods = [replace.Name] }],
         Handover handover => [HandOver(handover)],
         MoveSlots move => [Move(move)],
+        GiveValue or PassTrial or NoteTrials => [],
         ChangeStatefulSet or ChangeDirectiveNotes or ChangeClaim or ForgetSavedSet => [],
         AskAboutMissingPod or MarkServingPod => [],
-        AnnotatePod { Name: ClusterMetadata.FilesAnnotation } => [],
+        AnnotatePod { Name: ClusterMetadata.FilesAnnotation or ClusterMetadata.FailedWithAnnotation } => [],
         _ => [new(step, ActionKind.Repair, step.Description, "the cluster is not whole")],
     };
 

@@ -130,6 +130,7 @@ sealed class ProjectedCluster
             Slots = server.IsMaster ? server.Slots : SlotSet.Empty,
             Data = (info.KeyCount, info.DatasetMemory, info.FunctionLibraries),
             Overhead = Math.Max(0, info.UsedMemory - data.DatasetMemory),
+            Process = info.RunId,
             Version = ServerVersion.Of(info),
             Config = server.Config,
             Users = server.Users,

@@ -21,6 +21,9 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
     /// <summary>Bytes that it uses besides the data.</summary>
     public long Overhead { get; init; }
 
+    /// <summary>Its run_id.</summary>
+    public string Process { get; init; } = "";
+
     public ServerVersion? Version { get; init; }
 
     public required IReadOnlyDictionary<string, string> Config { get; set; }
@@ -84,6 +87,7 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
     RedisInfo Info(DateTimeOffset now, ProjectedNode master, int replicas) =>
         RedisInfo.Parse(string.Create(CultureInfo.InvariantCulture, $"""
             {(Version is { IsValkey: true } ? "valkey" : "redis")}_version:{Version?.Major}.{Version?.Minor}
+            run_id:{Process}
             uptime_in_seconds:{(long)(now - StartedAt).TotalSeconds}
             role:{(IsMaster ? "master" : "slave")}
             master_link_status:up

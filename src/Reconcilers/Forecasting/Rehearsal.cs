@@ -5,6 +5,7 @@ using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Trials;
 
 namespace Slotwise.Reconcilers.Forecasting;
 
@@ -161,7 +162,8 @@ public sealed class Rehearsal
         return actions;
     }
 
-    Refusal? Refuse(ClusterView view, IStep step) => step is ConfigureServers configure
+    Refusal? Refuse(ClusterView view, IStep step) => step is GiveValue trial ? Refuse(view, trial.Give)
+        : step is ConfigureServers configure
         ? configure.Changes.Select(change => DirectiveOutlook.Refuse(new ActionWords(view).TrialOf(configure), change))
             .FirstOrDefault(refusal => refusal is not null)
         : _refuse(step);

@@ -7,6 +7,7 @@ using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Trials;
 
 namespace Slotwise.Reconcilers.Forecasting;
 
@@ -18,6 +19,9 @@ static class ServerEffects
     {
         Action? effect = step switch
         {
+            NoteTrials note => () => Note(cluster, note),
+            GiveValue give => () => Give(cluster, give),
+            PassTrial pass => () => Note(cluster, pass.Passed),
             ConfigureServers configure => () => Configure(cluster, configure),
             SetTls set => () => Set(cluster, [set.Server], set.Directives),
             SwitchLinks links => () => Set(cluster, links.Servers, links.To.Directives),
@@ -37,6 +41,15 @@ static class ServerEffects
         return effect is not null;
 
         ProjectedNode? Find(NodeReference node) => cluster.Find(node.Server.Pod);
+    }
+
+    static void Note(ProjectedCluster cluster, NoteTrials step) =>
+        cluster.Objects.Note<V1ConfigMap>(step.Map.Name, [new(ClusterMetadata.TrialsAnnotation, step.After.Text)]);
+
+    static void Give(ProjectedCluster cluster, GiveValue step)
+    {
+        Note(cluster, step.Note);
+        TryApply(cluster, step.Give);
     }
 
     static void Configure(ProjectedCluster cluster, ConfigureServers step)

@@ -41,10 +41,27 @@ public sealed record AclUser(string Name, string Login, string Rules)
     public string Line => string.Join(' ', ["user", Name, "on", .. LoginWords, .. RuleWords]);
 
     /// <summary>
-    /// A fingerprint of the rules, as a server reports them. Redis 7.0 reports the same rules in another order in every
-    /// process, so the order does not count.
+    /// A fingerprint of the rules, as a server reports them. Redis 7.0 reports single commands in another order in
+    /// every process, so the order of neighbouring commands does not count. The order of all other words does.
     /// </summary>
-    public string Reading => HashOf(RuleWords.Order(StringComparer.Ordinal));
+    public string Reading
+    {
+        get
+        {
+            // The last command of a selector has the closing bracket at its end.
+            var sorted = RuleWords
+                .SelectMany(word => IsCommand(word) && word[^1] == ')' ? [word[..^1], ")"] : new[] { word })
+                .ToList();
+            for (var start = 0; start < sorted.Count; start++)
+            {
+                var commands = sorted.Skip(start).TakeWhile(IsCommand).Count();
+                sorted.Sort(start, commands, StringComparer.Ordinal);
+                start += commands;
+            }
+
+            return HashOf(sorted);
+        }
+    }
 
     /// <summary>A fingerprint of the rules as they were given.</summary>
     public string RulesHash => HashOf(RuleWords);
@@ -66,6 +83,8 @@ public sealed record AclUser(string Name, string Login, string Rules)
     public override string ToString() => Name;
 
     static string HashOf(IEnumerable<string> words) => ContentHash.Of(JsonValue.Create(string.Join(' ', words))!);
+
+    static bool IsCommand(string word) => word is ['+' or '-', not '@', ..];
 
     static bool IsLogin(string word) => word is NoPassword or ['#', ..];
 

@@ -87,11 +87,17 @@ public static class ClusterMetadata
     /// <summary>On a pod: a hash of its files for TLS. A new value has its kubelet update them at once.</summary>
     public const string FilesAnnotation = "slotwise.dev/files";
 
+    /// <summary>On a pod whose server does not start: its restarts, and a hash of its files at that time.</summary>
+    public const string FailedWithAnnotation = "slotwise.dev/failed-with";
+
     /// <summary>On the ConfigMap: what the servers said about directives.</summary>
     public const string DirectivesAnnotation = "slotwise.dev/directives";
 
     /// <summary>On the ConfigMap: the hash of each set of scripts, and which sets are untried.</summary>
     public const string ScriptsAnnotation = "slotwise.dev/scripts";
+
+    /// <summary>On the ConfigMap: which new values are being tried, have passed, or have done harm (JSON).</summary>
+    public const string TrialsAnnotation = "slotwise.dev/trials";
 
     /// <summary>On the Secret with the credentials: how servers report the rules of users.</summary>
     public const string UserRulesAnnotation = "slotwise.dev/user-rules";

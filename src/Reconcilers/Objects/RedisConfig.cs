@@ -117,7 +117,8 @@ public static class RedisConfig
         return values.LastOrDefault();
     }
 
-    static SortedDictionary<string, string> Defaults(RedisCluster cluster, decimal? memory)
+    /// <summary>The directives that the operator sets unless the spec says otherwise.</summary>
+    public static SortedDictionary<string, string> Defaults(RedisCluster cluster, decimal? memory)
     {
         var persistent = cluster.Spec.Storage is not null;
         var maxMemory = MaxMemory(cluster.Spec, memory);

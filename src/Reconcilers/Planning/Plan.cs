@@ -25,6 +25,9 @@ public sealed record Wait(string Reason, string Message, TimeSpan LookAgain)
     /// other wait holds back all rules that disturb a working cluster.
     /// </summary>
     public bool IsLocal { get; init; }
+
+    /// <summary>Whether the cluster is not Ready meanwhile: it serves, but not as the spec says.</summary>
+    public bool HoldsReady { get; init; }
 }
 
 /// <summary>Something that only the user can decide or repair.</summary>

@@ -54,7 +54,7 @@ public static class EnsureObjects
 
         AddIfDifferent(steps, view, Policies.BuildNetworkPolicy(cluster), objects.NetworkPolicies);
         var scripts = ScriptState.Of(view).Wanted;
-        var map = ConfigMaps.Build(cluster, ConfigState.Of(view).NextFile(), tls.NextConfig(), scripts);
+        var map = ConfigMaps.Build(cluster, ConfigFile.Next(view), tls.NextConfig(), scripts);
         var details = map.Data![ConfigMaps.RedisConfKey] + map.Data.GetValueOrDefault(TlsConfig.Key)
             + ScriptSet.NoteFor(scripts);
         AddIfDifferent(steps, view, map, objects.ConfigMaps, details);

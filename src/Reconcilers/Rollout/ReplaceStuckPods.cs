@@ -1,4 +1,5 @@
 using Slotwise.Entities.Validation;
+using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
@@ -103,11 +104,19 @@ public static class ReplaceStuckPods
     /// Whether the end of a pod whose server does not run takes no data with it. A cluster that was never whole has
     /// none yet.
     /// </summary>
-    static bool HasNothingToLose(ClusterView view, ShardRoll shard, PodObservation pod) =>
+    internal static bool HasNothingToLose(ClusterView view, ShardRoll shard, PodObservation pod) =>
         !view.Observation.WasFormed
         || pod.NeverStarted
         || view.Spec.Storage is not null
-        || view.MasterOf(shard.Shard) is not null;
+        || view.MasterOf(shard.Shard) is not null
+        || (shard.Pods.All(other => other.HasEnded || other.NeverStarted || other.Server is { HoldsKeys: false })
+            && !MayHaveFiles(view, shard, pod));
+
+    /// <summary>Whether a pod without a volume may have saved keys, which only its own next start would read.</summary>
+    static bool MayHaveFiles(ClusterView view, ShardRoll shard, PodObservation pod) =>
+        MemberNote.ReadAll(shard.Set).Any(note => note.PodUid == pod.Uid)
+        && ConfigState.Of(view) is var config
+        && (config.FormerValue("appendonly") != "no" || config.FormerValue("save") != "");
 
     /// <summary>
     /// Whether the pod was made from a template that has started nowhere, while its master works and has another one.

@@ -41,6 +41,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         string[] directives =
         [
             .. ConfigMaps.DirectiveNames(cluster, objects.ConfigMaps), VolumeReport.Directive,
+            .. objects.ConfigMaps.SelectMany(map => TrialNotes.Of(map).Directives),
             .. doors.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.Names : Array.Empty<string>(),
         ];
         var config = ServerCommands.ConfigGet(directives);

@@ -103,6 +103,10 @@ public sealed class ClusterView
     /// </summary>
     public IReadOnlyList<MemberNote> Notes { get; }
 
+    /// <summary>The ConfigMap; null if it does not exist or this cluster does not control it.</summary>
+    public V1ConfigMap? ConfigMap => Observation.Objects.ConfigMaps.FirstOrDefault(map =>
+        map.Metadata.Name == ClusterNames.ConfigMap(Observation.Key.Name) && IsOurs(map));
+
     /// <summary>Shards that exist and are no longer wanted, lowest first.</summary>
     public IReadOnlyList<int> SurplusShards { get; }
 

@@ -100,6 +100,9 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     public bool HasEnded => Container is
     { State.Terminated: not null } or { LastState.Terminated: not null, State.Waiting: not null };
 
+    /// <summary>How the server's container ended last; null if it never has.</summary>
+    public V1ContainerStateTerminated? LastEnd => Container?.State?.Terminated ?? Container?.LastState?.Terminated;
+
     /// <summary>
     /// Whether the process that ran after this many restarts has ended: no container runs, or a later one runs whose
     /// startup probe has not succeeded yet. The restarts must be compared, as a kubelet that was restarted itself

@@ -26,8 +26,6 @@ sealed class ServerObserver(
     /// <summary>A server that takes longer counts as unreachable in this pass.</summary>
     static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>Characters of a server's last words to report: the end says why it ended.</summary>
-    const int MaxLastWords = 300;
     const string CrashLoop = "CrashLoopBackOff";
 
     static readonly RedisCommand<RedisInfo> Info =
@@ -86,21 +84,9 @@ sealed class ServerObserver(
 
         // Of a container that ends again and again, its own last words say why; the kubelet only says how long it
         // waits.
-        var words = LastWords(container.LastState?.Terminated?.Message);
+        var words = LastWords.Of(container.LastState?.Terminated);
         string?[] parts = reason == CrashLoop && words.Length > 0 ? [reason, words] : [reason, waiting.Message, words];
         return string.Join(": ", parts.Where(part => !string.IsNullOrEmpty(part)));
-    }
-
-    /// <summary>
-    /// The end of what a server printed. If it quotes a line of its configuration, only the directive is kept, as the
-    /// value may be a password.
-    /// </summary>
-    static string LastWords(string? message)
-    {
-        var lines = (message ?? "").Split('\n').Select(line => line.Trim()).Where(line => line.Length > 0);
-        var words = string.Join(", ", lines.Select(line =>
-            line.StartsWith(">>> '", StringComparison.Ordinal) ? line[5..].Split(' ', '\'')[0] : line));
-        return words.Length > MaxLastWords ? words[^MaxLastWords..] : words;
     }
 
     async Task<PodObservation> AskServerAsync(PodObservation pod, IRedisNode node)

@@ -82,6 +82,11 @@ public static class Conditions
         var progress = Progress.Describe(view);
         if (isServing && progress is null)
         {
+            if (waits.FirstOrDefault(wait => wait.HoldsReady) is { } awaited)
+            {
+                return new(Ready, false, awaited.Reason, $"all slots are served; {awaited.Message}");
+            }
+
             var all = $"all {wantedNodes} nodes are ready and all {SlotSet.SlotCount} slots are served";
             return new(Ready, true, "Ready", all);
         }

@@ -20,6 +20,9 @@ public sealed class RedisInfo
     /// <summary>Valkey 7.2 says only its <c>server_name</c>.</summary>
     public bool IsValkey => ValkeyVersion is not null || _fields.Has("server_name", "valkey"u8);
 
+    /// <summary>Made up anew by every process.</summary>
+    public string RunId => this["run_id"] ?? "";
+
     public string ConfigFile => this["config_file"] ?? "";
 
     /// <summary>Counts the server's clock seconds, so up to one more or less than have passed.</summary>

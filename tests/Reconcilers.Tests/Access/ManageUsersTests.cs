@@ -3,7 +3,9 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Trials;
 using static Slotwise.Reconcilers.Tests.Access.GivenAccess;
 
 namespace Slotwise.Reconcilers.Tests.Access;
@@ -12,11 +14,13 @@ public sealed class ManageUsersTests
 {
     const string SetDefault = "set the users default on running servers";
     const string SetApp = "set the users app on running servers";
+    const string TryApp = "try spec.users[app].rules on orders-0-1";
 
     static readonly string One = ClientUsers.Hash("one");
     static readonly string Two = ClientUsers.Hash("two");
 
-    static readonly RuleTable Table = new(ManageUsers.Plan)
+    static readonly RuleTable Table = new(view =>
+        RuleResult.Join([ManageUsers.Plan(view), TryNewValues.Plan(view, NewRules.Of) with { Waits = [] }]))
     {
         { "the spec says nothing of users", Given.Cluster(3) },
         { "every server has the password", Protected(One).SecretHolds("one") },
@@ -56,8 +60,8 @@ public sealed class ManageUsersTests
         { "the password is empty", Protected(One).SecretHolds("\n"), "refuses: PasswordMissing" },
         { "the password is too long for a login", Protected(One).SecretHolds(new string('x', 16385)), "refuses: PasswordMissing" },
         { "a new user is noted first", Given.Cluster(3).HasUsers(ClientUsers.Open).Wants(App).SecretHolds("one") },
-        { "a new user was noted", Given.Cluster(3).HasUsers(WithNewApp).Wants(App).SecretHolds("one"), SetApp },
-        { "a user has other rules than before", WithApp("~* +@write").Wants(App).SecretHolds("one"), SetApp },
+        { "a new user was noted", Given.Cluster(3).HasUsers(WithNewApp).Wants(App).SecretHolds("one"), TryApp },
+        { "a user has other rules than before", WithApp("~* +@write").Wants(App).SecretHolds("one"), TryApp },
         { "a user is as it should be", WithApp("~* +@read").Wants(App).SecretHolds("one") },
         { "a user is taken out of the spec", WithApp("~* +@read"), SetApp },
         {

@@ -153,7 +153,7 @@ public sealed class ConfigStateTests
     static IEnumerable<string> DescribeFile(ClusterView view)
     {
         var defaults = RedisConfig.Directives(Given.Cluster(1).Build().Observation.Cluster, memory: null);
-        var file = ConfigState.Of(view).NextFile();
+        var file = ConfigFile.Next(view);
         Assert.Empty(defaults.Keys.Except(file.Keys));
         return file.Except(defaults).Select(directive => $"{directive.Key} {directive.Value}");
     }

@@ -2,19 +2,46 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Trials;
 using static Slotwise.Reconcilers.Tests.Configuration.GivenConfig;
 
 namespace Slotwise.Reconcilers.Tests.Configuration;
 
 public sealed class ConfigureRunningServersTests
 {
-    static readonly RuleTable Table = new(ConfigureRunningServers.Plan)
+    static readonly RuleTable Table = new(view => RuleResult.Join(
+    [
+        ConfigureRunningServers.Plan(view),
+        TryNewValues.Plan(view, view => NewDirectives.Of(view).Values) with { Waits = [] },
+    ]))
     {
         { "every server has what the spec says", Given.Cluster(3) },
-        { "a directive is added", Given.Cluster(3).Wants(Config("hz", 20)), "set hz on running servers" },
-        { "the cluster is not formed yet", Given.Cluster(3).NeverFormed().Wants(Config("hz", 20)) },
+        { "a directive is added", Given.Cluster(3).Wants(Config("hz", 20)), "try spec.config.hz on orders-0-1" },
+        {
+            "the cluster is not formed yet, and the directive may be what it lacks",
+            Given.Cluster(3).NeverFormed().Wants(Config("hz", 20)),
+            "try spec.config.hz on orders-0-1"
+        },
+        { "the links take all connections", Given.Cluster(3).Wants(Config("maxclients", 12)), "refuses: BadConfig" },
+        {
+            "connections are left for clients",
+            Given.Cluster(3).Wants(Config("maxclients", 100)),
+            "try spec.config.maxclients on orders-0-1"
+        },
+        {
+            "the links between servers have no room for a message",
+            Given.Cluster(3).Wants(Config(("cluster-link-sendbuf-limit", "1kb"), ("hz", 20))),
+            "refuses: BadConfig"
+        },
+        {
+            "all servers would call from one address",
+            Given.Cluster(3).Wants(Config("bind-source-addr", "10.0.0.1")),
+            "refuses: BadConfig"
+        },
+        { "servers have had such a value all the time", Given.Cluster(3).MadeFrom(Config("maxclients", 12)) },
         { "the spec is invalid", Given.Cluster(3).Wants(Config("port", 7000)) },
         {
             "the ConfigMap is missing, so nothing that is learnt can be noted",
@@ -45,7 +72,7 @@ public sealed class ConfigureRunningServersTests
         {
             "a directive is removed, and its default is known",
             Given.Cluster(3).MadeFrom(Config("hz", 20)).Wants(NoConfig).Learnt(notes => notes.WithDefault("hz", "10")),
-            "set hz on running servers"
+            "try spec.config.hz on orders-0-1"
         },
         {
             "a large key was moving when the operator died",
@@ -63,7 +90,7 @@ public sealed class ConfigureRunningServersTests
         {
             "a smaller maxmemory would evict keys, and other directives do not wait for that",
             Given.Cluster(3).Wants(Config(("maxmemory", 500_000), ("hz", 20))),
-            "set hz on running servers"
+            "try spec.config.hz on orders-0-1"
         },
         {
             "one pod has a smaller memory limit than the others",
@@ -71,7 +98,7 @@ public sealed class ConfigureRunningServersTests
             {
                 Pods = [WithMemory(observation.Pods[0], "4Mi"), .. observation.Pods.Skip(1)],
             }),
-            "set maxmemory on running servers"
+            "try spec.config.maxmemory on orders-0-1"
         },
     };
 

@@ -54,6 +54,7 @@ static partial class SourceReasons
         ("Services.cs", ["ClusterIP", "None", "PreferDualStack"]),
         ("StatefulSets.cs", ["Parallel", "OnDelete", "Retain", "ReadWriteOnce"]),
         ("StatusReport.cs", ["True", "False"]),
+        ("TrialJudge.cs", ["Failed", "Succeeded", "Unknown", "ContainerStatusUnknown"]),
         ("UnreadyPods.cs", ["Ready", "ReadinessGatesNotReady", "CrashLoopBackOff", "ContainerCreating", "PodInitializing"]),
         ("VersionCheck.cs", ["Redis", "Valkey"]),
         ("VolumeCheck.cs", ["Lost"]),

@@ -29,6 +29,7 @@ public static class LawBook
         new OneWriter(),
         new TargetsServe(),
         new NewShardsAreReachable(),
+        new ValuesProveThemselves(),
         new EndsWell(),
     ];
 }

@@ -135,7 +135,7 @@ public sealed partial class RunWorld
             ChangePassword(SeededPasswords.Mark);
         }
 
-        if (_certificate is TlsWalk.NoCertificate or World.Certificates.Expired)
+        if (_certificate is TlsWalk.NoCertificate or World.Certificates.Expired or World.Certificates.Fatal)
         {
             ChangeCertificate(World.Certificates.Renewed);
         }
@@ -147,6 +147,7 @@ public sealed partial class RunWorld
         var end = Simulator.Now + Patience + (Reconcilers.Objects.ConfigMaps.FilesAreUpdatedWithin * (_certificate is null ? 0 : 2));
         while (Simulator.Now < end)
         {
+            TryBlamedValuesAgain();
             await PassAsync(LookAgain);
             if (IsAtRest())
             {

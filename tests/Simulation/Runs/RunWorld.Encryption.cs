@@ -14,6 +14,9 @@ public sealed partial class RunWorld
     /// <summary>The name of the certificate in the user's Secret; null while he never had one.</summary>
     string? _certificate;
 
+    /// <summary>The name of the certificate in the user's Secret.</summary>
+    public string? Certificate => _certificate;
+
     public void ChangeCertificate(string name)
     {
         _certificate = name;

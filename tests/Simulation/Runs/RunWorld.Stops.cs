@@ -71,5 +71,5 @@ public sealed partial class RunWorld
 
     bool IsThere(StoppedPod pod) => PodOf(pod.Name) is { Metadata.DeletionTimestamp: null } present && present.Metadata.Uid == pod.Uid;
 
-    V1Pod? PodOf(string name) => Kubernetes.Caches.Pods.Get(new NamespacedName(Key.Namespace, name));
+    internal V1Pod? PodOf(string name) => Kubernetes.Caches.Pods.Get(new NamespacedName(Key.Namespace, name));
 }

@@ -50,6 +50,7 @@ public sealed partial class RunWorld
         Network = new Network(Simulator);
         Redis = new RedisWorld(Simulator, Network) { Purpose = () => CurrentStep.Name, Judge = Judge, Answered = Answered, LacksMemory = server => _exhausted.ContainsKey(ShardOf(server)) };
         Kubernetes = new SimulatedKubernetes(Simulator, Network, new RedisContainers(Redis) { StartsAlways = mutant?.StartsAlways == true }, KubernetesDelays.Draw(Simulator.NewRandom("delays")), HostCount);
+        Redis.Harming = NoteHarm;
         Kubernetes.Api.Choose = ChooseFault;
         Kubernetes.Addresses.Released = Redis.RemoveAddress;
         Kubernetes.SetMissing(SpecWalk.MissingImage, true);

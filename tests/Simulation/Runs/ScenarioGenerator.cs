@@ -53,6 +53,14 @@ public static class ScenarioGenerator
             AddAccessChanges(random, shape, incidents, () => new Appointed(4 * DrawTime(random, begins), TlsWalk.Draw(random)));
         }
 
+        if (random.Next(4) == 0)
+        {
+            // Right beside another incident, as a trial takes only seconds.
+            var at = incidents[random.Next(incidents.Count)].At + Seconds(random, -4, 4);
+            var hasTls = incidents.Exists(incident => incident.What is CertificateChange);
+            incidents.AddRange(MistakeWalk.Draw(random, at > begins ? at : begins, hasTls));
+        }
+
         return new Scenario(seed, shape, [.. incidents.OrderBy(incident => incident.At)]);
     }
 

@@ -20,6 +20,9 @@ static class Certificates
     public const string OfSecondRoot = "of-second-root";
     public const string OfThirdRoot = "of-third-root";
 
+    /// <summary>It passes every check, and aborts a server that shows it.</summary>
+    public const string Fatal = "fatal";
+
     /// <summary>It ends five minutes after the world began.</summary>
     public const string ShortLived = "short-lived";
     public const string Expired = "expired";
@@ -45,6 +48,7 @@ static class Certificates
         Issue(Renewed, root: 1, Start.AddDays(91)),
         Issue(OfSecondRoot, root: 2, Start.AddDays(90)),
         Issue(OfThirdRoot, root: 3, Start.AddDays(90)),
+        Issue(Fatal, root: 2, Start.AddDays(90)),
         Issue(ShortLived, root: 1, Start.AddMinutes(5)),
         Issue(Expired, root: 1, Start.AddMinutes(-5)),
         Issue(OverAThirdLeft, root: 1, Start.AddDays(34.0 / 66)),

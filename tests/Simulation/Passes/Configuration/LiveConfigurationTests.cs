@@ -22,7 +22,7 @@ public sealed class LiveConfigurationTests
         AssertAll(roll.World, ("maxmemory-policy", "allkeys-lru"), ("hz", "20"));
         Assert.Contains("\nmaxmemory-policy allkeys-lru\n", File(roll.World), StringComparison.Ordinal);
         Assert.Empty(roll.Ended);
-        Assert.Single(roll.World.Events, line => line.StartsWith("Normal Configured: set hz, maxmemory-policy on 6 running servers", StringComparison.Ordinal));
+        Assert.Single(roll.World.Events, line => line.StartsWith("Normal Configured: set hz, maxmemory-policy on 5 running servers", StringComparison.Ordinal));
     }
 
     /// <summary>A container that is restarted in place reads the file.</summary>

@@ -18,6 +18,9 @@ static class CommandTable
             case "CLUSTER SETSLOT":
                 server.Cluster.SetSlot(command, reply);
                 return;
+            case "ACL LIST" when FatalValues.AbortsListing(server):
+                server.Abort();
+                return;
             default:
                 reply(Execute(server, command));
                 return;
@@ -125,6 +128,7 @@ static class CommandTable
         }
 
         server.Cluster.UpdateMyself();
+        FatalValues.AfterConfiguring(server);
         return RespValue.Ok;
     }
 

@@ -37,6 +37,9 @@ public sealed class RedisWorld(Simulator simulator, Network network)
     /// <summary>Whether something takes a server's memory away that comes and goes faster than anybody can see, such as the buffers of clients.</summary>
     public Func<ServerProcess, bool> LacksMemory { get; set; } = _ => false;
 
+    /// <summary>Told right before a fatal value ends a server, and when it has made one hang.</summary>
+    public Action<ServerProcess>? Harming { get; set; }
+
     /// <summary>How fast a full copy goes, in bytes per second.</summary>
     public double SyncBytesPerSecond { get; set; } = 20e6;
 

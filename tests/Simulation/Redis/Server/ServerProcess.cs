@@ -136,8 +136,15 @@ public sealed class ServerProcess
             return;
         }
 
+        if (Users?.Error is not null || FatalValues.StopsStart(this))
+        {
+            Fail(Users?.Error is { } rule ? $"Aborting startup because of ACL errors: {rule}" : "Exiting");
+            return;
+        }
+
         Cluster.Load();
         Data.Load();
+        FatalValues.AfterConfiguring(this);
     }
 
     /// <summary>Something that the process has to see to, as soon as it can.</summary>
@@ -175,6 +182,13 @@ public sealed class ServerProcess
 
     /// <summary>It ends by itself, with an error that it logs last.</summary>
     internal void Fail(string message) => EndWith(new ServerEnd(1, "Error", message));
+
+    /// <summary>It ends by a failed assertion.</summary>
+    internal void Abort()
+    {
+        World.Harming?.Invoke(this);
+        EndWith(new ServerEnd(134, "Error", FatalValues.LastWords));
+    }
 
     internal void Exit() => EndWith(new ServerEnd(0, "Completed", ""));
 

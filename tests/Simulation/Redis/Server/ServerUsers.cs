@@ -11,6 +11,12 @@ public sealed class ServerUsers
 
     readonly SortedDictionary<string, User> _users = new(StringComparer.Ordinal);
 
+    /// <summary>Why no server starts with the file that was read; null where servers do.</summary>
+    public string? Error { get; private set; }
+
+    /// <summary>The rules of all users.</summary>
+    public IEnumerable<string> Rules => _users.Values.SelectMany(user => user.Rules);
+
     /// <summary>Reads an ACL file.</summary>
     public static ServerUsers Read(string file)
     {
@@ -19,7 +25,7 @@ public sealed class ServerUsers
         {
             if (line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["user", var name, .. var words])
             {
-                users.Set(name, words);
+                users.Error ??= users.Set(name, words);
             }
         }
 

@@ -1,0 +1,49 @@
+using Slotwise.Reconcilers.Planning;
+
+namespace Slotwise.Reconcilers.Configuration;
+
+/// <summary>
+/// Values that servers take without complaint, and that block a server or cut it off. Some act only on the next
+/// connection, so a trial could miss them.
+/// </summary>
+public static class FatalDirectives
+{
+    /// <summary>The operator, the probes and the hook.</summary>
+    const int OwnConnections = 8;
+
+    /// <summary>A server allocates memory for every client, and lowers its file limit in steps of 16.</summary>
+    const long MostClients = 10_000_000;
+
+    /// <summary>A server closes a connection whose buffer exceeds its limit. Buffers grow in blocks of 16kb.</summary>
+    const long LeastBuffer = 64 << 10;
+
+    /// <summary>Null for a value that a server may try.</summary>
+    public static Refusal? Refuse(RedisClusterSpec spec, string name, string value) =>
+        FindProblem(spec, name, value) is { } problem
+            ? new Refusal("BadConfig", $"spec.config.{name} is {ConfigSyntax.Write(name, value)}: {problem}")
+            : null;
+
+    static string? FindProblem(RedisClusterSpec spec, string name, string value)
+    {
+        // The two links to every other node count as clients, and so do replicas.
+        var leastClients = (2 * spec.Shards * spec.NodesPerShard) + spec.ReplicasPerShard + OwnConnections;
+        return name switch
+        {
+            "maxclients" when DirectiveText.Amount(value) is > 0 and var clients && clients < leastClients =>
+                $"the nodes, the probes and the operator need {leastClients} connections to each server: raise it",
+            "maxclients" when DirectiveText.Amount(value) > MostClients =>
+                $"a server would stop answering while it prepares for so many: write at most {MostClients}",
+            "cluster-link-sendbuf-limit" when IsTiny(value) =>
+                "servers would close their links to each other: write 0, or at least 64kb",
+            "client-output-buffer-limit" when value.Split(' ') is ["normal", var hard, var soft, ..]
+                && (IsTiny(hard) || IsTiny(soft)) =>
+                "servers would close the connections of the operator and of clients: "
+                + "give the class normal limits of 0, or of at least 64kb",
+            "bind-source-addr" when value is not ("" or "0.0.0.0" or "::") =>
+                "every pod has an address of its own, so servers could not call each other: remove it",
+            _ => null,
+        };
+    }
+
+    static bool IsTiny(string limit) => DirectiveText.Amount(limit) is > 0 and < LeastBuffer;
+}

@@ -1,0 +1,105 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Trials;
+
+namespace Slotwise.Reconcilers.Configuration;
+
+/// <summary>
+/// The directives whose values are new, and the values that running servers may get now. New values are tried one
+/// after the other, and reach the other servers together or not at all: <c>appendonly no</c> may be meant only beside
+/// a <c>save</c> that has a typing mistake.
+/// </summary>
+public sealed class NewDirectives
+{
+    readonly ClusterView _view;
+    readonly ConfigState _config;
+    readonly SortedDictionary<string, NewValue> _new = new(StringComparer.Ordinal);
+
+    /// <summary>Directives that a trial has left on a server, and that the spec has no more.</summary>
+    readonly List<NewValue> _abandoned = [];
+
+    /// <summary>A refused maxmemory is neither tried nor set, and no other directive waits for it.</summary>
+    readonly string? _postponed;
+
+    NewDirectives(ClusterView view)
+    {
+        (_view, _config) = (view, ConfigState.Of(view));
+        _postponed = MemoryLimit.RefuseMaxMemory(view) is null ? null : MemoryLimit.Directive;
+        foreach (var (name, value) in _config.LiveValues)
+        {
+            var lacking = _config.Lacking(name, value);
+            var inFile = _config.File?.GetValueOrDefault(name);
+            if (inFile is null && !_config.Wanted.ContainsKey(name))
+            {
+                if (lacking.Count > 0 || view.Unreachable.Count > 0)
+                {
+                    _abandoned.Add(Describe(name, value, lacking) with { IsDue = false, Objection = null });
+                }
+            }
+            else if (inFile != value || IsInFileUntried(name, value, lacking))
+            {
+                _new[name] = Describe(name, value, lacking);
+            }
+        }
+
+        var together = _new.Where(entry => entry.Key != _postponed).Select(entry => entry.Value).ToList();
+        IsAnyRefused = together.Exists(value => value.Refuse(view) is not null);
+        AreAllProven = together.TrueForAll(value => value.IsProven(view));
+    }
+
+    /// <summary>The values for <see cref="TryNewValues"/>.</summary>
+    public IEnumerable<NewValue> Values =>
+        _new.Select(entry => entry.Value with { IsDue = entry.Key != _postponed && !IsAnyRefused }).Concat(_abandoned);
+
+    bool IsAnyRefused { get; }
+
+    bool AreAllProven { get; }
+
+    public static NewDirectives Of(ClusterView view) =>
+        view.GetOrDerive(nameof(NewDirectives), view => new NewDirectives(view));
+
+    /// <summary>Whether the wanted value of a directive may get into the file, once all servers have it.</summary>
+    public bool IsProven(string name) => _new.GetValueOrDefault(name)?.IsProven(_view) != false;
+
+    /// <summary>Whether the wanted value of a directive is known to be fatal, or has failed its trial.</summary>
+    public bool IsRefused(string name) => _new.GetValueOrDefault(name)?.Refuse(_view) is not null;
+
+    /// <summary>What to set on running servers now, apart from a trial.</summary>
+    public IReadOnlyList<DirectiveChange> Changes() =>
+    [
+        .. from entry in _config.LiveValues
+           where entry.Key != _postponed
+           let value = Admit(entry.Key, entry.Value)
+           where value is not null
+           let lacking = _config.Lacking(entry.Key, value)
+           where lacking.Count > 0
+           select _config.Change(entry.Key, value, lacking),
+    ];
+
+    /// <summary>The wanted value; after a failure, the former one; null while servers keep what they have.</summary>
+    string? Admit(string name, string value) =>
+        AreAllProven || !_new.TryGetValue(name, out var tried) ? value
+        : IsAnyRefused && tried.FindTrial(_view) is { Run: null } && _config.FormerValue(name) is var former
+            && former != value ? former
+        : null;
+
+    /// <summary>The file follows the spec without a trial before the cluster is formed, and for a correction.</summary>
+    bool IsInFileUntried(string name, string value, List<Member> lacking) =>
+        (lacking.Count > 0 && lacking.Count == _view.Members.Count)
+        || (TrialNotes.Of(_view).Trials.Count > 0
+            && TrialNotes.Of(_view).Find(TrialNotes.FieldOf(name), FingerprintOf(value)) is { PassedOn: [] });
+
+    NewValue Describe(string name, string value, List<Member> lacking) => new(
+        TrialNotes.FieldOf(name),
+        FingerprintOf(value),
+        _view.Members,
+        lacking,
+        first => new ConfigureServers(
+            [_config.Change(name, value, [first])], ObjectReference.Of(_config.Map!), _config.Notes))
+    {
+        Objection = FatalDirectives.Refuse(_view.Spec, name, value),
+    };
+
+    static string FingerprintOf(string value) => ContentHash.Of(JsonValue.Create(value));
+}

@@ -1,0 +1,77 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Trials;
+
+namespace Slotwise.Reconcilers.Encryption;
+
+/// <summary>
+/// A certificate that servers do not start with yet. It has two trials, as servers take it in two rounds: one server
+/// trusts its roots before all do, and one server shows it before all do.
+/// </summary>
+public static class NewCertificate
+{
+    const string Roots = "spec.tls (the roots)";
+    const string Certificate = "spec.tls (the certificate)";
+
+    /// <summary>The values for <see cref="TryNewValues"/>.</summary>
+    public static IReadOnlyList<NewValue> Of(ClusterView view) => view.GetOrDerive(nameof(NewCertificate), Find);
+
+    /// <summary>Whether the certificate has harmed a server in one of its trials.</summary>
+    public static bool HasFailed(ClusterView view, TlsSettings settings) => Trials(view, settings)
+        .Any(trial => trial.Failure?.Stands(view.Observation) == true);
+
+    /// <summary>Whether any server may be given these settings, and the file may have them.</summary>
+    public static bool Admits(ClusterView view, TlsSettings settings)
+    {
+        var newest = TlsState.Of(view).Newest;
+        return newest is null
+            || HasFailed(view, newest)
+            || Of(view).All(value =>
+                value.IsProven(view) || (value.Field == Certificate && settings.Certificate != newest.Certificate));
+    }
+
+    static IReadOnlyList<NewValue> Find(ClusterView view)
+    {
+        var tls = TlsState.Of(view);
+        if (!tls.IsWanted || tls.Newest is not { } newest || IsEstablished(view, newest))
+        {
+            return [];
+        }
+
+        var isDue = tls.Goal == newest
+            && tls.Stored.RootsOf(newest.Authorities) is not null
+            && view.Members.All(member => TlsSettings.IsKnownTo(member.Server.Config));
+        var isTrusted = view.Members.All(member => !isDue || tls.Wanted(member).Certificate == newest.Certificate);
+        var certificate = Describe(Certificate, offered => IsSame(offered, newest)) with { IsDue = isDue && isTrusted };
+        var hasOtherRoots = !isTrusted || Trials(view, newest).Any(trial => trial.Field == Roots);
+        return hasOtherRoots
+            ? [Describe(Roots, offered => offered?.Ids.Contains(newest.Certificate) == true), certificate]
+            : [certificate];
+
+        NewValue Describe(string field, Func<TlsSettings?, bool> has) => new(
+            field,
+            FingerprintOf(newest),
+            view.Members,
+            [.. view.Members.Where(member => !has(TlsState.SettingsOf(member)))],
+            first => SetTls.Offer(tls, first))
+        {
+            IsDue = isDue,
+
+            // A renewal is no change of the spec, and nobody waits for it.
+            HoldsReady = false,
+        };
+    }
+
+    /// <summary>Whether servers start with the certificate, and it works. The file may have it untried.</summary>
+    static bool IsEstablished(ClusterView view, TlsSettings newest) =>
+        IsSame(TlsState.Of(view).Config?.Settings, newest)
+        && Trials(view, newest).All(trial => trial.PassedOn.Count > 0)
+        && (view.Members.Count == 0 || view.Members.Any(member => IsSame(TlsState.SettingsOf(member), newest)));
+
+    static IEnumerable<Trial> Trials(ClusterView view, TlsSettings settings) => TrialNotes.Of(view).Trials
+        .Where(trial => trial.Field is Roots or Certificate && trial.Fingerprint == FingerprintOf(settings));
+
+    static bool IsSame(TlsSettings? one, TlsSettings other) =>
+        one is not null && FingerprintOf(one) == FingerprintOf(other);
+
+    static string FingerprintOf(TlsSettings settings) => $"{settings.Certificate} {settings.ClientCertificates}";
+}

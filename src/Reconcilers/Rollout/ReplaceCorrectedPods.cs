@@ -1,0 +1,71 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>
+/// Replaces a pod whose server does not start, as soon as the files from which it starts have been corrected. A server
+/// that ends again and again would wait up to five minutes for its next start. A server that hangs before it listens
+/// would never read the new files.
+/// </summary>
+public static class ReplaceCorrectedPods
+{
+    /// <summary>Before this many restarts, the kubelet waits for less time than a new pod needs.</summary>
+    const int ManyRestarts = 3;
+
+    /// <summary>A server that has no keys to load answers within this time.</summary>
+    static readonly TimeSpan Start = TimeSpan.FromSeconds(30);
+
+    public static RuleResult Plan(ClusterView view) => view.Spec.Update.Paused ? RuleResult.Nothing : RuleResult.Of(
+    [
+        .. from shard in RollState.Of(view).Shards
+           from pod in shard.Pods
+           where pod is { Server: null, IsTerminating: false }
+           where pod is { HasEnded: true, Restarts: >= ManyRestarts } || HangsInNewCluster(view, shard, pod)
+           let step = PlanPod(view, shard, pod)
+           where step is not null
+           select step,
+    ]);
+
+    /// <summary>In a cluster that was formed, a silent server may have keys that are in its memory alone.</summary>
+    static bool HangsInNewCluster(ClusterView view, ShardRoll shard, PodObservation pod) =>
+        pod is { IsRunning: true, IsLoading: false, IsAtGate: false }
+        && view.Observation.At - pod.StartedAt > Start
+        && !view.Observation.HadAllSlotsAssigned
+        && MemberNote.ReadAll(shard.Set).Count == 0;
+
+    static IStep? PlanPod(ClusterView view, ShardRoll shard, PodObservation pod)
+    {
+        var restarts = pod.Restarts.ToString(CultureInfo.InvariantCulture);
+        var noted = pod.Pod.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.FailedWithAnnotation)?.Split(' ');
+        if (noted is not [var notedRestarts, var files] || notedRestarts != restarts)
+        {
+            var what = $"note the files with which {pod.Name} does not start";
+            return new AnnotatePod(
+                ObjectReference.Of(pod.Pod),
+                ClusterMetadata.FailedWithAnnotation,
+                $"{restarts} {HashOfFiles(view)}",
+                what,
+                new(StepResult.Done, what));
+        }
+
+        // The successor must not come from a template that is still on trial.
+        var isSameTemplate = PodTemplates.StampOf(pod.Pod.Metadata) == shard.LiveStamp;
+        return files != HashOfFiles(view) && isSameTemplate && ReplaceStuckPods.HasNothingToLose(view, shard, pod)
+            ? RollSteps.Replace(view, shard, pod) with { Reason = "it does not start, and its files have changed" }
+            : null;
+    }
+
+    /// <summary>Without the passwords, which end no server.</summary>
+    static string HashOfFiles(ClusterView view)
+    {
+        var files = view.ConfigMap?.Data;
+        var users = ClientUsers.Read(view.Observation.CredentialsSecret)?.Users ?? [];
+        return ContentHash.Of(new JsonArray(
+            files?.GetValueOrDefault(ConfigMaps.RedisConfKey),
+            files?.GetValueOrDefault(TlsConfig.Key),
+            string.Join(' ', users.Select(user => user.RulesHash))));
+    }
+}

@@ -1,0 +1,66 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Trials;
+
+/// <summary>Notes a trial, and then gives the value to the process that the note names.</summary>
+/// <param name="Note">Has the trial as the running one.</param>
+/// <param name="Server">The server.</param>
+/// <param name="Give">Gives the value to that server alone.</param>
+/// <param name="Generation">The generation of the resource, for which a refusal stands.</param>
+public sealed record GiveValue(NoteTrials Note, NodeReference Server, IStep Give, long? Generation) : IStep
+{
+    /// <summary>Characters of a refusal to note: it quotes the value, and annotations have little room.</summary>
+    const int MaxRefusal = 1000;
+
+    static readonly RedisCommand<RedisInfo> WhoAreYou = ServerCommands.Info("server");
+
+    /// <summary>None, so that a trial keeps no repair from its server.</summary>
+    public IReadOnlyList<ServerReference> Servers => [];
+
+    public int Stage => Stages.Redis;
+
+    public string Description => $"try {Trial.Field} on {Server}";
+
+    Trial Trial => Note.After.Running!;
+
+    public static GiveValue Of(ClusterView view, TrialNotes notes, NewValue value, Member first) => new(
+        NoteTrials.Of(view, notes, $"note that {first} tries {value.Field}"),
+        first.Node,
+        value.GiveTo(first),
+        view.Observation.Cluster.Metadata.Generation);
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        if (await Note.ExecuteAsync(context, cancellationToken) is { Result: not StepResult.Done } notNoted)
+        {
+            return notNoted;
+        }
+
+        var (replies, doubt) = await context.ExecuteAsync(Server.Server, CheckRole, [WhoAreYou], cancellationToken);
+        if (replies is null || WhoAreYou.Read(replies[0]).RunId != Trial.Run!.Process)
+        {
+            var why = replies is null ? doubt : $"{Server} has restarted";
+            await EndAsync(failure: null, context, cancellationToken);
+            return StepOutcome.Skipped(why);
+        }
+
+        var outcome = await Give.ExecuteAsync(context, cancellationToken);
+        if (outcome is { Result: StepResult.Refused, MayChange: false, Event: { } reason, Message: var message })
+        {
+            message = message.Length <= MaxRefusal ? message : $"{message[..(MaxRefusal / 2)]} ... "
+                + message[^(MaxRefusal / 2)..];
+            await EndAsync(new(reason, message, Server.Server.PodUid, Generation), context, cancellationToken);
+        }
+
+        return outcome;
+    }
+
+    string? CheckRole(ClusterNodesTable nodes) =>
+        !Server.IsMaster && nodes.Myself is { IsMaster: true } ? $"{Server} has become a master" : null;
+
+    /// <summary>The server did not get the value, so its later fate says nothing about the value.</summary>
+    Task<StepOutcome> EndAsync(TrialFailure? failure, StepContext context, CancellationToken cancellationToken) =>
+        (Note with { Before = Note.After, After = Note.After.With(Trial with { Run = null, Failure = failure }) })
+        .ExecuteAsync(context, cancellationToken);
+}

@@ -1,0 +1,41 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Trials;
+
+/// <summary>
+/// Writes the trials to the ConfigMap, unless it has other trials than the plan saw: the cache may be behind, or
+/// another operator at work. So no two servers try at once, and no harm is forgotten.
+/// </summary>
+/// <param name="Map">The ConfigMap.</param>
+/// <param name="Before">The trials that the plan saw.</param>
+/// <param name="After">The trials to note.</param>
+/// <param name="Description">What the note says.</param>
+public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNotes After, string Description) : IStep
+{
+    public static NoteTrials Of(ClusterView view, TrialNotes after, string description) =>
+        new(ObjectReference.Of(view.ConfigMap!), TrialNotes.Of(view), after, description);
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var live = await context.Kubernetes.GetAsync<V1ConfigMap>(Map.Namespace, Map.Name, cancellationToken);
+        if (TrialNotes.Of(live).Text != Before.Text)
+        {
+            return StepOutcome.Skipped($"the trials on ConfigMap {Map} have changed meanwhile");
+        }
+
+        if (After.Text != Before.Text)
+        {
+            var metadata = new JsonObject
+            {
+                ["uid"] = Map.Uid,
+                ["resourceVersion"] = live.Metadata.ResourceVersion,
+                ["annotations"] = new JsonObject { [ClusterMetadata.TrialsAnnotation] = After.Text },
+            };
+            await context.Kubernetes.MergePatchAsync<V1ConfigMap>(
+                Map.Namespace, Map.Name, new JsonObject { ["metadata"] = metadata }, null, cancellationToken);
+        }
+
+        return new StepOutcome(StepResult.Done, Description);
+    }
+}

@@ -1,0 +1,102 @@
+using Slotwise.EndToEnd.Clusters;
+using Slotwise.Redis;
+
+namespace Slotwise.EndToEnd.Mistakes;
+
+/// <summary>Values that end a server, on real servers.</summary>
+public sealed class FatalValueTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
+{
+    const string Samples = "maxmemory-samples";
+    const string Quoted = "+select|0\"";
+
+    [Fact]
+    public async Task A_quote_in_a_rule_reaches_no_server_and_its_correction_does()
+    {
+        var (ns, cluster) = await FormAsync("quote");
+        await ns.StartOperatorAsync();
+        await cluster.WaitUntilReadyAsync();
+        await ns.KubectlAsync("create", "secret", "generic", "app", "--from-literal=password=secret");
+        var processes = await cluster.ProcessesAsync();
+
+        await SetRulesAsync(cluster, "~* +@read +select|0\\\"");
+        await cluster.WaitForConditionAsync("Stalled", "BadUser", $"{Quoted} has a quote");
+        await SetRulesAsync(cluster, "~* +@read +select|0");
+        await cluster.WaitUntilReadyAsync();
+
+        Assert.All(await cluster.AskAllAsync("ACL", "LIST"), users => Assert.Contains("+select|0", users));
+        Assert.Equal(processes, await cluster.ProcessesAsync());
+    }
+
+    /// <summary>No directive is known to abort a server, so the test aborts the first server that has one.</summary>
+    [Fact]
+    public async Task A_directive_that_ends_the_replica_reaches_no_other_process_also_under_a_new_operator()
+    {
+        var (ns, cluster) = await FormAsync("fatal");
+        var first = await ns.StartOperatorAsync();
+        await cluster.WaitUntilReadyAsync();
+        await cluster.WriteKeysAsync(100);
+
+        var aborted = AbortFirstWithAsync(cluster, "9");
+        await cluster.ChangeAsync($$""" "config": {"{{Samples}}": 9} """);
+        Assert.False(await aborted, "the first server was the master");
+        await cluster.WaitForConditionAsync("Stalled", "HarmfulChange", "BUG REPORT END");
+
+        first.Kill();
+        await ns.StartOperatorAsync();
+        await cluster.ChangeAsync(""" "update": {"maxParallelShards": 2} """);
+        await cluster.WaitUntilReadyAsync();
+        await cluster.WaitForConditionAsync("Stalled", "HarmfulChange", $"spec.config.{Samples}");
+        Assert.All(await cluster.AskAllAsync("CONFIG", "GET", Samples), value => Assert.EndsWith("\n5", value.Trim()));
+
+        await cluster.ChangeAsync($$""" "config": {"{{Samples}}": 7} """);
+        await cluster.WaitUntilReadyAsync();
+        Assert.All(await cluster.AskAllAsync("CONFIG", "GET", Samples), value => Assert.EndsWith("\n7", value.Trim()));
+        Assert.Equal(100, await cluster.CountKeysAsync());
+    }
+
+    /// <summary>The server's last words do not name this directive.</summary>
+    [Fact]
+    public async Task A_directive_with_which_no_server_starts_is_corrected()
+    {
+        var (ns, cluster) = await FormAsync("locale", "config: {locale-collate: no_SUCH.locale}");
+        await ns.StartOperatorAsync();
+        await cluster.WaitForConditionAsync("Ready", "CrashLoopBackOff", "LOCALE");
+
+        await cluster.ChangeAsync(""" "config": {"locale-collate": "C"} """);
+
+        await cluster.WaitUntilReadyAsync();
+        await cluster.AssertWholeAsync(1, 1);
+    }
+
+    static Task SetRulesAsync(TestCluster cluster, string rules) => cluster.ChangeAsync($$"""
+        "users": [{"name": "app", "passwordSecrets": [{"name": "app"}], "rules": "{{rules}}"}]
+        """);
+
+    /// <returns>Whether that server was the master.</returns>
+    static async Task<bool> AbortFirstWithAsync(TestCluster cluster, string samples)
+    {
+        using var patience = new CancellationTokenSource(Patience);
+        for (var addresses = await cluster.AddressesAsync(); ; await Task.Delay(50, patience.Token))
+        {
+            foreach (var address in addresses)
+            {
+                await using var server = await RedisConnection.ConnectAsync(new RedisEndpoint(address, cluster.Port));
+                if ((await server.ExecuteAsync(ServerCommands.ConfigGet(Samples)))[Samples] == samples)
+                {
+                    var isMaster = (await server.ExecuteAsync(ServerCommands.Info("replication"))).IsMaster;
+                    await server.ExecuteAsync(ServerCommands.AclSetUser("fatal", [Quoted]));
+                    await Assert.ThrowsAnyAsync<RedisException>(() => server.ExecuteAsync(ServerCommands.AclList));
+                    return isMaster;
+                }
+            }
+        }
+    }
+
+    async Task<(TestNamespace Namespace, TestCluster Cluster)> FormAsync(string name, params string[] more)
+    {
+        var ns = await CreateNamespaceAsync(name, hasOperator: false);
+        var cluster = ns.Cluster("shop") with { Image = "valkey/valkey:9.1" };
+        await cluster.ApplyAsync(1, 1, ["auth: {enabled: false}", .. more]);
+        return (ns, cluster);
+    }
+}
