@@ -58,10 +58,10 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
 
         // As many shards as are admitted. Their pods wait for a host, which costs the operator no less.
         await ApplyAsync(ns, large, shards: 1, Variables(count: 6000, length: 80));
-        var wide = Json("wide", ns, new { shards = 8, replicasPerShard = 0, image = large.Image, podTemplate = Variables(6000, 170), scheduling = new { nodeSelector = new { host = "none" } } });
+        var wide = Json("wide", ns, new { shards = 6, replicasPerShard = 0, image = large.Image, podTemplate = Variables(6000, 170), scheduling = new { nodeSelector = new { host = "none" } } });
         await RunAsync(wide, "create", "-f", "-");
         await EventuallyAsync("every shard has its pod", async () =>
-            await ns.KubectlAsync("get", "pod", "wide-7-0", "--ignore-not-found", "-o", "name") == "" ? "wide-7-0 is missing" : null);
+            await ns.KubectlAsync("get", "pod", "wide-5-0", "--ignore-not-found", "-o", "name") == "" ? "wide-5-0 is missing" : null);
         await ns.Cluster("wide").WaitForConditionAsync("Reconciling", "Unschedulable");
         Measure("a second cluster with as many large shards as are admitted");
 
