@@ -2,12 +2,15 @@ using System.Diagnostics;
 
 namespace Slotwise.Testing;
 
-/// <summary>Certificates that the program openssl makes in a directory of their own, of kinds that .NET cannot make.</summary>
+/// <summary>
+/// Certificates that the program openssl makes in a directory of their own, of kinds that .NET cannot make.
+/// </summary>
 sealed class OpenSslFiles : IDisposable
 {
     /// <summary>
-    /// <c>key NAME [OPTION...]</c> makes NAME.key. <c>sign NAME ISSUER EXTENSION...</c> makes NAME.crt, with the subject
-    /// $subject and the digest $digest. <c>authority NAME [ISSUER]</c> and <c>leaf NAME ISSUER</c> know the extensions.
+    /// <c>key NAME [OPTION...]</c> makes NAME.key. <c>sign NAME ISSUER EXTENSION...</c> makes NAME.crt, with the
+    /// subject $subject and the digest $digest. <c>authority NAME [ISSUER]</c> and <c>leaf NAME ISSUER</c> know the
+    /// extensions.
     /// </summary>
     const string Functions = """
         set -e

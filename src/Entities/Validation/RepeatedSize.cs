@@ -67,7 +67,8 @@ public static class RepeatedSize
             ? value
             : null;
 
-    static int CountItems(JsonElement? list) => list?.ValueKind == JsonValueKind.Array ? list.Value.GetArrayLength() : 0;
+    static int CountItems(JsonElement? list) =>
+        list?.ValueKind == JsonValueKind.Array ? list.Value.GetArrayLength() : 0;
 
     static long SizeOf(JsonElement? value) => value is { } given
         ? System.Runtime.InteropServices.JsonMarshal.GetRawUtf8Value(given).Length + (BytesOfValue * CountValues(given))

@@ -35,8 +35,8 @@ public interface IKubernetesApi
         where T : class, IKubernetesObject<T>;
 
     /// <summary>
-    /// The same for a caller that keeps only a part of each object. A watch holds on to its last event, so over HTTP the
-    /// part is taken at once; other watches leave that to the caller.
+    /// The same for a caller that keeps only a part of each object. A watch holds on to its last event, so over HTTP
+    /// the part is taken at once; other watches leave that to the caller.
     /// </summary>
     IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(
         string? ns, WatchOptions options, Func<T, T> keep, CancellationToken cancellationToken)

@@ -27,8 +27,8 @@ public sealed class KubernetesClient(
     readonly SemaphoreSlim _largeEvents = new(2);
 
     /// <summary>
-    /// A resource can name hundreds of Secrets of a megabyte. Only few are read at a time, so that they fill neither the
-    /// memory nor the queue of all other requests. Namespaces mostly have turns of their own.
+    /// A resource can name hundreds of Secrets of a megabyte. Only few are read at a time, so that they fill neither
+    /// the memory nor the queue of all other requests. Namespaces mostly have turns of their own.
     /// </summary>
     readonly SemaphoreSlim[] _secretLists = [.. Enumerable.Range(0, 8).Select(_ => new SemaphoreSlim(2))];
 

@@ -13,7 +13,9 @@ static partial class WatchReader
 
     /// <param name="stream">The body of the answer.</param>
     /// <param name="keep">Takes the part of an object that is needed.</param>
-    /// <param name="turns">Shared by all watches: hundreds get a large event at once when a namespace is deleted.</param>
+    /// <param name="turns">
+    /// Shared by all watches: hundreds get a large event at once when a namespace is deleted.
+    /// </param>
     public static async IAsyncEnumerable<WatchEvent<T>> ReadAsync<T>(
         Stream stream,
         Func<T, T> keep,

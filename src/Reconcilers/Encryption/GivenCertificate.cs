@@ -8,7 +8,9 @@ namespace Slotwise.Reconcilers.Encryption;
 /// <param name="Problem">Why servers cannot use it now.</param>
 public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? Problem)
 {
-    /// <summary>Null without TLS, and while a Secret was not read yet: its first reading starts the next pass.</summary>
+    /// <summary>
+    /// Null without TLS, and while a Secret was not read yet: its first reading starts the next pass.
+    /// </summary>
     public static GivenCertificate? Of(ClusterView view)
     {
         var (seen, tls) = (view.Observation, view.Spec.Tls);

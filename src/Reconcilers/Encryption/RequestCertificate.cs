@@ -76,8 +76,8 @@ public static class RequestCertificate
 
     /// <summary>
     /// Has the certificate renewed at half of the time for which it can be used, well before the condition
-    /// CertificateExpiring warns. cert-manager counts from the certificate's own end, but a root may end earlier, and an
-    /// issuer may give less than was asked for. While the root is not renewed, each certificate is renewed sooner.
+    /// CertificateExpiring warns. cert-manager counts from the certificate's own end, but a root may end earlier, and
+    /// an issuer may give less than was asked for. While the root is not renewed, each certificate is renewed sooner.
     /// </summary>
     /// <returns>Null for the default of cert-manager, a third of whatever life the certificate has.</returns>
     static TimeSpan? RenewBefore(ServerCertificate? issued)

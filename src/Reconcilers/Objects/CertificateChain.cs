@@ -19,9 +19,9 @@ sealed record CertificateChain(IReadOnlyList<PemCertificate> Links, DateTimeOffs
         IReadOnlyList<PemCertificate> shown, IReadOnlyList<PemCertificate> trusted, out List<string> faults)
     {
         var issuers = shown[0].FindIssuers([.. trusted, .. shown.Skip(1)]);
-        var loaded = issuers.Prepend(shown[0]).Distinct().ToDictionary(link => link, link => link.Load());
+        var loaded = issuers.Prepend(shown[0]).Distinct().ToLookup(link => link, link => link.Load());
         var chains = new List<CertificateChain>();
-        var leaf = loaded[shown[0]];
+        var leaf = loaded[shown[0]].Single();
         faults = [];
 
         // One root at a time: a chain is built only with the first root of a name.
@@ -30,15 +30,15 @@ sealed record CertificateChain(IReadOnlyList<PemCertificate> Links, DateTimeOffs
             using var chain = new X509Chain { ChainPolicy = TrustedRoots.PolicyOf("") };
             chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
             chain.ChainPolicy.VerificationTime = leaf.NotAfter.AddSeconds(-1);
-            chain.ChainPolicy.CustomTrustStore.Add(loaded[root]);
-            chain.ChainPolicy.ExtraStore.AddRange(
-                issuers.Where(link => !link.IsRoot || !trusted.Contains(link)).Select(link => loaded[link]).ToArray());
+            chain.ChainPolicy.CustomTrustStore.Add(loaded[root].Single());
+            var intermediates = issuers.Where(link => !link.IsRoot || !trusted.Contains(link));
+            chain.ChainPolicy.ExtraStore.AddRange(intermediates.SelectMany(link => loaded[link]).ToArray());
             var isSound = chain.Build(leaf);
             var links = chain.ChainElements.Select(element => element.Certificate).ToList();
             if (isSound)
             {
                 chains.Add(new CertificateChain(
-                    [.. links.Select(link => loaded.First(known => known.Value.Thumbprint == link.Thumbprint).Key)],
+                    [.. links.Select(link => loaded.First(one => one.Single().Thumbprint == link.Thumbprint).Key)],
                     links.Max(link => link.NotBefore.ToUniversalTime()),
                     links.Min(link => link.NotAfter.ToUniversalTime())));
             }
@@ -47,7 +47,7 @@ sealed record CertificateChain(IReadOnlyList<PemCertificate> Links, DateTimeOffs
             links.ForEach(link => link.Dispose());
         }
 
-        loaded.Values.ToList().ForEach(link => link.Dispose());
+        loaded.SelectMany(one => one).ToList().ForEach(link => link.Dispose());
         return [.. chains.OrderByDescending(chain => chain.Until)];
     }
 }

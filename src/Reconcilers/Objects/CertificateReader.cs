@@ -116,8 +116,8 @@ sealed class CertificateReader(V1Secret secret, string? moreRoots)
         {
             0 => null,
             < 0 => $"{PrivateKey} is not the key of {CertificateKey}: store the two that belong together",
-            _ => $"the certificate of {PrivateKey} is number {owner + 1} in {CertificateKey}, which is the wrong order: "
-                + "put it first, and its issuers after it",
+            _ => $"the certificate of {PrivateKey} is number {owner + 1} in {CertificateKey}, "
+                + "which is the wrong order: put it first, and its issuers after it",
         });
     }
 
@@ -139,7 +139,9 @@ sealed class CertificateReader(V1Secret secret, string? moreRoots)
         : $"it is not valid for {names[0]}{(names.Count > 1 ? $" and {names.Count - 1} more names" : "")}: "
             + "have one issued with the names of the pods and the Service (docs/security.md)");
 
-    /// <summary>With the intermediates that stood among the roots: clients that trust only the root need them.</summary>
+    /// <summary>
+    /// With the intermediates that stood among the roots: clients that trust only the root need them.
+    /// </summary>
     static string WriteShown(List<PemCertificate> shown, CertificateChain chain)
     {
         var needed = chain.Links.SkipLast(1).Prepend(shown[0]);
@@ -165,7 +167,9 @@ sealed class CertificateReader(V1Secret secret, string? moreRoots)
         return text.Length > TlsFiles.LongestRoots ? root.Text : text;
     }
 
-    /// <summary>A file that needs no change keeps its last line break, and the certificate the id that it had.</summary>
+    /// <summary>
+    /// A file that needs no change keeps its last line break, and the certificate the id that it had.
+    /// </summary>
     static string AsGiven(string? given, string written) => given == $"{written}\n" ? given : written;
 
     static void Refuse(string? problem)

@@ -55,7 +55,9 @@ public sealed record ServerCertificate(
         }
     }
 
-    /// <summary>The <see cref="Until"/> of a stored certificate; null for one that no server can load or trust.</summary>
+    /// <summary>
+    /// The <see cref="Until"/> of a stored certificate; null for one that no server can load or trust.
+    /// </summary>
     public static DateTimeOffset? EndOf(string certificate, string roots) =>
         PemCertificate.AllOf(certificate) is [_, ..] shown
             ? CertificateChain.FindAll(shown, PemCertificate.AllOf(roots), out _).FirstOrDefault()?.Until

@@ -65,7 +65,9 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     /// <summary>Whether a file of roots was cut down to those of the servers.</summary>
     public bool IsCut(string ids) => RootsOf(ids)?.StartsWith(CutMark, StringComparison.Ordinal) == true;
 
-    /// <summary>The ids joined by hyphens, the first of them repeated until no file that was cut has that name.</summary>
+    /// <summary>
+    /// The ids joined by hyphens, the first of them repeated until no file that was cut has that name.
+    /// </summary>
     public string NameOfRoots(IReadOnlyList<string> ids) =>
         string.Join('-', ids) is var name && IsCut(name) ? NameOfRoots([.. ids, ids[0]]) : name;
 
@@ -136,7 +138,8 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     /// <summary>Changes with any content, and shows none: a plan is shown and logged.</summary>
     public override string ToString() => _byName.Count == 0
         ? ""
-        : string.Join(' ', [.. _byName.Keys, Newest, ContentHash.Of($"{Size} {_byName.GetValueOrDefault(AllRootsKey)}")]);
+        : string.Join(' ',
+            [.. _byName.Keys, Newest, ContentHash.Of($"{Size} {_byName.GetValueOrDefault(AllRootsKey)}")]);
 
     int Size => _byName.Values.Sum(text => text.Length);
 
@@ -152,7 +155,9 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
         return shown.Count == 0 ? [] : shown[0].FindIssuers([.. trusted, .. shown.Skip(1)]).FindAll(trusted.Contains);
     }
 
-    /// <summary>All roots of a certificate. Where its file was cut, they are still in the files that it shares.</summary>
+    /// <summary>
+    /// All roots of a certificate. Where its file was cut, they are still in the files that it shares.
+    /// </summary>
     IEnumerable<PemCertificate> AllRootsOf(string id) =>
         _given?.Id == id ? PemCertificate.AllOf(_given.Authorities)
         : !IsCut(id) ? PemCertificate.AllOf(RootsOf(id) ?? "")

@@ -30,7 +30,9 @@ public static class ReplaceLockedOutPods
         ]);
     }
 
-    /// <summary>In a cluster that was formed, only a server that has ended, and whose files stay, is given up.</summary>
+    /// <summary>
+    /// In a cluster that was formed, only a server that has ended, and whose files stay, is given up.
+    /// </summary>
     static bool HasNothingToLose(ClusterView view, ShardRoll shard, PodObservation pod) =>
         view.Observation.WasFormed || MemberNote.ReadAll(shard.Set).Count > 0
             ? pod.HasEnded && view.Members.Count == 0 && view.Spec is { Storage: not null, Update.Paused: false }

@@ -27,7 +27,9 @@ public sealed record ClusterCaches
 
     public required IObjectCache<V1Node> Hosts { get; init; }
 
-    /// <summary>The Secrets that a resource names, as far as they were read; null for one that does not exist.</summary>
+    /// <summary>
+    /// The Secrets that a resource names, as far as they were read; null for one that does not exist.
+    /// </summary>
     public required Func<RedisCluster, IReadOnlyDictionary<string, V1Secret?>> NamedSecrets { get; init; }
 
     public required INamedObjects<V1Certificate> Certificates { get; init; }

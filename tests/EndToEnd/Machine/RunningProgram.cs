@@ -26,7 +26,8 @@ sealed class RunningProgram : IDisposable
 
     /// <summary>The peak of its resident memory.</summary>
     public double MostMebibytes => double.Parse(
-        File.ReadLines($"/proc/{_process.Id}/status").Single(line => line.StartsWith("VmHWM:", StringComparison.Ordinal))[6..^2],
+        File.ReadLines($"/proc/{_process.Id}/status").Single(line =>
+            line.StartsWith("VmHWM:", StringComparison.Ordinal))[6..^2],
         CultureInfo.InvariantCulture) / 1024;
 
     /// <summary>The last lines that it wrote.</summary>

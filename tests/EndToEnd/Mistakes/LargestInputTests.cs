@@ -58,10 +58,14 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
 
         // As many shards as are admitted. Their pods wait for a host, which costs the operator no less.
         await ApplyAsync(ns, large, shards: 1, Variables(count: 6000, length: 80));
-        var wide = Json("wide", ns, new { shards = 6, replicasPerShard = 0, image = large.Image, podTemplate = Variables(6000, 170), scheduling = new { nodeSelector = new { host = "none" } } });
+        var scheduling = new { nodeSelector = new { host = "none" } };
+        var podTemplate = Variables(count: 6000, length: 170);
+        var wide = Json(
+            "wide", ns, new { shards = 6, replicasPerShard = 0, image = large.Image, podTemplate, scheduling });
         await RunAsync(wide, "create", "-f", "-");
         await EventuallyAsync("every shard has its pod", async () =>
-            await ns.KubectlAsync("get", "pod", "wide-5-0", "--ignore-not-found", "-o", "name") == "" ? "wide-5-0 is missing" : null);
+            await ns.KubectlAsync("get", "pod", "wide-5-0", "--ignore-not-found", "-o", "name") == ""
+                ? "wide-5-0 is missing" : null);
         await ns.Cluster("wide").WaitForConditionAsync("Reconciling", "Unschedulable");
         Measure("a second cluster with as many large shards as are admitted");
 
@@ -84,7 +88,8 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
         {
             var metadata = new { name = $"password-{index}", labels = new { passwords = "" } };
             var secret = new { metadata, data = new { filler }, stringData = new { password = $"secret {index}" } };
-            await RunAsync(JsonSerializer.Serialize(secret), "create", "--raw", $"/api/v1/namespaces/{ns.Name}/secrets", "-f", "-");
+            await RunAsync(JsonSerializer.Serialize(secret), "create", "--raw",
+                $"/api/v1/namespaces/{ns.Name}/secrets", "-f", "-");
         }
     }
 
@@ -109,21 +114,25 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
             ["ca.crt"] = $"{roots}\n{authority.Root}",
         };
         var metadata = new { name = cluster.TlsSecret, @namespace = ns.Name };
-        await ApplyOnServerAsync(JsonSerializer.Serialize(new { apiVersion = "v1", kind = "Secret", metadata, stringData }));
+        await ApplyOnServerAsync(
+            JsonSerializer.Serialize(new { apiVersion = "v1", kind = "Secret", metadata, stringData }));
         return issued.Certificate;
     }
 
     Task ApplyAsync(TestNamespace ns, TestCluster cluster, int shards, object podTemplate)
     {
         var users = from user in Enumerable.Range(0, Users)
-                    let passwordSecrets = Enumerable.Range(4 * user, 4).Select(index => new { name = $"password-{index}" })
+                    let passwordSecrets = Enumerable.Range(4 * user, 4)
+                        .Select(index => new { name = $"password-{index}" })
                     let rules = string.Join(' ', Enumerable.Range(0, 400).Select(key => $"~u{user:00}:{key:000}*"))
                     select new { name = $"user{user}", passwordSecrets, rules };
 
         // Few directives take a long value. The operator handles those that servers refuse no differently.
-        var config = new Dictionary<string, string> { ["latency-tracking-info-percentiles"] = string.Join(' ', Enumerable.Repeat("50", 340)) };
+        var percentiles = string.Join(' ', Enumerable.Repeat("50", 340));
+        var config = new Dictionary<string, string> { ["latency-tracking-info-percentiles"] = percentiles };
+        var auth = new { enabled = true };
         var tls = new { secretName = cluster.TlsSecret, clientCertificates = "Optional" };
-        var spec = new { shards, replicasPerShard = 1, image = cluster.Image, auth = new { enabled = true }, users, config, tls, podTemplate };
+        var spec = new { shards, replicasPerShard = 1, image = cluster.Image, auth, users, config, tls, podTemplate };
         return ApplyOnServerAsync(Json(cluster.Name, ns, spec));
     }
 
@@ -134,8 +143,12 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
         return new { spec = new { containers = new[] { new { name = "redis", env } } } };
     }
 
-    static string Json(string name, TestNamespace ns, object spec) => JsonSerializer.Serialize(
-        new { apiVersion = "redis.slotwise.dev/v1beta1", kind = "RedisCluster", metadata = new { name, @namespace = ns.Name }, spec });
+    static string Json(string name, TestNamespace ns, object spec)
+    {
+        const string Version = "redis.slotwise.dev/v1beta1";
+        var metadata = new { name, @namespace = ns.Name };
+        return JsonSerializer.Serialize(new { apiVersion = Version, kind = "RedisCluster", metadata, spec });
+    }
 
     /// <summary>A plain apply repeats the object in an annotation, which has room for a quarter of it.</summary>
     Task ApplyOnServerAsync(string manifest) => RunAsync(manifest, "apply", "--server-side", "-f", "-");

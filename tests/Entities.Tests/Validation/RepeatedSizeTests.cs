@@ -14,8 +14,10 @@ public sealed class RepeatedSizeTests
     [InlineData(1, 7_000, 1, "spec.podTemplate")]
     public void A_template_counts_for_every_shard(int shards, int variables, int length, string? refused)
     {
-        var env = Enumerable.Range(0, variables).Select(index => new { name = $"V{index}", value = new string('x', length) });
-        var podTemplate = new { spec = new { containers = new[] { new { name = "sidecar", image = "busybox", env } } } };
+        var env = Enumerable.Range(0, variables).Select(index =>
+            new { name = $"V{index}", value = new string('x', length) });
+        var podTemplate =
+            new { spec = new { containers = new[] { new { name = "sidecar", image = "busybox", env } } } };
         Assert.Equal(refused, FieldAtFault(new { shards, podTemplate }));
     }
 
@@ -42,7 +44,8 @@ public sealed class RepeatedSizeTests
 
     static string? FieldAtFault(object spec)
     {
-        RedisClusterValidation.TryValidate(RuleCases.Resource("orders", JsonSerializer.Serialize(spec)), out var errors);
+        RedisClusterValidation.TryValidate(RuleCases.Resource("orders", JsonSerializer.Serialize(spec)),
+            out var errors);
         return errors.SingleOrDefault()?.Field;
     }
 }

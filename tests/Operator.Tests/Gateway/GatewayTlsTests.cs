@@ -86,7 +86,8 @@ public sealed class GatewayTlsTests
         using var files = new OpenSslFiles(["*.orders-nodes.shop.svc", LoopbackCluster.OutsideHost], Script);
         await using var cluster = await LoopbackCluster.StartAsync(1, hasTls: true);
         var chain = files["tls.crt"] + files["middle.crt"];
-        var tls = cluster.Settings.Tls! with { Certificate = chain, Key = files["tls.key"], Authorities = files["root.crt"] };
+        var tls =
+            cluster.Settings.Tls! with { Certificate = chain, Key = files["tls.key"], Authorities = files["root.crt"] };
         await GiveAsync(cluster, tls);
 
         await using var gateway = await RunningGateway.StartAsync(cluster, cluster.Settings with { Tls = tls });

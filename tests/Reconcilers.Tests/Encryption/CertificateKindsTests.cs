@@ -32,48 +32,73 @@ public sealed class CertificateKindsTests
         ["P-521 in SEC1 after its parameters"] = ("openssl ecparam -genkey -name secp521r1 > tls.key; " + Plain, null),
         ["RSA in PKCS#1"] = (Rsa + "openssl rsa -traditional -in tls.key -out k; mv k tls.key", null),
         ["RSA-PSS"] = ("key tls RSA-PSS; cp tls.key ca.key; " + Plain, null),
-        ["Ed25519 all the way"] = ("for k in tls ca lower; do key $k ED25519; done; " + Deep + "cat lower.crt upper.crt >> tls.crt", null),
+        ["Ed25519 all the way"] =
+            ("for k in tls ca lower; do key $k ED25519; done; " + Deep + "cat lower.crt upper.crt >> tls.crt", null),
         ["a key only for agreement"] = ("authority ca; leaf tls ca keyUsage=keyAgreement", null),
         ["byte order marks"] = (Plain + @"sed -i '1s/^/\xef\xbb\xbf/' tls.crt tls.key ca.crt", null),
         ["CRLF and trailing blanks"] = (Plain + @"sed -i 's/$/ \r/' tls.crt tls.key ca.crt", null),
-        ["text around the blocks"] = (Plain + "sed -i '1i Bag Attributes: NOT ENCRYPTED\n$a the end' tls.crt tls.key ca.crt", null),
+        ["text around the blocks"] =
+            (Plain + "sed -i '1i Bag Attributes: NOT ENCRYPTED\n$a the end' tls.crt tls.key ca.crt", null),
         ["base64 in one long line"] = (Plain + @"sed -i -z 's/\([^-]\)\n\([^-]\)/\1\2/g' tls.crt tls.key ca.crt", null),
-        ["everything in each file"] = (Plain + "cat tls.crt tls.key ca.crt > all; for f in tls.crt tls.key ca.crt; do cp all $f; done", null),
-        ["a root with notes of trust"] = (Plain + "openssl x509 -in ca.crt -addtrust serverAuth -addtrust clientAuth -out t; mv t ca.crt", null),
+        ["everything in each file"] =
+            (Plain + "cat tls.crt tls.key ca.crt > all; for f in tls.crt tls.key ca.crt; do cp all $f; done", null),
+        ["a root with notes of trust"] =
+            (Plain + "openssl x509 -in ca.crt -addtrust serverAuth -addtrust clientAuth -out t; mv t ca.crt", null),
         ["intermediates in the wrong order"] = (Deep + "cat upper.crt ca.crt lower.crt >> tls.crt", null),
         ["intermediates among the roots"] = (Deep + "cat lower.crt upper.crt >> ca.crt", null),
         ["self-signed"] = ("ids=$no_ids; leaf tls tls keyUsage=digitalSignature; cp tls.crt ca.crt", null),
         ["a root signed with SHA-1"] = ("digest=-sha1 authority ca; digest= leaf tls ca", null),
-        ["folded into one line"] = (Plain + @"tr '\n' ' ' < tls.crt > f; mv f tls.crt", "tls.crt cannot be read as PEM: BEGIN in line 1 has no line of its own"),
-        ["a folded key"] = (Plain + @"tr '\n' ' ' < tls.key > f; mv f tls.key", "tls.key cannot be read as PEM: BEGIN in line 1"),
-        ["escaped line breaks"] = (Plain + @"sed -i -z 's/\n/\\n/g' ca.crt", @"ca.crt cannot be read as PEM: line 1 has the two characters \n"),
+        ["folded into one line"] = (Plain + @"tr '\n' ' ' < tls.crt > f; mv f tls.crt",
+            "tls.crt cannot be read as PEM: BEGIN in line 1 has no line of its own"),
+        ["a folded key"] =
+            (Plain + @"tr '\n' ' ' < tls.key > f; mv f tls.key", "tls.key cannot be read as PEM: BEGIN in line 1"),
+        ["escaped line breaks"] = (Plain + @"sed -i -z 's/\n/\\n/g' ca.crt",
+            @"ca.crt cannot be read as PEM: line 1 has the two characters \n"),
         ["indented"] = (Plain + "sed -i 's/^/  /' tls.crt", "line 1 is indented"),
-        ["joined without a line break"] = (Plain + "authority b; printf %s \"$(cat b.crt)\" | cat - ca.crt > j; mv j ca.crt", "has no END line of its own"),
+        ["joined without a line break"] = (
+            Plain + "authority b; printf %s \"$(cat b.crt)\" | cat - ca.crt > j; mv j ca.crt",
+            "has no END line of its own"),
         ["cut off"] = (Plain + "head -n 3 tls.crt > h; mv h tls.crt", "has no END line"),
-        ["a line is missing in a root"] = (Plain + "authority b; sed 3d b.crt >> ca.crt", "certificate number 2 in ca.crt is damaged"),
+        ["a line is missing in a root"] =
+            (Plain + "authority b; sed 3d b.crt >> ca.crt", "certificate number 2 in ca.crt is damaged"),
         ["a line is missing in the key"] = (Plain + "sed -i 3d tls.key", "tls.key is damaged"),
         ["DER"] = (Plain + "openssl x509 -in tls.crt -outform DER -out d; mv d tls.crt", "it is binary"),
         ["base64 twice"] = (Plain + "base64 tls.key > b; mv b tls.key", "base64 twice"),
         ["UTF-16"] = (Plain + "iconv -t UTF-16 ca.crt > u; mv u ca.crt", "UTF-16"),
         ["a request in place of the certificate"] = (Plain + "cp request tls.crt", "tls.crt has no block CERTIFICATE"),
-        ["a public key"] = (Plain + "openssl pkey -in tls.key -pubout -out p; mv p tls.key", "tls.key has no block PRIVATE KEY"),
-        ["a passphrase in PKCS#8"] = (Plain + "openssl pkey -in tls.key -aes128 -passout pass:word -out e; mv e tls.key", "passphrase"),
-        ["a passphrase in SEC1"] = (Plain + "openssl ec -in tls.key -aes128 -passout pass:word -out e; mv e tls.key", "passphrase"),
-        ["another Ed25519 key"] = ("key tls ED25519; " + Plain + "key tls ED25519", "tls.key is not the key of tls.crt"),
-        ["the root first"] = (Plain + "cat ca.crt tls.crt > r; mv r tls.crt", "is number 2 in tls.crt, which is the wrong order"),
-        ["only the intermediate"] = (Deep + "cp lower.crt ca.crt", "ca.crt has only the intermediate \"CN=lower\", and servers need its root \"CN=upper\""),
+        ["a public key"] =
+            (Plain + "openssl pkey -in tls.key -pubout -out p; mv p tls.key", "tls.key has no block PRIVATE KEY"),
+        ["a passphrase in PKCS#8"] =
+            (Plain + "openssl pkey -in tls.key -aes128 -passout pass:word -out e; mv e tls.key", "passphrase"),
+        ["a passphrase in SEC1"] =
+            (Plain + "openssl ec -in tls.key -aes128 -passout pass:word -out e; mv e tls.key", "passphrase"),
+        ["another Ed25519 key"] =
+            ("key tls ED25519; " + Plain + "key tls ED25519", "tls.key is not the key of tls.crt"),
+        ["the root first"] =
+            (Plain + "cat ca.crt tls.crt > r; mv r tls.crt", "is number 2 in tls.crt, which is the wrong order"),
+        ["only the intermediate"] = (Deep + "cp lower.crt ca.crt",
+            "ca.crt has only the intermediate \"CN=lower\", and servers need its root \"CN=upper\""),
         ["a missing intermediate"] = (Deep, "its issuer \"CN=lower\" is not there"),
-        ["another root of the same name"] = ("ids=$no_ids; " + Plain + "key ca; authority ca", "no root in ca.crt signed it"),
-        ["a root that is rejected"] = (Plain + "authority b; openssl x509 -in ca.crt -addreject serverAuth >> b.crt; mv b.crt ca.crt", "no root in ca.crt signed it"),
-        ["an issuer that is no authority"] = ("authority ca; leaf b ca; leaf tls b; cat b.crt >> tls.crt", "no root in ca.crt signed it"),
-        ["RSA of 1024 bits"] = ("key tls RSA -pkeyopt rsa_keygen_bits:1024; " + Plain, "it has an RSA key of 1024 bits"),
-        ["a root of 1024 bits"] = ("key ca RSA -pkeyopt rsa_keygen_bits:1024; " + Plain, "its issuer \"CN=ca\" has an RSA key of 1024 bits"),
+        ["another root of the same name"] =
+            ("ids=$no_ids; " + Plain + "key ca; authority ca", "no root in ca.crt signed it"),
+        ["a root that is rejected"] = (
+            Plain + "authority b; openssl x509 -in ca.crt -addreject serverAuth >> b.crt; mv b.crt ca.crt",
+            "no root in ca.crt signed it"),
+        ["an issuer that is no authority"] =
+            ("authority ca; leaf b ca; leaf tls b; cat b.crt >> tls.crt", "no root in ca.crt signed it"),
+        ["RSA of 1024 bits"] =
+            ("key tls RSA -pkeyopt rsa_keygen_bits:1024; " + Plain, "it has an RSA key of 1024 bits"),
+        ["a root of 1024 bits"] =
+            ("key ca RSA -pkeyopt rsa_keygen_bits:1024; " + Plain, "its issuer \"CN=ca\" has an RSA key of 1024 bits"),
         ["signed with SHA-1"] = ("authority ca; digest=-sha1 leaf tls ca", "it is signed with SHA-1"),
         ["Ed448"] = ("key tls ED448; " + Plain, "its key has the algorithm ED448"),
         ["secp256k1"] = ("key tls EC -pkeyopt ec_paramgen_curve:secp256k1; " + Plain, "no named curve"),
-        ["a key only for encipherment"] = ("authority ca; leaf tls ca keyUsage=keyEncipherment", "\"digital signature\""),
+        ["a key only for encipherment"] =
+            ("authority ca; leaf tls ca keyUsage=keyEncipherment", "\"digital signature\""),
         ["only for servers"] = ("authority ca; leaf tls ca extendedKeyUsage=serverAuth", "\"client auth\""),
-        ["an issuer only for servers"] = ("authority ca; authority b ca extendedKeyUsage=serverAuth; leaf tls b; cat b.crt >> tls.crt", "its issuer \"CN=b\" may not be used"),
+        ["an issuer only for servers"] = (
+            "authority ca; authority b ca extendedKeyUsage=serverAuth; leaf tls b; cat b.crt >> tls.crt",
+            "its issuer \"CN=b\" may not be used"),
     };
 
     public static TheoryData<string> Names => [.. Kinds.Keys];
@@ -91,7 +116,8 @@ public sealed class CertificateKindsTests
         {
             await using var server = await RedisServer.StartAsync(program.Server);
             var port = await OfferAsync(server, [.. Files.Select(files.PathOf)]);
-            Assert.Equal(cause is null, port is not null && await PingAsync(program, port.Value, [.. Files.Select(files.PathOf)]));
+            Assert.Equal(cause is null, port is not null
+                && await PingAsync(program, port.Value, [.. Files.Select(files.PathOf)]));
             if (read is not null)
             {
                 await AssertWorksAsync(program, server, files, new TlsFiles([]).With(read).Keep([], SettingsOf(read)));
@@ -107,13 +133,15 @@ public sealed class CertificateKindsTests
         Assert.Null(problem);
 
         await using var server = await RedisServer.StartAsync(Programs.Value[0].Server);
-        await AssertWorksAsync(Programs.Value[0], server, files, new TlsFiles([]).With(read!).Keep([], SettingsOf(read!)));
+        await AssertWorksAsync(Programs.Value[0], server, files,
+            new TlsFiles([]).With(read!).Keep([], SettingsOf(read!)));
         Assert.Contains(files["ca.crt"].Trim(), read!.Certificate, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("for n in old new; do subject=same leaf $n $n; cp $n.crt $n-ca.crt; done")]
-    [InlineData("for n in old new; do subject=same authority $n-ca; subject= leaf $n $n-ca; done; cat old-ca.crt new-ca.crt > b; cp b old-ca.crt; cp b new-ca.crt")]
+    [InlineData("for n in old new; do subject=same authority $n-ca; subject= leaf $n $n-ca; done; "
+        + "cat old-ca.crt new-ca.crt > b; cp b old-ca.crt; cp b new-ca.crt")]
     public async Task Of_two_roots_with_one_name_the_one_in_use_is_trusted(string script)
     {
         using var files = new OpenSslFiles([Host], $"ids=$no_ids; {script}");
@@ -181,7 +209,8 @@ public sealed class CertificateKindsTests
 
     static async Task<bool> PingAsync(ServerProgram program, int port, string[] files)
     {
-        string[] arguments = ["--tls", "--cert", files[0], "--key", files[1], "--cacert", files[2], "-p", $"{port}", "PING"];
+        string[] arguments =
+            ["--tls", "--cert", files[0], "--key", files[1], "--cacert", files[2], "-p", $"{port}", "PING"];
         using var client = Process.Start(new ProcessStartInfo(program.Client[0], [.. program.Client.Skip(1), .. arguments])
         {
             RedirectStandardOutput = true,

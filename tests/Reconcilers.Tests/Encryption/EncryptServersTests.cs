@@ -172,7 +172,8 @@ public sealed class EncryptServersTests
             },
         }).Build());
 
-        Assert.StartsWith("spec.tls.caSecret: Secret root: it does not exist", With(null).Problem!.Message, StringComparison.Ordinal);
+        Assert.StartsWith("spec.tls.caSecret: Secret root: it does not exist", With(null).Problem!.Message,
+            StringComparison.Ordinal);
         Assert.Contains("it has no key tls.crt", With(new()).Problem!.Message, StringComparison.Ordinal);
         Assert.Equal(First, With(Secret(First.Authorities, key: "", roots: "")).Certificate);
     }

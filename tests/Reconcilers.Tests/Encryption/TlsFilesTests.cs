@@ -34,7 +34,8 @@ public sealed class TlsFilesTests
             var roots = Settle(ref stored, given, shown);
 
             Assert.Contains(bundle, roots, StringComparison.Ordinal);
-            Assert.All(shown, id => Assert.True(ServerCertificate.EndOf(stored.Find(id)!.Certificate, roots) > Given.Now));
+            Assert.All(shown, id =>
+                Assert.True(ServerCertificate.EndOf(stored.Find(id)!.Certificate, roots) > Given.Now));
             Assert.All(shown, id => Assert.True(stored.IsValid(id, Given.Now)));
             Assert.InRange(stored.ByName[TlsFiles.AllRootsKey].Length, 1, 4000);
             Assert.Contains(bundle, stored.RootsOfClients, StringComparison.Ordinal);
@@ -73,7 +74,8 @@ public sealed class TlsFilesTests
     [Fact]
     public void Files_as_issuers_write_them_are_stored_as_they_are()
     {
-        var given = new ServerCertificate($"{First.Certificate}\n", $"{First.Key}\n", $"{Bundle(30)}\n{First.Authorities}\n", default, default);
+        var given = new ServerCertificate($"{First.Certificate}\n", $"{First.Key}\n",
+            $"{Bundle(30)}\n{First.Authorities}\n", default, default);
         Assert.Equal(given.Id, GivenTls.Read(Secret(given)).Id);
     }
 

@@ -17,7 +17,8 @@ public sealed class NamedSecretValuesTests
             Auth = new() { Enabled = true, PasswordSecret = new() { Name = "all" } },
             Tls = new() { SecretName = "all", CaSecret = new() { Name = "all", Key = "root" } },
         };
-        var cluster = new RedisCluster { Metadata = new() { Name = "orders", NamespaceProperty = "shop" }, Spec = spec };
+        var cluster =
+            new RedisCluster { Metadata = new() { Name = "orders", NamespaceProperty = "shop" }, Spec = spec };
         string[] keys = ["ca.crt", "other", "password", "root"];
         var secret = new V1Secret
         {

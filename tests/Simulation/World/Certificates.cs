@@ -74,7 +74,8 @@ static class Certificates
     public static bool IsTrusted(string certificate, string roots, DateTimeOffset now) =>
         Array.Find(All, issued => issued.Text == certificate) is { } known
         && known.Until > now
-        && All.Where(other => other.RootNumber == known.RootNumber && roots.Contains(other.Root, StringComparison.Ordinal))
+        && All.Where(other => other.RootNumber == known.RootNumber
+            && roots.Contains(other.Root, StringComparison.Ordinal))
             .MinBy(other => roots.IndexOf(other.Root, StringComparison.Ordinal))?.Root == known.Root;
 
     /// <summary>OpenSSL overlooks a block whose first line goes on.</summary>
@@ -92,7 +93,8 @@ static class Certificates
         names.AddDnsName("orders.default.svc");
         var request = new CertificateRequest($"CN={name}", Key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         request.CertificateExtensions.Add(names.Build());
-        using var own = authority.Create(authority.SubjectName, signer, Start.AddYears(-1), Start.AddYears(1), [rootSerial]);
+        using var own =
+            authority.Create(authority.SubjectName, signer, Start.AddYears(-1), Start.AddYears(1), [rootSerial]);
         using var issued = request.Create(authority.SubjectName, signer, Start.AddDays(-1), until, Encoding.ASCII.GetBytes(name));
         return new Issued(name, issued.ExportCertificatePem(), own.ExportCertificatePem(), root, until);
     }

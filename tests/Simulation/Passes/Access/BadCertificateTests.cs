@@ -41,7 +41,8 @@ public sealed class BadCertificateTests
             for (var second = 0; second < 150; second++)
             {
                 world.Run(1);
-                Assert.All(world.Servers, server => Assert.True(server.Tls.Admits(server.Setup.BusPort, server.Tls.OnBus)));
+                Assert.All(world.Servers, server =>
+                    Assert.True(server.Tls.Admits(server.Setup.BusPort, server.Tls.OnBus)));
             }
 
             // The hooks find the replicas with these roots.

@@ -68,7 +68,8 @@ sealed class ServerTls(ServerProcess server)
         var shown = own.Certificate!.Certificate;
         var asks = isBus ? "yes" : server.Config.Find("tls-auth-clients");
         return shown != Certificates.Named(Certificates.Unusable).Text
-            && (caller.Pinned.Contains(shown, StringComparison.Ordinal) || Certificates.IsTrusted(shown, caller.Authorities, Now))
+            && (caller.Pinned.Contains(shown, StringComparison.Ordinal)
+                || Certificates.IsTrusted(shown, caller.Authorities, Now))
             && (asks == "no" || (caller.Certificate is { } theirs ? Certificates.IsTrusted(theirs.Certificate, own.Authorities, Now) : asks == "optional"));
     }
 
