@@ -10,6 +10,11 @@ public static class BusProtection
     public const string Directive = "cluster-bus-port-protected-mode";
     public const string Off = "no";
 
+    /// <summary>Whether the last words of a server say that it does not start without TLS.</summary>
+    public static bool HasRefused(V1ContainerStatus? container) =>
+        (container?.State?.Terminated ?? container?.LastState?.Terminated)?.Message is { } words
+        && words.Contains($"{Directive} is enabled", StringComparison.Ordinal);
+
     /// <summary>
     /// Leaves out a "no" of the user: the servers that need it get it anyway, and the others would refuse it. A line
     /// that is in the file already stays, as pods of an earlier release cannot start without it.

@@ -14,4 +14,8 @@ public sealed class PodScripts(SortedDictionary<string, string> files)
     /// <summary>The scripts of the first release neither start a server with TLS nor ask one by TLS.</summary>
     public bool KnowTls =>
         files.GetValueOrDefault(ConfigMaps.QueryScript)?.Contains(TlsConfig.Key, StringComparison.Ordinal) == true;
+
+    /// <summary>The scripts of the first two releases cannot start Redis 8.12 without TLS.</summary>
+    public bool KnowBusProtection => files.GetValueOrDefault(ConfigMaps.StartScript, "")
+        .Contains(BusProtection.Directive, StringComparison.Ordinal);
 }

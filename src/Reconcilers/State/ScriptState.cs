@@ -50,7 +50,12 @@ public sealed class ScriptState
     public int Choose(Func<int, bool> exists)
     {
         var needsTls = _observation.Cluster.Spec.Tls is not null;
-        var kept = Wanted.LastOrDefault(set =>
+
+        // Scripts that cannot start a server any more are given up. The last words go with their pod, so afterwards
+        // the template with the operator's own scripts keeps the decision.
+        var needsBusProtection = _observation.Pods.Any(pod => BusProtection.HasRefused(pod.Container))
+            || exists(Wanted.First(IsOwn).Number);
+        var kept = Wanted.Where(set => !needsBusProtection || set.Scripts.KnowBusProtection).LastOrDefault(set =>
             !set.IsUntried && (!needsTls || set.Scripts.KnowTls) && exists(set.Number));
         return (kept ?? Wanted.First(IsOwn)).Number;
     }

@@ -15,7 +15,7 @@ static class StartFiles
     const string Config = "config";
     const string Credentials = "credentials";
 
-    /// <summary>The first line of a script that a test has broken. The models read nothing else of a script.</summary>
+    /// <summary>The first line of a script that a test has broken.</summary>
     public const string Fault = "exit 1\n";
 
     /// <summary>Whether a script fails at once, as the pod has it now. All scripts source query.sh.</summary>
@@ -51,7 +51,9 @@ static class StartFiles
             all[line.Split(' ')[0]] = line.Split(' ')[1];
         }
 
-        if (ProfileOf(start.Container.Image).ProtectsBus && all.GetValueOrDefault("tls-cluster") != "yes")
+        if (ProfileOf(start.Container.Image).ProtectsBus
+            && all.GetValueOrDefault("tls-cluster") != "yes"
+            && AsksAboutBusProtection(start))
         {
             all[BusProtection.Directive] = BusProtection.Off;
         }
@@ -62,6 +64,14 @@ static class StartFiles
         }
 
         return all;
+    }
+
+    /// <summary>The start script of earlier releases does not.</summary>
+    static bool AsksAboutBusProtection(ContainerStart start)
+    {
+        var volume = start.Container.VolumeMounts!.First(mount => mount.MountPath == RedisConfig.ConfigDirectory).Name;
+        var script = start.ReadFile(volume, ConfigMaps.StartScript) ?? "";
+        return script.Contains(BusProtection.Directive, StringComparison.Ordinal);
     }
 
     public static bool HasOnlyTls(ContainerStart start) => Variable(start, PodTemplates.OnlyTlsVariable).Length > 0;

@@ -92,9 +92,49 @@ public sealed class BusProtectionTests
         Assert.Equal(servers, world.Servers);
     }
 
-    static ClusterCase Formed(Func<RedisClusterSpec, RedisClusterSpec> change)
+    [Fact]
+    public void A_cluster_that_an_earlier_release_could_not_start_is_mended()
     {
-        var world = new ClusterCase();
+        var world = new ClusterCase { Scripts = EarlierScripts };
+        world.Create(ClusterCase.NewCluster(1, 1, spec => spec with { Image = Protected }));
+        world.Run(30);
+        Assert.Empty(world.Servers);
+        world.Patch<V1ConfigMap>(
+            ClusterNames.ConfigMap(ClusterCase.Key.Name),
+            """{"metadata": {"annotations": {"slotwise.dev/scripts": null}}}""");
+
+        world.Scripts = ConfigMaps.Scripts;
+        world.Settle(within: 300);
+
+        world.AssertWhole(1, 1);
+    }
+
+    [Fact]
+    public void Scripts_of_an_earlier_release_stay_until_a_server_does_not_start_with_them()
+    {
+        var world = Formed(spec => With(spec, TlsMode.Optional, given: null), EarlierScripts);
+        var servers = world.Servers;
+        world.Scripts = ConfigMaps.Scripts;
+        world.Change(spec => spec with { Tls = null });
+        world.Run(150);
+        Assert.Equal(servers, world.Servers);
+
+        world.Master(0).Kill();
+        world.Run(30);
+        world.Settle(within: 300);
+
+        world.AssertWhole(1, 1);
+        Assert.All(world.Caches.Pods.List(), pod => Assert.Equal(1, PodTemplates.ScriptSetOf(pod.Metadata)));
+    }
+
+    static PodScripts EarlierScripts => new(new(ConfigMaps.Scripts.Files.ToDictionary(), StringComparer.Ordinal)
+    {
+        [ConfigMaps.StartScript] = "# Asks no server about its bus.\n",
+    });
+
+    static ClusterCase Formed(Func<RedisClusterSpec, RedisClusterSpec> change, PodScripts? scripts = null)
+    {
+        var world = new ClusterCase { Scripts = scripts ?? ConfigMaps.Scripts };
         world.Create(Certificates.Secret(ClusterCase.Key.Namespace, Certificates.First));
         world.Form(ClusterCase.NewCluster(1, 1, spec => change(spec with { Image = Protected })));
         world.Fill(20);
