@@ -147,8 +147,11 @@ sealed class ScriptedPod : IAsyncDisposable
     public Task RunsAsync(string program) => Eventually.HoldsAsync($"{program} runs in {Name}", async () =>
         await InnerAsync() is { Length: > 0 } inner && await File.ReadAllTextAsync($"/proc/{inner}/comm") == $"{program}\n" ? null : "it does not");
 
+    /// <summary>Whether the container has ended by itself.</summary>
+    public bool HasEnded => !Directory.Exists($"/proc/{_outer}") || IsZombie();
+
     /// <summary>Waits until the container has ended by itself.</summary>
-    public Task EndedAsync() => Eventually.HoldsAsync($"the container of {Name} ended", () => Task.FromResult(Directory.Exists($"/proc/{_outer}") && !IsZombie() ? "it runs" : null));
+    public Task EndedAsync() => Eventually.HoldsAsync($"the container of {Name} ended", () => Task.FromResult(HasEnded ? null : "it runs"));
 
     public async Task AllowEmptyStartAsync(NodeId id) => await File.WriteAllTextAsync(Path.Combine(_directory, "pod", "start-empty"), $"{id}");
 
@@ -227,7 +230,18 @@ sealed class ScriptedPod : IAsyncDisposable
 
     async Task<string> InnerAsync() => (await File.ReadAllTextAsync($"/proc/{_outer}/task/{_outer}/children")).Trim();
 
-    bool IsZombie() => File.Exists($"/proc/{_outer}/stat") && File.ReadAllText($"/proc/{_outer}/stat").Contains(") Z ", StringComparison.Ordinal);
+    bool IsZombie()
+    {
+        try
+        {
+            return File.ReadAllText($"/proc/{_outer}/stat").Contains(") Z ", StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            // The process went while it was read.
+            return true;
+        }
+    }
 
     string[] Container() =>
     [
