@@ -11,6 +11,9 @@ sealed class GatewayServer : IDisposable
     const string IsFull = "-ERR max number of clients reached\r\n";
 
     static readonly TimeSpan DrainInterval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>A gateway that ends and reaches no server serves nobody, as when its cluster is deleted.</summary>
+    static readonly TimeSpan StaysWithoutServers = TimeSpan.FromSeconds(3);
     static readonly TimeSpan UnreadyFor = TimeSpan.FromSeconds(3);
 
     readonly GatewayOptions _options;
@@ -64,7 +67,8 @@ sealed class GatewayServer : IDisposable
     {
         var (areOpen, isReady) = (false, false);
         Task? shutdownDelay = null;
-        while (shutdownDelay is not { IsCompleted: true })
+        Task? withoutServers = null;
+        while (shutdownDelay is not { IsCompleted: true } && withoutServers is not { IsCompleted: true })
         {
             if (_settings.Reload() || !areOpen)
             {
@@ -78,6 +82,9 @@ sealed class GatewayServer : IDisposable
             if (ending.IsCancellationRequested)
             {
                 shutdownDelay ??= StayAsync();
+                withoutServers = _finder.IsCutOff
+                    ? withoutServers ?? Task.Delay(StaysWithoutServers, CancellationToken.None)
+                    : null;
             }
             else if (!isReady)
             {

@@ -37,6 +37,9 @@ sealed class ServerFinder
 
     public bool HasReachedServer => _map != ServerMap.Empty;
 
+    /// <summary>Whether no server of the cluster answered when the last ones were asked.</summary>
+    public bool IsCutOff => _isCutOff;
+
     /// <summary>Runs until the gateway stops.</summary>
     public async Task RunAsync()
     {

@@ -54,6 +54,21 @@ public sealed class ShutdownTests
     }
 
     [Fact]
+    public async Task It_does_not_stay_for_its_load_balancer_when_the_servers_are_gone_too()
+    {
+        await using var cluster = await LoopbackCluster.StartAsync(1);
+        var options = RunningGateway.Quick with { ShutdownDelay = TimeSpan.FromHours(1) };
+        await using var gateway = await RunningGateway.StartAsync(cluster, options: options);
+        var ending = gateway.EndAsync();
+        Assert.True(await gateway.AnswersAsync());
+
+        await cluster[0].KillAsync();
+
+        await ending;
+        Assert.False(await gateway.AnswersAsync());
+    }
+
+    [Fact]
     public async Task What_does_not_end_in_time_is_cut()
     {
         await using var cluster = await LoopbackCluster.StartAsync(1);
