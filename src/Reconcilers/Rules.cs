@@ -34,6 +34,9 @@ public static class Rules
         // Before any rule that writes a note: notes live on StatefulSets, and one of them may be missing right now.
         RecreateStatefulSets.Finish,
 
+        // Early, because a master that ends waits for its next replica only as long as its grace period.
+        AdoptEndingPods.Plan,
+
         // Before other healing: nodes of another cluster bring back whatever is repaired while they are still known.
         ForgetForeignNodes.Plan,
 

@@ -51,6 +51,7 @@ static class ObjectEffects
             TakeOverObject<V1Service> take => () => TakeOver(objects, take),
             TakeOverObject<V1NetworkPolicy> take => () => TakeOver(objects, take),
             TakeOverObject<V1PodDisruptionBudget> take => () => TakeOver(objects, take),
+            ChangeOwners<V1Pod> change => () => ChangeOwners(cluster.Find(change.Observed.Name!), change.Owners),
             _ => null,
         };
         effect?.Invoke();
@@ -127,6 +128,9 @@ static class ObjectEffects
         objects.Change<V1StatefulSet>(change.Set.Name, set =>
             set with { Spec = set.Spec! with { Replicas = change.Replicas ?? set.Spec.Replicas } });
     }
+
+    static void ChangeOwners(ProjectedNode? node, IReadOnlyList<V1OwnerReference> owners) =>
+        node?.Pod = node.Pod with { Metadata = node.Pod.Metadata with { OwnerReferences = owners } };
 
     static void Grow(ProjectedCluster cluster, GrowClaims grow)
     {

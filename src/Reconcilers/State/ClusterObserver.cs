@@ -103,7 +103,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
     /// <summary>
     /// The pods of this cluster, not asked yet, by shard and ordinal. Pods of an earlier cluster of the same name carry
     /// the same labels and are left out. Pods without a controller are in it: their StatefulSet was deleted without
-    /// them, to be recreated. Like all others, their servers have to prove that they are ours.
+    /// them, to be recreated. So are the pods of a wanted shard that outlast their StatefulSet. Like all others, their
+    /// servers have to prove that they are ours.
     /// </summary>
     static List<PodObservation> FindPods(RedisCluster cluster, ClusterObjects objects, IReadOnlyList<V1Pod> labelled)
     {
@@ -120,7 +121,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
 
         int? FindShard(V1Pod pod, int ordinal)
         {
-            if (ControllerOf(pod) is { } controller)
+            if (ControllerOf(pod) is { } controller && !OutlastsItsSet(pod, controller))
             {
                 var set = sets.Find(set => set.Metadata.Uid == controller);
                 return set is null ? null : ClusterMetadata.ShardOf(set.Metadata);
@@ -131,6 +132,11 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
                     ? shard
                     : null;
         }
+
+        bool OutlastsItsSet(V1Pod pod, string controller) =>
+            pod.Metadata.CreationTimestamp >= cluster.Metadata.CreationTimestamp
+            && ClusterMetadata.ShardOf(pod.Metadata) < cluster.Spec.Shards
+            && objects.StatefulSets.All(set => set.Metadata.Uid != controller);
     }
 
     static int? ReadOrdinal(V1Pod pod)

@@ -38,6 +38,7 @@ sealed class GivenObjects(RedisCluster cluster)
     {
         var template = PodTemplates.Build(cluster, server.Shard);
         var created = Given.Now.AddSeconds(-server.CreatedSecondsAgo);
+        var set = ClusterNames.Shard(Key.Name, server.Shard);
         var pod = new V1Pod
         {
             Metadata = template.Metadata! with
@@ -48,6 +49,13 @@ sealed class GivenObjects(RedisCluster cluster)
                 ResourceVersion = "1",
                 CreationTimestamp = created,
                 DeletionTimestamp = server.IsTerminating ? Given.Now : null,
+                OwnerReferences =
+                [
+                    new()
+                    {
+                        ApiVersion = "apps/v1", Kind = "StatefulSet", Name = set, Uid = $"{set}-uid", Controller = true,
+                    },
+                ],
             },
             Spec = new V1PodSpec { NodeName = server.Host, Containers = [] },
             Status = new V1PodStatus

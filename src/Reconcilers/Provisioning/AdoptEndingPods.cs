@@ -1,0 +1,43 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Provisioning;
+
+/// <summary>
+/// Lets the next replica come for a master whose StatefulSet was deleted with its pods. The master waits for that
+/// replica, and Kubernetes would wait for the master: a StatefulSet that is deleted in the foreground stays until its
+/// pods are gone, and a new one stops at the first name that is taken. Kubernetes adopts no pod that is being deleted.
+/// </summary>
+public static class AdoptEndingPods
+{
+    public static RuleResult Plan(ClusterView view) => RuleResult.Of(
+    [
+        .. from pod in view.Observation.Pods
+           where pod is { IsTerminating: true, Server: not null } && pod.Shard < view.Spec.Shards
+           let step = view.StatefulSet(pod.Shard) is { } set ? Plan(pod.Pod.Metadata, set.Metadata) : null
+           where step is not null
+           select step,
+    ]);
+
+    static ChangeOwners<V1Pod>? Plan(V1ObjectMeta pod, V1ObjectMeta set)
+    {
+        var others = (pod.OwnerReferences ?? []).Where(owner => owner.Controller != true).ToList();
+        var controller = new V1OwnerReference
+        {
+            ApiVersion = "apps/v1",
+            Kind = "StatefulSet",
+            Name = set.Name!,
+            Uid = set.Uid!,
+            Controller = true,
+        };
+        return (IsDeleted: set.DeletionTimestamp is not null, IsOwner: pod.IsControlledBy(set.Uid)) switch
+        {
+            (IsDeleted: true, IsOwner: true) =>
+                new(pod, others, $"have the deleted StatefulSet {set.Name} not wait for pod {pod.Name}"),
+            (IsDeleted: false, IsOwner: false) =>
+                new(pod, [.. others, controller], $"give the ending pod {pod.Name} to the new StatefulSet {set.Name}"),
+            _ => null,
+        };
+    }
+}
