@@ -3,6 +3,7 @@ using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
 using Slotwise.Reconcilers.Metrics;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Provisioning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
@@ -11,7 +12,8 @@ namespace Slotwise.Reconcilers;
 
 /// <summary>
 /// One pass over one RedisCluster: observe, plan, act, report. What it remembers between passes affects no decision,
-/// only how long a pass takes, and how often statuses are written and refused steps are tried.
+/// only how long a pass takes, how often statuses are written and refused steps are tried, and how soon the pods of a
+/// deleted cluster end.
 /// </summary>
 /// <param name="plan"><see cref="Rules.Plan"/>, or in a simulation one with a fault that has to be found.</param>
 public sealed partial class RedisClusterController(
@@ -55,6 +57,7 @@ public sealed partial class RedisClusterController(
     readonly Func<ClusterView, Plan> _plan = plan ?? Rules.Plan;
     readonly ReportPace _pace = new(time);
     readonly RefusedSteps _refusals = new(time);
+    readonly ServerDismissal _dismissal = new(caches, kubernetes, redis, time);
 
     /// <summary>What is costly to derive, and is kept from one pass to the next.</summary>
     public ResultsByCluster Results { get; init; } = new();
@@ -72,12 +75,14 @@ public sealed partial class RedisClusterController(
             Results.Forget(key);
             observer.Gateways.Forget(key);
             Figures?.Forget(key);
-            return new ReconcileResult(RequeueAfter: null);
+            return new ReconcileResult(await _dismissal.DismissAsync(key, cancellationToken) ? AfterFailure : null);
         }
 
         using var measure = new PassMeasure(key, time);
         var cluster = _pace.Refresh(cached);
         var observation = await ObserveAsync(cluster, cancellationToken);
+        _dismissal.Remember(observation);
+        var dismissesAgain = await _dismissal.DismissAsync(key, cancellationToken);
         var view = new ClusterView(observation, Results.Of(cluster));
         var plan = _plan(view);
         var refused = _refusals.StillRefused(cluster, plan.Steps);
@@ -91,9 +96,16 @@ public sealed partial class RedisClusterController(
         Figures?.Keep(key, ClusterFigures.After(Figures.Find(key), view, status, ends));
         var reportAgain = await ReportAsync(view, plan, status, cancellationToken);
         measure.Conclude(plan, ends);
-        var lookAgain = LookAgain(key, plan, [.. refused, .. outcomes]);
+        var lookAgain = dismissesAgain ? AfterFailure : LookAgain(key, plan, [.. refused, .. outcomes]);
         return new ReconcileResult(reportAgain > TimeSpan.Zero && reportAgain < lookAgain ? reportAgain : lookAgain);
     }
+
+    /// <summary>
+    /// For an operator that is asked to end. If its own namespace is being deleted, no later pass could tell the
+    /// servers there that no pods will follow.
+    /// </summary>
+    public Task DismissServersAsync(string ownNamespace, CancellationToken cancellationToken) =>
+        _dismissal.DismissAllAsync(ownNamespace, cancellationToken);
 
     async Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {

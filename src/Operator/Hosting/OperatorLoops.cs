@@ -95,7 +95,8 @@ sealed partial class OperatorLoops(
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            await EndAsync(running);
+            var dismissing = reconciler.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None);
+            await EndAsync(Task.WhenAll(running, dismissing));
         }
         catch (LeadershipLostException)
         {

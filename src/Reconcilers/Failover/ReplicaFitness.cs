@@ -8,7 +8,7 @@ static class ReplicaFitness
     /// <summary>What keeps the replica from being promoted now; null where nothing does.</summary>
     public static string? FindObstacle(ClusterView view, LostMaster lost, Member replica)
     {
-        if (replica.Pod.IsTerminating)
+        if (replica.Pod.IsTerminating && !HasLastCopy(view, lost, replica))
         {
             return $"{replica} is being deleted";
         }
@@ -47,6 +47,15 @@ static class ReplicaFitness
             ? $"{replica} lacks the last {bytes} bytes that it wrote"
             : null;
     }
+
+    /// <summary>
+    /// Whether the keys would end with this replica. The hook of its deleted pod then keeps it running, so that it can
+    /// become the master and hand over to the next pod.
+    /// </summary>
+    static bool HasLastCopy(ClusterView view, LostMaster lost, Member replica) =>
+        replica.Server.HoldsKeys
+        && (view.Spec.Storage is null || !RedisConfig.IsAppendOnly(view.Spec))
+        && lost.Replicas.All(other => other.Pod.IsTerminating || FindMissingData(view, lost, other) is not null);
 
     /// <summary>
     /// A replica claims the slots that it takes for its master's. Some may have moved to another master while the

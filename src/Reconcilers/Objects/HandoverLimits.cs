@@ -39,6 +39,21 @@ public static class HandoverLimits
     /// <summary>Seconds of a pod's grace period that are kept for the handover itself and for the shutdown.</summary>
     public const int ReservedSeconds = ShutdownSeconds + 10;
 
+    /// <summary>Seconds that the hook waits for an answer of its own server while that server is busy.</summary>
+    public const int BusySeconds = 15;
+
+    /// <summary>
+    /// Seconds for which a name server may repeat that a name does not exist: the 30 with which CoreDNS is commonly set
+    /// up, and a margin.
+    /// </summary>
+    public const int NameMemorySeconds = 35;
+
+    /// <summary>
+    /// The title of its process by which the operator tells a server's hook that no pod will follow. The probe leaves
+    /// a title alone that does not begin with <c>{title}</c>.
+    /// </summary>
+    public const string DismissedTitle = "dismissed {title}";
+
     /// <summary>As shell variables.</summary>
     public static string Script { get; } = string.Create(CultureInfo.InvariantCulture, $"""
         max_lag={FinalLag}
@@ -46,5 +61,7 @@ public static class HandoverLimits
         candidate_memory={CandidateMemory}
         failover_seconds={Duration.TotalSeconds}
         reserved_seconds={ReservedSeconds}
+        busy_seconds={BusySeconds}
+        name_memory={NameMemorySeconds}
         """);
 }

@@ -95,6 +95,7 @@ public sealed class TestNamespace : IAsyncDisposable
             var token = await KubectlAsync("create", "token", account, "--duration", "24h");
             var config = JsonNode.Parse(await _kubernetes.KubectlAsync("config", "view", "--raw", "--minify", "-o", "json"))!;
             config["users"]![0]!["user"] = new JsonObject { ["token"] = token.Trim() };
+            config["contexts"]![0]!["context"]!["namespace"] = Name;
             await File.WriteAllTextAsync(file, config.ToJsonString());
         }
 

@@ -93,7 +93,17 @@ public sealed class PromoteReplicasTests
             "promote orders-0-2 in place of orders-0-0 by votes",
             Promoting
         },
-        { "the only replica is being deleted", Candidate(replica => replica.IsTerminating = true), Promoting },
+        { "the last copy is being deleted", Candidate(replica => replica.IsTerminating = true), ByVotes, Promoting },
+        {
+            "the only replica is being deleted, and has a volume",
+            Lost(storage: "1Gi").Server("orders-0-1", replica => replica.IsTerminating = true),
+            Promoting
+        },
+        {
+            "the only replica is being deleted, and has no keys",
+            Candidate(replica => (replica.IsTerminating, replica.Keys) = (true, 0)),
+            Promoting
+        },
         { "the only replica is loading", Candidate(replica => replica.Info["loading"] = "1"), Promoting },
         {
             "a replica that just started claims slots that have moved to another master",

@@ -731,7 +731,10 @@ data:
     # All pods may be deleted together. Then the next pod of the replica has to copy everything before the master may end. A
     # master whose keys are in memory waits for that as long as its grace period allows. With the keys on a volume it waits
     # for half a minute, because its clients miss it. A replica that has everything is enough: the server's own shutdown
-    # waits for the last writes, and the replica is promoted.
+    # waits for the last writes, and the replica is promoted. If that replica is deleted before it is promoted, its hook
+    # keeps it running, because it has the last copy.
+    #
+    # No pod follows where the cluster or its namespace is deleted. A pod cannot see that, so the operator tells its server.
     set -eu
 
     . /etc/slotwise/config/query.sh
@@ -743,7 +746,7 @@ data:
 
     leave() {
         rm -rf "$answers"
-        echo "handover: $1"
+        [ -z "$1" ] || echo "handover: $1"
         exit 0
     }
 
@@ -772,17 +775,34 @@ data:
         sleep 0.1 2> /dev/null || sleep 1
     }
 
-    # Keeps other masters from handing over to this server, which is about to end: all nodes see this flag in CLUSTER NODES.
-    # The operator also sets it on replicas that are older than their master, until they are replaced: they ignore commands
-    # that they do not know.
+    # Tells the hooks of the other pods that this server is about to end: they see this flag in CLUSTER NODES. The operator
+    # also sets it on replicas that are older than their master, until they are replaced: they ignore commands that they do
+    # not know.
+    #
+    # A hook that leaves the keys to another server first stands aside, and then looks at that server. So of two hooks at
+    # least one sees the other. A master that sees its replica's flag steps back. A replica that sees its master's waits.
     stand_aside() {
         echo 'CONFIG SET cluster-replica-no-failover yes' | query "$POD_IP" "$data_port" > /dev/null
     }
 
-    # Whether the server at this address has stood aside as a master or as a slave.
-    # usage: stands_aside ADDRESS ROLE [SECONDS]
-    stands_aside() {
-        case $(echo 'CLUSTER NODES' | query "$1" "$data_port" "${3:-3}") in *" myself,$2,nofailover "*) return 0 ;; esac
+    # Takes that back: this server stays for now.
+    step_back() {
+        echo 'CONFIG SET cluster-replica-no-failover no' | query "$POD_IP" "$data_port" > /dev/null
+    }
+
+    # The flags that a node gives itself, such as "master" or "slave,nofailover". Nothing if it does not answer there.
+    # usage: flags_of ID ADDRESS
+    flags_of() {
+        echo 'CLUSTER NODES' | query "$2" "$data_port" | sed -n "s/^$1 [^ ]* myself,\([^ ]*\) .*/\1/p"
+    }
+
+    # Whether this master may leave the keys to a replica, whose pod may have been deleted since it was chosen.
+    # usage: can_rely_on ID ADDRESS
+    can_rely_on() {
+        stand_aside
+        [ "$(flags_of "$1" "$2")" != slave ] || return 0
+        step_back
+        copy='' copied_at='' doubt="$2 is being stopped too"
         return 1
     }
 
@@ -800,13 +820,18 @@ data:
         fi
     }
 
-    # Whether no other pod of the shard has a host yet: a pod gets its name with its address, which it has already while its
-    # image is being pulled.
-    is_alone() {
-        for ordinal in 0 1 2 3 4 5; do
-            [ "$ordinal" -le "$replicas" ] && [ "$POD_NAME" != "${POD_NAME%-*}-$ordinal" ] || continue
-            is_nobody "${POD_NAME%-*}-$ordinal.${STABLE_HOST#*.}" || return 1
-        done
+    # Whether the names of the cluster are gone, as they go with its Service. It matters only where no operator runs to tell
+    # this server. A name server repeats "no such name" for some time after the name has come, as for a new pod or a Service
+    # that was created again. So only a denial that outlasts that time counts.
+    are_names_gone() {
+        [ "$(elapsed)" -ge "$next_question" ] || return 1
+        next_question=$(($(elapsed) + 5))
+        if ! is_nobody "$STABLE_HOST" || ! is_nobody "${STABLE_HOST#*.}"; then
+            denied_at=''
+            return 1
+        fi
+        : "${denied_at:=$(elapsed)}"
+        [ $(($(elapsed) - denied_at)) -gt "$name_memory" ]
     }
 
     # Whether the first process of the container is still the shell of start.sh, or a server without a handler for SIGTERM
@@ -823,27 +848,43 @@ data:
 
     # Sets $me to the answers of this server, and $my_line to its own line in the table. Fails without an answer.
     look() {
-        me=$(printf 'INFO replication\nCLUSTER INFO\nCLUSTER NODES\n' | query "$POD_IP" "$data_port" | tr -d '\r')
+        me=$(printf 'INFO replication keyspace\nCLUSTER INFO\nCLUSTER NODES\nCONFIG GET proc-title-template\n' \
+            | query "$POD_IP" "$data_port" | tr -d '\r')
         my_line=$(printf '%s\n' "$me" | sed -n '/ myself,/p')
         [ -n "$my_line" ]
+    }
+
+    # The same, but ends the hook if the server does not answer, or if the operator has dismissed it. A server that is busy
+    # gets some time, as it may have the only copy.
+    look_or_leave() {
+        asked_at=$(elapsed)
+        until look; do
+            # Terminated is busybox's message for a client whose time is up.
+            case $me in '' | Terminated* | *'BUSY '*) ;; *) leave "the server does not answer" ;; esac
+            [ $(($(elapsed) - asked_at)) -lt "$busy_seconds" ] || leave "the server does not answer"
+            sleep 1
+        done
+        case $me in *'dismissed {title}'*) leave "no pod will follow: the cluster or its namespace is deleted" ;; esac
     }
 
     # Looks once more after a moment. Ends the hook if another server has the slots by then.
     look_again() {
         pause
-        look || leave "the server does not answer any more"
-        is_master || { stand_aside && let_clients_learn && leave "another server has the slots already"; }
+        look_or_leave
+        is_master || end_as_replica "another server has the slots already"
     }
 
     field() {
         printf '%s\n' "$2" | sed -n "s/^$1://p"
     }
 
+    # Whether this server is a master with slots. Sets $my_id, $my_flags and $my_master.
     is_master() {
-        set -- $my_line
-        my_id=$1
-        case ",$3," in *,master,*) ;; *) return 1 ;; esac
-        [ "$#" -gt 8 ]
+        read -r my_id _ my_flags my_master _ _ _ _ my_slots <<EOF
+    $my_line
+    EOF
+        case ",$my_flags," in *,master,*) ;; *) return 1 ;; esac
+        [ -n "$my_slots" ]
     }
 
     # Whether this node gave its slots away less than twice cluster-node-timeout ago, for which time the masters do not vote
@@ -869,10 +910,10 @@ data:
     }
 
     # Sets $candidate and $candidate_ip: the replica with the highest offset, of those that this server lists as its own and
-    # that are in sync. If there is none, $doubt says why, and $passes whether waiting may help. $copied is set if a replica
-    # has everything, even if it cannot take over.
+    # that are in sync. If there is none, $doubt says why, and $passes whether waiting may help. $copy and $copy_ip name a
+    # replica that has everything, even if it cannot take over.
     choose() {
-        candidate= candidate_ip= most=-1 rejected= passes= copied=
+        candidate='' candidate_ip='' most=-1 rejected='' passes='' copy=''
         written=$(field master_repl_offset "$me")
         while read -r id address flags master _; do
             case ",$flags,$master" in
@@ -898,7 +939,7 @@ data:
             [ $((written - has)) -le "$max_lag" ] || {
                 passes=yes rejected="$rejected, $ip lags by $((written - has)) bytes" && continue
             }
-            copied=yes
+            copy=$id copy_ip=$ip
             # Masters vote once in an epoch. A replica that was just started would stand in the last election again.
             [ "$(field cluster_current_epoch "$said")" -ge "$(field cluster_current_epoch "$me")" ] || {
                 passes=yes rejected="$rejected, $ip has not heard of the last election" && continue
@@ -931,7 +972,7 @@ data:
                 *,master,*) [ -n "$slot" ] || continue ;;
                 *) continue ;;
             esac
-            [ "$(echo $asked | wc -w)" -lt 20 ] || break
+            [ "$(echo "$asked" | wc -w)" -lt 20 ] || break
             address=${address%%@*}
             printf 'CLUSTER NODES\n' | query "${address%:*}" "$data_port" | sed -n "/^$candidate /p" > "$answers/$voter" &
             asked="$asked $!"
@@ -949,11 +990,11 @@ data:
         [ $((knowing * 2)) -gt "$needed" ]
     }
 
-    # Whether a handover would succeed now. If not, $doubt, $passes and $copied are set as by choose.
+    # Whether a handover would succeed now. If not, $doubt, $passes and $copy are set as by choose.
     can_hand_over() {
         choose
         chosen=$?
-        [ -z "$copied" ] || : "${copied_at:=$(elapsed)}"
+        [ -z "$copy" ] || : "${copied_at:=$(elapsed)}"
         [ "$chosen" -eq 0 ] || return 1
         [ "$(field cluster_state "$me")" = ok ] || { doubt="not now, cluster_state of this server is not ok" && return 1; }
         passes=yes
@@ -965,30 +1006,70 @@ data:
         case $my_line in
             *' ['*) [ "$(since_copied)" -ge "$moment" ] || { doubt="slots are being moved" && return 1; } ;;
         esac
-        voters_know || return 1
-        # The candidate's pod may have been deleted since it was chosen. Both hooks first stand aside and then look at the
-        # other, so at least one of them sees it: this one does not ask, or that one waits to become the master.
-        stand_aside
-        ! stands_aside "$candidate_ip" slave || {
-            copied= copied_at= doubt="$candidate_ip is being stopped too" && return 1
-        }
+        voters_know && can_rely_on "$candidate" "$candidate_ip"
     }
 
-    # Whether it makes sense to wait until a replica has everything.
-    is_replica_coming() {
-        [ "$replicas" -gt 0 ] && [ "$(elapsed)" -lt "$patience" ] || return 1
-        # Every ten seconds, and not before the names of a deleted cluster are gone: name servers repeat an answer for some
-        # time.
-        [ "$(elapsed)" -ge "$next_question" ] || return 0
-        next_question=$((next_question + 10))
-        # The names of a deleted cluster go with its Service.
-        ! is_nobody "$STABLE_HOST" || { doubt="the cluster has been deleted" && return 1; }
-        # If the cluster was deleted and created again at once, its new pods wait for the end of this one.
-        [ "$(elapsed)" -lt $((patience / 3)) ] || ! is_alone || {
-            doubt="$doubt, and no other pod of this shard has an address" && return 1
-        }
+    # Whether it makes sense to wait for the next pod of the shard. If not, $doubt may say why.
+    is_pod_coming() {
+        [ "$replicas" -gt 0 ] || return 1
+        [ "$(elapsed)" -lt "$patience" ] || return 1
+        ! are_names_gone || { doubt="the cluster has been deleted" && return 1; }
     }
-    next_question=3
+
+    # Says once what the hook waits for.
+    tell() {
+        [ "$told" = "$1" ] || echo "handover: waiting for at most $patience s until $1: $doubt"
+        told=$1
+    }
+
+    # Whether this server has keys that would end with it.
+    has_keys_in_memory() {
+        [ -z "$is_durable" ] && [ -n "$(field db0 "$me")" ]
+    }
+
+    # Ends the hook of a replica as soon as no key depends on it. Returns if the server has become the master instead.
+    # usage: end_as_replica LAST_WORDS
+    end_as_replica() {
+        # The operator's flag on an older replica stays.
+        case $my_flags in *,nofailover) is_excluded=yes ;; *) is_excluded='' ;; esac
+        stand_aside
+        is_aside=yes master_aside_at=''
+        while master_ip=$(field master_host "$me") && [ -n "$master_ip" ] && ! is_master; do
+            case $(flags_of "$my_master" "$master_ip") in
+                master)
+                    # The master stays, or its hook will see this server's flag.
+                    [ -z "$is_aside" ] || break
+                    stand_aside
+                    is_aside=yes
+                    ;;
+                master,nofailover)
+                    # Its hook is about to ask this server to take over, to end, or to step back.
+                    : "${master_aside_at:=$(elapsed)}"
+                    [ $(($(elapsed) - master_aside_at)) -lt "$reserved_seconds" ] || break
+                    pause
+                    ;;
+                *)
+                    # This may be the last copy. The operator promotes it, or the masters elect it.
+                    doubt="its master $master_ip does not answer as a master" master_aside_at=''
+                    has_keys_in_memory || break
+                    is_pod_coming || leave "$doubt"
+                    tell "this replica is the master or has another one"
+                    [ -z "$is_aside" ] || [ -n "$is_excluded" ] || { step_back && is_aside=''; }
+                    sleep 1
+                    ;;
+            esac
+            look_or_leave
+        done
+
+        # Somebody may have asked it to take over a moment ago.
+        pause
+        pause
+        if ! look || ! is_master; then
+            let_clients_learn
+            leave "$1"
+        fi
+        step_back
+    }
 
     began=$(uptime_seconds)
     elapsed() { echo $(($(uptime_seconds) - began)); }
@@ -1000,7 +1081,12 @@ data:
     # Seconds to wait for what only spares clients a wait.
     moment=8
     patience=$((grace - reserved_seconds))
-    [ "$volume $(directive appendonly)" != 'yes yes' ] || [ "$patience" -lt 30 ] || patience=30
+    is_durable=
+    [ "$volume $(directive appendonly)" != 'yes yes' ] || is_durable=yes
+    [ -z "$is_durable" ] || [ "$patience" -lt 30 ] || patience=30
+
+    # Not at once: a name server would go on repeating the names of a cluster that is just being deleted.
+    next_question=3 denied_at='' told=''
 
     # The readiness probe of a new pod checks that this script runs up to here.
     [ "${1:-}" != check ] || { echo works && exit 0; }
@@ -1013,19 +1099,8 @@ data:
         is_starting || break
         pause
     done
-    look || leave "the server does not answer"
-    if ! is_master; then
-        # Its master may have asked it to take over a moment ago.
-        stand_aside
-        master_ip=$(field master_host "$me")
-        if [ -n "$master_ip" ] && stands_aside "$master_ip" master 1; then
-            # Its master's hook is about to ask, or has asked. If this server ended as the new master, no copy would be left.
-            while [ "$(elapsed)" -lt $((failover_seconds + 2)) ] && look && ! is_master; do pause; done
-        fi
-        pause
-        pause
-        look && is_master || { let_clients_learn && exit 0; }
-    fi
+    look_or_leave
+    is_master || end_as_replica ''
 
     # A replica may just have been asked to take over by someone else: then there must not be a second one.
     for _ in 1 2 3 4 5 6 7 8 9 10; do
@@ -1033,12 +1108,12 @@ data:
     done
 
     until can_hand_over; do
-        if [ -n "$copied" ]; then
-            [ -n "$passes" ] && [ "$(since_copied)" -lt "$moment" ] || leave "$doubt"
-        else
-            is_replica_coming || leave "$doubt"
-            [ -n "${told:-}" ] || echo "handover: waiting for at most $patience s until a replica has everything: $doubt"
-            told=yes
+        if [ -n "$copy" ] && { [ -z "$passes" ] || [ "$(since_copied)" -ge "$moment" ]; }; then
+            ! can_rely_on "$copy" "$copy_ip" || leave "$doubt"
+        fi
+        if [ -z "$copy" ]; then
+            is_pod_coming || { stand_aside && leave "$doubt"; }
+            tell "a replica has everything"
         fi
         sleep 1
         look_again
@@ -1053,7 +1128,6 @@ data:
     while [ "$(elapsed)" -lt $((failover_seconds + 2)) ]; do
         look || leave "the server does not answer while $candidate_ip takes over"
         if ! is_master; then
-            stand_aside
             sleep 1
             leave "$candidate_ip has the slots"
         fi
@@ -1500,6 +1574,8 @@ data:
     candidate_memory=4
     failover_seconds=5
     reserved_seconds=25
+    busy_seconds=15
+    name_memory=35
   start.sh: |
     #!/bin/sh
     # Starts the server of this pod. It runs at every start of the container, also when the kubelet restarts the container

@@ -126,6 +126,17 @@ static class HandoverSituations
                 Candidate(replica => replica.Flags = ClusterNodeFlags.NoFailover), First, Nobody),
         };
 
+    /// <summary>The situations in which the script ends at once without a handover, as no wait would help.</summary>
+    public static readonly string[] Final =
+    [
+        "the master has no replica",
+        "the master takes the cluster for failed",
+        "the replica stood in an election a minute ago",
+    ];
+
+    /// <summary>What the script asks servers.</summary>
+    public static readonly string[] Questions = ["CLUSTER INFO", "CLUSTER MYID", "CLUSTER NODES", "CONFIG GET", "INFO"];
+
     public static IEnumerable<TheoryDataRow<string>> Rows => All.Keys.Select(name => new TheoryDataRow<string>(name));
 
     /// <summary>What a server answers to a question of the script.</summary>
@@ -133,6 +144,8 @@ static class HandoverSituations
     {
         "CLUSTER MYID" => $"{server.Id}",
         "CLUSTER NODES" => string.Join('\n', server.Server.Nodes.Nodes.Select(NodeLine.Of)),
+        "CONFIG GET" =>
+            $"{VolumeReport.Directive}\n{server.Server.Config.GetValueOrDefault(VolumeReport.Directive, "{title}")}",
         "CLUSTER INFO" => Print(
             name => server.Server.Cluster[name],
             "cluster_state",
@@ -141,12 +154,15 @@ static class HandoverSituations
             "cluster_stats_messages_auth-req_sent",
             "cluster_stats_messages_sent"),
         _ => Print(
-            name => server.Server.Info[name],
+            name => server.Server.Info[name] ?? (name == "master_replid2" ? new string('0', 40) : null),
             "config_file",
+            "master_host",
             "master_link_status",
             "master_sync_in_progress",
             "slave_repl_offset",
-            "master_repl_offset"),
+            "master_replid2",
+            "master_repl_offset",
+            "db0"),
     };
 
     /// <summary>

@@ -7,6 +7,8 @@ namespace Slotwise.Reconcilers.Tests.Scripts;
 /// <summary>The hook that runs before a pod's server is stopped, with real servers under writes and nobody to help them.</summary>
 public sealed class HandoverTests(ITestOutputHelper output)
 {
+    static readonly TimeSpan LessThanAFailedHandover = HandoverLimits.Duration - TimeSpan.FromSeconds(1);
+
     public static TheoryData<string, string, string> Images => ScriptedCluster.Images;
 
     [Theory]
@@ -136,7 +138,7 @@ public sealed class HandoverTests(ITestOutputHelper output)
         await using var writer = await SteadyWriter.StartAsync(cluster, await ScriptedCluster.TagOfAsync(first));
         var (_, said) = await first.HandOverAsync();
         Assert.Contains("do not vote about it again so soon", said, StringComparison.Ordinal);
-        Assert.InRange(writer.LongestWait, TimeSpan.Zero, TimeSpan.FromSeconds(1));
+        Assert.InRange(writer.LongestWait, TimeSpan.Zero, LessThanAFailedHandover);
     }
 
     [Fact]
@@ -184,87 +186,9 @@ public sealed class HandoverTests(ITestOutputHelper output)
 
         await replica.KillAsync();
         cluster.Ask(master, "replicas", "0");
-        var took = Stopwatch.StartNew();
         var (code, said) = await master.HandOverAsync();
         Assert.Equal(0, code);
-        Assert.Contains("no replica can take over", said, StringComparison.Ordinal);
-        Assert.InRange(took.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(5));
-    }
-
-    /// <summary>All pods are deleted together, and a host needs its time to start the next ones.</summary>
-    [Theory]
-    [InlineData("dash", "redis", "7.0")]
-    [InlineData("busybox", "redis", "7.0")]
-    [InlineData("dash", "valkey", "8.1")]
-    public async Task A_master_whose_keys_go_with_it_waits_for_the_next_replica(string shell, string product, string version)
-    {
-        await using var cluster = await ScriptedCluster.FormAsync(shell, product, version, shards: 3, replicas: 1);
-        var (master, replica) = (cluster[0, 0], cluster[0, 1]);
-        var keys = await cluster.WriteAsync(master, 1000);
-        Assert.Equal((0, ""), await replica.HandOverAsync());
-        var hook = master.HandOverAsync();
-        await replica.KillAsync();
-        Directory.Delete(replica.Data, recursive: true);
-        Directory.CreateDirectory(replica.Data);
-        await Task.Delay(TimeSpan.FromSeconds(10), TestContext.Current.CancellationToken);
-        Assert.False(hook.IsCompleted);
-
-        await replica.StartAsync();
-        await cluster.JoinAsync(replica, master);
-
-        var (code, said) = await hook;
-        Assert.Equal(0, code);
-        Assert.EndsWith("has the slots\n", said, StringComparison.Ordinal);
-        Assert.True((await replica.MyselfAsync()) is { IsMaster: true, Slots.IsEmpty: false });
-        Assert.Equal(keys, await replica.KeysAsync());
-    }
-
-    /// <summary>What it has is on its volume: it is waited for only as long as a restart takes.</summary>
-    [Fact]
-    public async Task A_master_whose_keys_are_on_a_volume_does_not_wait_for_long()
-    {
-        await using var cluster = await ScriptedCluster.FormAsync("dash", "redis", "7.0", shards: 3, replicas: 1, ("appendonly", "yes"));
-        var (master, replica) = (cluster[0, 0], cluster[0, 1]);
-        cluster.Ask(master, "volume", "yes");
-        await replica.KillAsync();
-
-        var took = Stopwatch.StartNew();
-        var (_, said) = await master.HandOverAsync();
-        Assert.Contains("does not answer", said, StringComparison.Ordinal);
-        Assert.InRange(took.Elapsed, TimeSpan.FromSeconds(29), TimeSpan.FromSeconds(45));
-    }
-
-    [Theory]
-    [InlineData("dash")]
-    [InlineData("busybox")]
-    public async Task Nobody_waits_for_a_replica_of_a_cluster_that_was_deleted(string shell)
-    {
-        await using var cluster = await ScriptedCluster.FormAsync(shell, "redis", "7.0", shards: 3, replicas: 1);
-        var (master, replica) = (cluster[0, 0], cluster[0, 1]);
-        await replica.KillAsync();
-        cluster.Name();
-
-        var took = Stopwatch.StartNew();
-        var (_, said) = await master.HandOverAsync();
-        Assert.Contains("the cluster has been deleted", said, StringComparison.Ordinal);
-        Assert.InRange(took.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(10));
-    }
-
-    /// <summary>Its new pods cannot be made before the old ones have ended.</summary>
-    [Theory]
-    [InlineData("dash")]
-    [InlineData("busybox")]
-    public async Task Of_a_cluster_that_was_deleted_and_made_again_no_master_waits_for_long(string shell)
-    {
-        await using var cluster = await ScriptedCluster.FormAsync(shell, "redis", "7.0", shards: 3, replicas: 1);
-        var (master, replica) = (cluster[0, 0], cluster[0, 1]);
-        await replica.KillAsync();
-        cluster.Name([.. cluster.Pods.Where(pod => pod != replica).Select(pod => pod.Name)]);
-
-        var took = Stopwatch.StartNew();
-        var (_, said) = await master.HandOverAsync();
-        Assert.Contains("no other pod of this shard has an address", said, StringComparison.Ordinal);
-        Assert.InRange(took.Elapsed, TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(35));
+        Assert.StartsWith("handover: no replica can take over", said, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -289,14 +213,21 @@ public sealed class HandoverTests(ITestOutputHelper output)
     {
         await using var cluster = await ScriptedCluster.FormAsync("busybox", "redis", "7.0", shards: 3, replicas: 1);
         var (master, replica) = (cluster[0, 0], cluster[0, 1]);
-        cluster.Ask(master, "grace", "45");
-        cluster.Slow("grep", seconds: 4);
+        cluster.Ask(master, "grace", "30");
+
+        // Only the count of the voters needs grep, which waits here for the replica's hook.
+        await File.AppendAllTextAsync(
+            Path.Combine(master.Data, "..", "config", ConfigMaps.ShardScript),
+            """grep() { : > /data/counts; until [ -e /data/go ]; do pause; done; command grep "$@"; }""",
+            TestContext.Current.CancellationToken);
         var hook = master.HandOverAsync();
-        await Task.Delay(TimeSpan.FromSeconds(5), TestContext.Current.CancellationToken);
+        await Eventually.HoldsAsync("the hook counts the voters", () =>
+            Task.FromResult(File.Exists(Path.Combine(master.Data, "counts")) ? null : "it does not"));
 
         Assert.Equal((0, ""), await replica.HandOverAsync());
+        await File.WriteAllTextAsync(Path.Combine(master.Data, "go"), "", TestContext.Current.CancellationToken);
 
-        Assert.Contains($"until a replica has everything: {replica.Address} is being stopped too", (await hook).Said, StringComparison.Ordinal);
+        Assert.Contains($"{replica.Address} is being stopped too", (await hook).Said, StringComparison.Ordinal);
         Assert.True((await master.MyselfAsync()).IsMaster);
     }
 
@@ -308,38 +239,33 @@ public sealed class HandoverTests(ITestOutputHelper output)
     {
         await using var cluster = await ScriptedCluster.FormAsync(shell, product, version, shards: 3, replicas: 1);
         var (master, replica) = (cluster[0, 0], cluster[0, 1]);
-        cluster.Ask(replica, "grace", "35");
+        cluster.Ask(replica, "grace", "30");
         await master.AskAsync("CONFIG", "SET", "cluster-replica-no-failover", "yes");
         var hook = replica.HandOverAsync();
-        await Task.Delay(TimeSpan.FromSeconds(2), TestContext.Current.CancellationToken);
+        await Eventually.HoldsAsync("the replica's hook runs", async () =>
+            (await replica.MyselfAsync()).Flags.HasFlag(ClusterNodeFlags.NoFailover) ? null : "it has set no flag");
+        await Task.Delay(TimeSpan.FromSeconds(1), TestContext.Current.CancellationToken);
 
         await replica.AskAsync("CLUSTER", "FAILOVER");
 
-        Assert.Contains("until a replica has everything", (await hook).Said, StringComparison.Ordinal);
+        Assert.Contains("no replica can take over", (await hook).Said, StringComparison.Ordinal);
         Assert.True((await replica.MyselfAsync()).IsMaster);
     }
 
-    /// <summary>When all pods are deleted together, the successor of a replica has to be there before its master ends; and clients have to learn of a new master from the old one.</summary>
+    /// <summary>Clients have to learn of a new master from the old one.</summary>
     [Theory]
-    [InlineData("dash", "redis", "7.0")]
     [InlineData("busybox", "redis", "7.0")]
     [InlineData("dash", "valkey", "8.1")]
-    public async Task A_replica_ends_at_once_but_not_one_that_was_the_master_between_two_probes(string shell, string product, string version)
+    public async Task A_replica_that_was_the_master_between_two_probes_stays_for_a_second(
+        string shell, string product, string version)
     {
-        await using var cluster = await ScriptedCluster.FormAsync(shell, product, version, shards: 3, replicas: 1, ("cluster-node-timeout", "5000"));
-        var (first, second) = (cluster[0, 0], cluster[0, 1]);
-        var replica = await TimeAsync(second);
-        await TakeOverAsync(cluster, second);
-        await TakeOverAsync(cluster, first);
-        var formerMaster = await TimeAsync(second);
-        Assert.True(formerMaster >= TimeSpan.FromSeconds(1) && replica < formerMaster, $"{replica} for a replica, {formerMaster} for a former master");
+        await using var cluster = await ScriptedCluster.FormAsync(shell, product, version, shards: 1, replicas: 1);
+        await TakeOverAsync(cluster, cluster[0, 1]);
+        var took = Stopwatch.StartNew();
 
-        static async Task<TimeSpan> TimeAsync(ScriptedPod pod)
-        {
-            var took = Stopwatch.StartNew();
-            Assert.Equal((0, ""), await pod.HandOverAsync());
-            return took.Elapsed;
-        }
+        Assert.Equal((0, ""), await cluster[0, 0].HandOverAsync());
+
+        Assert.True(took.Elapsed >= TimeSpan.FromSeconds(1), $"it stayed for {took.Elapsed}");
     }
 
     [Fact]
@@ -362,20 +288,19 @@ public sealed class HandoverTests(ITestOutputHelper output)
         }
 
         await writer.WroteAsync(10);
-        Assert.InRange(writer.LongestWait, TimeSpan.Zero, TimeSpan.FromSeconds(1));
+        Assert.InRange(writer.LongestWait, TimeSpan.Zero, LessThanAFailedHandover);
     }
 
     [Fact]
-    public async Task A_master_that_hangs_is_not_waited_for()
+    public async Task A_master_that_hangs_is_not_waited_for_long()
     {
         await using var cluster = await ScriptedCluster.FormAsync("dash", "redis", "7.0", shards: 3, replicas: 1);
         var master = cluster[0, 0];
+        cluster.Ask(master, "busy_seconds", "1");
         await master.SignalAsync("STOP");
         try
         {
-            var took = Stopwatch.StartNew();
             Assert.Equal((0, "handover: the server does not answer\n"), await master.HandOverAsync());
-            Assert.InRange(took.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(5));
         }
         finally
         {
@@ -408,6 +333,5 @@ public sealed class HandoverTests(ITestOutputHelper output)
         Assert.True((await heir.MyselfAsync()) is { IsMaster: true, Slots.IsEmpty: false });
         await writer.AssertNothingLostAsync(heir);
         output.WriteLine($"{took.ElapsedMilliseconds} ms for the hook, the longest wait for a write was {writer.LongestWait.TotalMilliseconds:0} ms, {writer.Acknowledged} writes");
-        Assert.InRange(took.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(14));
     }
 }

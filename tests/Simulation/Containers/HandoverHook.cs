@@ -1,214 +1,321 @@
 using System.Globalization;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 using Slotwise.Simulation.Clock;
 using Slotwise.Simulation.World;
 
 namespace Slotwise.Simulation.Containers;
 
-/// <summary>What prestop.sh does before a server is stopped: a master hands over first, once, and in bounded time.</summary>
-sealed class HandoverHook(Simulator simulator, IRedisNodes nodes, ContainerStart start, Tenure tenure, SortedDictionary<string, string> directives, string password)
+/// <summary>
+/// The model of prestop.sh, function by function; the script gives the reasons. Both must take the courses of
+/// HookCourses. Like the script, it counts in whole seconds.
+/// </summary>
+sealed class HandoverHook(
+    Simulator simulator,
+    IRedisNodes nodes,
+    ContainerStart start,
+    Tenure tenure,
+    SortedDictionary<string, string> directives,
+    string password)
 {
     const int LooksBefore = 10;
     const int MostVoters = 20;
+    const int Moment = 8;
+    const int PatienceOnVolume = 30;
+    const int BetweenQuestions = 5;
 
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
     static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
-    static readonly TimeSpan BetweenChoices = TimeSpan.FromSeconds(1);
-    static readonly TimeSpan Moment = TimeSpan.FromSeconds(8);
-    static readonly TimeSpan Reserve = TimeSpan.FromSeconds(HandoverLimits.ReservedSeconds);
-    static readonly TimeSpan PatienceOnVolume = TimeSpan.FromSeconds(30);
-    static readonly TimeSpan FailoverWithin = HandoverLimits.Duration + TimeSpan.FromSeconds(2);
-    static readonly TimeSpan TellClients = TimeSpan.FromSeconds(1);
-    static readonly TimeSpan TellClientsOf = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    readonly TimeSpan _nodeTimeout = StartFiles.NodeTimeoutOf(directives);
+    readonly int _nodeTimeout = (int)StartFiles.NodeTimeoutOf(directives).TotalSeconds;
     readonly SortedDictionary<string, string> _shard = StartFiles.ReadShard(start);
     readonly ScriptClient _nodes = new(nodes, start, password);
+    readonly Process _process = new(simulator, $"{start.Pod.Metadata.Name} handover");
+    readonly TimeSpan _began = simulator.Now;
+    Look _me = null!;
+    ClusterNode? _copy;
+    int? _copiedAt;
+    int? _deniedAt;
+    int _nextQuestion = 3;
+    bool _passes;
+    string _doubt = "";
 
-    string Name => start.Pod.Metadata.Name!;
+    /// <summary>Whether neither hook looks at the other before it leaves the keys to it: a mutant's fault.</summary>
+    public bool IsBlind { get; init; }
 
-    /// <summary>Runs as a process of the container, and ends with it.</summary>
-    /// <returns>The process, for whoever ends it.</returns>
-    public Process Run(Action done)
+    /// <summary>How long the programs take that ask the voters. On a busy host that is seconds.</summary>
+    public TimeSpan VotersTake { get; init; }
+
+    /// <summary>Whether it ended although it could have waited longer for the next pod.</summary>
+    public bool HasEndedEarly { get; private set; }
+
+    int Elapsed => SecondsSince(_began);
+
+    int Grace => Number("grace");
+
+    bool IsDurable => _shard["volume"] == "yes" && directives["appendonly"] == "yes";
+
+    int Patience => Math.Min(Grace - HandoverLimits.ReservedSeconds, IsDurable ? PatienceOnVolume : int.MaxValue);
+
+    bool IsMaster => _me.Myself is { IsMaster: true, Slots.IsEmpty: false };
+
+    /// <summary>Runs as a process of the container.</summary>
+    public void Run(Action done) => _process.Start(async () =>
     {
-        var process = new Process(simulator, $"{Name} handover");
-        process.Start(async () =>
+        try
         {
-            if (await HandOverAsync(process.Time) is { } outcome)
+            await HandOverAsync();
+        }
+        catch (LeaveException left)
+        {
+            HasEndedEarly = Number("replicas") > 0 && Elapsed < Patience;
+            if (left.Message.Length > 0)
             {
-                simulator.Trace.Add(Name, $"handover: {outcome}");
+                simulator.Trace.Add(start.Pod.Metadata.Name!, $"handover: {left.Message}");
             }
 
             done();
-        });
-        return process;
-    }
+        }
+    });
 
-    /// <summary>Which replica would take over if the script had to decide at once; null where none would.</summary>
-    public async Task<ClusterNode?> DecideAsync()
+    /// <summary>It ends with its container.</summary>
+    public void Kill() => _process.Kill();
+
+    async Task HandOverAsync()
     {
-        if (await LookAsync() is not { } me || !IsMaster(me))
+        await LookOrLeaveAsync();
+        if (!IsMaster)
         {
-            return null;
+            await EndAsReplicaAsync("");
         }
 
-        var choice = await ChooseAsync(me);
-        return await FindObstacleAsync(me, choice, copiedAt: simulator.Now) is null ? choice.Candidate : null;
-    }
-
-    /// <returns>What came of it; null where there was nothing to hand over.</returns>
-    async Task<string?> HandOverAsync(TimeProvider time)
-    {
-        var began = simulator.Now;
-        if (await LookAsync() is not { } me)
-        {
-            return "the server does not answer";
-        }
-
-        if (!IsMaster(me))
-        {
-            // its master may have asked it to take over a moment before
-            await StandAsideAsync();
-            await Task.Delay(Pause * 2, time);
-            if (await LookAsync() is not { } promoted || !IsMaster(promoted))
-            {
-                if (MayHaveBeenMaster(me))
-                {
-                    await LetClientsLearnAsync(time);
-                }
-
-                return null;
-            }
-
-            me = promoted;
-        }
-
-        // somebody may just have asked a replica to take over
         for (var look = 0; look < LooksBefore; look++)
         {
-            if (await LookAgainAsync(time) is not { } again)
-            {
-                return "another server has the slots already";
-            }
-
-            me = again;
+            await LookAgainAsync();
         }
 
-        var copiedAt = (TimeSpan?)null;
-        var choice = await ChooseAsync(me);
-        while (true)
+        ClusterNode? heir;
+        while ((heir = await FindHeirAsync()) is null)
         {
-            copiedAt ??= choice.IsCopied ? simulator.Now : (TimeSpan?)null;
-            if (await FindObstacleAsync(me, choice, copiedAt) is not { } obstacle)
+            if (_copy is not null && (!_passes || Elapsed - _copiedAt >= Moment) && await CanRelyOnAsync(_copy))
+            {
+                throw new LeaveException(_doubt);
+            }
+
+            if (_copy is null && !IsPodComing())
+            {
+                await StandAsideAsync();
+                throw new LeaveException(_doubt);
+            }
+
+            await SleepAsync(Second);
+            await LookAgainAsync();
+        }
+
+        throw new LeaveException(Elapsed < Grace - HandoverLimits.ReservedSeconds + 5
+            ? await AskToTakeOverAsync(heir)
+            : "not now, the servers answered too slowly");
+    }
+
+    async Task<string> AskToTakeOverAsync(ClusterNode heir)
+    {
+        var asked = simulator.Now;
+        tenure.StandDown(asked);
+        if (await AskAsync(heir.Ip, new RedisCommand("CLUSTER", "FAILOVER")) is not [{ IsError: false }])
+        {
+            return $"{heir.Ip} does not take over";
+        }
+
+        for (; SecondsSince(asked) < HandoverLimits.Duration.TotalSeconds + 2; await SleepAsync(Pause))
+        {
+            if (!await LookAsync())
+            {
+                return $"the server does not answer while {heir.Ip} takes over";
+            }
+
+            if (!IsMaster)
+            {
+                await SleepAsync(Second);
+                return $"{heir.Ip} has the slots";
+            }
+        }
+
+        return $"{heir.Ip} did not take over";
+    }
+
+    /// <summary>Returns only if the server has become the master.</summary>
+    async Task EndAsReplicaAsync(string lastWords)
+    {
+        var isExcluded = IsAside(_me.Myself);
+        await StandAsideAsync();
+        var (isAside, masterAsideAt) = (true, (int?)null);
+        while (!IsBlind && _me.Info["master_host"] is { Length: > 0 } address && !IsMaster)
+        {
+            var master = await FindAsync(_me.Myself.MasterId, address);
+            if (master is not { IsMaster: true })
+            {
+                (_doubt, masterAsideAt) = ($"its master {address} does not answer as a master", null);
+                if (IsDurable || _me.Info["db0"] is null)
+                {
+                    break;
+                }
+
+                if (!IsPodComing())
+                {
+                    throw new LeaveException(_doubt);
+                }
+
+                if (isAside && !isExcluded)
+                {
+                    await StepBackAsync();
+                    isAside = false;
+                }
+
+                await SleepAsync(Second);
+            }
+            else if (IsAside(master))
+            {
+                if (Elapsed - (masterAsideAt ??= Elapsed) >= HandoverLimits.ReservedSeconds)
+                {
+                    break;
+                }
+
+                await SleepAsync(Pause);
+            }
+            else if (isAside)
             {
                 break;
             }
-
-            if (choice.IsCopied ? !obstacle.Passes || simulator.Now - copiedAt >= Moment : !IsReplicaComing(simulator.Now - began))
-            {
-                return obstacle.Words;
-            }
-
-            await Task.Delay(BetweenChoices, time);
-            if (await LookAgainAsync(time) is not { } again)
-            {
-                return "another server has the slots already";
-            }
-
-            me = again;
-            choice = await ChooseAsync(me);
-        }
-
-        var candidate = choice.Candidate!;
-        tenure.StandDown(simulator.Now);
-        var answer = await _nodes.AskAsync(candidate.Ip, AnswerWithin, new RedisCommand("CLUSTER", "FAILOVER"));
-        return answer is [{ IsError: false }] ? await WaitAsync(time, candidate) : $"{candidate.Ip} does not take over";
-    }
-
-    /// <summary>Why a handover would not succeed now, and whether that may be over in a moment; null where it would.</summary>
-    async Task<(string Words, bool Passes)?> FindObstacleAsync(Look me, Choice choice, TimeSpan? copiedAt) =>
-        choice.Candidate is not { } candidate ? ("no replica can take over", choice.Passes)
-        : !me.State.IsOk ? ("not now, cluster_state of this server is not ok", false)
-        : tenure.StoodDownAt is { } at && simulator.Now - at <= _nodeTimeout * HandoverLimits.VoterMemory ? ("not now, masters do not vote about it again so soon", true)
-
-        // a replica knows nothing of slots that are half-way to another master
-        : me.Myself is { Migrating.Count: > 0 } or { Importing.Count: > 0 } && simulator.Now - copiedAt < Moment ? ("slots are being moved", true)
-        : await VotersKnowAsync(me, candidate) ? null
-        : ($"too few masters know {candidate.Ip} as a replica of this server", true);
-
-    /// <summary>Whether to go on until a replica has everything: a pod for it must be there after a third of the time.</summary>
-    bool IsReplicaComing(TimeSpan elapsed)
-    {
-        var patience = TimeSpan.FromSeconds(int.Parse(_shard["grace"], CultureInfo.InvariantCulture)) - Reserve;
-        if (_shard["volume"] == "yes" && directives["appendonly"] == "yes" && patience > PatienceOnVolume)
-        {
-            patience = PatienceOnVolume;
-        }
-
-        var (own, replicas) = (StartFiles.HostnameOf(start), int.Parse(_shard["replicas"], CultureInfo.InvariantCulture));
-        var set = Name[..Name.LastIndexOf('-')];
-        return replicas > 0 && elapsed < patience && start.Resolve(own) is not null
-            && (elapsed < patience / 3 || Enumerable.Range(0, replicas + 1).Select(ordinal => $"{set}-{ordinal}").Any(pod => pod != Name && start.Resolve(own.Replace(Name, pod, StringComparison.Ordinal)) is not null));
-    }
-
-    /// <summary>Of two that are deleted together none may hand over to the other.</summary>
-    Task<IReadOnlyList<RespValue>?> StandAsideAsync() => _nodes.AskAsync(start.Address, AnswerWithin, new RedisCommand("CONFIG", "SET", "cluster-replica-no-failover", "yes"));
-
-    /// <summary>By the mark of the probe, by the volume, or by another history of its data where it was one between two probes.</summary>
-    bool MayHaveBeenMaster(Look me) =>
-        tenure.MasterSince is not null || simulator.Now - tenure.StoodDownAt <= TellClientsOf || me.Info["master_replid2"] != tenure.History;
-
-    /// <summary>A pod that was the master a moment ago, whoever had it give its slots away.</summary>
-    Task LetClientsLearnAsync(TimeProvider time)
-    {
-        tenure.Note(isMaster: false, simulator.Now);
-        return Task.Delay(TellClients, time);
-    }
-
-    async Task<string> WaitAsync(TimeProvider time, ClusterNode candidate)
-    {
-        for (var end = simulator.Now + FailoverWithin; simulator.Now < end; await Task.Delay(Pause, time))
-        {
-            if (await LookAsync() is not { } me)
-            {
-                return $"the server does not answer while {candidate.Ip} takes over";
-            }
-
-            if (!IsMaster(me))
+            else
             {
                 await StandAsideAsync();
-                await Task.Delay(TellClients, time);
-                return $"{candidate.Ip} has the slots";
+                isAside = true;
             }
+
+            await LookOrLeaveAsync();
         }
 
-        return $"{candidate.Ip} did not take over";
+        await SleepAsync(Pause * 2);
+        var answers = await LookAsync();
+        if (!answers || !IsMaster)
+        {
+            await LetClientsLearnAsync(answers ? _me.Info["master_replid2"] : null);
+            throw new LeaveException(lastWords);
+        }
+
+        await StepBackAsync();
     }
 
-    /// <summary>Of the replicas that this server lists as its own and that are in sync, the one that has most; or whether one may be in a moment.</summary>
-    async Task<Choice> ChooseAsync(Look me)
+    async Task LetClientsLearnAsync(string? history)
     {
-        var (best, most, passes, isCopied) = ((ClusterNode?)null, -1L, false, false);
-        foreach (var node in me.Nodes.Nodes.Where(node => node.IsReplica && node.MasterId == me.Myself.Id && node is { HasFailed: false, IsPossiblyFailing: false, IsInHandshake: false }))
+        tenure.Note(isMaster: false, simulator.Now);
+        if ((tenure.StoodDownAt is { } at && SecondsSince(at) <= 2) || history != tenure.History)
         {
-            if (await _nodes.AskAsync(node.Ip, AnswerWithin, new RedisCommand("INFO"), new RedisCommand("CLUSTER", "MYID"), new RedisCommand("CLUSTER", "INFO"), new RedisCommand("CLUSTER", "NODES")) is not [var info, var id, var state, var table])
+            await SleepAsync(Second);
+        }
+    }
+
+    /// <summary>can_hand_over: the replica that would take over now; null where none would.</summary>
+    async Task<ClusterNode?> FindHeirAsync()
+    {
+        var candidate = await ChooseAsync();
+        _copiedAt ??= _copy is null ? null : Elapsed;
+        if (candidate is null || !_me.State.IsOk)
+        {
+            _doubt = candidate is null ? "no replica can take over" : "not now, cluster_state of this server is not ok";
+            return null;
+        }
+
+        _passes = true;
+        var isTooSoon = tenure.StoodDownAt is { } at && SecondsSince(at) <= HandoverLimits.VoterMemory * _nodeTimeout;
+        var hasOpenSlots = _me.Myself is { Migrating.Count: > 0 } or { Importing.Count: > 0 };
+        _doubt = isTooSoon ? "not now, masters do not vote about it again so soon"
+            : hasOpenSlots && Elapsed - _copiedAt < Moment ? "slots are being moved"
+            : await VotersKnowAsync(candidate) ? ""
+            : $"too few masters know {candidate.Ip} as a replica of this server";
+        return _doubt.Length == 0 && await CanRelyOnAsync(candidate) ? candidate : null;
+    }
+
+    async Task<bool> CanRelyOnAsync(ClusterNode replica)
+    {
+        await StandAsideAsync();
+        if (IsBlind || (await FindAsync(replica.Id, replica.Ip) is { IsReplica: true } found && !IsAside(found)))
+        {
+            return true;
+        }
+
+        await StepBackAsync();
+        (_copy, _copiedAt, _doubt) = (null, null, $"{replica.Ip} is being stopped too");
+        return false;
+    }
+
+    bool IsPodComing()
+    {
+        if (Number("replicas") == 0 || Elapsed >= Patience)
+        {
+            return false;
+        }
+
+        var isDeleted = AreNamesGone();
+        _doubt = isDeleted ? "the cluster has been deleted" : _doubt;
+        return !isDeleted;
+    }
+
+    bool AreNamesGone()
+    {
+        if (Elapsed < _nextQuestion)
+        {
+            return false;
+        }
+
+        _nextQuestion = Elapsed + BetweenQuestions;
+        var own = StartFiles.HostnameOf(start);
+        _deniedAt = IsNobody(own) && IsNobody(own.Split('.', 2)[1]) ? _deniedAt ?? Elapsed : null;
+        return Elapsed - _deniedAt > HandoverLimits.NameMemorySeconds;
+    }
+
+    bool IsNobody(string name) => start.Resolve("kubernetes.default.svc") is not null && start.Resolve(name) is null;
+
+    async Task<ClusterNode?> ChooseAsync()
+    {
+        var (best, most) = ((ClusterNode?)null, -1L);
+        (_copy, _passes) = (null, false);
+        foreach (var node in _me.Nodes.Nodes.Where(node => node.IsReplica && node.MasterId == _me.Myself.Id))
+        {
+            RedisCommand[] questions =
+                [new("INFO"), new("CLUSTER", "MYID"), new("CLUSTER", "INFO"), new("CLUSTER", "NODES")];
+            if (node is not { HasFailed: false, IsPossiblyFailing: false, IsInHandshake: false }
+                || await AskAsync(node.Ip, questions) is not [var info, var id, var state, var table])
             {
                 continue;
             }
 
             var said = RedisInfo.Parse(info.AsText() ?? "");
-            var isInSync = said.ConfigFile.Contains(StartFiles.ClusterOf(start), StringComparison.Ordinal) && said is { IsMasterLinkUp: true, IsMasterSyncInProgress: false } && id.AsText() == node.Id.ToString();
-            if (isInSync && !table.IsError && ClusterCommands.Nodes.Read(table).Myself?.Flags.HasFlag(ClusterNodeFlags.NoFailover) == true)
+            var known = table.IsError ? null : ClusterCommands.Nodes.Read(table);
+            if (known is null
+                || id.AsText() != node.Id.ToString()
+                || !said.ConfigFile.Contains(StartFiles.ClusterOf(start), StringComparison.Ordinal)
+                || said is not { IsMasterLinkUp: true, IsMasterSyncInProgress: false })
+            {
+                _passes |= id.IsError || id.AsText() == node.Id.ToString() || known?.Find(node.Id) is not null;
+                continue;
+            }
+
+            if (known.Myself is { } myself && IsAside(myself))
             {
                 continue;
             }
 
             var cluster = ClusterInfo.Parse(state.AsText() ?? "");
-            isCopied |= isInSync && me.Info.MasterOffset - said.ReplicaOffset <= HandoverLimits.FinalLag;
-            if (!isInSync || me.Info.MasterOffset - said.ReplicaOffset > HandoverLimits.FinalLag || cluster.CurrentEpoch < me.State.CurrentEpoch || !KnowsSlots(table, me.Myself))
+            var lags = _me.Info.MasterOffset - said.ReplicaOffset > HandoverLimits.FinalLag;
+            _copy = lags ? _copy : node;
+            if (lags
+                || cluster.CurrentEpoch < _me.State.CurrentEpoch
+                || known.Find(_me.Myself.Id)?.Slots.Equals(_me.Myself.Slots) != true)
             {
-                passes |= id.IsError || id.AsText() == node.Id.ToString();
+                _passes = true;
             }
             else if (MayBeElected(cluster) && said.ReplicaOffset > most)
             {
@@ -216,68 +323,101 @@ sealed class HandoverHook(Simulator simulator, IRedisNodes nodes, ContainerStart
             }
         }
 
-        return new Choice(best, passes, isCopied);
+        return best;
     }
 
-    /// <summary>It would claim what it takes for the slots of its master.</summary>
-    static bool KnowsSlots(RespValue table, ClusterNode master) => !table.IsError && ClusterCommands.Nodes.Read(table).Find(master.Id)?.Slots.Equals(master.Slots) == true;
+    bool MayBeElected(ClusterInfo candidate) => candidate.VoteRequestsSent is not > 0
+        || (tenure.MasterSince is { } since && SecondsSince(since) > HandoverLimits.CandidateMemory * _nodeTimeout);
 
-    /// <summary>A process that stood in an election a short time ago still has the old votes.</summary>
-    bool MayBeElected(ClusterInfo candidate) =>
-        candidate.VoteRequestsSent is not > 0 || (tenure.MasterSince is { } since && simulator.Now - since > _nodeTimeout * HandoverLimits.CandidateMemory);
-
-    async Task<bool> VotersKnowAsync(Look me, ClusterNode candidate)
+    async Task<bool> VotersKnowAsync(ClusterNode candidate)
     {
-        var needed = Math.Min(me.State.Size, MostVoters + 1);
-        var voters = me.Nodes.Nodes
-            .Where(node => node is { IsMaster: true, IsMyself: false, HasFailed: false, IsPossiblyFailing: false, Slots.IsEmpty: false })
+        var answers = await Task.WhenAll(_me.Nodes.Nodes
+            .Where(node => node is { IsMaster: true, IsMyself: false, HasFailed: false, IsPossiblyFailing: false })
+            .Where(node => !node.Slots.IsEmpty)
             .Take(MostVoters)
-            .Select(node => _nodes.AskAsync(node.Ip, AnswerWithin, new RedisCommand("CLUSTER", "NODES")));
-        var knowing = 1;
-        foreach (var answer in await Task.WhenAll(voters))
+            .Select(node => AskAsync(node.Ip, new RedisCommand("CLUSTER", "NODES"))));
+        await SleepAsync(VotersTake);
+        var knowing = 1 + answers.Count(answer => answer is [{ IsError: false } table]
+            && ClusterCommands.Nodes.Read(table).Find(candidate.Id) is { IsReplica: true } listed
+            && listed.Ip == candidate.Ip
+            && listed.MasterId == _me.Myself.Id);
+        return knowing * 2 > Math.Min(_me.State.Size, MostVoters + 1);
+    }
+
+    async Task LookAgainAsync()
+    {
+        await SleepAsync(Pause);
+        await LookOrLeaveAsync();
+        if (!IsMaster)
         {
-            if (answer is [{ IsError: false } table])
+            await EndAsReplicaAsync("another server has the slots already");
+        }
+    }
+
+    async Task LookOrLeaveAsync()
+    {
+        var first = simulator.Now;
+        for (var asked = first; !await LookAsync(); asked = simulator.Now)
+        {
+            var isBusy = simulator.Now - asked >= AnswerWithin;
+            if (!isBusy || SecondsSince(first) >= HandoverLimits.BusySeconds)
             {
-                var listed = ClusterCommands.Nodes.Read(table).Nodes.FirstOrDefault(node => node.Id == candidate.Id);
-                knowing += listed is { IsReplica: true } && listed.Ip == candidate.Ip && listed.MasterId == me.Myself.Id ? 1 : 0;
+                throw new LeaveException("the server does not answer");
             }
+
+            await SleepAsync(Second);
         }
 
-        return knowing * 2 > needed;
-    }
-
-    /// <summary>Once more after a moment; null when this is no master any more, or does not answer: then the hook ends.</summary>
-    async Task<Look?> LookAgainAsync(TimeProvider time)
-    {
-        await Task.Delay(Pause, time);
-        if (await LookAsync() is { } me && IsMaster(me))
+        if (_me.Title == HandoverLimits.DismissedTitle)
         {
-            return me;
+            throw new LeaveException("no pod will follow: the cluster or its namespace is deleted");
         }
-
-        await StandAsideAsync();
-        await LetClientsLearnAsync(time);
-        return null;
     }
 
-    async Task<Look?> LookAsync()
+    async Task<bool> LookAsync()
     {
-        var answers = await _nodes.AskAsync(start.Address, AnswerWithin, new RedisCommand("INFO"), new RedisCommand("CLUSTER", "INFO"), new RedisCommand("CLUSTER", "NODES"));
-        if (answers is not [{ IsError: false } info, { IsError: false } state, { IsError: false } table])
+        var getTitle = new RedisCommand("CONFIG", "GET", VolumeReport.Directive);
+        RedisCommand[] questions = [new("INFO"), new("CLUSTER", "INFO"), new("CLUSTER", "NODES"), getTitle];
+        if (await AskAsync(start.Address, questions) is not [var info, var state, { IsError: false } table, var config]
+            || ClusterCommands.Nodes.Read(table) is not { Myself: { } myself } known)
         {
-            return null;
+            return false;
         }
 
-        var nodes = ClusterCommands.Nodes.Read(table);
-        return nodes.Myself is { } myself ? new Look(RedisInfo.Parse(info.AsText() ?? ""), ClusterInfo.Parse(state.AsText() ?? ""), nodes, myself) : null;
+        var title = ServerCommands.ConfigGet(VolumeReport.Directive).Read(config)[VolumeReport.Directive];
+        var cluster = ClusterInfo.Parse(state.AsText() ?? "");
+        _me = new Look(RedisInfo.Parse(info.AsText() ?? ""), cluster, known, myself, title);
+        return true;
     }
 
-    static bool IsMaster(Look me) => me.Myself.IsMaster && !me.Myself.Slots.IsEmpty;
+    /// <summary>flags_of: what a node says of itself; null if it does not answer at this address.</summary>
+    async Task<ClusterNode?> FindAsync(NodeId? id, string address) =>
+        await AskAsync(address, new RedisCommand("CLUSTER", "NODES")) is [{ IsError: false } table]
+        && ClusterCommands.Nodes.Read(table).Myself is { } node
+        && node.Id == id
+            ? node
+            : null;
 
-    /// <param name="Candidate">Who can take over.</param>
-    /// <param name="Passes">Whether there may be one in a moment.</param>
-    /// <param name="IsCopied">Whether a replica has everything, whether it can take over or not.</param>
-    sealed record Choice(ClusterNode? Candidate, bool Passes, bool IsCopied);
+    Task<IReadOnlyList<RespValue>?> StandAsideAsync() => SetFlagAsync("yes");
 
-    sealed record Look(RedisInfo Info, ClusterInfo State, ClusterNodesTable Nodes, ClusterNode Myself);
+    Task<IReadOnlyList<RespValue>?> StepBackAsync() => SetFlagAsync("no");
+
+    Task<IReadOnlyList<RespValue>?> SetFlagAsync(string value) =>
+        AskAsync(start.Address, new RedisCommand("CONFIG", "SET", "cluster-replica-no-failover", value));
+
+    Task<IReadOnlyList<RespValue>?> AskAsync(string address, params RedisCommand[] commands) =>
+        _nodes.AskAsync(address, AnswerWithin, commands);
+
+    Task SleepAsync(TimeSpan time) => Task.Delay(time, _process.Time);
+
+    int SecondsSince(TimeSpan then) => (int)(Math.Floor(simulator.Now.TotalSeconds) - Math.Floor(then.TotalSeconds));
+
+    int Number(string variable) => int.Parse(_shard[variable], CultureInfo.InvariantCulture);
+
+    static bool IsAside(ClusterNode node) => node.Flags.HasFlag(ClusterNodeFlags.NoFailover);
+
+    sealed record Look(RedisInfo Info, ClusterInfo State, ClusterNodesTable Nodes, ClusterNode Myself, string Title);
+
+    /// <summary>The script's exit, with its last words.</summary>
+    sealed class LeaveException(string words) : Exception(words);
 }

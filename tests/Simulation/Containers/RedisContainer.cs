@@ -24,7 +24,7 @@ public sealed class RedisContainer : IContainer
     readonly ContainerStart _start;
     readonly SortedDictionary<string, string> _directives;
     readonly Tenure _tenure;
-    Process? _hook;
+    HandoverHook? _hook;
     TimeSpan? _tendedAt;
     TimeSpan? _readyAt;
     TimeSpan? _joiningSince;
@@ -51,6 +51,9 @@ public sealed class RedisContainer : IContainer
     /// <summary>The server; null before it was started.</summary>
     public ServerProcess? Server { get; private set; }
 
+    /// <summary>Whether its preStop hook has ended, although the hook could have waited for the next pod.</summary>
+    public bool HasHookEndedEarly => _hook?.HasEndedEarly == true;
+
     internal string Address => _start.Address;
 
     public bool IsPaused
@@ -75,7 +78,13 @@ public sealed class RedisContainer : IContainer
         }
 
         var password = _start.ReadFile("credentials", Credentials.OperatorPasswordKey) ?? "";
-        _hook = new HandoverHook(_redis.Simulator, _redis.NodesFor(_start.Address), _start, _tenure, _directives, password).Run(done);
+        var nodes = _redis.NodesFor(_start.Address);
+        _hook = new HandoverHook(_redis.Simulator, nodes, _start, _tenure, _directives, password)
+        {
+            IsBlind = _all.HooksAreBlind,
+            VotersTake = _all.VotersTake(),
+        };
+        _hook.Run(done);
     }
 
     public void Terminate() => Stop(143, server => server.Terminate());

@@ -19,6 +19,12 @@ public sealed class RedisContainers : IContainerRuntime
     /// <summary>Whether no server waits at its gate: the fault of a mutant.</summary>
     public bool StartsAlways { get; set; }
 
+    /// <summary>Whether no preStop hook looks at the hooks of other pods: the fault of a mutant.</summary>
+    public bool HooksAreBlind { get; set; }
+
+    /// <summary>How long the next preStop hook takes to ask the voters.</summary>
+    public Func<TimeSpan> VotersTake { get; set; } = () => TimeSpan.Zero;
+
     /// <summary>Pods, by their names, of which companions of the server are never ready.</summary>
     public ISet<string> Unready { get; } = new SortedSet<string>(StringComparer.Ordinal);
 

@@ -40,7 +40,7 @@ public interface IWorld
     void DeletePod(Target target, bool isForced);
 
     /// <summary>All pods of the cluster are deleted at once.</summary>
-    void DeleteAllPods();
+    void DeleteAllPods(TimeSpan lag);
 
     /// <summary>The pod is evicted, if its budget allows it.</summary>
     void EvictPod(Target target);

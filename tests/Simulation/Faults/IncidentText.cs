@@ -24,6 +24,7 @@ public static class IncidentText
             [PodDeletion.Kind, var target] => new PodDeletion(Target.Parse(target), IsForced: false),
             [PodDeletion.Kind, var target, "force"] => new PodDeletion(Target.Parse(target), IsForced: true),
             [AllPodsDeletion.Kind] => new AllPodsDeletion(),
+            [AllPodsDeletion.Kind, var lag] => new AllPodsDeletion(Time(lag)),
             [PodEviction.Kind, var target] => new PodEviction(Target.Parse(target)),
             [ProcessPause.Kind, var target, var time] => new ProcessPause(Target.Parse(target), Time(time)),
             [VolumeLoss.Kind, var target] => new VolumeLoss(Target.Parse(target)),

@@ -22,12 +22,17 @@ public sealed record PodDeletion(Target Target, bool IsForced) : Incident(Kind)
     public override void Happen(IWorld world) => world.DeletePod(Target, IsForced);
 }
 
-/// <summary>All pods of the cluster are deleted at once.</summary>
-public sealed record AllPodsDeletion() : Incident(Kind)
+/// <summary>All pods of the cluster are deleted together.</summary>
+/// <param name="Lag">How much later than the masters all others end, as kubelets are not equally quick.</param>
+public sealed record AllPodsDeletion(TimeSpan Lag = default) : Incident(Kind)
 {
     public const string Kind = "delete-all-pods";
 
-    public override void Happen(IWorld world) => world.DeleteAllPods();
+    public override TimeSpan Lasts => Lag;
+
+    protected override IEnumerable<string> Arguments => Lag == TimeSpan.Zero ? [] : [Seconds(Lag)];
+
+    public override void Happen(IWorld world) => world.DeleteAllPods(Lag);
 }
 
 /// <summary>A pod is evicted.</summary>

@@ -12,6 +12,7 @@ public static class LawBook
         new NeededVolumesStay(),
         new CopiesStay(),
         new CopiesWaitForEachOther(),
+        new LastCopyWaits(),
         new MastersAreNotStopped(),
         new OneStopAtATime(),
         new TemplatesTakeTurns(),

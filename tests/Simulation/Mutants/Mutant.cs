@@ -23,4 +23,7 @@ public sealed record Mutant(string Name, string Fault)
 
     /// <summary>Whether the start script lets every server start at once, whatever it lost.</summary>
     public bool StartsAlways { get; init; }
+
+    /// <summary>Whether the preStop hooks of a master and its replica do not look at each other.</summary>
+    public bool HooksAreBlind { get; init; }
 }

@@ -119,11 +119,23 @@ public sealed partial class RunWorld : IWorld
         }
     }
 
-    public void DeleteAllPods()
+    public void DeleteAllPods(TimeSpan lag)
     {
         foreach (var pod in AllPods.Where(pod => PlaceOf(pod.Name) is not null).ToList())
         {
-            Delete(pod, isForced: false);
+            if (lag == TimeSpan.Zero || Servers.Any(server => server.Name == pod.Name && server.View.IsMaster))
+            {
+                Delete(pod, isForced: false);
+                continue;
+            }
+
+            Simulator.After(lag, () =>
+            {
+                if (AllPods.Contains(pod))
+                {
+                    Delete(pod, isForced: false);
+                }
+            });
         }
     }
 

@@ -49,7 +49,15 @@ public sealed partial class RunWorld
         _random = Simulator.NewRandom("faults");
         Network = new Network(Simulator);
         Redis = new RedisWorld(Simulator, Network) { Purpose = () => CurrentStep.Name, Judge = Judge, Answered = Answered, LacksMemory = server => _exhausted.ContainsKey(ShardOf(server)) };
-        Kubernetes = new SimulatedKubernetes(Simulator, Network, new RedisContainers(Redis) { StartsAlways = mutant?.StartsAlways == true }, KubernetesDelays.Draw(Simulator.NewRandom("delays")), HostCount);
+        var hooks = Simulator.NewRandom("hooks");
+        Containers = new RedisContainers(Redis)
+        {
+            StartsAlways = mutant?.StartsAlways == true,
+            HooksAreBlind = mutant?.HooksAreBlind == true,
+            VotersTake = () => Between.Milliseconds(0, 2000).Draw(hooks),
+        };
+        var delays = KubernetesDelays.Draw(Simulator.NewRandom("delays"));
+        Kubernetes = new SimulatedKubernetes(Simulator, Network, Containers, delays, HostCount);
         Redis.Harming = NoteHarm;
         Kubernetes.Api.Choose = ChooseFault;
         Kubernetes.Addresses.Released = Redis.RemoveAddress;
@@ -86,6 +94,8 @@ public sealed partial class RunWorld
     public Network Network { get; }
 
     public RedisWorld Redis { get; }
+
+    public RedisContainers Containers { get; }
 
     public SimulatedKubernetes Kubernetes { get; }
 

@@ -151,7 +151,7 @@ public static class ScenarioGenerator
         8 => new HiddenPod(DrawTarget(random, shape), Seconds(random, 0.5, 20)),
         9 => new ClockJump(Seconds(random, -60, 60)),
         10 or 11 => new ProcessKill(DrawTarget(random, shape)),
-        12 when random.Next(3) == 0 => new AllPodsDeletion(),
+        12 when random.Next(3) == 0 => new AllPodsDeletion(random.Next(3) == 0 ? default : Seconds(random, 0.5, 3)),
         12 or 13 => new PodDeletion(DrawTarget(random, shape), random.Next(4) == 0),
         14 => new PodEviction(DrawTarget(random, shape)),
         15 => new ProcessPause(DrawTarget(random, shape), Seconds(random, 0.5, 40)),

@@ -38,6 +38,9 @@ sealed class ClusterRun
 
     public Simulator Simulator { get; }
 
+    /// <summary>terminationGracePeriodSeconds.</summary>
+    public int Grace { get; init; } = 90;
+
     public Network Network { get; }
 
     public RedisWorld Redis { get; }
@@ -68,6 +71,7 @@ sealed class ClusterRun
                     Shards = shards,
                     ReplicasPerShard = replicas,
                     Image = "redis:7.0",
+                    TerminationGracePeriodSeconds = Grace,
                     Storage = hasStorage ? new RedisClusterStorage { Size = "1Gi" } : null,
                     Config = new SortedDictionary<string, IntOrString>(StringComparer.Ordinal) { ["cluster-node-timeout"] = 2000 },
                 },
@@ -83,7 +87,12 @@ sealed class ClusterRun
     {
         for (var end = Simulator.Now + TimeSpan.FromSeconds(within); !holds();)
         {
-            Assert.True(Simulator.Now < end, string.Join('\n', [string.Create(CultureInfo.InvariantCulture, $"not within {within} s:"), .. Simulator.Trace.Lines, .. Conditions()]));
+            if (Simulator.Now >= end)
+            {
+                var late = string.Create(CultureInfo.InvariantCulture, $"not within {within} s:");
+                Assert.Fail(string.Join('\n', [late, .. Simulator.Trace.Lines, .. Conditions()]));
+            }
+
             await PassAsync(0.1);
         }
     }

@@ -102,7 +102,8 @@ sealed class StatefulSetController(Store store, Caches caches)
     bool TryMakePod(V1StatefulSet set, int ordinal)
     {
         var name = NameOf(set, ordinal);
-        if (caches.Pods.Get(new NamespacedName(set.Metadata.NamespaceProperty!, name)) is not null)
+        var ns = set.Metadata.NamespaceProperty!;
+        if (caches.Pods.Get(new NamespacedName(ns, name)) is not null || store.DeletedNamespaces.Contains(ns))
         {
             return false;
         }

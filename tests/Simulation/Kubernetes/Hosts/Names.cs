@@ -6,7 +6,11 @@ namespace Slotwise.Simulation.Kubernetes.Hosts;
 /// <summary>The stable names of pods as pods resolve them: a pod has one while its Service is there, and name servers learn of it a moment later.</summary>
 public sealed class Names
 {
-    readonly SortedDictionary<string, string> _addresses = new(StringComparer.Ordinal);
+    readonly SortedDictionary<string, string> _addresses = new(StringComparer.Ordinal)
+    {
+        ["kubernetes.default.svc"] = "10.96.0.1",
+    };
+
     readonly Simulator _simulator;
     readonly Caches _caches;
     readonly Func<TimeSpan> _delay;

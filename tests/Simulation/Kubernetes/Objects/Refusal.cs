@@ -15,6 +15,12 @@ static class Refusal
 
     public static KubernetesApiException Forbidden(string why) => Of(HttpStatusCode.Forbidden, "Forbidden", why);
 
+    public static KubernetesApiException NamespaceTerminating(string ns) => Of(
+        HttpStatusCode.Forbidden,
+        "Forbidden",
+        $"unable to create new content in namespace {ns} because it is being terminated",
+        new V1StatusDetails { Causes = [new V1StatusCause { Reason = V1StatusCause.NamespaceTerminating }] });
+
     /// <param name="field">The field at fault.</param>
     public static KubernetesApiException Invalid(ObjectKind kind, string? name, string field, string why) => Of(
         HttpStatusCode.UnprocessableEntity, "Invalid", $"{kind.Names.Kind} \"{name}\" is invalid: {field}: {why}", new V1StatusDetails { Causes = [new V1StatusCause { Field = field, Message = why }] });

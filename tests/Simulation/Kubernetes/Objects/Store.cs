@@ -43,6 +43,9 @@ sealed partial class Store(TimeProvider time, Random random)
     public T Get<T>(string? ns, string name)
         where T : class, IKubernetesObject<T> => (T)Get(ObjectKind.Of<T>(), ns, name).Object;
 
+    /// <summary>The namespaces that are being deleted, in which nothing can be created.</summary>
+    public ISet<string> DeletedNamespaces { get; } = new SortedSet<string>(StringComparer.Ordinal);
+
     /// <summary>The objects of a kind, in the order of their names.</summary>
     /// <param name="ns">Null for all namespaces.</param>
     /// <param name="labels">A label, or <c>label=value</c>; null for all objects.</param>
@@ -83,6 +86,11 @@ sealed partial class Store(TimeProvider time, Random random)
 
     IKubernetesObject Add(ObjectKind kind, IKubernetesObject obj, FieldOwners owners, bool isDryRun)
     {
+        if (DeletedNamespaces.Contains(obj.Metadata.NamespaceProperty ?? ""))
+        {
+            throw Refusal.NamespaceTerminating(obj.Metadata.NamespaceProperty!);
+        }
+
         if (obj.Metadata.ResourceVersion is not null)
         {
             throw Refusal.Invalid(kind, obj.Metadata.Name, "metadata.resourceVersion", "must not be set on objects to be created");
