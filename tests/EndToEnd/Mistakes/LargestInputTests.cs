@@ -56,8 +56,15 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
         await large.WaitForConditionAsync("Stalled", "InvalidSpec", "spec.podTemplate");
         Measure("a new operator, and a hundred shards");
 
-        // As many shards as are admitted. Their pods wait for a host, which costs the operator no less.
         await ApplyAsync(ns, large, shards: 1, Variables(count: 6000, length: 80));
+        await ns.KubectlAsync("delete", "--raw", $"/api/v1/namespaces/{ns.Name}/secrets?labelSelector=passwords");
+        await large.WaitForConditionAsync("Stalled", "PasswordMissing");
+        Measure("all passwords deleted at once");
+
+        // As many shards as are admitted. Their pods wait for a host, which costs the operator no less.
+        await large.DeleteAsync();
+        program.Kill();
+        program = await ns.StartOperatorAsync(HeapLimit);
         var scheduling = new { nodeSelector = new { host = "none" } };
         var podTemplate = Variables(count: 6000, length: 170);
         var wide = Json(
@@ -67,11 +74,7 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
             await ns.KubectlAsync("get", "pod", "wide-5-0", "--ignore-not-found", "-o", "name") == ""
                 ? "wide-5-0 is missing" : null);
         await ns.Cluster("wide").WaitForConditionAsync("Reconciling", "Unschedulable");
-        Measure("a second cluster with as many large shards as are admitted");
-
-        await ns.KubectlAsync("delete", "--raw", $"/api/v1/namespaces/{ns.Name}/secrets?labelSelector=passwords");
-        await large.WaitForConditionAsync("Stalled", "PasswordMissing");
-        Measure("all passwords deleted at once");
+        Measure("another cluster, with as many large shards as are admitted");
         Assert.InRange(peaks.Max(), 1, most);
 
         void Measure(string when)
