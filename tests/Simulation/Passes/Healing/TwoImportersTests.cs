@@ -65,7 +65,8 @@ public sealed class TwoImportersTests
             Replace(world, world.Master(shard));
             world.Run(30);
 
-            Assert.Equal(("False", "SlotConflict"), (world.Condition("Ready").Status, world.Condition("Stalled").Reason));
+            Assert.Equal("False", world.Condition("Ready").Status);
+            Assert.Equal("SlotConflict", world.Condition("Stalled").Reason);
         }
 
         world.Ask(world.Master(2), new("ASKING"), new("DEL", wrong));
