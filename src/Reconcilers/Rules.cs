@@ -108,6 +108,8 @@ public static class Rules
 
         // Independent of all others: a password is changed also while a shard is down.
         ManageUsers.Plan,
+        FirstPassword.Plan,
+        ReplacePasswords.Plan,
 
         // The rules above give a new value to no server before it has passed here. Certificates come last, as they may
         // wait for a kubelet.

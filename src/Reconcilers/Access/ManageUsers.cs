@@ -38,6 +38,8 @@ public static class ManageUsers
                let user = access.Admit(wanted)
                where user is not null && access.IsNoted(user)
                let lacking = access.Lacking(user, wanted)
+                   .Where(server => !FirstPassword.Holds(view, user, server))
+                   .ToList()
                where lacking.Count > 0
                select new UserChange(user, lacking),
         ];

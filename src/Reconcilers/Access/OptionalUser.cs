@@ -14,7 +14,7 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
     /// <summary>It goes after the last exporter, which could not start again without its password.</summary>
     public static OptionalUser OfExporters(ClusterView view)
     {
-        var password = Credentials.Read(view.Observation.CredentialsSecret, Credentials.ExporterPasswordKey);
+        var password = Credentials.InUse(view.Observation.CredentialsSecret, Credentials.ExporterUser);
         return HasExporters(view)
             ? new(Credentials.ExporterUsers(password), [], NeedsPassword: true)
             : Leaving(view, Credentials.ExporterUser, password);
@@ -22,7 +22,7 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
 
     public static OptionalUser OfGateway(ClusterView view)
     {
-        var password = Credentials.Read(view.Observation.CredentialsSecret, Credentials.GatewayPasswordKey);
+        var password = Credentials.InUse(view.Observation.CredentialsSecret, GatewaySettings.User);
         return view.Spec.IsExposed
             ? new(Credentials.GatewayUsers(password), [], NeedsPassword: true)
             : Leaving(view, GatewaySettings.User, password);

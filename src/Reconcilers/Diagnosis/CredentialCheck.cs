@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Status;
 
@@ -30,6 +31,11 @@ static class CredentialCheck
                 Name,
                 $"the certificate, or one of its issuers, ends on {used.Until:yyyy-MM-dd HH:mm} UTC",
                 renew);
+        }
+
+        if (OpenAuth.Explain(exam.View.Spec) is { } open)
+        {
+            yield return new(Urgency.Warning, Name, open, OpenAuth.Remedy);
         }
 
         if (exam.Condition(Conditions.PasswordRequired) is { Reason: "Replaced" or "GracePeriod", Message: { } until })

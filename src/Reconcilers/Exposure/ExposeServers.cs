@@ -36,7 +36,7 @@ public static class ExposeServers
     static GatewaySettings? Settings(ClusterView view)
     {
         var (seen, tls) = (view.Observation, TlsState.Of(view));
-        var password = Credentials.Read(seen.CredentialsSecret, Credentials.GatewayPasswordKey);
+        var password = Credentials.InUse(seen.CredentialsSecret, GatewaySettings.User);
         if (password is null || Protection.FindPending(view) is not null)
         {
             return null;

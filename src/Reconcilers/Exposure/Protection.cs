@@ -36,7 +36,7 @@ public static class Protection
             : user is null or { Login: AclUser.NoPassword } || access.Lacking(user).Count > 0
                 ? "not every server demands the password yet: see the condition PasswordRequired"
             : view.Observation.Pods.FirstOrDefault(MayRunUnseen) is { } silent
-                ? $"{silent.Name} does not answer, and may not demand the password: if that lasts, mend or delete it"
+                ? $"{silent.Name} does not answer, and may not demand the password: if that lasts, mend it"
             : null;
     }
 

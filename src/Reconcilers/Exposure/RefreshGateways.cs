@@ -26,9 +26,7 @@ static class RefreshGateways
     /// <summary>A pod that says that it has other settings is told again for a while; a silent one once.</summary>
     static bool IsDue(ClusterObservation seen, PublishedRoutes published, V1Pod pod)
     {
-        var note = pod.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.FilesAnnotation)?.Split(' ');
-        DateTimeOffset? told = note is [var stamp, var time] && stamp == published.Stamp
-            && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var at) ? at : null;
+        var told = published.ToldAt(pod);
         return !seen.Gateway.ReadyPods.Contains(pod) ? told is null : seen.Gateway.CheckOf(published.Ask(pod)) switch
         {
             { Result: RouteResult.OtherAnswer, IsLasting: false } => !(told + AgainAfter > seen.At),

@@ -63,6 +63,7 @@ sealed class ActionWords(ClusterView view)
         ConfigureServers configure => Configure(configure),
         SetUsers or AllowManagingUsers =>
             [new(step, ActionKind.Configure, step.Description, "spec.auth, spec.users, spec.metrics or spec.access")],
+        SetOwnPasswords => [new(step, ActionKind.Configure, "set the operator's passwords", "their Secret was edited")],
         SetTls => [new(step, ActionKind.Configure, "change TLS on running servers", "spec.tls")],
         SwitchLinks => [new(step, ActionKind.Configure, step.Description, "spec.tls")],
         CopyFunctions => [new(step, ActionKind.Configure, step.Description, "functions do not move with slots")],
@@ -77,6 +78,7 @@ sealed class ActionWords(ClusterView view)
         ChangeStatefulSet or ChangeDirectiveNotes or ChangeClaim or ForgetSavedSet => [],
         AskAboutMissingPod or MarkServingPod => [],
         AnnotatePod { Name: ClusterMetadata.FilesAnnotation or ClusterMetadata.FailedWithAnnotation } => [],
+        AnnotatePod { Name: ClusterMetadata.CredentialsAnnotation } => [],
         _ => [new(step, ActionKind.Repair, step.Description, "the cluster is not whole")],
     };
 

@@ -112,14 +112,8 @@ static class ObjectEffects
             cluster.Objects.Apply(Credentials.BuildAuthSecret(step.Cluster, Generated));
         }
 
-        cluster.Objects.Apply(Credentials.BuildSecret(
-            step.Cluster,
-            Credentials.Read(live, Credentials.OperatorPasswordKey) ?? Generated,
-            Credentials.Read(live, Credentials.ReplicationPasswordKey) ?? Generated,
-            step.NeedsClientPassword ? step.Clients.WithFirstPassword(Generated) : step.Clients,
-            step.Certificates,
-            step.HasExporter ? Credentials.Read(live, Credentials.ExporterPasswordKey) ?? Generated : null,
-            step.HasGateway ? Credentials.Read(live, Credentials.GatewayPasswordKey) ?? Generated : null));
+        var clients = step.NeedsClientPassword ? step.Clients.WithFirstPassword(Generated) : step.Clients;
+        cluster.Objects.Apply(step.Build(live, clients, () => Generated));
     }
 
     static void Change(ProjectedObjects objects, ChangeStatefulSet change)

@@ -17,6 +17,16 @@ static class Remarks
     public static IEnumerable<string> Of(ClusterView first, ClusterView last, IReadOnlyList<ForecastAction> actions)
     {
         var spec = first.Spec;
+        var hasPassword = ClientUsers.Read(first.Observation.CredentialsSecret)?.Find(AclUser.Default)
+            is { Login: not AclUser.NoPassword };
+        var switchedOff = hasPassword && spec.Auth is { Enabled: false }
+            ? $"This switches the password off: {OpenAuth.Plain}"
+            : null;
+        if ((OpenAuth.Explain(spec) ?? switchedOff) is { } open)
+        {
+            yield return $"{open}; {OpenAuth.Remedy}.";
+        }
+
         if (spec.Paused)
         {
             yield return "spec.paused is true: the operator changes nothing until it is false.";

@@ -26,6 +26,9 @@ static class ServerEffects
             SetTls set => () => Set(cluster, [set.Server], set.Directives),
             SwitchLinks links => () => Set(cluster, links.Servers, links.To.Directives),
             SetUsers set => () => SetUsers(cluster, set),
+            SetOwnPasswords set when cluster.Find(set.Server.Pod) is { } node => () => SetPasswords(node, set.Logins),
+            AnnotatePod { Name: ClusterMetadata.CredentialsAnnotation } refresh
+                when cluster.Find(refresh.Pod.Name) is { } node => () => ReportFiles(node, refresh.Value.Split(' ')[0]),
             ReplacePod replace when cluster.Find(replace.Name) is { } node => () => Replace(cluster, node),
             Handover handover when Find(handover.Master) is { } master && Find(handover.Candidate) is { } successor =>
                 () => HandOver(cluster, handover, master, successor),
@@ -95,6 +98,16 @@ static class ServerEffects
         var readings = users.Aggregate(step.Readings, (known, user) => known.With(user, user));
         cluster.Objects.Note<V1Secret>(step.Secret.Name, [new(ClusterMetadata.UserRulesAnnotation, $"{readings}")]);
     }
+
+    static void SetPasswords(ProjectedNode node, IReadOnlyList<OwnLogin> logins) => node.Users =
+    [
+        .. from user in node.Users ?? []
+           let hashes = logins.FirstOrDefault(login => login.User == user.Name)?.Accepted ?? user.LoginWords
+           select user with { Login = string.Join(' ', hashes.Order(StringComparer.Ordinal)) },
+    ];
+
+    static void ReportFiles(ProjectedNode node, string stamp) => node.Config = ProjectedObjects.With(
+        node.Config, [new(VolumeReport.Directive, $"{{title}} {{listen-addr}} {{server-mode}} files {stamp}")]);
 
     /// <summary>A master without a replica comes back from its volume, with its slots.</summary>
     static void Replace(ProjectedCluster cluster, ProjectedNode node)

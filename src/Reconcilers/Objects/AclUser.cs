@@ -27,7 +27,7 @@ public sealed record AclUser(string Name, string Login, string Rules)
 
     /// <summary>
     /// For ACL SETUSER. The rules begin anew, as a server adds those in brackets to what the user has already. The
-    /// operator's own users keep the passwords that they have: replicas log in with what they were started with.
+    /// operator's own users keep the passwords that they have, as they have several while one is replaced.
     /// </summary>
     public string[] Words => Credentials.IsOwn(this)
         ? ["on", .. LoginWords, "resetkeys", "resetchannels", "clearselectors", "-@all", .. RuleWords]

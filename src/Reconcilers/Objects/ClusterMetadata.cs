@@ -90,6 +90,9 @@ public static class ClusterMetadata
     /// <summary>On a pod whose server does not start: its restarts, and a hash of its files at that time.</summary>
     public const string FailedWithAnnotation = "slotwise.dev/failed-with";
 
+    /// <summary>On a pod: which credentials its kubelet was asked to bring, and when (<c>STAMP TIME</c>).</summary>
+    public const string CredentialsAnnotation = "slotwise.dev/credentials";
+
     /// <summary>On the ConfigMap: what the servers said about directives.</summary>
     public const string DirectivesAnnotation = "slotwise.dev/directives";
 

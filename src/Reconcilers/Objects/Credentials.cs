@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Objects;
 
@@ -22,6 +23,12 @@ public static class Credentials
 
     /// <summary>Servers end the connection of a client that sends a longer word before it has logged in.</summary>
     public const int LongestPassword = 16 << 10;
+
+    /// <summary>Changes with the ACL file and the passwords in use. Probes report it.</summary>
+    public const string StampKey = "stamp";
+
+    /// <summary>The directive with the password that a replica gives its master.</summary>
+    public const string MasterLoginDirective = "masterauth";
 
     /// <summary>The key of the Secret with the generated password of clients.</summary>
     public const string ClientPasswordKey = "password";
@@ -74,24 +81,37 @@ public static class Credentials
         string? exporterPassword = null,
         string? gatewayPassword = null)
     {
-        clients ??= ClientUsers.Open;
-        var own = OwnUsers(operatorPassword, replicationPassword)
-            .Concat(ExporterUsers(exporterPassword))
-            .Concat(GatewayUsers(gatewayPassword));
+        string?[] passwords = [operatorPassword, replicationPassword, exporterPassword, gatewayPassword];
+        var logins = from user in OwnLogin.Users.Zip(passwords)
+                     where user.Second is not null
+                     select new OwnLogin(user.First, user.Second, user.Second);
+        return BuildSecret(cluster, [.. logins], clients ?? ClientUsers.Open, certificates);
+    }
+
+    /// <summary>The same with passwords that may be in the middle of their replacement.</summary>
+    public static V1Secret BuildSecret(
+        RedisCluster cluster, IReadOnlyList<OwnLogin> logins, ClientUsers clients, TlsFiles? certificates)
+    {
+        var own = logins.Select(login => new AclUser(login.User, string.Join(' ', login.Accepted), RulesOf(login)));
+        var file = BuildAclFile(own, clients);
+        var inUse = string.Concat(logins.Select(login => ClientUsers.Hash(login.InUse)));
         var data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
         {
-            [OperatorPasswordKey] = Encoding.UTF8.GetBytes(operatorPassword),
-            [ReplicationPasswordKey] = Encoding.UTF8.GetBytes(replicationPassword),
-            [AclFileKey] = Encoding.UTF8.GetBytes(BuildAclFile(own, clients)),
+            [AclFileKey] = Encoding.UTF8.GetBytes(file),
+            [StampKey] = Encoding.UTF8.GetBytes(ContentHash.Of(file + inUse)),
         };
-        if (exporterPassword is not null)
+        foreach (var login in logins)
         {
-            data[ExporterPasswordKey] = Encoding.UTF8.GetBytes(exporterPassword);
+            data[login.PasswordKey] = Encoding.UTF8.GetBytes(login.Wanted);
+            data[login.LoginKey] = Encoding.UTF8.GetBytes(login.InUse);
         }
 
-        if (gatewayPassword is not null)
+        var counts = from login in logins
+                     where login.Replacements is not null
+                     select string.Create(CultureInfo.InvariantCulture, $"{login.User} {login.Replacements}\n");
+        if (string.Concat(counts) is { Length: > 0 } replacements)
         {
-            data[GatewayPasswordKey] = Encoding.UTF8.GetBytes(gatewayPassword);
+            data[OwnLogin.ReplacementsKey] = Encoding.UTF8.GetBytes(replacements);
         }
 
         if (clients.OldLogins.Count > 0)
@@ -114,13 +134,16 @@ public static class Credentials
 
     /// <summary>The user and password with which the operator connects; null while there is no Secret yet.</summary>
     public static RedisCredentials? ForOperator(V1Secret? secret) =>
-        Read(secret, OperatorPasswordKey) is { } password ? new RedisCredentials(OperatorUser, password) : null;
+        InUse(secret, OperatorUser) is { } password ? new RedisCredentials(OperatorUser, password) : null;
 
     /// <summary>
     /// The user and password with which servers copy data from each other; null while there is no Secret yet.
     /// </summary>
     public static RedisCredentials? ForReplication(V1Secret? secret) =>
-        Read(secret, ReplicationPasswordKey) is { } password ? new RedisCredentials(ReplicationUser, password) : null;
+        InUse(secret, ReplicationUser) is { } password ? new RedisCredentials(ReplicationUser, password) : null;
+
+    /// <summary>The password with which one of the operator's own users logs in; null where there is none.</summary>
+    public static string? InUse(V1Secret? secret, string user) => OwnLogin.Read(secret, user)?.InUse;
 
     /// <summary>One value of the Secret; null where it is missing or empty.</summary>
     public static string? Read(V1Secret? secret, string key) =>
@@ -137,8 +160,8 @@ public static class Credentials
 
     /// <summary>The same, with the passwords in the Secret; empty where it lacks one.</summary>
     public static IReadOnlyList<AclUser> OwnUsers(V1Secret? secret) =>
-        Read(secret, OperatorPasswordKey) is { } operatorPassword
-        && Read(secret, ReplicationPasswordKey) is { } replicationPassword
+        InUse(secret, OperatorUser) is { } operatorPassword
+        && InUse(secret, ReplicationUser) is { } replicationPassword
             ? OwnUsers(operatorPassword, replicationPassword)
             : [];
 
@@ -162,12 +185,16 @@ public static class Credentials
         },
     };
 
-    /// <summary>Whether a key of the Secret holds a password of one of the operator's own users.</summary>
-    public static bool IsOwnKey(string key) =>
-        key is OperatorPasswordKey or ReplicationPasswordKey or ExporterPasswordKey or GatewayPasswordKey;
-
     public static bool IsOwn(AclUser user) =>
         user.Name is OperatorUser or ReplicationUser or ExporterUser or GatewaySettings.User;
+
+    static string RulesOf(OwnLogin login) => login.User switch
+    {
+        OperatorUser => OperatorRules,
+        ReplicationUser => ReplicationRules,
+        ExporterUser => ExporterRules,
+        _ => GatewayRules,
+    };
 
     static string BuildAclFile(IEnumerable<AclUser> own, ClientUsers clients)
     {

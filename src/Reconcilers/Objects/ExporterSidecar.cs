@@ -13,8 +13,17 @@ public static class ExporterSidecar
     /// <summary>Tells the operator's exporter from a container of the same name in <c>spec.podTemplate</c>.</summary>
     public const string Annotation = $"{ClusterMetadata.AnnotationPrefix}exporter";
 
+    /// <summary>An exporter reads its password only when it starts, so another password needs other pods.</summary>
+    const string ReplacementsAnnotation = $"{Annotation}-passwords";
+
     /// <summary>Whether a pod or a template has the exporter.</summary>
     public static bool IsIn(V1ObjectMeta? metadata) => metadata?.Annotations?.ContainsKey(Annotation) == true;
+
+    /// <summary>How often the exporter's password had been replaced when a pod or a template was made.</summary>
+    public static int ReplacementsOf(V1ObjectMeta? metadata) => int.TryParse(
+        metadata?.Annotations?.GetValueOrDefault(ReplacementsAnnotation), CultureInfo.InvariantCulture, out var count)
+            ? count
+            : 0;
 
     /// <summary>The exporter's container; null in a template that has none.</summary>
     public static V1Container? Of(V1PodTemplateSpec template) => IsIn(template.Metadata)
@@ -22,7 +31,7 @@ public static class ExporterSidecar
         : null;
 
     /// <summary>The template with the exporter; the same template where the spec asks for none.</summary>
-    internal static V1PodTemplateSpec AddTo(V1PodTemplateSpec template, RedisCluster cluster)
+    internal static V1PodTemplateSpec AddTo(V1PodTemplateSpec template, RedisCluster cluster, int replacements)
     {
         if (cluster.Spec.Metrics is not { Enabled: true } metrics)
         {
@@ -33,6 +42,10 @@ public static class ExporterSidecar
             template.Metadata!.Annotations!.ToDictionary(), StringComparer.Ordinal);
         annotations[Annotation] = "true";
         annotations[PodTemplates.EvictableVolumes] += $",{RedisClusterMetrics.VolumeName}";
+        if (replacements > 0)
+        {
+            annotations[ReplacementsAnnotation] = replacements.ToString(CultureInfo.InvariantCulture);
+        }
 
         var mount = new V1VolumeMount { Name = RedisClusterMetrics.VolumeName, MountPath = SocketDirectory };
         var volume = new V1Volume

@@ -111,6 +111,9 @@ public sealed record TemplateExtras(string? Restart, string FixedConfig)
     /// <summary>Whether the server opens no port in the clear.</summary>
     public bool IsOnlyTls { get; init; }
 
+    /// <summary>How often the password of the exporters was replaced.</summary>
+    public int ExporterReplacements { get; init; }
+
     /// <summary>The uid under which the servers run; null for that of the cluster.</summary>
     public string? ServersUid { get; init; }
 

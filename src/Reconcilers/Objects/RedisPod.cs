@@ -30,7 +30,7 @@ static class RedisPod
             },
             Spec = BuildPod(cluster, shard, extras),
         };
-        return ExporterSidecar.AddTo(server, cluster);
+        return ExporterSidecar.AddTo(server, cluster, extras.ExporterReplacements);
     }
 
     static SortedDictionary<string, string> BuildAnnotations(TemplateExtras extras)

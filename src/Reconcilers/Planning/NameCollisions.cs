@@ -50,7 +50,7 @@ static class NameCollisions
     static bool IsUsable(ClusterView view, SecretKeyReference password) =>
         (password.Name == ClusterNames.AuthSecret(view.Observation.Key.Name)
             && password.Key == Credentials.ClientPasswordKey)
-        || (!Credentials.IsOwnKey(password.Key) && HasKey(view, password.Name, password.Key));
+        || (!OwnLogin.IsKey(password.Key) && HasKey(view, password.Name, password.Key));
 
     /// <summary>Whether one of the cluster's own Secrets has the key.</summary>
     static bool HasKey(ClusterView view, string name, string key) => view.Observation.Objects.Secrets.Any(secret =>

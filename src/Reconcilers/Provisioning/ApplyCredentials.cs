@@ -1,3 +1,4 @@
+using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Provisioning;
@@ -23,6 +24,16 @@ public sealed record ApplyCredentials(
     /// <summary>Whether it has those of the gateway.</summary>
     public bool HasGateway { get; init; }
 
+    /// <summary>The users whose password goes to the next stage of its replacement.</summary>
+    public IReadOnlyList<string> Due { get; init; } = [];
+
+    /// <summary>The version of the Secret for which <see cref="Due"/> was decided.</summary>
+    public string? ObservedVersion { get; init; }
+
+    /// <summary>The operator's own users that the Secret is to have.</summary>
+    public IEnumerable<string> Users => OwnLogin.Users.Where(user =>
+        (HasExporter || user != Credentials.ExporterUser) && (HasGateway || user != GatewaySettings.User));
+
     public int Stage => Stages.Mounted;
 
     public string Description => $"apply Secret {ClusterNames.CredentialsSecret(Cluster.Metadata.Name!)}";
@@ -36,9 +47,7 @@ public sealed record ApplyCredentials(
             return await LiveObjects.TakeOverOrRefuseAsync(context, live, metadata, cancellationToken);
         }
 
-        var operatorPassword = Credentials.Read(live, Credentials.OperatorPasswordKey);
-        var replicationPassword = Credentials.Read(live, Credentials.ReplicationPasswordKey);
-        if (HasServers && (operatorPassword is null || replicationPassword is null))
+        if (HasServers && Credentials.OwnUsers(live).Count == 0)
         {
             return StepOutcome.Refused(
                 $"Secret {metadata.Name} lost passwords that running servers were started with: restore its keys "
@@ -70,21 +79,56 @@ public sealed record ApplyCredentials(
             clients = clients.WithFirstPassword(password);
         }
 
-        var desired = Credentials.BuildSecret(
-            Cluster,
-            operatorPassword ?? context.Passwords.Next(),
-            replicationPassword ?? context.Passwords.Next(),
-            clients,
-            Certificates,
-            HasExporter ? Credentials.Read(live, Credentials.ExporterPasswordKey) ?? context.Passwords.Next() : null,
-            HasGateway ? Credentials.Read(live, Credentials.GatewayPasswordKey) ?? context.Passwords.Next() : null);
-        return await LiveObjects.ApplyAsync(context.Kubernetes, desired, live, cancellationToken);
+        var desired = Build(live, clients, context.Passwords.Next);
+        if (ObjectApplier.IsApplied(desired, live))
+        {
+            return StepOutcome.Skipped($"Secret {metadata.Name} is up to date");
+        }
+
+        // With the resourceVersion the API server refuses to overwrite a password that the user has just edited.
+        var stamped = ObjectApplier.Stamp(desired);
+        await context.Kubernetes.ApplyAsync(
+            stamped with { Metadata = stamped.Metadata with { ResourceVersion = live?.Metadata.ResourceVersion } },
+            new ApplyOptions { FieldManager = ObjectApplier.FieldManager },
+            cancellationToken);
+        return Report(live, metadata.Name!);
+    }
+
+    /// <summary>The Secret as it is to be, with the passwords of the live one.</summary>
+    /// <param name="live">The Secret as it is; null where there is none.</param>
+    /// <param name="clients">The users of clients.</param>
+    /// <param name="generate">Makes a password that is missing.</param>
+    public V1Secret Build(V1Secret? live, ClientUsers clients, Func<string> generate)
+    {
+        var logins = from user in Users
+                     let login = OwnLogin.Read(live, user) ?? NewLogin(user, generate())
+                     select IsDue(live, user) ? login.Advance() : login;
+        return Credentials.BuildSecret(Cluster, [.. logins], clients, Certificates);
+    }
+
+    static OwnLogin NewLogin(string user, string password) => new(user, password, password);
+
+    bool IsDue(V1Secret? live, string user) => Due.Contains(user) && live?.Metadata.ResourceVersion == ObservedVersion;
+
+    StepOutcome Report(V1Secret? before, string name)
+    {
+        var logins = OwnLogin.ReadAll(before).Where(login => Users.Contains(login.User)).ToList();
+        var refused = KeysOf(logins.Where(login => login.IsRefused));
+        var replaced = KeysOf(logins.Where(login => IsDue(before, login.User) && login.Wanted == login.InUse));
+        var refusal = $"{refused} of Secret {name} was set back to the password in use: a password needs 1 to 256 "
+            + "printable ASCII characters, without spaces and quotes";
+        return refused.Length > 0 ? StepOutcome.Done("PasswordRefused", refusal) with { IsWarning = true }
+            : replaced.Length > 0 ? StepOutcome.Done("PasswordReplaced", $"replaced {replaced} of Secret {name}")
+            : before is null ? StepOutcome.Done("Created", $"created Secret {name}")
+            : StepOutcome.Done("Changed", $"changed Secret {name}");
+
+        static string KeysOf(IEnumerable<OwnLogin> logins) =>
+            string.Join(", ", logins.Select(login => login.PasswordKey));
     }
 
     /// <summary>Whether the user created it again after it was deleted, as the refusal above asks for.</summary>
     bool IsRestored(V1Secret live) => HasServers
         && !live.Metadata.IsOrphanOf(Cluster.Metadata.Name!)
         && live.Metadata.OwnerReferences?.Any(owner => owner.Controller == true) != true
-        && Credentials.Read(live, Credentials.OperatorPasswordKey) is not null
-        && Credentials.Read(live, Credentials.ReplicationPasswordKey) is not null;
+        && Credentials.OwnUsers(live).Count > 0;
 }

@@ -78,33 +78,20 @@ public static class EnsureObjects
         var live = Find(view.Observation.Objects.Secrets, ClusterNames.CredentialsSecret(cluster.Metadata.Name!));
         var access = AccessState.Of(view);
         var certificates = TlsState.Of(view).Files;
-        var hasExporter = access.Exporter.NeedsPassword;
-        var exporterPassword = Credentials.Read(live, Credentials.ExporterPasswordKey);
-        var gatewayPassword = Credentials.Read(live, Credentials.GatewayPasswordKey);
-        if (access.NeedsPassword
-            || access.Gateway.NeedsPassword != (gatewayPassword is not null)
-            || hasExporter != (exporterPassword is not null)
-            || Credentials.Read(live, Credentials.OperatorPasswordKey) is not { } operatorPassword
-            || Credentials.Read(live, Credentials.ReplicationPasswordKey) is not { } replicationPassword
-            || !IsApplied(
-                view,
-                () => Credentials.BuildSecret(
-                    cluster,
-                    operatorPassword,
-                    replicationPassword,
-                    access.File,
-                    certificates,
-                    exporterPassword,
-                    gatewayPassword),
-                live,
-                $"{access.File.Fingerprint}{certificates}"))
+        var hasServers = view.Observation.Pods.Any(pod => !pod.NeverStarted);
+        var step = new ApplyCredentials(cluster, hasServers, access.File, access.NeedsPassword, certificates)
         {
-            var hasServers = view.Observation.Pods.Any(pod => !pod.NeverStarted);
-            steps.Add(new ApplyCredentials(cluster, hasServers, access.File, access.NeedsPassword, certificates)
-            {
-                HasExporter = hasExporter,
-                HasGateway = access.Gateway.NeedsPassword,
-            });
+            HasExporter = access.Exporter.NeedsPassword,
+            HasGateway = access.Gateway.NeedsPassword,
+            Due = ReplacePasswords.Due(view),
+            ObservedVersion = live?.Metadata.ResourceVersion,
+        };
+        var details = $"{access.File.Fingerprint}{certificates}{step.HasExporter}{step.HasGateway}";
+        if (access.NeedsPassword
+            || step.Due.Count > 0
+            || !IsApplied(view, () => step.Build(live, access.File, generate: () => "missing"), live, details))
+        {
+            steps.Add(step);
         }
     }
 

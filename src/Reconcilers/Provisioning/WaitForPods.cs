@@ -163,8 +163,8 @@ public static class WaitForPods
     {
         var secret = ClusterNames.CredentialsSecret(view.Observation.Key.Name);
         return pod.WhyNoAnswer?.Contains("WRONGPASS", StringComparison.Ordinal) == true
-            ? $": Secret {secret} was changed after the server started; "
-            + "put the last passwords back"
+            ? $": Secret {secret} was changed, and lost the password that the server knows; "
+            + $"put that one back as {Credentials.OperatorPasswordKey}"
             : "";
     }
 }

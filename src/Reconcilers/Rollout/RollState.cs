@@ -143,6 +143,8 @@ public sealed class RollState
         {
             IsOnlyTls = TlsState.Of(view).IsOnly,
             ServersUid = view.Observation.ServersUid,
+            ExporterReplacements =
+                OwnLogin.Read(view.Observation.CredentialsSecret, Credentials.ExporterUser)?.Replacements ?? 0,
         };
 
     static string? RestartOf(V1ObjectMeta? metadata) =>

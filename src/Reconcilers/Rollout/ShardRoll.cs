@@ -98,6 +98,11 @@ public static class RollReason
             reasons.Add(exporter);
         }
 
+        if (ExporterSidecar.ReplacementsOf(live.Metadata) < ExporterSidecar.ReplacementsOf(wanted.Metadata))
+        {
+            reasons.Add("the exporter's new password");
+        }
+
         if (Restart(live) != Restart(wanted))
         {
             reasons.Add("restart as requested");

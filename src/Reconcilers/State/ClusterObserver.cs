@@ -37,15 +37,20 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             map.Metadata.Name == ClusterNames.ConfigMap(key.Name) && map.Metadata.IsControlledBy(cluster.Metadata.Uid));
         var doors = ServerDoors.Of(key, map, secret, time.GetUtcNow());
 
+        // For ever after an edit: a container that restarts in place may bring a dropped password back.
+        var arePasswordsEdited = OwnLogin.ReadAll(secret).Any(login => login.Replacements is not null);
+
         // Asked in the same round trip as everything else, so that a settled cluster costs no second one.
         string[] directives =
         [
             .. ConfigMaps.DirectiveNames(cluster, objects.ConfigMaps), VolumeReport.Directive,
             .. objects.ConfigMaps.SelectMany(map => TrialNotes.Of(map).Directives),
             .. doors.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.Names : Array.Empty<string>(),
+            .. arePasswordsEdited ? [Credentials.MasterLoginDirective] : Array.Empty<string>(),
         ];
         var config = ServerCommands.ConfigGet(directives);
         var listsUsers = ClientUsers.AreManaged(cluster.Spec, ClientUsers.Read(secret))
+            || arePasswordsEdited
             || Credentials.Read(secret, Credentials.ExporterPasswordKey) is not null
             || Credentials.Read(secret, Credentials.GatewayPasswordKey) is not null;
         var published = PublishedRoutes.Of(cluster, objects);

@@ -72,6 +72,15 @@ public sealed record PublishedRoutes(GatewaySettings Settings, string Stamp)
     public RouteQuestion Ask(GatewayRoute route) =>
         new(new RedisEndpoint(route.Host!, route.Port), Settings.AnswerOf(route, stamp: "").TrimEnd());
 
+    /// <summary>When the kubelet of a gateway's pod was last told of these settings; null if it was not.</summary>
+    public DateTimeOffset? ToldAt(V1Pod gateway) =>
+        gateway.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.FilesAnnotation)?.Split(' ')
+            is [var stamp, var time]
+        && stamp == Stamp
+        && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var at)
+            ? at
+            : null;
+
     /// <summary>Whether a pod of the gateway has these settings.</summary>
     public RouteQuestion Ask(V1Pod gateway) => new(
         new RedisEndpoint(gateway.Status!.PodIP!, ExternalServices.FirstRoute.ListenPort),

@@ -31,6 +31,9 @@ public sealed record ServerObservation(
     /// <summary>Whether it does not let the operator see its users, as an earlier release started it.</summary>
     public bool RefusesUsers { get; init; }
 
+    /// <summary>The hash of the password that it gives its master; null where it was not asked.</summary>
+    public string? MasterLogin { get; init; }
+
     /// <summary>How full its volume is.</summary>
     public VolumeLevel Volume { get; init; }
 

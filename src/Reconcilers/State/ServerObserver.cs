@@ -119,10 +119,12 @@ sealed class ServerObserver(
         var method = replies[3].IsError ? SlotMoveMethod.SetSlot : SlotJobCommands.Method.Read(replies[3]);
         var clusterInfo = ClusterCommands.Info.Read(replies[1]);
         var directives = config.Read(replies[4]);
+        var masterLogin = directives.GetValueOrDefault(Credentials.MasterLoginDirective);
         var refusesUsers = listsUsers && replies[5].ErrorCode == "NOPERM";
         var server = new ServerObservation(identity, info, clusterInfo, nodes)
         {
-            Config = directives,
+            Config = masterLogin is null ? directives : WithoutPassword(directives),
+            MasterLogin = masterLogin is null ? null : ClientUsers.Hash(masterLogin),
             MoveMethod = method,
             Volume = VolumeReport.Read(directives, info),
             Jobs = await AskJobsAsync(node, method),
@@ -133,6 +135,10 @@ sealed class ServerObserver(
         };
         return pod with { Server = server };
     }
+
+    static SortedDictionary<string, string> WithoutPassword(IReadOnlyDictionary<string, string> directives) => new(
+        directives.Where(directive => directive.Key != Credentials.MasterLoginDirective).ToDictionary(),
+        StringComparer.Ordinal);
 
     /// <summary>A second round trip, but only to servers that have such jobs.</summary>
     async Task<IReadOnlyList<SlotMoveJob>> AskJobsAsync(IRedisNode node, SlotMoveMethod method) => method switch

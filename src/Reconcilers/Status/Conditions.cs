@@ -306,7 +306,7 @@ public static class Conditions
         var old = access.OldLoginOf(AclUser.Default);
         var end = old is null ? "" : $"{access.EndOf(old):yyyy-MM-dd HH:mm} UTC (spec.auth.gracePeriod)";
         yield return !auth.Enabled
-                ? new(PasswordRequired, false, "Disabled", "clients need no password, as spec.auth.enabled is false")
+                ? new(PasswordRequired, false, "Disabled", OpenAuth.Explain(view.Spec) ?? OpenAuth.Plain)
             : wanted is null || access.Lacking(wanted).Count > 0
                 ? new(PasswordRequired, false, "Pending", "not every server has the password yet")
             : wanted.Login == AclUser.NoPassword && old is not null

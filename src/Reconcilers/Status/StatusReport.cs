@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Slotwise.Entities.Json;
 using Slotwise.Kubernetes.Events;
+using Slotwise.Reconcilers.Access;
 
 namespace Slotwise.Reconcilers.Status;
 
@@ -23,7 +24,7 @@ public static class StatusReport
         Status = status,
     };
 
-    /// <summary>The events for changes of Ready, Stalled, SpecWarning and Exposed.</summary>
+    /// <summary>The events for changes of Ready, Stalled, SpecWarning, PasswordRequired and Exposed.</summary>
     public static IEnumerable<(EventType Type, string Reason, string Note)> Transitions(
         RedisClusterStatus? before,
         RedisClusterStatus after)
@@ -46,6 +47,14 @@ public static class StatusReport
             {
                 yield return (EventType.Warning, trouble.Reason ?? type, trouble.Message ?? "");
             }
+        }
+
+        var password = Find(before, Conditions.PasswordRequired);
+        if (Find(after, Conditions.PasswordRequired) is { Reason: "Disabled" } open
+            && password?.Message != open.Message
+            && (open.Message != OpenAuth.Plain || password is { Reason: not "Disabled" }))
+        {
+            yield return (EventType.Warning, "PasswordSwitchedOff", $"{open.Message}; {OpenAuth.Remedy}");
         }
 
         // These two stall nothing, and mislead clients outside.

@@ -17,9 +17,13 @@ metadata:
     blockOwnerDeletion: true
 type: Opaque
 data:
+  exporter-login: ZXhwb3J0ZXItcGFzc3dvcmQ=
   exporter-password: ZXhwb3J0ZXItcGFzc3dvcmQ=
+  operator-login: b3BlcmF0b3ItcGFzc3dvcmQ=
   operator-password: b3BlcmF0b3ItcGFzc3dvcmQ=
+  replication-login: cmVwbGljYXRpb24tcGFzc3dvcmQ=
   replication-password: cmVwbGljYXRpb24tcGFzc3dvcmQ=
+  stamp: ZTMzMjI1MDFhYjQwODg2Yg==
   users.acl: |
     user default on nopass ~* &* +@all
     user slotwise-operator on #59d504b980f96034e3d89ad0ad13906be95eca50df5f72697dc371b5d400574b ~* resetchannels -@all +ping +info +multi +exec +cluster +command|info +config|get +config|set -cluster|addslots -cluster|count-failure-reports -cluster|delslots -cluster|flushslots -cluster|keyslot -cluster|links -cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves +acl|list +acl|setuser +acl|deluser +acl|load +function|list +function|dump +function|restore +memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange

@@ -17,8 +17,11 @@ metadata:
     blockOwnerDeletion: true
 type: Opaque
 data:
+  operator-login: b3BlcmF0b3ItcGFzc3dvcmQ=
   operator-password: b3BlcmF0b3ItcGFzc3dvcmQ=
+  replication-login: cmVwbGljYXRpb24tcGFzc3dvcmQ=
   replication-password: cmVwbGljYXRpb24tcGFzc3dvcmQ=
+  stamp: ZTIyZDY5Y2NkN2UxNDNiZQ==
   users.acl: |
     user default on nopass ~* &* +@all
     user slotwise-operator on #59d504b980f96034e3d89ad0ad13906be95eca50df5f72697dc371b5d400574b ~* resetchannels -@all +ping +info +multi +exec +cluster +command|info +config|get +config|set -cluster|addslots -cluster|count-failure-reports -cluster|delslots -cluster|flushslots -cluster|keyslot -cluster|links -cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves +acl|list +acl|setuser +acl|deluser +acl|load +function|list +function|dump +function|restore +memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange
@@ -683,7 +686,7 @@ data:
         [ -z "$window" ] || return 0
         {
             echo 'user default off'
-            sed -n 's/^\(user slotwise-operator on #[0-9a-f]*\) .*/\1 ~* resetchannels -@all +ping +info +get +set/p' \
+            sed -n 's/^\(user slotwise-operator on #[0-9a-f #]*\) .*/\1 ~* resetchannels -@all +ping +info +get +set/p' \
                 "$credentials/users.acl"
         } > "$run/gate.acl"
         {
@@ -1438,8 +1441,14 @@ data:
     }
     read_tls
 
-    # read fails where the last line has no end.
-    read -r password < /etc/slotwise/credentials/operator-password || [ -n "$password" ]
+    # Sets $password to the one in use for operator or replication. A user may have edited ROLE-password before servers know
+    # the new value. Earlier releases of the operator write no ROLE-login.
+    read_password() {
+        password_file=/etc/slotwise/credentials/$1-login
+        [ -s "$password_file" ] || password_file=/etc/slotwise/credentials/$1-password
+        # read fails where the last line has no end.
+        read -r password < "$password_file" || [ -n "$password" ]
+    }
 
     # Sends the commands from standard input, one a line, and waits for the answers: 3 s by default, because the client
     # alone may take more than 1 s on a busy host or at the pod's processor limit.
@@ -1455,6 +1464,7 @@ data:
     talk() {
         seconds=$1
         shift
+        read_password operator
         typed=$password
         while IFS= read -r typed_line; do
             typed="$typed
@@ -1718,9 +1728,8 @@ data:
         # Corrects the address of an earlier pod in nodes.conf at once.
         echo "cluster-announce-ip $POD_IP"
         echo "cluster-announce-hostname $STABLE_HOST"
-        printf 'masterauth '
-        cat "$credentials/replication-password"
-        echo
+        read_password replication
+        printf 'masterauth %s\n' "$password"
     } > "$file"
 
     # The file stays until the readiness probe sees that the server has read its data (dataset.sh). Made by touch, because a
@@ -1741,6 +1750,9 @@ data:
     # Reports how full the volume is at the end of the title of the server's process (proc-title-template). There the
     # operator can read it, which may neither look into pods nor ask their kubelets. It reports only thresholds, and leaves
     # one only well below it, so that a volume around 80 % does not change the title every ten seconds.
+    #
+    # Before that, the title has the stamp of the pod's credentials. It proves to the operator from which users and
+    # passwords this container would restart.
     # usage: report_volume TITLE
     report_volume() {
         case "$1" in
@@ -1757,8 +1769,10 @@ data:
             level=80
         fi
 
-        [ "$level" -ne "$last" ] || return 0
-        title='{title} {listen-addr} {server-mode}'
+        stamp=
+        [ ! -e /etc/slotwise/credentials/stamp ] || read -r stamp < /etc/slotwise/credentials/stamp || true
+        case "$1" in *"$stamp"*) [ "$level" -ne "$last" ] || return 0 ;; esac
+        title="{title} {listen-addr} {server-mode}${stamp:+ files $stamp}"
         [ "$level" -eq 0 ] || title="$title volume $level% full"
         echo "CONFIG SET proc-title-template \"$title\"" | query "$POD_IP" "$data_port" > /dev/null
     }

@@ -77,7 +77,7 @@ public sealed class RedisContainer : IContainer
             return;
         }
 
-        var password = _start.ReadFile("credentials", Credentials.OperatorPasswordKey) ?? "";
+        var password = StartFiles.ReadPassword(_start, "operator");
         var nodes = _redis.NodesFor(_start.Address);
         _hook = new HandoverHook(_redis.Simulator, nodes, _start, _tenure, _directives, password)
         {
@@ -113,11 +113,30 @@ public sealed class RedisContainer : IContainer
             _tendedAt = _redis.Simulator.Now;
             Data.ReleaseReserve();
             Data.MakeReserve();
+            ReportFiles(Server);
         }
 
         return question == "readiness" ? stays ? TellReadiness() : FindReady()
             : Server is { IsRunning: true } && Server.ListensOn(ScriptClient.PortFor(StartFiles.ReadTls(_start))) && (!IsPaused || (stays && _redis.Simulator.Now - _pausedAt < SilenceOfTheDead));
     }
+
+    /// <summary>What volume.sh puts into the title of the process, before the level of the volume.</summary>
+    void ReportFiles(ServerProcess server)
+    {
+        const string Title = "proc-title-template";
+        if (StartFiles.KnowsLogins(_start)
+            && MayLogIn(server)
+            && StartFiles.ReadCredential(_start, Credentials.StampKey) is { } stamp)
+        {
+            var level = server.Config.Find(Title).Split(" volume") is [_, var rest] ? $" volume{rest}" : "";
+            server.Config.Set([(Title, $"{{title}} {{listen-addr}} {{server-mode}} files {stamp}{level}")]);
+        }
+    }
+
+    /// <summary>A client whose password is refused goes on as the user default.</summary>
+    bool MayLogIn(ServerProcess server) =>
+        server.Users!.LetsIn(Credentials.OperatorUser, StartFiles.ReadPassword(_start, "operator"))
+        || server.Users.LetsInWithoutPassword(AclUser.Default);
 
     /// <summary>A probe that stays says no when that has lasted: a link that is lost for a moment is no news, and silence is noticed when the client gives up.</summary>
     bool TellReadiness()
@@ -141,7 +160,7 @@ public sealed class RedisContainer : IContainer
 
         // The probe does not verify its own server.
         var tls = StartFiles.ReadTls(_start) is { } read ? read with { Pinned = server.Tls.Own?.Certificate?.Certificate ?? "" } : null;
-        if (!ScriptClient.IsAdmitted(server, tls))
+        if (!ScriptClient.IsAdmitted(server, tls) || !MayLogIn(server))
         {
             return false;
         }
@@ -239,6 +258,7 @@ public sealed class RedisContainer : IContainer
     {
         var file = decision is null ? "redis.conf" : $"redis-{decision}.conf";
         var directives = StartFiles.WithTls(_start, _directives);
+        directives["masterauth"] = StartFiles.ReadPassword(_start, "replication");
         Server = _redis.Start(new ServerSetup
         {
             Name = _start.Pod.Metadata.Name!,

@@ -38,7 +38,6 @@ static class StartFiles
             directives[words[0]] = words.ElementAtOrDefault(1) ?? "";
         }
 
-        directives["masterauth"] = start.ReadFile(Credentials, Reconcilers.Objects.Credentials.ReplicationPasswordKey) ?? "";
         return directives;
     }
 
@@ -83,6 +82,18 @@ static class StartFiles
             : null;
 
     public static string? ReadCredential(ContainerStart start, string path) => start.ReadFile(Credentials, Path.GetFileName(path));
+
+    /// <summary>Whether the pod's scripts use the passwords in use, and report the stamp of their files.</summary>
+    public static bool KnowsLogins(ContainerStart start) =>
+        ReadScript(start, ConfigMaps.QueryScript)?.Contains("read_password", StringComparison.Ordinal) == true;
+
+    static string? ReadScript(ContainerStart start, string name) => start.ReadFile(
+        start.Container.VolumeMounts!.First(mount => mount.MountPath == RedisConfig.ConfigDirectory).Name, name);
+
+    /// <summary>The password of the operator or of replication, as query.sh reads it.</summary>
+    public static string ReadPassword(ContainerStart start, string role) =>
+        ((KnowsLogins(start) ? start.ReadFile(Credentials, $"{role}-login") : null)
+            ?? start.ReadFile(Credentials, $"{role}-password") ?? "").TrimEnd('\n');
 
     /// <summary>What was asked for of the shard.</summary>
     public static SortedDictionary<string, string> ReadShard(ContainerStart start)

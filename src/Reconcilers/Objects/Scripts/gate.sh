@@ -482,7 +482,7 @@ open_window() {
     [ -z "$window" ] || return 0
     {
         echo 'user default off'
-        sed -n 's/^\(user slotwise-operator on #[0-9a-f]*\) .*/\1 ~* resetchannels -@all +ping +info +get +set/p' \
+        sed -n 's/^\(user slotwise-operator on #[0-9a-f #]*\) .*/\1 ~* resetchannels -@all +ping +info +get +set/p' \
             "$credentials/users.acl"
     } > "$run/gate.acl"
     {

@@ -22,8 +22,14 @@ read_tls() {
 }
 read_tls
 
-# read fails where the last line has no end.
-read -r password < /etc/slotwise/credentials/operator-password || [ -n "$password" ]
+# Sets $password to the one in use for operator or replication. A user may have edited ROLE-password before servers know
+# the new value. Earlier releases of the operator write no ROLE-login.
+read_password() {
+    password_file=/etc/slotwise/credentials/$1-login
+    [ -s "$password_file" ] || password_file=/etc/slotwise/credentials/$1-password
+    # read fails where the last line has no end.
+    read -r password < "$password_file" || [ -n "$password" ]
+}
 
 # Sends the commands from standard input, one a line, and waits for the answers: 3 s by default, because the client
 # alone may take more than 1 s on a busy host or at the pod's processor limit.
@@ -39,6 +45,7 @@ query() {
 talk() {
     seconds=$1
     shift
+    read_password operator
     typed=$password
     while IFS= read -r typed_line; do
         typed="$typed

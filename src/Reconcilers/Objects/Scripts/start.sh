@@ -139,9 +139,8 @@ file="$run/redis${decision:+-$decision}.conf"
     # Corrects the address of an earlier pod in nodes.conf at once.
     echo "cluster-announce-ip $POD_IP"
     echo "cluster-announce-hostname $STABLE_HOST"
-    printf 'masterauth '
-    cat "$credentials/replication-password"
-    echo
+    read_password replication
+    printf 'masterauth %s\n' "$password"
 } > "$file"
 
 # The file stays until the readiness probe sees that the server has read its data (dataset.sh). Made by touch, because a

@@ -10,6 +10,9 @@ look_at_volume() {
 # Reports how full the volume is at the end of the title of the server's process (proc-title-template). There the
 # operator can read it, which may neither look into pods nor ask their kubelets. It reports only thresholds, and leaves
 # one only well below it, so that a volume around 80 % does not change the title every ten seconds.
+#
+# Before that, the title has the stamp of the pod's credentials. It proves to the operator from which users and
+# passwords this container would restart.
 # usage: report_volume TITLE
 report_volume() {
     case "$1" in
@@ -26,8 +29,10 @@ report_volume() {
         level=80
     fi
 
-    [ "$level" -ne "$last" ] || return 0
-    title='{title} {listen-addr} {server-mode}'
+    stamp=
+    [ ! -e /etc/slotwise/credentials/stamp ] || read -r stamp < /etc/slotwise/credentials/stamp || true
+    case "$1" in *"$stamp"*) [ "$level" -ne "$last" ] || return 0 ;; esac
+    title="{title} {listen-addr} {server-mode}${stamp:+ files $stamp}"
     [ "$level" -eq 0 ] || title="$title volume $level% full"
     echo "CONFIG SET proc-title-template \"$title\"" | query "$POD_IP" "$data_port" > /dev/null
 }

@@ -237,6 +237,20 @@ public sealed class ForecastTests
         return world;
     }
 
+    [Fact]
+    public void A_plan_says_that_an_auth_switches_the_password_off()
+    {
+        var world = new ClusterCase();
+        world.Form(ClusterCase.NewCluster(1, 1, spec => spec with { Auth = new() { Enabled = true } }));
+
+        var named = Foresee(world, spec => spec with { Auth = new() { PasswordSecret = new() { Name = "mine" } } });
+        var bare = Foresee(world, spec => spec with { Auth = new() });
+
+        Assert.Contains(named.Remarks, remark => remark.Contains("off although its passwordSecret names Secret mine"));
+        Assert.Contains(bare.Remarks, remark => remark.StartsWith("This switches the password off"));
+        Assert.Empty(named.Refusals);
+    }
+
     static Forecast Foresee(ClusterCase world, Change change, int passes = 500)
     {
         var observer = new ClusterObserver(world.Caches, world.Redis.NodesFor(ClusterCase.Operator), world.Simulator.Time) { WatchedSince = world.WatchedSince };

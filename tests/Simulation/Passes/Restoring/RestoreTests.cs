@@ -2,6 +2,7 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
+using Slotwise.Simulation.Takeover;
 
 namespace Slotwise.Simulation.Passes.Restoring;
 
@@ -93,6 +94,22 @@ public sealed class RestoreTests
         world.Annotate(RedisClusterAnnotations.Restart, "now");
         world.Settle();
         Assert.All(servers, server => Assert.False(server.IsRunning));
+        world.AssertWhole(3, 1);
+    }
+
+    [Fact]
+    public void The_recorded_cluster_of_the_first_release_is_taken_over_without_a_restart()
+    {
+        var world = RecordedCluster.Restore("settled");
+        var (servers, spec) = (world.Servers, world.Cluster.Spec);
+        world.Delete<RedisCluster>(ClusterCase.Key.Name, "Orphan");
+        world.Wait(10);
+
+        world.Create(ClusterCase.NewCluster() with { Spec = spec });
+        world.Settle();
+
+        Assert.Equal(servers, world.Servers);
+        AssertOwned(world);
         world.AssertWhole(3, 1);
     }
 

@@ -1,0 +1,58 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Access;
+
+/// <summary>
+/// A server begins to demand a password only when the ACL file in its pod does. In the other order, a container that
+/// restarts in place would admit everybody again. All servers begin together, so that clients see one change.
+/// </summary>
+public static class FirstPassword
+{
+    static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
+
+    public static RuleResult Plan(ClusterView view)
+    {
+        if (Held(view) is not [_, ..] held)
+        {
+            return RuleResult.Nothing;
+        }
+
+        var late = held.FirstOrDefault(member => !CredentialFiles.HaveArrived(view, member)) ?? held[0];
+        var message = $"servers demand the password once all pods have it in their files, and {late} has not yet: "
+            + "that takes seconds, and two minutes with the scripts of earlier releases";
+        var wait = new Wait("AwaitingFiles", message, Soon) { IsLocal = true };
+        return new([.. IsInSecret(view) ? CredentialFiles.Refresh(view, held) : []], [wait], []);
+    }
+
+    /// <summary>Whether the server must not get the user yet.</summary>
+    public static bool Holds(ClusterView view, AclUser user, ServerReference server) =>
+        user.Name == AclUser.Default && Held(view).Any(member => member.Pod.Uid == server.PodUid);
+
+    static IReadOnlyList<Member> Held(ClusterView view) => view.GetOrDerive(nameof(FirstPassword), FindHeld);
+
+    static IReadOnlyList<Member> FindHeld(ClusterView view)
+    {
+        if (InvalidSpec.Of(view).Count > 0 || IsOpen(AccessState.Of(view).Users) != false)
+        {
+            return [];
+        }
+
+        var open = view.Members.Where(member => IsOpen(member.Server.Users) == true).ToList();
+
+        // Beside servers that demand the password, this one was opened by hand. No proof of its files would come.
+        var isInForce = view.Members.Any(member => IsOpen(member.Server.Users) == false);
+        open.RemoveAll(member =>
+            isInForce && CredentialFiles.ReportOf(member) is null && CredentialFiles.AskedAt(view, member) is null);
+        return IsInSecret(view) && open.TrueForAll(member => CredentialFiles.HaveArrived(view, member)) ? [] : open;
+    }
+
+    static bool IsInSecret(ClusterView view) =>
+        IsOpen(ClientUsers.Read(view.Observation.CredentialsSecret)?.Users) == false;
+
+    /// <summary>Whether clients need no password; null where that is unknown.</summary>
+    static bool? IsOpen(IReadOnlyList<AclUser>? users) =>
+        users?.FirstOrDefault(user => user.Name == AclUser.Default) is { } user
+            ? user.Login == AclUser.NoPassword
+            : null;
+}

@@ -1,0 +1,62 @@
+using Slotwise.Entities;
+using Slotwise.Reconcilers.Objects;
+using Slotwise.Simulation.Redis.Server;
+using Slotwise.Simulation.Takeover;
+
+namespace Slotwise.Simulation.Passes.Access;
+
+/// <summary>No server loses its password without a word.</summary>
+public sealed class FirstPasswordTests
+{
+    [Theory]
+    [InlineData("0s", false)]
+    [InlineData("30s", false)]
+    [InlineData("0s", true)]
+    public void A_server_that_restarts_right_after_its_first_password_comes_up_with_it(string grace, bool isEarlier)
+    {
+        var world = isEarlier ? RecordedCluster.Restore("settled") : ClusterCase.Formed();
+
+        world.Change(spec => spec with { Auth = new RedisClusterAuth { Enabled = true, GracePeriod = grace } });
+        world.RunUntil(() => !world.Servers.All(IsOpen), within: 200);
+        foreach (var replica in world.Servers.Where(server => !server.View.IsMaster))
+        {
+            replica.Kill();
+        }
+
+        world.WaitUntil(() => world.Servers.Count == 6);
+        Assert.DoesNotContain(world.Servers, IsOpen);
+    }
+
+    [Theory]
+    [InlineData("""{"passwordSecret":{"name":"mine"}}""", "although its passwordSecret names Secret mine")]
+    [InlineData("""{"gracePeriod":"0s"}""", "although its gracePeriod is 0s")]
+    [InlineData("{}", null)]
+    public void An_auth_that_looks_protected_and_is_not_is_accepted_with_one_warning(string auth, string? words)
+    {
+        var world = ClusterCase.Formed(1);
+
+        world.Patch<RedisCluster>("orders", $$$"""{"spec":{"auth":{{{auth}}} }}""");
+        world.Settle();
+
+        Assert.All(world.Servers, server => Assert.True(IsOpen(server)));
+        Assert.Equal(words is null ? 0 : 1, Warnings(world).Count);
+        Assert.All(Warnings(world), line => Assert.Contains(words!, line, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_end_of_a_password_is_a_warning_whatever_else_the_auth_says()
+    {
+        var world = new ClusterCase();
+        world.Form(ClusterCase.NewCluster(1, 1, spec => spec with { Auth = new() { Enabled = true } }));
+
+        world.Change(spec => spec with { Auth = new() });
+        world.Settle();
+
+        Assert.Single(Warnings(world));
+    }
+
+    static List<string> Warnings(ClusterCase world) =>
+        world.Events.FindAll(line => line.StartsWith("Warning PasswordSwitchedOff", StringComparison.Ordinal));
+
+    static bool IsOpen(ServerProcess server) => server.Users!.LetsInWithoutPassword(AclUser.Default);
+}
