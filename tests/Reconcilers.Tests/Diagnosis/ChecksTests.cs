@@ -163,6 +163,10 @@ public sealed class ChecksTests
             Healthy().Has("hz", pod => pod == "orders-1-0" ? "50" : "10"),
             ["Warning configuration: hz was set by hand, and a restart undoes that: it is 50 on orders-1-0, and 10 on"]),
         ["the policy was changed on all servers"] = (Healthy().Has("maxmemory-policy", _ => "allkeys-lru"), ["Warning configuration: maxmemory-policy was set by hand"]),
+        ["an auth names a Secret and is not enabled"] = (
+            Healthy().Is(given => given.Wants(spec =>
+                spec with { Auth = new() { PasswordSecret = new() { Name = "mine" } } })),
+            ["Warning credentials: switches the password off although its passwordSecret names Secret mine"]),
         ["a password differs"] = (
             Healthy().Has("search.api-token", pod => pod == "orders-1-0" ? "1234" : ""),
             ["Warning configuration: it is (hidden) on orders-1-0, and empty on"]),

@@ -177,6 +177,19 @@ public sealed class WaitForPodsTests
     [MemberData(nameof(HintRows))]
     public void Says_what_to_do(string situation) => HintTable.Check(situation);
 
+    [Fact]
+    public void Nobody_is_told_to_delete_what_may_be_the_last_copy()
+    {
+        var stuck = Unschedulable("2 node(s) had volume node affinity conflict");
+        var view = Given.Cluster(3, storage: "1Gi").Server("orders-1-0", stuck).Server("orders-1-1", stuck).Build();
+
+        var waits = WaitForPods.Plan(view).Waits;
+
+        Assert.Equal(2, waits.Count);
+        Assert.All(waits, wait => Assert.Contains("may hold the last copy", wait.Message));
+        Assert.All(waits, wait => Assert.DoesNotContain("delete", wait.Message));
+    }
+
     static string Describe(Wait wait) =>
         $"{wait.Reason}, {wait.LookAgain.TotalSeconds} s{(wait.IsLocal ? ", local" : "")}";
 
