@@ -55,7 +55,12 @@ static class PodTemplateRules
             .. Member(root, "metadata") is { } metadata ? CheckMetadata(metadata) : [],
             .. Member(root, "spec") is { } spec ? CheckPod(spec) : [],
         ];
-        return errors.Count > 0 ? errors : [.. CheckTypes(root, "metadata", KubernetesJson.Default.V1ObjectMeta), .. CheckTypes(root, "spec", KubernetesJson.Default.V1PodSpec)];
+        return errors.Count > 0 ? errors :
+        [
+            .. CheckTypes(root, "metadata", KubernetesJson.Default.V1ObjectMeta),
+            .. CheckTypes(root, "spec", KubernetesJson.Default.V1PodSpec),
+            .. FindEmptyItems(root, Root).Take(1),
+        ];
     }
 
     /// <summary>The names and the port that the exporter takes. Without <c>spec.metrics</c> they are free, as for an exporter of the user's own.</summary>
@@ -102,6 +107,15 @@ static class PodTemplateRules
             return [new FieldError($"{Root}.{part}{e.Path?.TrimStart('$')}", "set", $"a pod has something else there, or it lacks what it must have: write it as kubectl explain pod.{part} says")];
         }
     }
+
+    /// <summary>YAML reads a dash with nothing behind it as null. Only an argument may be empty.</summary>
+    static IEnumerable<FieldError> FindEmptyItems(JsonElement value, string path) =>
+        Properties(value).Where(field => field.Name is not ("args" or "command")).SelectMany(field =>
+            Items(value, field.Name, path)
+                .SelectMany(item => item.Value.ValueKind == JsonValueKind.Null
+                    ? [new FieldError(item.Path, "null", "this entry of the list is empty: fill it in, or remove its dash")]
+                    : FindEmptyItems(item.Value, item.Path))
+                .Concat(FindEmptyItems(field.Value, $"{path}.{field.Name}")));
 
     static IEnumerable<FieldError> CheckMetadata(JsonElement metadata) =>
     [

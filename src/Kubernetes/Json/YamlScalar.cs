@@ -39,7 +39,10 @@ static partial class YamlScalar
                 : JsonValue.Create((double)integer);
         }
 
-        return Float().IsMatch(text) ? JsonValue.Create(double.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture)) : JsonValue.Create(text);
+        // What is too large for a number, such as the commit 12e4567, is a text.
+        return Float().IsMatch(text) && double.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture) is var number && double.IsFinite(number)
+            ? JsonValue.Create(number)
+            : JsonValue.Create(text);
     }
 
     /// <summary>Without quotes, the text is read back as the same text.</summary>

@@ -27,6 +27,8 @@ public sealed class PodTemplateRulesTests
     [InlineData("""{"spec":{"securityContext":{"runAsGroup":"wheel"}}}""", "spec.securityContext.runAsGroup")]
     [InlineData("""{"spec":{"containers":[{"name":"a","env":5}]}}""", "spec.containers[0].env")]
     [InlineData("""{"spec":{"volumes":[{"emptyDir":{}}]}}""", "spec.volumes[0]")]
+    [InlineData("""{"spec":{"volumes":[null]}}""", "spec.volumes[0]")]
+    [InlineData("""{"spec":{"containers":[{"name":"redis","env":[null]}]}}""", "spec.containers[0].env[0]")]
     public void What_would_break_out_of_the_pod_is_refused(string template, string field)
     {
         Assert.False(RedisClusterValidation.TryValidate(RuleCases.Resource("orders", $"{{\"podTemplate\":{template}}}"), out var errors));
