@@ -50,6 +50,11 @@ sealed class GateInquiry
     /// <summary>By its own table: whether somebody follows another node that was at this address.</summary>
     public bool IsAddressFollowed => FollowersOfAddress(OwnTable).Any();
 
+    /// <summary>Whether other nodes answer, and none of them knows this one.</summary>
+    public bool IsForgotten =>
+        _siblings.Concat(_others).Select(FindServer).OfType<ServerProcess>().ToList() is { Count: > 0 } servers
+        && servers.TrueForAll(server => server.Cluster.Find(_was!.MyId) is null);
+
     public bool IsAnybodySilent => _siblings.Concat(_others).Select(_start.Resolve).OfType<string>().Any(address => !Reaches(address) || _redis.Find(address) is { IsPaused: true });
 
     bool WasMaster => _was is { IsMaster: true, Slots.IsEmpty: false };
@@ -67,11 +72,9 @@ sealed class GateInquiry
     /// <summary>Whether a host was a replica of this node.</summary>
     public bool Follows(string host) => _followers.Contains(host);
 
-    /// <summary>Whether the node of a table follows somebody who is a master and says so.</summary>
-    public bool HasMaster(NodesFile? table) =>
-        table?.Nodes.FirstOrDefault(node => node.Id == table.MyId)?.Master is { } master
-        && table.Nodes.FirstOrDefault(node => node.Id == master)?.Hostname is { Length: > 0 } host
-        && FindServer(host) is { View: { IsMaster: true, IsLoading: false } };
+    /// <summary>Whether the node of a table is a replica, and a sibling says that it is a master with slots.</summary>
+    public bool HasMaster(NodesFile? table) => table is { IsMaster: false }
+        && _siblings.Exists(host => FindServer(host)?.View is { IsMaster: true, IsLoading: false, Slots.IsEmpty: false });
 
     /// <summary>Who would copy this server because it is where his master was.</summary>
     public List<string> FindLodgers()

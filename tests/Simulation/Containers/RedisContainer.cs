@@ -1,6 +1,7 @@
 using System.Globalization;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
+using Slotwise.Simulation.Redis.Cluster;
 using Slotwise.Simulation.Redis.Server;
 using Slotwise.Simulation.World;
 
@@ -158,6 +159,8 @@ public sealed class RedisContainer : IContainer
             return false;
         }
 
+        Data.Delete(VolumeMarks.Unread);
+
         // The probe does not verify its own server.
         var tls = StartFiles.ReadTls(_start) is { } read ? read with { Pinned = server.Tls.Own?.Certificate?.Certificate ?? "" } : null;
         if (!ScriptClient.IsAdmitted(server, tls) || !MayLogIn(server))
@@ -221,6 +224,12 @@ public sealed class RedisContainer : IContainer
         }
 
         Data.ReleaseReserve();
+        if (!TryForgetOtherCluster())
+        {
+            Finish(new ContainerEnd(1, "Error", "start: /data/nodes.conf cannot be written: the volume needs room"));
+            return;
+        }
+
         if (StartFiles.HasOnlyTls(_start) && StartFiles.ReadTls(_start) is null)
         {
             Finish(new ContainerEnd(1, "Error", "tls.conf names no certificate yet"));
@@ -229,6 +238,21 @@ public sealed class RedisContainer : IContainer
 
         Gate = new StartGate(_all, _redis, _start, StartFiles.HostnameOf(_start), _directives, StartServer) { EndedPredecessor = TakeVolume() };
         Gate.Pass();
+    }
+
+    /// <summary>Takes the addresses out of a table that another cluster left; false on a full volume.</summary>
+    bool TryForgetOtherCluster()
+    {
+        var (cluster, hostname) = (StartFiles.ClusterOf(_start), StartFiles.HostnameOf(_start));
+        var domain = hostname[hostname.IndexOf('.', StringComparison.Ordinal)..];
+        if (Data.Read(VolumeMarks.Cluster) is string other && other != cluster && NodesFile.Read(Data) is { } table
+            && !Data.TryWrite(NodesFile.Name, table.WithoutAddresses(domain)))
+        {
+            return false;
+        }
+
+        Data.TryWrite(VolumeMarks.Cluster, cluster);
+        return true;
     }
 
     /// <summary>Writes down whose the volume is, and tells whose it was before.</summary>

@@ -12,9 +12,6 @@ namespace Slotwise.Simulation.Containers;
 /// <summary>The gate of law 5 as gate.sh has it: a server that lost its memory waits until it is known that nobody else has what it had.</summary>
 public sealed class StartGate
 {
-    /// <summary>Left on the volume by a life without an append-only file.</summary>
-    const string MemoryOnly = "memory-only";
-
     static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>Two questions, each given up after a second.</summary>
@@ -32,6 +29,7 @@ public sealed class StartGate
     readonly ContainerStart _start;
     readonly Action<string?> _open;
     readonly bool _appendsOnly;
+    readonly bool _syncsAlways;
     readonly TimeSpan _timeout;
     readonly TimeSpan _began;
     readonly NodesFile? _was;
@@ -46,11 +44,18 @@ public sealed class StartGate
         _start = start;
         _open = open;
         _appendsOnly = directives.GetValueOrDefault("appendonly") == "yes";
+        _syncsAlways = directives.GetValueOrDefault("appendfsync") == "always";
         _timeout = StartFiles.NodeTimeoutOf(directives);
         Simulator = redis.Simulator;
         _began = Simulator.Now;
         _was = NodesFile.Read(Data);
         Hostname = hostname;
+        if (_was is not null && !WasMaster && new GateInquiry(all, redis, start, hostname, _was).IsForgotten)
+        {
+            TakeNewId(_was);
+            _was = NodesFile.Read(Data);
+        }
+
         _inquiry = new GateInquiry(all, redis, start, hostname, _was) { FileEnd = LoadsEverything ? AppendOnlyFile.Read(Data)?.WrittenAt : null };
     }
 
@@ -79,7 +84,11 @@ public sealed class StartGate
     bool WasMaster => _was is { IsMaster: true, Slots.IsEmpty: false };
 
     /// <summary>Whether its file has everything but the last second.</summary>
-    bool LoadsEverything => HasDump && Data.Read(MemoryOnly) is null;
+    bool LoadsEverything => HasDump && Data.Read(VolumeMarks.MemoryOnly) is null && !IsKnownToBeDamaged;
+
+    /// <summary>The script checks the file only after a start that failed.</summary>
+    bool IsKnownToBeDamaged =>
+        _appendsOnly && Data.Read(VolumeMarks.Unread) is not null && AppendOnlyFile.Read(Data)?.HasDamagedEnd == true;
 
     /// <summary>What it tells an operator.</summary>
     internal RespValue Answer(RedisCommand question) => question switch
@@ -111,6 +120,18 @@ public sealed class StartGate
     {
         _isClosed = true;
         IsWaiting = false;
+    }
+
+    /// <summary>The other nodes ban an id that they have forgotten.</summary>
+    void TakeNewId(NodesFile table)
+    {
+        var bytes = new byte[NodeId.TextLength / 2];
+        Simulator.NewRandom($"successor of {table.MyId}").NextBytes(bytes);
+        var id = NodeId.Parse(Convert.ToHexStringLower(bytes));
+        if (Data.TryWrite(NodesFile.Name, table.WithMyId(id)))
+        {
+            Simulator.Trace.Add(_start.Pod.Metadata.Name!, $"gate: node {table.MyId} is forgotten, and is {id} now");
+        }
     }
 
     /// <summary>Everybody is asked at once; the slowest answer is waited for.</summary>
@@ -146,6 +167,11 @@ public sealed class StartGate
         }
 
         var (heirs, missing, unheard, owner) = _inquiry.Ask();
+        if (WasMaster && LoadsEverything && _syncsAlways)
+        {
+            heirs.Clear();
+        }
+
         var waited = Simulator.Now - _began;
         if (owner is { } id)
         {
@@ -213,17 +239,26 @@ public sealed class StartGate
         IsWaiting = false;
         if (_appendsOnly)
         {
-            Data.Delete(MemoryOnly);
+            Data.Delete(VolumeMarks.MemoryOnly);
         }
         else
         {
-            Data.TryWrite(MemoryOnly, MemoryOnly);
+            Data.TryWrite(VolumeMarks.MemoryOnly, "");
         }
 
         // What a newer server wrote, the one that is started would not read; its master has it.
         if (AppendOnlyFile.Read(Data) is { } file && !StartFiles.ProfileOf(_start.Container.Image).Reads(file.Format) && _inquiry.HasMaster(NodesFile.Read(Data)))
         {
             Data.Delete(AppendOnlyFile.Name);
+        }
+        else if (IsKnownToBeDamaged)
+        {
+            AppendOnlyFile.Read(Data)!.HasDamagedEnd = false;
+        }
+
+        if (_appendsOnly)
+        {
+            Data.TryWrite(VolumeMarks.Unread, "");
         }
 
         if (decision is not null)

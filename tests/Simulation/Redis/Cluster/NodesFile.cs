@@ -65,6 +65,26 @@ public sealed class NodesFile
         return new NodesFile([.. nodes], CurrentEpoch, LastVoteEpoch, _migrating.Clear(), _importing.Clear());
     }
 
+    /// <summary>The same table for a server with another id.</summary>
+    public NodesFile WithMyId(NodeId id) => With(node => node with
+    {
+        Id = node.Id == MyId ? id : node.Id,
+        Master = node.Master == MyId ? id : node.Master,
+    });
+
+    /// <summary>The same table without the addresses of other nodes, and without names outside this domain.</summary>
+    public NodesFile WithoutAddresses(string domain) => With(node => node.Id == MyId ? node : node with
+    {
+        Ip = "",
+        Port = 0,
+        BusPort = 0,
+        Flags = node.Flags | NodeFlags.NoAddress,
+        Hostname = node.Hostname.EndsWith(domain, StringComparison.Ordinal) ? node.Hostname : "",
+    });
+
+    NodesFile With(Func<SavedNode, SavedNode> change) =>
+        new([.. Nodes.Select(change)], CurrentEpoch, LastVoteEpoch, _migrating, _importing);
+
     /// <summary>What a volume has; null where it has none.</summary>
     public static NodesFile? Read(Volume volume) => volume.Read(Name) as NodesFile;
 

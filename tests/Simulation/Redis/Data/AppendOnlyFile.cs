@@ -27,6 +27,9 @@ public sealed class AppendOnlyFile
     /// <summary>The format of its base, which only who writes all of it anew changes.</summary>
     public int Format { get; private set; }
 
+    /// <summary>Whether it ends in zeros, which no server reads past (redis #5177).</summary>
+    public bool HasDamagedEnd { get; set; }
+
     internal void Write(Keyspace keys, TimeSpan now)
     {
         if (now - SyncInterval >= _syncedAt)
@@ -41,6 +44,7 @@ public sealed class AppendOnlyFile
 
     internal void Rewrite(Keyspace keys, int format, TimeSpan now)
     {
+        HasDamagedEnd = false;
         Format = format;
         Keys = keys;
         _synced = keys;
@@ -55,6 +59,8 @@ public sealed class AppendOnlyFile
             return;
         }
 
+        // The file system may have stored the new length of the file, and not its data. The moment decides.
+        HasDamagedEnd = now.Milliseconds % 2 == 1;
         Keys = _synced;
         WrittenAt = _syncedAt > TimeSpan.MinValue ? _syncedAt : TimeSpan.Zero;
     }

@@ -59,6 +59,12 @@ sealed class ServerData(ServerProcess server)
             return;
         }
 
+        if (_file.HasDamagedEnd)
+        {
+            server.Fail("Bad file format reading the append only file");
+            return;
+        }
+
         var keys = _file.Keys;
         IsLoading = true;
         server.After(server.World.LoadMinimum + TimeSpan.FromSeconds(keys.Bytes / server.World.LoadBytesPerSecond), () =>
