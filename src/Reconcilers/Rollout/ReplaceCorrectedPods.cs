@@ -24,8 +24,7 @@ public static class ReplaceCorrectedPods
            from pod in shard.Pods
            where pod is { Server: null, IsTerminating: false }
            where pod is { HasEnded: true, Restarts: >= ManyRestarts } || HangsInNewCluster(view, shard, pod)
-           let step = PlanPod(view, shard, pod)
-           where step is not null
+           from step in PlanPod(view, shard, pod)
            select step,
     ]);
 
@@ -36,26 +35,22 @@ public static class ReplaceCorrectedPods
         && !view.Observation.HadAllSlotsAssigned
         && MemberNote.ReadAll(shard.Set).Count == 0;
 
-    static IStep? PlanPod(ClusterView view, ShardRoll shard, PodObservation pod)
+    static IEnumerable<IStep> PlanPod(ClusterView view, ShardRoll shard, PodObservation pod)
     {
         var restarts = pod.Restarts.ToString(CultureInfo.InvariantCulture);
         var noted = pod.Pod.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.FailedWithAnnotation)?.Split(' ');
         if (noted is not [var notedRestarts, var files] || notedRestarts != restarts)
         {
             var what = $"note the files with which {pod.Name} does not start";
-            return new AnnotatePod(
-                ObjectReference.Of(pod.Pod),
-                ClusterMetadata.FailedWithAnnotation,
-                $"{restarts} {HashOfFiles(view)}",
-                what,
-                new(StepResult.Done, what));
+            var (name, value) = (ClusterMetadata.FailedWithAnnotation, $"{restarts} {HashOfFiles(view)}");
+            return [new AnnotatePod(ObjectReference.Of(pod.Pod), name, value, what, new(StepResult.Done, what))];
         }
 
         // The successor must not come from a template that is still on trial.
         var isSameTemplate = PodTemplates.StampOf(pod.Pod.Metadata) == shard.LiveStamp;
         return files != HashOfFiles(view) && isSameTemplate && ReplaceStuckPods.HasNothingToLose(view, shard, pod)
-            ? RollSteps.Replace(view, shard, pod) with { Reason = "it does not start, and its files have changed" }
-            : null;
+            ? [RollSteps.Replace(view, shard, pod) with { Reason = "it does not start, and its files have changed" }]
+            : [];
     }
 
     /// <summary>Without the passwords, which end no server.</summary>
