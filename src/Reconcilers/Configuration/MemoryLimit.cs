@@ -23,12 +23,15 @@ public static class MemoryLimit
 
     /// <summary>
     /// The directives for the servers of a new cluster. They start with the <c>maxmemory</c> that follows from their
-    /// limit if that of the user is above it.
+    /// limit if that of the user is above it. Not on the volumes of an earlier cluster, whose keys might be evicted.
     /// </summary>
     public static SortedDictionary<string, string> ForNewServers(
         ClusterView view, SortedDictionary<string, string> directives)
     {
-        if (!view.Observation.WasFormed && FindExceededLimit(view) is { } limit)
+        var born = view.Observation.Cluster.Metadata.CreationTimestamp;
+        if (!view.Observation.WasFormed
+            && !view.Observation.Objects.Claims.Any(claim => claim.Metadata.CreationTimestamp < born)
+            && FindExceededLimit(view) is { } limit)
         {
             directives[Directive] = $"{RedisConfig.MaxMemory(view.Spec, limit)}";
         }

@@ -151,6 +151,23 @@ public sealed class AdmissionTests
         Assert.Null(world.Note("orders-1", ClusterMetadata.PodRefusedAnnotation));
     }
 
+    [Theory]
+    [InlineData(2, 1, "2")]
+    [InlineData(2, 1, "3")]
+    [InlineData(1, 2, "2")]
+    public void Growth_that_a_quota_refuses_can_be_taken_back(int shards, int replicas, string pods)
+    {
+        var world = new Roll(1, 1).World;
+        AddQuota(world, "count", "pods", pods);
+        world.Change(spec => spec with { Shards = shards, ReplicasPerShard = replicas });
+        world.RunUntil(() => world.Condition("Stalled").Reason == "PodRefused", within: 10);
+
+        world.Change(spec => spec with { Shards = 1, ReplicasPerShard = 1 });
+        world.Settle(within: 200);
+
+        world.AssertShape(1, 1);
+    }
+
     [Fact]
     public void A_new_cluster_whose_pods_are_refused_is_stalled_and_can_be_corrected()
     {
