@@ -71,6 +71,15 @@ sealed class MemoryApi : IKubernetesApi
     public Task<T> CreateAsync<T>(T obj, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => Write(() => _api.CreateAsync(obj, cancellationToken));
 
+    public Task<T> DryRunCreateAsync<T>(string ns, JsonObject obj, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T>
+    {
+        lock (_lock)
+        {
+            return _api.DryRunCreateAsync<T>(ns, obj, cancellationToken);
+        }
+    }
+
     public Task<T> ApplyAsync<T>(T obj, ApplyOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => Write(() => _api.ApplyAsync(obj, options, cancellationToken));
 

@@ -40,9 +40,8 @@ public sealed class ManageUsersTests
             Protected(AclUser.NoPassword, NoPassword(minutesAgo: 59)).SecretHolds("one")
         },
         {
-            "nobody is served without a password after that",
-            Protected(AclUser.NoPassword, NoPassword(minutesAgo: 61)).SecretHolds("one"),
-            SetDefault
+            "the password is not demanded after that before the pods' files have it",
+            Protected(AclUser.NoPassword, NoPassword(minutesAgo: 61)).SecretHolds("one")
         },
         { "the field is taken out of the spec", Given.Cluster(3).HasUsers(Default(One)) },
         {

@@ -22,8 +22,12 @@ public sealed class ConfigStateTests
         },
         {
             "a server that does not answer is not waited for",
-            Given.Cluster(1).Wants(Config("hz", 20)).Server("orders-0-0", Has("hz", "20")).Silent("orders-0-1"),
+            Given.Cluster(2).Wants(Config("hz", 20)).Servers(Has("hz", "20")).Silent("orders-0-1"),
             "hz 20"
+        },
+        {
+            "the only server that answers may be trying the value",
+            Given.Cluster(1).Wants(Config("hz", 20)).Server("orders-0-0", Has("hz", "20")).Silent("orders-0-1")
         },
         {
             "servers report the value in bytes",

@@ -30,7 +30,8 @@ public sealed class EncryptServersTests
         { "the certificate is not valid yet", Plain().CertificateIs(NewSecret(Authority, daysAgo: -1)), "refuses: BadCertificate" },
         { "the server was built without TLS", Given.Cluster(1).WantsTls().CertificateIs(Secret(First)), "refuses: TlsNotSupported" },
         { "the certificate is not in the pods' Secret yet", Plain().CertificateIs(Secret(First)), Encrypting },
-        { "servers have no certificate", Plain().CertificateIs(Secret(First)).Stores(First), Change, ChangeReplica, Encrypting },
+        { "servers have no certificate", Plain().CertificateIs(Secret(First)).Stores(First), Encrypting },
+        { "a replica has tried the first certificate", Tried(Plain(), First), Change, ChangeReplica, Encrypting },
         { "all servers offer TLS", Offering(), "have the links of 2 servers be half encrypted", Encrypting },
         { "a server does not answer", Offering().Silent("orders-0-1"), Encrypting },
         {
@@ -54,7 +55,8 @@ public sealed class EncryptServersTests
         },
         { "all links are encrypted, and the file does not say so yet", Offering().EncryptsLinks(), Encrypting },
         { "everything is encrypted", Encrypted() },
-        { "the certificate was renewed", Encrypted().CertificateIs(Secret(Renewed)).Stores(Renewed), Change, ChangeReplica, Encrypting },
+        { "the certificate was renewed", Encrypted().CertificateIs(Secret(Renewed)).Stores(Renewed), Encrypting },
+        { "a replica has tried the renewed one", Tried(Encrypted(), Renewed), Change, ChangeReplica, Encrypting },
         {
             "pods without a port in the clear are wanted, and the scripts of the others do not know TLS yet",
             Given.Cluster(1).WantsTls(TlsMode.Required).CertificateIs(Secret(First)).OffersTls(First).EncryptsLinks()
@@ -123,8 +125,8 @@ public sealed class EncryptServersTests
     [Fact]
     public void A_port_for_TLS_is_announced_only_when_the_links_change()
     {
-        Assert.Equal(["6379", "6379"], Announced(Plain().CertificateIs(Secret(First)).Stores(First)));
-        Assert.Empty(Announced(Encrypted().CertificateIs(Secret(Renewed)).Stores(Renewed)));
+        Assert.Equal(["6379", "6379"], Announced(Tried(Plain(), First)));
+        Assert.Empty(Announced(Tried(Encrypted(), Renewed)));
 
         static IEnumerable<string> Announced(Given given) =>
             from step in EncryptServers.Plan(given.Build()).Steps.OfType<SetTls>()
@@ -213,6 +215,9 @@ public sealed class EncryptServersTests
 
     static TlsConfig Config(ServerCertificate certificate, int minutesAgo) =>
         new(new TlsSettings(certificate.Id, certificate.Id, ClientCertificates.None), Given.Now.AddMinutes(-minutesAgo));
+
+    static Given Tried(Given given, ServerCertificate certificate) =>
+        given.CertificateIs(Secret(certificate)).Stores(certificate).HasPassed(certificate);
 
     static Given Plain() => Given.Cluster(1).Directives(KnowsTls).WantsTls();
 

@@ -2,7 +2,9 @@ using System.Text;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Trials;
 using Slotwise.Testing;
 
 namespace Slotwise.Reconcilers.Tests.Encryption;
@@ -81,6 +83,18 @@ static class GivenTls
 
             return observation with { Objects = observation.Objects with { Secrets = [secret with { Data = data }] } };
         });
+
+    /// <summary>One server has shown this certificate, and has gone on working.</summary>
+    public static Given HasPassed(this Given given, ServerCertificate certificate) => given.Observed(observation =>
+    {
+        var version = NewValue.VersionOf(Member.Of(observation.Pods)[0]);
+        var notes = new TrialNotes([new("spec.tls (the certificate)", $"{certificate.Id} None", [version])]);
+        var map = observation.Objects.ConfigMaps[0];
+        var annotations = map.Metadata.Annotations!.ToDictionary();
+        annotations[ClusterMetadata.TrialsAnnotation] = notes.Text!;
+        var noted = map with { Metadata = map.Metadata with { Annotations = annotations } };
+        return observation with { Objects = observation.Objects with { ConfigMaps = [noted] } };
+    });
 
     /// <summary>Every server talks to the others by TLS.</summary>
     public static Given EncryptsLinks(this Given given) => given.Directives(ServerLinks.Encrypted.Directives);

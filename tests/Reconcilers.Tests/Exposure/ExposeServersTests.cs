@@ -106,7 +106,7 @@ public sealed class ExposeServersTests
         static Given Encrypting() => One().WantsTls().CertificateIs(GivenTls.Secret(GivenTls.First)).OffersTls(GivenTls.First);
 
         Assert.Null(Encrypting().Exposed(NodePorts).Build().Observation.Published!.Settings.Tls);
-        var tls = Encrypting().EncryptsLinks().Exposed(NodePorts).Build().Observation.Published!.Settings.Tls;
+        var tls = Encrypting().HasPassed(GivenTls.First).EncryptsLinks().Exposed(NodePorts).Build().Observation.Published!.Settings.Tls;
         Assert.Equal((GivenTls.First.Certificate, GivenTls.First.Authorities, TlsMode.Optional), (tls?.Certificate, tls?.Authorities, tls?.Mode));
     }
 

@@ -14,6 +14,7 @@ static partial class SourceReasons
     /// <summary>The CamelCase strings that are no reasons, by file. Most are words of Kubernetes.</summary>
     public static readonly (string File, string[] Words)[] NoReasons =
     [
+        ("AdoptEndingPods.cs", ["StatefulSet"]),
         ("BudgetCheck.cs", ["In", "NotIn", "Exists"]),
         ("CanonicalTemplate.cs", ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"]),
         ("ClusterInformers.cs", ["True"]),
@@ -45,6 +46,7 @@ static partial class SourceReasons
         ("RedisClusterController.cs", ["Start", "Reconcile", "Report"]),
         ("RedisPod.cs", ["OnRootMismatch", "RuntimeDefault", "FallbackToLogsOnError", "Memory"]),
         ("RefreshGateways.cs", ["Running"]),
+        ("ReplacePasswords.cs", ["Running"]),
         ("ReplaceStatefulSet.cs", ["Orphan"]),
         ("ReportExporters.cs", ["Pending", "CrashLoopBackOff", "ContainerCreating", "PodInitializing"]),
         ("RequestCertificate.cs", ["Ready", "False"]),

@@ -158,7 +158,7 @@ public sealed class RealServerProperties
         };
     }));
 
-    static IEnumerable<string> DrawValues(Random random, string byDefault) =>
+    static string[] DrawValues(Random random, string byDefault) =>
         byDefault is "yes" or "no" ? ["yes", "no"]
         : DirectiveText.Amount(byDefault) is null ? Texts
         : [.. Numbers, $"{random.NextInt64(1L << random.Next(1, 63))}"];

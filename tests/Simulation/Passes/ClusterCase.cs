@@ -135,7 +135,7 @@ sealed partial class ClusterCase
         var controller = new RedisClusterController(
             Caches,
             new ClusterObserver(Caches, nodes, process.Time) { WatchedSince = WatchedSince, Scripts = Scripts },
-            new WatchedApi(Kubernetes.Api.Connect(process, Operator), BeforeWrite, AfterWrite) { IsFirstRelease = IsFirstRelease },
+            new WatchedApi(Kubernetes.Api.Connect(process, Operator), BeforeWrite, AfterWrite) { IsFirstRelease = IsFirstRelease, Asking = Admit },
             nodes,
             _passwords,
             new ListedEvents(Events),
@@ -246,7 +246,16 @@ sealed partial class ClusterCase
     {
         ObjectWrites.Add(write);
         Writing?.Invoke();
-        return Refuse?.Invoke(write) is { } refusal ? throw refusal : !Dies($"before {write.Name}");
+        Admit(write);
+        return !Dies($"before {write.Name}");
+    }
+
+    void Admit(ObjectWrite write)
+    {
+        if (Refuse?.Invoke(write) is { } refusal)
+        {
+            throw refusal;
+        }
     }
 
     bool AfterWrite(ObjectWrite write) => !Dies($"after {write.Name}");

@@ -42,7 +42,7 @@ public sealed class FormerMasterTests
 
         world.Pass();
 
-        Assert.Empty(world.Failovers);
+        Assert.DoesNotContain(world.Commands, one => one.Command.Name == "CLUSTER FAILOVER" && one.Process == former);
     }
 
     /// <summary>A replica became master by a handover, and the former master does not get in sync with it.</summary>

@@ -50,7 +50,7 @@ public sealed class RestoreTests
         backup.Restore("resource");
         world.Settle();
 
-        Assert.Equal(4, world.Redis.Running.Count());
+        Assert.Equal(4, world.Redis.Running.Count);
         Assert.All(world.Redis.Running, server =>
             Assert.DoesNotContain($"/{original}/", server.Setup.ConfigFile, StringComparison.Ordinal));
     }

@@ -14,6 +14,9 @@ sealed class WatchedApi(IKubernetesApi inner, Func<ObjectWrite, bool> before, Fu
     /// <summary>Whether pod templates are written as the first release of the operator does.</summary>
     public bool IsFirstRelease { get; init; }
 
+    /// <summary>Told of a dry run, which is no write. It may throw the API server's refusal.</summary>
+    public Action<ObjectWrite>? Asking { get; init; }
+
     public Task<T> GetAsync<T>(string? ns, string name, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => inner.GetAsync<T>(ns, name, cancellationToken);
 
@@ -36,6 +39,7 @@ sealed class WatchedApi(IKubernetesApi inner, Func<ObjectWrite, bool> before, Fu
     {
         if (options.DryRun)
         {
+            Asking?.Invoke(Of<T>("apply", obj.Metadata.NamespaceProperty, obj.Metadata.Name ?? "", null, ToJson(obj)));
             return inner.ApplyAsync(obj, options, cancellationToken);
         }
 
