@@ -64,7 +64,11 @@ public sealed class ForecastTests
         world.Change(Changes[name].After);
         world.Settle();
 
-        Assert.Equal(Disturbances(forecast), Disturbances(world));
+        // Of two replicas, the one takes over that is ahead at that moment. No forecast knows which.
+        var words = world.Cluster.Spec.ReplicasPerShard > 1 ? 2 : 3;
+        Assert.Equal(
+            Disturbances(forecast).Select(action => action.Split(' ').Take(words)),
+            Disturbances(world).Select(action => action.Split(' ').Take(words)));
         Assert.Equal(PodsOf(forecast, ActionKind.Create, ActionKind.AddPods), Pods(world).Except(pods));
         Assert.Equal(PodsOf(forecast, ActionKind.RemovePods), pods.Except(Pods(world)));
         var after = Objects(world);

@@ -23,6 +23,9 @@ public sealed class ServerTests
             await cluster.WaitAsync(5);
             await cluster.AskAsync(0, "SET", "newest", "value");
             cluster[0].LosePower();
+
+            // In a pod, the gate cuts a damaged end off.
+            Data.AppendOnlyFile.Read(cluster[0].Setup.Volume)!.HasDamagedEnd = false;
             cluster.Restart(0);
             Assert.True(await cluster.EventuallyAsync(() => cluster[0].View.Keys.Count == 2, 1));
             await cluster.WaitAsync(1);
