@@ -14,14 +14,14 @@ public sealed class FatalValueTests(KubernetesFixture kubernetes) : EndToEndTest
     {
         var (ns, cluster) = await FormAsync("quote");
         await ns.StartOperatorAsync();
-        await cluster.WaitUntilReadyAsync();
+        await WaitAsync(ns);
         await ns.KubectlAsync("create", "secret", "generic", "app", "--from-literal=password=secret");
         var processes = await cluster.ProcessesAsync();
 
         await SetRulesAsync(cluster, "~* +@read +select|0\\\"");
         await cluster.WaitForConditionAsync("Stalled", "BadUser", $"{Quoted} has a quote");
         await SetRulesAsync(cluster, "~* +@read +select|0");
-        await cluster.WaitUntilReadyAsync();
+        await WaitAsync(ns);
 
         Assert.All(await cluster.AskAllAsync("ACL", "LIST"), users => Assert.Contains("+select|0", users));
         Assert.Equal(processes, await cluster.ProcessesAsync());
@@ -33,7 +33,7 @@ public sealed class FatalValueTests(KubernetesFixture kubernetes) : EndToEndTest
     {
         var (ns, cluster) = await FormAsync("fatal");
         var first = await ns.StartOperatorAsync();
-        await cluster.WaitUntilReadyAsync();
+        await WaitAsync(ns);
         await cluster.WriteKeysAsync(100);
 
         var aborted = AbortFirstWithAsync(cluster, "9");
@@ -44,12 +44,12 @@ public sealed class FatalValueTests(KubernetesFixture kubernetes) : EndToEndTest
         first.Kill();
         await ns.StartOperatorAsync();
         await cluster.ChangeAsync(""" "update": {"maxParallelShards": 2} """);
-        await cluster.WaitUntilReadyAsync();
+        await WaitAsync(ns);
         await cluster.WaitForConditionAsync("Stalled", "HarmfulChange", $"spec.config.{Samples}");
         Assert.All(await cluster.AskAllAsync("CONFIG", "GET", Samples), value => Assert.EndsWith("\n5", value.Trim()));
 
         await cluster.ChangeAsync($$""" "config": {"{{Samples}}": 7} """);
-        await cluster.WaitUntilReadyAsync();
+        await WaitAsync(ns);
         Assert.All(await cluster.AskAllAsync("CONFIG", "GET", Samples), value => Assert.EndsWith("\n7", value.Trim()));
         Assert.Equal(100, await cluster.CountKeysAsync());
     }
@@ -64,9 +64,13 @@ public sealed class FatalValueTests(KubernetesFixture kubernetes) : EndToEndTest
 
         await cluster.ChangeAsync(""" "config": {"locale-collate": "C"} """);
 
-        await cluster.WaitUntilReadyAsync();
+        await WaitAsync(ns);
         await cluster.AssertWholeAsync(1, 1);
     }
+
+    /// <summary>As a script does: kubectl waits for a condition of the newest generation.</summary>
+    static async Task WaitAsync(TestNamespace ns) =>
+        await ns.KubectlAsync("wait", "rediscluster/shop", "--for=condition=Ready", "--timeout=75s");
 
     static Task SetRulesAsync(TestCluster cluster, string rules) => cluster.ChangeAsync($$"""
         "users": [{"name": "app", "passwordSecrets": [{"name": "app"}], "rules": "{{rules}}"}]

@@ -81,7 +81,9 @@ public sealed class DiskGateTests
     [InlineData("dash", "valkey", "9")]
     public async Task It_does_not_give_way_to_a_replica_that_lacks_what_it_told_of(string shell, string product, string version)
     {
-        await using var cluster = await ScriptedCluster.FormAsync(shell, product, version, shards: 3, replicas: 1, Aof);
+        // The servers must not elect the replica by themselves while a busy machine starts the master.
+        await using var cluster = await ScriptedCluster.FormAsync(
+            shell, product, version, shards: 3, replicas: 1, [.. Aof, ("cluster-node-timeout", "10000")]);
         var (master, replica) = (cluster[0, 0], cluster[0, 1]);
         var (ours, theirs) = ((await master.MyselfAsync()).Id, (await replica.MyselfAsync()).Id);
         await cluster.WriteAsync(master, 10);

@@ -46,8 +46,10 @@ sealed class LastCopyWaits() : Law("1", "the last copy waits for the next pod")
         }
     }
 
+    /// <summary>No hook can save the keys of a server that hangs.</summary>
     bool WasLastCopy(ServerProcess server) =>
-        !(_lostAt.TryGetValue(ShardOf(server), out var at) && World.Simulator.Now - at < Aftermath)
+        !FatalValues.HangsForGood(server)
+        && !(_lostAt.TryGetValue(ShardOf(server), out var at) && World.Simulator.Now - at < Aftermath)
         && !_holders.Exists(holder => ShardOf(holder.Server) == ShardOf(server))
         && World.Ledger.Entries.Any(entry => Holds(server, entry) && !World.HasCopy(entry, version: 0));
 

@@ -58,7 +58,7 @@ public sealed partial class RunWorld
 
     StoppedPod Describe(V1Pod pod)
     {
-        var server = Servers.FirstOrDefault(server => IsIn(server, pod));
+        var server = Servers.FirstOrDefault(server => IsIn(server, pod) && !FatalValues.HangsForGood(server));
         return new StoppedPod(
             pod.Metadata.Name!,
             pod.Metadata.Uid!,

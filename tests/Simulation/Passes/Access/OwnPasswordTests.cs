@@ -205,6 +205,30 @@ public sealed class OwnPasswordTests
         world.AssertWhole(1, 1);
     }
 
+    [Fact]
+    public void The_password_of_every_gateway_is_valid_while_it_is_replaced()
+    {
+        var world = Protected();
+        var access = new RedisClusterAccess { Type = AccessType.NodePort, Gateway = new() { Image = "slotwise:1" } };
+        world.Change(spec => spec with { Access = access });
+        var gateways = new Containers.Gateways(world.Kubernetes);
+        world.RunUntil(() => gateways.Serving.Any(), within: 120);
+        var old = Credentials.InUse(Stored(world), GatewaySettings.User)!;
+
+        Set(world, "gateway-password", "new");
+        world.RunUntil(
+            () =>
+            {
+                var used = gateways.Serving.Select(gateway => Containers.Gateways.SettingsOf(gateway).Password);
+                Assert.NotEmpty(used);
+                Assert.All(used, one => Assert.All(world.Servers, to => Assert.True(Accepts(to, "gateway", one))));
+                return !world.Servers.Any(server => Accepts(server, "gateway", old));
+            },
+            within: 600);
+
+        Assert.All(world.Servers, server => Assert.True(Accepts(server, "gateway", "new")));
+    }
+
     static ClusterCase Protected()
     {
         var world = ClusterCase.Formed(2);

@@ -37,6 +37,31 @@ public sealed class RestoreTests
         Assert.DoesNotContain(world.Events, line => line.StartsWith("Warning Refused", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(Velero)]
+    [InlineData(ResourceLast)]
+    public void A_restored_cluster_encrypts_and_is_exposed_as_before(string order)
+    {
+        var world = Protected(Stored);
+        world.Create(World.Certificates.Secret(ClusterCase.Key.Namespace, World.Certificates.First));
+        var tls = new RedisClusterTls { SecretName = World.Certificates.SecretName, Mode = TlsMode.Optional };
+        var access = new RedisClusterAccess { Type = AccessType.NodePort, Gateway = new() { Image = "slotwise:1" } };
+        world.Change(spec => spec with { Tls = tls, Access = access });
+        var gateways = new Containers.Gateways(world.Kubernetes);
+        world.RunUntil(() => gateways.Serving.Any() && world.Servers[0].Tls.InReplication is not null, within: 300);
+        world.Run(20);
+        var (passwords, backup) = (Passwords(world), new Backup(world));
+        backup.DeleteCluster();
+
+        backup.Restore(order);
+        world.RunUntil(() => gateways.Serving.Any() && world.Condition("Ready").Status == "True", within: 300);
+
+        world.AssertWhole(2, 1);
+        Assert.Equal(passwords, Passwords(world));
+        Assert.All(world.Servers, server => Assert.NotNull(server.Tls.InReplication));
+        AssertOwned(world);
+    }
+
     [Fact]
     public void A_copy_in_another_namespace_shares_no_identity_with_the_original()
     {

@@ -36,6 +36,9 @@ public static class FatalValues
         .. ShowsFatalCertificate(server) ? [Certificates.Fatal] : Array.Empty<string>(),
     ];
 
+    /// <summary>Whether a server will never answer again, and so is as good as ended.</summary>
+    public static bool HangsForGood(ServerProcess server) => Samples(server) is >= Hangs and < StopsStarts;
+
     internal static bool StopsStart(ServerProcess server) => Samples(server) == StopsStarts;
 
     internal static bool AbortsListing(ServerProcess server) => FindRules(server).Any();
@@ -43,7 +46,7 @@ public static class FatalValues
     /// <summary>To be called when a server has started, or has taken directives.</summary>
     internal static void AfterConfiguring(ServerProcess server)
     {
-        if (Samples(server) is >= Hangs and < StopsStarts)
+        if (HangsForGood(server))
         {
             server.IsPaused = true;
             server.World.Harming?.Invoke(server);
