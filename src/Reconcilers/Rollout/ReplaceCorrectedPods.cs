@@ -1,4 +1,5 @@
 using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
@@ -23,10 +24,19 @@ public static class ReplaceCorrectedPods
         .. from shard in RollState.Of(view).Shards
            from pod in shard.Pods
            where pod is { Server: null, IsTerminating: false }
-           where pod is { HasEnded: true, Restarts: >= ManyRestarts } || HangsInNewCluster(view, shard, pod)
+           where FailsToStart(view, shard, pod) || AreFilesAboutToChange(view)
            from step in PlanPod(view, shard, pod)
            select step,
     ]);
+
+    static bool FailsToStart(ClusterView view, ShardRoll shard, PodObservation pod) =>
+        pod is { HasEnded: true, Restarts: >= ManyRestarts } || HangsInNewCluster(view, shard, pod);
+
+    /// <summary>A new cluster may be corrected before anybody can tell that its servers hang.</summary>
+    static bool AreFilesAboutToChange(ClusterView view) =>
+        !view.Observation.WasFormed
+        && ConfigState.Of(view).File is { } file
+        && view.GetOrDerive(nameof(AreFilesAboutToChange), view => !file.SequenceEqual(ConfigFile.Next(view)));
 
     /// <summary>In a cluster that was formed, a silent server may have keys that are in its memory alone.</summary>
     static bool HangsInNewCluster(ClusterView view, ShardRoll shard, PodObservation pod) =>
@@ -39,16 +49,19 @@ public static class ReplaceCorrectedPods
     {
         var restarts = pod.Restarts.ToString(CultureInfo.InvariantCulture);
         var noted = pod.Pod.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.FailedWithAnnotation)?.Split(' ');
-        if (noted is not [var notedRestarts, var files] || notedRestarts != restarts)
+        if (noted is not [var notedRestarts, var files]
+            || notedRestarts != restarts
+            || (files != HashOfFiles(view) && AreFilesAboutToChange(view)))
         {
-            var what = $"note the files with which {pod.Name} does not start";
+            var what = $"note the files of {pod.Name}, which does not answer";
             var (name, value) = (ClusterMetadata.FailedWithAnnotation, $"{restarts} {HashOfFiles(view)}");
             return [new AnnotatePod(ObjectReference.Of(pod.Pod), name, value, what, new(StepResult.Done, what))];
         }
 
         // The successor must not come from a template that is still on trial.
         var isSameTemplate = PodTemplates.StampOf(pod.Pod.Metadata) == shard.LiveStamp;
-        return files != HashOfFiles(view) && isSameTemplate && ReplaceStuckPods.HasNothingToLose(view, shard, pod)
+        var isCorrected = FailsToStart(view, shard, pod) && files != HashOfFiles(view);
+        return isCorrected && isSameTemplate && ReplaceStuckPods.HasNothingToLose(view, shard, pod)
             ? [RollSteps.Replace(view, shard, pod) with { Reason = "it does not start, and its files have changed" }]
             : [];
     }

@@ -35,6 +35,19 @@ public sealed class CorrectionTests
         Assert.All(world.Servers, server => Assert.True(server.Has(Samples, "7")));
     }
 
+    [Fact]
+    public void A_directive_that_is_corrected_right_after_it_made_new_servers_hang()
+    {
+        var world = new ClusterCase();
+        world.Create(ClusterCase.NewCluster(1, 1, spec => spec.With(Samples, $"{FatalValues.Hangs}")));
+        world.RunUntil(() => world.Servers.Count == 2);
+
+        world.SetDirective(Samples, null);
+        world.Settle(within: Soon);
+
+        world.AssertShape(1, 1);
+    }
+
     [Theory]
     [InlineData(true, "7")]
     [InlineData(true, null)]
