@@ -7,7 +7,8 @@ cd "$(dirname "$0")/.."
 configuration=${CONFIGURATION:-Release}
 workers=2
 apart="Scenarios Smoke"     # have a command of their own
-alone="Reconcilers.Tests.Scripts Simulation EndToEnd EndToEnd.Rest"       # take both processors: share the machine with nobody
+alone="Reconcilers.Tests.Scripts EndToEnd EndToEnd.Rest"       # take both processors: share the machine with nobody
+background=Simulation    # has a clock of its own, so it can do with the processor time that all others leave
 # Which tests of a project. What is left out here and has no Rest is run by make availability and make conformance.
 rest=(    # what takes longer, of Slotwise.EndToEnd
     Walks.SpecWalkTests Scaling.ScalingTests Scaling.ScalingCrashTests Scaling.RevertTests Trouble.OperatorCrashTests Trouble.ApiTroubleTests RecreationTests
@@ -21,6 +22,9 @@ part() {
         Reconcilers.Tests) echo "-namespace- Slotwise.Reconcilers.Tests.Scripts" ;;
         # The scripts in the pods, on real servers. These tests mostly wait, so many run at a time.
         Reconcilers.Tests.Scripts) echo "-namespace Slotwise.$1 -preEnumerateTheories -parallelMode all -maxThreads 8" ;;
+        Simulation) echo "-namespace- Slotwise.Simulation.Differential" ;;
+        # These compare the model with real servers, in real time.
+        Simulation.Differential) echo "-namespace Slotwise.$1" ;;
         EndToEnd)
             printf -- "-namespace- Slotwise.EndToEnd.%s " Availability Large Mistakes Platform Schema
             printf -- "-class- Slotwise.EndToEnd.%s " "${rest[@]}"
@@ -33,6 +37,7 @@ bound() {    # seconds a project
     case $1 in
         Redis.Tests) echo 600 ;;
         EndToEnd) echo 1500 ;;
+        Simulation) echo 2700 ;;    # as long as all others take
         EndToEnd.Rest) echo 5400 ;;    # its walks take minutes
         *) echo 1200 ;;
     esac
@@ -40,7 +45,7 @@ bound() {    # seconds a project
 export TESTINGPLATFORM_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 
 results=$(mktemp -d)
-trap 'rm -rf "$results"' EXIT
+trap 'jobs -p | xargs -r kill 2> /dev/null; rm -rf "$results"' EXIT
 passed=0
 failed=0
 broken=()
@@ -75,12 +80,14 @@ run() {
     local log=$results/$name.log counts=$results/$name.xml
     local project=${name%.Rest}
     project=${project%.Scripts}
+    project=${project%.Differential}
     # The simulation does nothing but compute: a heap that is collected seldom saves an eighth of its time, and code that is made better from the first moment on
     # some seconds. Only the environment can ask for it.
     [ "$name" != Simulation ] || export DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0
     [ "$name" != EndToEnd ] || local -x IMAGES="redis:7.0 valkey/valkey:9.1"
     local bounded="timeout --kill-after=10"
     [ "$project" != EndToEnd ] || bounded=build/end-to-end.sh
+    [ "$name" != $background ] || bounded="build/idly.sh $bounded"
     $bounded "$bound" "tests/$project/bin/$configuration/net10.0/Slotwise.$project" \
         -noLogo -noColor -noAutoReporters -longRunning 60 -result-xml "$counts" $(part "$name") > "$log" 2>&1 < /dev/null || code=$?
     attribute() { grep -o -m1 "<assembly [^>]*" "$counts" 2>/dev/null | grep -o " $1=\"[0-9]*\"" | tr -dc 0-9; }
@@ -116,22 +123,32 @@ if [ ${#projects[@]} -eq 0 ]; then
         name=$(basename "$project" .csproj)
         is_in "$name" "$apart" || projects+=("$name")
     done
-    projects=(Reconcilers.Tests.Scripts "${projects[@]}")
+    projects=(Reconcilers.Tests.Scripts "${projects[@]}" Simulation.Differential)
     build/setup.sh || { broken+=("set-up"); failed=1; finish; }
 fi
 check restore dotnet restore Operator.sln --nologo -v quiet || finish
 check build dotnet build Operator.sln --no-restore --nologo -v quiet -c "$configuration" || finish
 check servers build/servers.sh
 
-for name in "${projects[@]}"; do
-    is_in "$name" "$alone" && continue
-    while [ "$(jobs -rp | wc -l)" -ge $workers ]; do wait -n || true; done
-    { run "$name" > "$results/$name.out" 2>&1; cat "$results/$name.out"; } &
-done
-wait
-for name in "${projects[@]}"; do
-    is_in "$name" "$alone" && run "$name"
-done
+in_turn() {
+    for name in "${projects[@]}"; do
+        is_in "$name" "$alone $background" && continue
+        while [ "$(jobs -rp | wc -l)" -ge $workers ]; do wait -n || true; done
+        { run "$name" > "$results/$name.out" 2>&1; cat "$results/$name.out"; } &
+    done
+    wait
+    for name in "${projects[@]}"; do
+        ! is_in "$name" "$alone" || run "$name"
+    done
+}
+if is_in $background "${projects[*]}"; then
+    run $background > "$results/$background.out" 2>&1 &
+    (in_turn)
+    wait
+    cat "$results/$background.out"
+else
+    in_turn
+fi
 
 for name in "${projects[@]}"; do
     read -r ok bad why < "$results/$name.counts" || { ok=0; bad=1; why="was not run"; }
