@@ -21,7 +21,8 @@ public static class ConfigFile
         var config = ConfigState.Of(view);
         if (!view.Observation.WasFormed || (view.Members.Count == 0 && config.File is null))
         {
-            var safe = config.Wanted.Where(entry => FatalDirectives.Refuse(view.Spec, entry.Key, entry.Value) is null);
+            var safe = config.Wanted.Where(entry =>
+                FatalDirectives.Refuse(view.Spec, entry.Key, entry.Value, config.MaxMemory) is null);
             return MemoryLimit.ForNewServers(view, Copy(safe));
         }
 

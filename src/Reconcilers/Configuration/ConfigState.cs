@@ -54,6 +54,9 @@ public sealed class ConfigState
     /// <summary>The directives that the servers should have.</summary>
     public IReadOnlyDictionary<string, string> Wanted { get; }
 
+    /// <summary>The maxmemory that the servers should have, in bytes; 0 for no limit.</summary>
+    public long MaxMemory => DirectiveText.Amount(Wanted.GetValueOrDefault(MemoryLimit.Directive) ?? "") ?? 0;
+
     /// <summary>The directives in the file; null where there is none.</summary>
     public IReadOnlyDictionary<string, string>? File { get; }
 

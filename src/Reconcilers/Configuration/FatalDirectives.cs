@@ -4,12 +4,12 @@ namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
 /// Values that servers take without complaint, and that block a server or cut it off. Some act only on the next
-/// connection, so a trial could miss them.
+/// connection, or only under the load of a master, so a trial could miss them.
 /// </summary>
 public static class FatalDirectives
 {
     /// <summary>The operator, the probes and the hook.</summary>
-    const int OwnConnections = 8;
+    public const int OwnConnections = 8;
 
     /// <summary>A server allocates memory for every client, and lowers its file limit in steps of 16.</summary>
     const long MostClients = 10_000_000;
@@ -17,13 +17,20 @@ public static class FatalDirectives
     /// <summary>A server closes a connection whose buffer exceeds its limit. Buffers grow in blocks of 16kb.</summary>
     const long LeastBuffer = 64 << 10;
 
+    /// <summary>A client needs some 20kb, so a server with less for all of them keeps only a few.</summary>
+    const long LeastClientMemory = 1 << 20;
+
     /// <summary>Null for a value that a server may try.</summary>
-    public static Refusal? Refuse(RedisClusterSpec spec, string name, string value) =>
-        FindProblem(spec, name, value) is { } problem
+    /// <param name="spec">The spec.</param>
+    /// <param name="name">The directive.</param>
+    /// <param name="value">Its value.</param>
+    /// <param name="maxMemory">The maxmemory that servers are to have; 0 for no limit.</param>
+    public static Refusal? Refuse(RedisClusterSpec spec, string name, string value, long maxMemory) =>
+        FindProblem(spec, name, value, maxMemory) is { } problem
             ? new Refusal("BadConfig", $"spec.config.{name} is {ConfigSyntax.Write(name, value)}: {problem}")
             : null;
 
-    static string? FindProblem(RedisClusterSpec spec, string name, string value)
+    static string? FindProblem(RedisClusterSpec spec, string name, string value, long maxMemory)
     {
         // The two links to every other node count as clients, and so do replicas.
         var leastClients = (2 * spec.Shards * spec.NodesPerShard) + spec.ReplicasPerShard + OwnConnections;
@@ -33,6 +40,12 @@ public static class FatalDirectives
                 $"the nodes, the probes and the operator need {leastClients} connections to each server: raise it",
             "maxclients" when DirectiveText.Amount(value) > MostClients =>
                 $"a server would stop answering while it prepares for so many: write at most {MostClients}",
+            "maxmemory-clients" when DirectiveText.Amount(value) is > 0 and < LeastClientMemory =>
+                "servers would disconnect almost all clients: write 0, at least 1mb, or a percentage such as 10%",
+            MemoryLimit.Backlog when maxMemory > 0 && DirectiveText.Amount(value) > maxMemory / 2
+                && spec.Config.Keys.Contains(name, StringComparer.OrdinalIgnoreCase) =>
+                $"the backlog counts towards maxmemory ({ByteText.Of(maxMemory)}), so masters would evict their keys "
+                + "or refuse writes as it fills: write at most half of maxmemory",
             "cluster-link-sendbuf-limit" when IsTiny(value) =>
                 "servers would close their links to each other: write 0, or at least 64kb",
             "client-output-buffer-limit" when value.Split(' ') is ["normal", var hard, var soft, ..]

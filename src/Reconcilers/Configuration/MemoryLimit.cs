@@ -5,11 +5,18 @@ namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
 /// Whether masters may be given another <c>maxmemory</c>. One below what they use would evict keys or refuse writes at
-/// once.
+/// once. The replication backlog counts towards it, and takes its room only as clients write.
 /// </summary>
 public static class MemoryLimit
 {
     public const string Directive = "maxmemory";
+    public const string Backlog = "repl-backlog-size";
+
+    /// <summary>The directives that running servers must not get now.</summary>
+    public static IReadOnlyList<string> Postponed(ClusterView view) =>
+        RefuseMaxMemory(view) is null && !MaySqueezeSilentShard(view) ? []
+        : HasUsersBacklog(view.Spec) ? [Directive, Backlog]
+        : [Directive];
 
     /// <summary>
     /// Why running servers do not get the <c>maxmemory</c> that follows from the spec and the smallest pod; null where
@@ -118,9 +125,8 @@ public static class MemoryLimit
         var losers =
             from master in view.Masters
             let info = master.Server.Info
-            where master.Server.HoldsKeys
-                && info.UsedMemory > wanted
-                && (info.MaxMemory == 0 || info.MaxMemory > wanted)
+            let needed = info.UsedMemory + Math.Max(0, BacklogOf(view, directives) - info.BacklogMemory)
+            where master.Server.HoldsKeys && needed > wanted && LeavesLessRoom(view, master, directives)
             select master;
         if (losers.MaxBy(master => master.Server.Info.UsedMemory) is not { } fullest)
         {
@@ -128,12 +134,37 @@ public static class MemoryLimit
         }
 
         var key = view.Observation.Key;
+        var backlog = BacklogOf(view, directives) is > 0 and var bytes
+            ? $", of which spec.config.{Backlog} would take {ByteText.Of(bytes)}"
+            : "";
         return new Refusal(
             "InsufficientMemory",
             $"{fullest} uses {ByteText.Of(fullest.Server.Info.UsedMemory)}, "
-            + $"but {source} would set its maxmemory to {ByteText.Of(wanted)}: {consequence}. "
-            + "Raise spec.resources.limits.memory, delete keys, or accept that keys are evicted or writes refused with "
+            + $"but {source} would set its maxmemory to {ByteText.Of(wanted)}{backlog}: {consequence}. "
+            + "Raise spec.resources.limits.memory, or accept that keys are evicted or writes refused with "
             + $"kubectl annotate rediscluster.redis.slotwise.dev {key.Name} -n {key.Namespace} "
             + $"{RedisClusterAnnotations.AllowEviction}=true");
     }
+
+    /// <summary>A master that does not answer may be the fullest. Its replica would evict when it takes over.</summary>
+    static bool MaySqueezeSilentShard(ClusterView view) =>
+        view is { Observation.WasFormed: true, AllowsEviction: false }
+        && ConfigState.Of(view) is { MaxMemory: > 0 } config
+        && Enumerable.Range(0, view.Spec.Shards).Union(view.SurplusShards).Any(shard =>
+            view.MasterOf(shard) is null && view.StatefulSet(shard) is { } set && MemberNote.ReadAll(set).Count > 0)
+        && view.Members.Any(member => LeavesLessRoom(view, member, config.Wanted));
+
+    /// <summary>Whether the directives leave less memory for keys than the server has for them now.</summary>
+    static bool LeavesLessRoom(ClusterView view, Member member, IReadOnlyDictionary<string, string> directives)
+    {
+        var (present, wanted) = (member.Server.Info.MaxMemory, DirectiveText.Amount(directives[Directive]));
+        return present == 0 || present - BacklogOf(view, member.Server.Config) > wanted - BacklogOf(view, directives);
+    }
+
+    /// <summary>The operator's own backlog is small beside maxmemory. A master without replicas keeps none.</summary>
+    static bool HasUsersBacklog(RedisClusterSpec spec) =>
+        spec.ReplicasPerShard > 0 && spec.Config.Keys.Contains(Backlog, StringComparer.OrdinalIgnoreCase);
+
+    static long BacklogOf(ClusterView view, IReadOnlyDictionary<string, string> directives) =>
+        HasUsersBacklog(view.Spec) ? DirectiveText.Amount(directives.GetValueOrDefault(Backlog) ?? "") ?? 0 : 0;
 }

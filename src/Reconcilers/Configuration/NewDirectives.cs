@@ -19,13 +19,13 @@ public sealed class NewDirectives
     /// <summary>Directives that a trial has left on a server, and that the spec has no more.</summary>
     readonly List<NewValue> _abandoned = [];
 
-    /// <summary>A refused maxmemory is neither tried nor set, and no other directive waits for it.</summary>
-    readonly string? _postponed;
+    /// <summary>What would leave keys too little memory is neither tried nor set. Other directives go on.</summary>
+    readonly IReadOnlyList<string> _postponed;
 
     NewDirectives(ClusterView view)
     {
         (_view, _config) = (view, ConfigState.Of(view));
-        _postponed = MemoryLimit.RefuseMaxMemory(view) is null ? null : MemoryLimit.Directive;
+        _postponed = MemoryLimit.Postponed(view);
         foreach (var (name, value) in _config.LiveValues)
         {
             var lacking = _config.Lacking(name, value);
@@ -43,14 +43,15 @@ public sealed class NewDirectives
             }
         }
 
-        var together = _new.Where(entry => entry.Key != _postponed).Select(entry => entry.Value).ToList();
+        var together = _new.Where(entry => !_postponed.Contains(entry.Key)).Select(entry => entry.Value).ToList();
         IsAnyRefused = together.Exists(value => value.Refuse(view) is not null);
         AreAllProven = together.TrueForAll(value => value.IsProven(view));
     }
 
     /// <summary>The values for <see cref="TryNewValues"/>.</summary>
     public IEnumerable<NewValue> Values =>
-        _new.Select(entry => entry.Value with { IsDue = entry.Key != _postponed && !IsAnyRefused }).Concat(_abandoned);
+        _new.Select(entry => entry.Value with { IsDue = !_postponed.Contains(entry.Key) && !IsAnyRefused })
+            .Concat(_abandoned);
 
     bool IsAnyRefused { get; }
 
@@ -69,7 +70,7 @@ public sealed class NewDirectives
     public IReadOnlyList<DirectiveChange> Changes() =>
     [
         .. from entry in _config.LiveValues
-           where entry.Key != _postponed
+           where !_postponed.Contains(entry.Key)
            let value = Admit(entry.Key, entry.Value)
            where value is not null
            let lacking = _config.Lacking(entry.Key, value)
@@ -98,7 +99,8 @@ public sealed class NewDirectives
         first => new ConfigureServers(
             [_config.Change(name, value, [first])], ObjectReference.Of(_config.Map!), _config.Notes))
     {
-        Objection = FatalDirectives.Refuse(_view.Spec, name, value),
+        Objection = FatalDirectives.Refuse(_view.Spec, name, value, _config.MaxMemory)
+            ?? ClientLimits.Refuse(name, value, lacking),
     };
 
     static string FingerprintOf(string value) => ContentHash.Of(JsonValue.Create(value));

@@ -65,6 +65,17 @@ public sealed class RedisInfo
     /// <summary>The end of the replication stream in bytes, as far as a replica knows it.</summary>
     public long MasterOffset => Number("master_repl_offset");
 
+    /// <summary>The connections that count towards maxclients, apart from those of replicas.</summary>
+    public long Connections => Number("connected_clients") + Number("cluster_connections");
+
+    public long MaxClients => Number("maxclients");
+
+    /// <summary>Bytes that count towards maxmemory-clients.</summary>
+    public long ClientMemory => Number("mem_clients_normal");
+
+    /// <summary>Bytes that the replication backlog has taken so far.</summary>
+    public long BacklogMemory => Number("mem_replication_backlog");
+
     public int ConnectedReplicas => (int)Number("connected_slaves");
 
     public IReadOnlyList<ReplicaInfo> Replicas => field ??=

@@ -68,6 +68,41 @@ public sealed class FatalValueTests(KubernetesFixture kubernetes) : EndToEndTest
         await cluster.AssertWholeAsync(1, 1);
     }
 
+    [Theory]
+    [InlineData("maxclients", "100", "1000")]
+    [InlineData("maxmemory-clients", "1mb", "100mb")]
+    public async Task A_limit_that_the_clients_of_a_master_exceed_reaches_no_server(
+        string directive, string tooLow, string enough)
+    {
+        var (ns, cluster) = await FormAsync(directive);
+        await ns.StartOperatorAsync();
+        await WaitAsync(ns);
+        var master = await FindMasterAsync(cluster);
+        var clients = await Task.WhenAll(Enumerable.Range(0, 120).Select(_ => RedisConnection.ConnectAsync(master)));
+        foreach (var client in clients)
+        {
+            // The commands of an open transaction count as the client's memory.
+            await client.ExecuteAsync([new("MULTI"), new RedisCommand("SET", "key", new string('x', 30_000))]);
+        }
+
+        await cluster.ChangeAsync($$""" "config": {"{{directive}}": "{{tooLow}}"} """);
+        await cluster.WaitForConditionAsync("Stalled", "BadConfig", $"spec.config.{directive} is {tooLow}");
+        await cluster.ChangeAsync($$""" "config": {"{{directive}}": "{{enough}}"} """);
+        await WaitAsync(ns);
+
+        await using var another = await RedisConnection.ConnectAsync(master);
+        Assert.InRange((await another.ExecuteAsync(ServerCommands.Info("clients"))).Connections, 121, 140);
+        await Task.WhenAll(clients.Select(client => client.DisposeAsync().AsTask()));
+    }
+
+    static async Task<RedisEndpoint> FindMasterAsync(TestCluster cluster)
+    {
+        var first = new RedisEndpoint((await cluster.AddressesAsync())[0], cluster.Port);
+        await using var server = await RedisConnection.ConnectAsync(first);
+        var nodes = await server.ExecuteAsync(ClusterCommands.Nodes);
+        return new RedisEndpoint(nodes.Nodes.Single(node => node.IsMaster).Ip, cluster.Port);
+    }
+
     /// <summary>As a script does: kubectl waits for a condition of the newest generation.</summary>
     static async Task WaitAsync(TestNamespace ns) =>
         await ns.KubectlAsync("wait", "rediscluster/shop", "--for=condition=Ready", "--timeout=75s");

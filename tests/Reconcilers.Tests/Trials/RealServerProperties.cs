@@ -178,7 +178,7 @@ public sealed class RealServerProperties
         var cluster = ClusterWith(spec => spec with { Config = new Dictionary<string, IntOrString> { [name] = text } });
         var value = RedisConfig.Directives(cluster, memory: null)[name];
         return RedisClusterValidation.TryValidate(cluster, out _)
-            && FatalDirectives.Refuse(cluster.Spec, name, value) is null
+            && FatalDirectives.Refuse(cluster.Spec, name, value, maxMemory: 0) is null
                 ? value
                 : null;
     }

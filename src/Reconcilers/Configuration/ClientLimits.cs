@@ -1,0 +1,45 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Configuration;
+
+/// <summary>
+/// Limits that the clients of a server exceed already. A trial cannot show that harm, because a replica has few
+/// clients. So a new limit is compared with what each server uses now.
+/// </summary>
+public static class ClientLimits
+{
+    /// <summary>Null for a value that a server may try.</summary>
+    /// <param name="name">The directive.</param>
+    /// <param name="value">Its new value.</param>
+    /// <param name="lacking">The servers that would get the value.</param>
+    public static Refusal? Refuse(string name, string value, IEnumerable<Member> lacking) => (
+        from member in lacking
+        let problem = FindProblem(name, value, member)
+        where problem is not null
+        select new Refusal("BadConfig", $"spec.config.{name} is {ConfigSyntax.Write(name, value)}: {problem}"))
+        .FirstOrDefault();
+
+    static string? FindProblem(string name, string value, Member member)
+    {
+        var info = member.Server.Info;
+        var present = member.Server.Config.GetValueOrDefault(name);
+        return name switch
+        {
+            "maxclients" when DirectiveText.Amount(value) is > 0 and var most
+                && most < info.MaxClients
+                && most < info.Connections + FatalDirectives.OwnConnections =>
+                $"{member} has about as many connections or more, and would refuse new clients, its replicas and its "
+                + "probes: raise it, or close connections first",
+            "maxmemory-clients" when BytesOf(value, info) is > 0 and var most
+                && !(BytesOf(present ?? "0", info) is > 0 and var before && before <= most)
+                && most < info.ClientMemory =>
+                $"the clients of {member} use more memory, and would be disconnected: raise it, or write 0",
+            _ => null,
+        };
+    }
+
+    /// <summary>An amount, or a percentage of maxmemory.</summary>
+    static long? BytesOf(string value, RedisInfo info) =>
+        value.EndsWith('%') ? info.MaxMemory / 100 * DirectiveText.Amount(value[..^1]) : DirectiveText.Amount(value);
+}
