@@ -16,36 +16,36 @@ public static class CredentialFiles
     /// </summary>
     static readonly TimeSpan UnreportedWithin = TimeSpan.FromSeconds(100);
 
-    public static bool HaveArrived(ClusterView view, Member member)
+    public static bool HaveArrived(ClusterView view, PodObservation pod)
     {
-        var isTrusted = ReportOf(member) is null && view.Observation.Host(member.Pod.Host) is not { IsReady: false };
+        var isTrusted = ReportOf(pod) is null && view.Observation.Host(pod.Host) is not { IsReady: false };
         var patience = isTrusted ? UnreportedWithin : ConfigMaps.FilesAreUpdatedWithin;
         return StampOf(view) is { } stamp
-            && (ReportOf(member) == stamp || AskedAt(view, member) + patience <= view.Observation.At);
+            && (ReportOf(pod) == stamp || AskedAt(view, pod) + patience <= view.Observation.At);
     }
 
-    /// <summary>Asks for the files of those members that lack them, once for each content.</summary>
-    public static IEnumerable<IStep> Refresh(ClusterView view, IEnumerable<Member> members) =>
-        from member in members
+    /// <summary>Asks for the files of those pods that lack them, once for each content.</summary>
+    public static IEnumerable<IStep> Refresh(ClusterView view, IEnumerable<PodObservation> pods) =>
+        from pod in pods
         let stamp = StampOf(view)
-        where stamp is not null && ReportOf(member) != stamp && AskedAt(view, member) is null
-        let what = $"refresh the files of {member.Pod.Name}"
+        where stamp is not null && ReportOf(pod) != stamp && AskedAt(view, pod) is null
+        let what = $"refresh the files of {pod.Name}"
         select new AnnotatePod(
-            ObjectReference.Of(member.Pod.Pod),
+            ObjectReference.Of(pod.Pod),
             ClusterMetadata.CredentialsAnnotation,
             $"{stamp} {view.Observation.At:O}",
             what,
             new(StepResult.Done, what));
 
-    /// <summary>The stamp that the member's probe reports; null for none.</summary>
-    public static string? ReportOf(Member member) =>
-        member.Server.Config.GetValueOrDefault(VolumeReport.Directive)?.Split(' ') is [_, _, _, "files", var stamp, ..]
+    /// <summary>The stamp that the pod's probe reports; null for none.</summary>
+    public static string? ReportOf(PodObservation pod) =>
+        pod.Server?.Config.GetValueOrDefault(VolumeReport.Directive)?.Split(' ') is [_, _, _, "files", var stamp, ..]
             ? stamp
             : null;
 
     /// <summary>When the pod's kubelet was asked for the present files; null if it was not.</summary>
-    public static DateTimeOffset? AskedAt(ClusterView view, Member member) =>
-        member.Pod.Pod.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.CredentialsAnnotation)?.Split(' ')
+    public static DateTimeOffset? AskedAt(ClusterView view, PodObservation pod) =>
+        pod.Pod.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.CredentialsAnnotation)?.Split(' ')
             is [var stamp, var time]
         && stamp == StampOf(view)
         && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var at)

@@ -47,7 +47,7 @@ public static class ReplacePasswords
                         IsLocal = true,
                     };
         var isAwaited = edited.Exists(login => login.IsBeingReplaced) && IsWritten(view);
-        var refreshes = isAwaited ? CredentialFiles.Refresh(view, view.Members) : [];
+        var refreshes = isAwaited ? CredentialFiles.Refresh(view, view.Members.Select(member => member.Pod)) : [];
         return new([.. rights, .. changes, .. refreshes], [.. waits], []);
     }
 
@@ -85,7 +85,7 @@ public static class ReplacePasswords
         return !IsWritten(view) ? "the ACL file has the new one"
             : view.Members.FirstOrDefault(member => member.Server.Users is null || Lacks(member, login)) is { } server
                 ? $"{server} has the new one"
-            : view.Members.FirstOrDefault(member => !CredentialFiles.HaveArrived(view, member)) is { } late
+            : view.Members.FirstOrDefault(member => !CredentialFiles.HaveArrived(view, member.Pod)) is { } late
                 ? $"the kubelet has updated the files of {late}"
             : isUnused ? null
             : login.User == Credentials.ExporterUser ? FindOldExporter(view, login)

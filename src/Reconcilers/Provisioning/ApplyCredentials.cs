@@ -87,8 +87,9 @@ public sealed record ApplyCredentials(
 
         // With the resourceVersion the API server refuses to overwrite a password that the user has just edited.
         var stamped = ObjectApplier.Stamp(desired);
+        var latest = live is null ? null : await RemoveEditedLoginsAsync(live, context, cancellationToken);
         await context.Kubernetes.ApplyAsync(
-            stamped with { Metadata = stamped.Metadata with { ResourceVersion = live?.Metadata.ResourceVersion } },
+            stamped with { Metadata = stamped.Metadata with { ResourceVersion = latest?.Metadata.ResourceVersion } },
             new ApplyOptions { FieldManager = ObjectApplier.FieldManager },
             cancellationToken);
         return Report(live, metadata.Name!);
@@ -103,7 +104,43 @@ public sealed record ApplyCredentials(
         var logins = from user in Users
                      let login = OwnLogin.Read(live, user) ?? NewLogin(user, generate())
                      select IsDue(live, user) ? login.Advance() : login;
-        return Credentials.BuildSecret(Cluster, [.. logins], clients, Certificates);
+        return WithNewStamp(Credentials.BuildSecret(Cluster, [.. logins], clients, Certificates), live);
+    }
+
+    /// <summary>
+    /// A content that returns gets a stamp of its own. Otherwise what a pod noted or reported at the first time would
+    /// count as proof that it has the files.
+    /// </summary>
+    static V1Secret WithNewStamp(V1Secret desired, V1Secret? live)
+    {
+        if (Credentials.Read(live, Credentials.StampKey) is not { } before)
+        {
+            return desired;
+        }
+
+        var content = Credentials.Read(desired, Credentials.StampKey)!;
+        var isSame = before.EndsWith(content, StringComparison.Ordinal);
+        var stamp = Encoding.UTF8.GetBytes(isSame ? before : $"{ContentHash.Of(before)}.{content}");
+        var data = new SortedDictionary<string, byte[]>(desired.Data!.ToDictionary(), StringComparer.Ordinal);
+        data[Credentials.StampKey] = stamp;
+        return desired with { Data = data };
+    }
+
+    /// <summary>An apply leaves a key that somebody has edited, as that somebody now manages the key too.</summary>
+    async Task<V1Secret> RemoveEditedLoginsAsync(V1Secret live, StepContext context, CancellationToken cancellation)
+    {
+        var keys = from login in OwnLogin.ReadAll(live)
+                   where login.Replacements is not null && !Users.Contains(login.User)
+                   select KeyValuePair.Create(login.PasswordKey, (JsonNode?)null);
+        var patch = new JsonObject
+        {
+            ["metadata"] = new JsonObject { ["resourceVersion"] = live.Metadata.ResourceVersion },
+            ["data"] = new JsonObject(keys),
+        };
+        var (ns, name) = (live.Metadata.NamespaceProperty!, live.Metadata.Name!);
+        return patch["data"] is JsonObject { Count: 0 }
+            ? live
+            : await context.Kubernetes.MergePatchAsync<V1Secret>(ns, name, patch, null, cancellation);
     }
 
     static OwnLogin NewLogin(string user, string password) => new(user, password, password);

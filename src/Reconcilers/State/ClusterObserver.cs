@@ -55,7 +55,12 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             || Credentials.Read(secret, Credentials.GatewayPasswordKey) is not null;
         var published = PublishedRoutes.Of(cluster, objects);
         var uid = PodOrigin.FindServersUid(cluster, objects.StatefulSets, labelled);
-        var servers = new ServerObserver(redis, uid, doors, credentials, config, listsUsers, cancellationToken);
+        var servers = new ServerObserver(redis, uid, doors, credentials, config, listsUsers, cancellationToken)
+        {
+            NextCredentials = OwnLogin.Read(secret, Credentials.OperatorUser) is { } own && own.Wanted != own.InUse
+                ? new RedisCredentials(own.User, own.Wanted)
+                : null,
+        };
         var pods = await Task.WhenAll(FindPods(cluster, objects, labelled).Select(servers.AskAsync));
         var notes = objects.StatefulSets.SelectMany(MemberNote.ReadAll).ToList();
         var observation = new ClusterObservation

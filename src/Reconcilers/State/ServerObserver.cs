@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.State;
@@ -29,11 +28,16 @@ sealed class ServerObserver(
     const string CrashLoop = "CrashLoopBackOff";
 
     static readonly RedisCommand<RedisInfo> Info =
-        ServerCommands.Info("server", "memory", "persistence", "replication", "keyspace");
+        ServerCommands.Info("server", "clients", "memory", "persistence", "replication", "keyspace");
 
     /// <summary>The gate answers these two itself (gate.sh).</summary>
     static readonly RedisCommand WaitsFor = new("GET", "waits");
     static readonly RedisCommand EndedPredecessor = new("GET", "outlived");
+
+    /// <summary>
+    /// The login that is about to come into use; null if there is none. A gate of an earlier release accepts no other.
+    /// </summary>
+    public RedisCredentials? NextCredentials { get; init; }
 
     public async Task<PodObservation> AskAsync(PodObservation pod)
     {
@@ -56,8 +60,6 @@ sealed class ServerObserver(
                 WhyNoAnswer = e.Message,
                 IsLoading = e is RedisServerException { Code: "LOADING" },
                 IsRefused = e is RedisConnectionException { IsRefused: true },
-                FailsHandshake = e is RedisConnectionException { IsRefused: false, InnerException: not SocketException }
-                    and not (RedisTimeoutException or RedisAuthenticationException),
             };
         }
     }
@@ -161,9 +163,12 @@ sealed class ServerObserver(
             return null;
         }
 
-        foreach (var endpoint in endpoints.DistinctBy(endpoint => endpoint.Port))
+        var attempts = from endpoint in endpoints.DistinctBy(endpoint => endpoint.Port)
+                       from login in new[] { credentials, NextCredentials }.OfType<RedisCredentials>()
+                       select (endpoint, login);
+        foreach (var (endpoint, login) in attempts)
         {
-            if (await AskGateAsync(pod with { Endpoint = endpoint }) is { } answer)
+            if (await AskGateAsync(pod with { Endpoint = endpoint }, login) is { } answer)
             {
                 return answer;
             }
@@ -172,9 +177,9 @@ sealed class ServerObserver(
         return null;
     }
 
-    async Task<PodObservation?> AskGateAsync(PodObservation pod)
+    async Task<PodObservation?> AskGateAsync(PodObservation pod, RedisCredentials login)
     {
-        var gate = redis.Get(pod.Endpoint!.Value with { Port = ClusterPorts.Gate }, pod.Uid + "/gate", credentials);
+        var gate = redis.Get(pod.Endpoint!.Value with { Port = ClusterPorts.Gate }, pod.Uid + "/gate", login);
         try
         {
             RedisCommand[] questions = [Info, WaitsFor, EndedPredecessor];

@@ -27,6 +27,40 @@ public sealed class FirstPasswordTests
         Assert.DoesNotContain(world.Servers, IsOpen);
     }
 
+    [Fact]
+    public void A_password_that_is_switched_on_again_waits_for_the_files_again()
+    {
+        var world = ClusterCase.Formed(1);
+        foreach (var isEnabled in (bool[])[true, false])
+        {
+            world.Change(spec => spec with { Auth = new RedisClusterAuth { Enabled = isEnabled, GracePeriod = "0s" } });
+            world.Settle();
+            world.Wait(700);
+        }
+
+        world.Change(spec => spec with { Auth = new RedisClusterAuth { Enabled = true, GracePeriod = "0s" } });
+        world.RunUntil(() => !world.Servers.All(IsOpen), within: 200);
+        world.Replica(0).Kill();
+
+        world.WaitUntil(() => world.Servers.Count == 2);
+        Assert.DoesNotContain(world.Servers, IsOpen);
+    }
+
+    [Fact]
+    public void A_server_that_was_silent_when_the_first_password_came_restarts_with_it()
+    {
+        var world = ClusterCase.Formed(1);
+        var (master, silent) = (world.Master(0), world.Replica(0));
+        silent.IsPaused = true;
+
+        world.Change(spec => spec with { Auth = new RedisClusterAuth { Enabled = true, GracePeriod = "0s" } });
+        world.RunUntil(() => !IsOpen(master), within: 200);
+        world.Servers.Single(server => server != master).Kill();
+
+        world.WaitUntil(() => world.Servers.Count == 2);
+        Assert.DoesNotContain(world.Servers, IsOpen);
+    }
+
     [Theory]
     [InlineData("""{"passwordSecret":{"name":"mine"}}""", "although its passwordSecret names Secret mine")]
     [InlineData("""{"gracePeriod":"0s"}""", "although its gracePeriod is 0s")]

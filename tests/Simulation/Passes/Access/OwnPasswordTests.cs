@@ -203,6 +203,10 @@ public sealed class OwnPasswordTests
         Assert.All(world.Servers, server => Assert.True(Accepts(server, "exporter", "new")));
         Assert.All(world.Servers, server => Assert.False(Accepts(server, "exporter", old)));
         world.AssertWhole(1, 1);
+
+        world.Change(spec => spec with { Metrics = null });
+        world.Settle();
+        Assert.DoesNotContain(Stored(world).Data!.Keys, key => key.StartsWith("exporter", StringComparison.Ordinal));
     }
 
     [Fact]
