@@ -36,6 +36,7 @@ public static class Rules
 
         // Early, because a master that ends waits for its next replica only as long as its grace period.
         AdoptEndingPods.Plan,
+        ReleaseSilentReplicas.Plan,
 
         // Before other healing: nodes of another cluster bring back whatever is repaired while they are still known.
         ForgetForeignNodes.Plan,
@@ -92,7 +93,6 @@ public static class Rules
         // Pods that do not run are replaced at once, as nobody is disturbed. All other replacements wait for a healthy
         // cluster.
         ReplaceStuckPods.Plan,
-        ReplaceLockedOutPods.Plan,
         ReplaceCorrectedPods.Plan,
         MakeRoomForPods.Plan,
 

@@ -171,7 +171,8 @@ public sealed class TlsState
         if (!IsWanted)
         {
             // The port closes some time after servers start without it, as the scripts in the pods still use it.
-            return members.Count == 0 || members.Any(member => LinksOf(member) != ServerLinks.Plain) ? Config
+            return IsLockedOut ? new TlsConfig(null, now)
+                : members.Count == 0 || members.Any(member => LinksOf(member) != ServerLinks.Plain) ? Config
                 : StartsEncrypted || (Config is null && _offered.Count > 0) ? new TlsConfig(null, now)
                 : _offered.Count > 0 || HasJustChanged ? Config
                 : null;

@@ -19,6 +19,12 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     /// <summary>The file with <see cref="AllRoots"/>, for the scripts in the pods.</summary>
     public const string AllRootsKey = "tls-roots";
 
+    /// <summary>
+    /// The ids of the certificates, one a line, while two have roots of the same name. The scripts then find out which
+    /// certificate a server shows, as no single file of roots suits both.
+    /// </summary>
+    public const string NamesakesKey = "tls-namesakes";
+
     /// <summary>The most that one file of roots may have.</summary>
     public const int LongestRoots = 640 << 10;
 
@@ -125,10 +131,16 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
             files._byName[NewestKey] = wanted.Certificate;
         }
 
-        var roots = PemCertificate.Join(files.Ids.OrderBy(id => id != shown).SelectMany(OwnRootsOf));
+        var kept = files.Ids.OrderBy(id => id != shown).ToList();
+        var roots = PemCertificate.Join(kept.SelectMany(OwnRootsOf));
         if (roots.Length > 0)
         {
             files._byName[AllRootsKey] = roots;
+        }
+
+        if (kept.Exists(id => kept.Exists(other => id != other && HaveNamesakes(id, other))))
+        {
+            files._byName[NamesakesKey] = string.Concat(kept.Select(id => $"{id}\n"));
         }
 
         files.MakeRoom(FileOfRoots(wanted?.Authorities ?? ""), shown);

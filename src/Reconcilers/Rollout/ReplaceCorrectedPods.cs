@@ -1,5 +1,6 @@
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Configuration;
+using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
@@ -9,7 +10,7 @@ namespace Slotwise.Reconcilers.Rollout;
 /// <summary>
 /// Replaces a pod whose server does not start, as soon as the files from which it starts have been corrected. A server
 /// that ends again and again would wait up to five minutes for its next start. A server that hangs before it listens
-/// would never read the new files.
+/// would never read the new files, nor would a server with whose certificate no handshake succeeds.
 /// </summary>
 public static class ReplaceCorrectedPods
 {
@@ -36,7 +37,8 @@ public static class ReplaceCorrectedPods
     static bool AreFilesAboutToChange(ClusterView view) =>
         !view.Observation.WasFormed
         && ConfigState.Of(view).File is { } file
-        && view.GetOrDerive(nameof(AreFilesAboutToChange), view => !file.SequenceEqual(ConfigFile.Next(view)));
+        && view.GetOrDerive(nameof(AreFilesAboutToChange), view =>
+            !file.SequenceEqual(ConfigFile.Next(view)) || TlsState.Of(view).NextConfig() != TlsState.Of(view).Config);
 
     /// <summary>In a cluster that was formed, a silent server may have keys that are in its memory alone.</summary>
     static bool HangsInNewCluster(ClusterView view, ShardRoll shard, PodObservation pod) =>

@@ -31,11 +31,6 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     /// <summary>Whether its server's port refuses connections.</summary>
     public bool IsRefused { get; init; }
 
-    /// <summary>
-    /// Whether its server accepts connections and ends them at once, as when a certificate does not fit.
-    /// </summary>
-    public bool FailsHandshake { get; init; }
-
     // ---- the pod
 
     public string Name => Pod.Metadata.Name ?? "";

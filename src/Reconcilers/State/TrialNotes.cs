@@ -57,12 +57,14 @@ public sealed record TrialNotes(IReadOnlyList<Trial> Trials)
 /// <param name="PassedOn">The server versions on which the value has proved itself.</param>
 /// <param name="Run">The server that tries the value now; null if none does.</param>
 /// <param name="Failure">Why no other server gets the value; null if nothing speaks against it.</param>
+/// <param name="UntakenSince">Since when servers have been given the value without taking it.</param>
 public sealed record Trial(
     string Field,
     string Fingerprint,
     IReadOnlyList<string> PassedOn,
     TrialRun? Run = null,
-    TrialFailure? Failure = null);
+    TrialFailure? Failure = null,
+    DateTimeOffset? UntakenSince = null);
 
 /// <summary>The server that tries a value, as it was before it got the value.</summary>
 /// <param name="Pod">The name of its pod.</param>

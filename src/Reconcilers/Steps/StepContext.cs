@@ -94,7 +94,18 @@ public sealed class StepContext(
         ServerReference server,
         CancellationToken cancellationToken) => OpenAsync(server, _credentials, cancellationToken);
 
-    /// <summary>The same, but logs in as clients do that have no password.</summary>
+    /// <summary>
+    /// The same, with each of the cluster's certificates in turn, as a pass does without an open connection. The server
+    /// may have stopped trusting the certificate with which it was last reached.
+    /// </summary>
+    public Task<(IRedisSession? Session, string Reason)> OpenAnewAsync(
+        ServerReference server,
+        CancellationToken cancellationToken) => observation.Doors.AskAsync(
+            server.Endpoint.Host,
+            server.Pod,
+            endpoint => OpenAsync(server with { Endpoint = endpoint }, cancellationToken));
+
+    /// <summary>Opens a separate connection, and logs in as clients do that have no password.</summary>
     public Task<(IRedisSession? Session, string Reason)> OpenAsClientAsync(
         ServerReference server,
         CancellationToken cancellationToken) => OpenAsync(server, login: null, cancellationToken);

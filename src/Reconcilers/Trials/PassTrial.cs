@@ -30,7 +30,7 @@ public sealed record PassTrial(ServerReference Server, string Process, NoteTrial
     {
         try
         {
-            await using var session = (await context.OpenAsync(Server, cancellationToken)).Session;
+            await using var session = (await context.OpenAnewAsync(Server, cancellationToken)).Session;
             return session is not null
                 && await session.ExecuteAsync([WhoAreYou], StepContext.AnswerTimeout, cancellationToken) is [var reply]
                 && WhoAreYou.Read(reply).RunId == Process;

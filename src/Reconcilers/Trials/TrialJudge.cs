@@ -113,16 +113,28 @@ sealed class TrialJudge(ClusterView view, NewValue value)
     string Logs => $"kubectl logs {Run.Pod} -n {view.Observation.Key.Namespace} -c {ClusterNames.RedisContainer}";
 
     /// <summary>The operator died before it gave the value, or the server could not take the value yet.</summary>
-    RuleResult GiveAgain(Member member) => value.IsDue && Age.Duration() <= LongestGiving && IsAsSafe(member)
-        ? With(GiveValue.Of(view, Notes(_trial with { Run = Run with { IsUnanswered = false } }), value, member))
-        : Interrupt($"{Run.Pod} has not taken the value");
+    RuleResult GiveAgain(Member member)
+    {
+        if (!value.IsDue || !IsAsSafe(member))
+        {
+            return Interrupt($"{Run.Pod} has not taken the value");
+        }
+
+        if (Age.Duration() > LongestGiving)
+        {
+            var untaken = _trial with { Run = null, UntakenSince = _trial.UntakenSince ?? Run.Since };
+            return With(NoteTrials.Of(view, Notes(untaken), $"note that {Run.Pod} has not taken {value.Field}"));
+        }
+
+        return With(GiveValue.Of(view, Notes(_trial with { Run = Run with { IsUnanswered = false } }), value, member));
+    }
 
     /// <summary>A replica may have become a master since it was chosen, or the last copy of its shard.</summary>
     bool IsAsSafe(Member member) => FirstServer.IsSpare(view, member) || FirstServer.For(view, value) == member;
 
     RuleResult Pass(Member member)
     {
-        var passed = _trial with { Run = null, PassedOn = [.. _trial.PassedOn, NewValue.VersionOf(member)] };
+        var passed = new Trial(_trial.Field, _trial.Fingerprint, [.. _trial.PassedOn, NewValue.VersionOf(member)]);
         var lapsed = _trial with { Run = Run with { WatchedFrom = null, Lapses = Run.Lapses + 1 } };
         return With(new PassTrial(
             member.Reference,

@@ -14,6 +14,9 @@ namespace Slotwise.Reconcilers.Trials;
 /// </remarks>
 public static class TryNewValues
 {
+    /// <summary>Kubelets mostly bring the files of a certificate within two minutes.</summary>
+    static readonly TimeSpan TakenWithin = TimeSpan.FromMinutes(5);
+
     /// <param name="view">The cluster.</param>
     /// <param name="findValues">The new values of all kinds, in the order in which they are tried.</param>
     public static RuleResult Plan(ClusterView view, Func<ClusterView, IEnumerable<NewValue>> findValues)
@@ -28,8 +31,19 @@ public static class TryNewValues
         var result = values.Find(value => value.FindTrial(view)?.Run is not null) is { } running
             ? new TrialJudge(view, running).Judge()
             : BeginNext(view, values);
-        return result with { Refusals = [.. values.Select(value => value.Refuse(view)).OfType<Refusal>()] };
+        var refusals = values.Select(value => value.Refuse(view) ?? ReportUntaken(view, value));
+        return result with { Refusals = [.. refusals.OfType<Refusal>()] };
     }
+
+    /// <summary>A server says the same of a file that it lacks and of one that it cannot use, so tries go on.</summary>
+    static Refusal? ReportUntaken(ClusterView view, NewValue value) =>
+        view.Observation.At - value.FindTrial(view)?.UntakenSince > TakenWithin
+            ? new Refusal(
+                "ChangeNotTaken",
+                $"{value.Field}: no server has taken this value within {TakenWithin.TotalMinutes} minutes. "
+                + "Servers keep the former value, and the operator keeps trying. The log of the server that tries it "
+                + "says why: correct the value, or take it back")
+            : null;
 
     /// <summary>The wait for a running trial. It holds back handovers, which could promote its server.</summary>
     internal static Wait WaitFor(ClusterView view, NewValue value, TrialRun run)
@@ -74,7 +88,8 @@ public static class TryNewValues
         {
             HostReadySince = view.Observation.Host(pod.Host)?.ReadySince,
         };
-        var trial = new Trial(value.Field, value.Fingerprint, value.FindTrial(view)?.PassedOn ?? [], run);
+        var earlier = value.FindTrial(view) ?? new Trial(value.Field, value.Fingerprint, PassedOn: []);
+        var trial = earlier with { Run = run, Failure = null };
         var step = GiveValue.Of(view, notes.With(trial), value, first);
         return new RuleResult([step], [WaitFor(view, value, run)], []);
     }

@@ -14,7 +14,10 @@ public sealed record RedisTls(string Authorities)
     /// <summary>What the server is shown, for those that ask for it; null for nothing.</summary>
     public ClientCertificate? Certificate { get; init; }
 
-    /// <summary>Certificates that are trusted also when they have expired, so that a server can be given the next one.</summary>
+    /// <summary>
+    /// Certificates that are trusted also when they have expired, or have the names of another namespace as after a
+    /// restore. So a server can be given the next certificate.
+    /// </summary>
     public string Pinned { get; init; } = "";
 
     /// <summary>Without any text, as one of them is a private key.</summary>
@@ -34,8 +37,8 @@ public sealed record RedisTls(string Authorities)
 
     bool IsTrusted(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) =>
         TrustedRoots.Accepts(shown, chain, errors)
-        || (errors == SslPolicyErrors.RemoteCertificateChainErrors
-            && TrustedRoots.Load(Pinned).Any(known => known.RawData.SequenceEqual(shown!.GetRawCertData())));
+        || (shown is not null
+            && TrustedRoots.Load(Pinned).Any(known => known.RawData.SequenceEqual(shown.GetRawCertData())));
 }
 
 /// <summary>A certificate with its chain, and its key.</summary>

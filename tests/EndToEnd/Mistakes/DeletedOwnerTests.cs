@@ -96,6 +96,30 @@ public sealed class DeletedOwnerTests(KubernetesFixture kubernetes) : EndToEndTe
 
         await ns.KubectlAsync("delete", kinds, "-l", cluster.Selector, $"--cascade={cascade}", "--wait=false");
 
+        await AssertKeysOutliveAsync(ns, cluster, before);
+    }
+
+    [Fact]
+    public async Task The_keys_outlive_the_deletion_of_all_pods_while_the_replica_hangs()
+    {
+        // The replica's process takes a processor until its grace period is over.
+        var (ns, cluster, _) = await CreateAsync(grace: 60);
+        var before = await UidsAsync(cluster);
+        foreach (var address in await cluster.AddressesAsync())
+        {
+            if ((await cluster.AskAsync(address, "ROLE")).StartsWith("slave", StringComparison.Ordinal))
+            {
+                await cluster.CliAsync(["-h", address, "EVAL_RO", "while true do end", "0"], seconds: 1);
+            }
+        }
+
+        await ns.KubectlAsync("delete", "pods", "-l", cluster.Selector, "--wait=false");
+
+        await AssertKeysOutliveAsync(ns, cluster, before);
+    }
+
+    async Task AssertKeysOutliveAsync(TestNamespace ns, TestCluster cluster, string[] before)
+    {
         await EventuallyAsync("both pods are new", async () =>
             await UidsAsync(cluster) is var now && now.Except(before).Count() == 2 ? null : string.Join(' ', now));
         await ns.KubectlAsync("wait", "pods", "-l", cluster.Selector, "--for=condition=Ready", "--timeout=120s");
@@ -103,12 +127,13 @@ public sealed class DeletedOwnerTests(KubernetesFixture kubernetes) : EndToEndTe
         Assert.Equal(Keys, await cluster.CountKeysAsync());
     }
 
-    async Task<(TestNamespace, TestCluster, RunningProgram)> CreateAsync(string storage = "", bool isSecured = false)
+    async Task<(TestNamespace, TestCluster, RunningProgram)> CreateAsync(
+        string storage = "", bool isSecured = false, int grace = 900)
     {
         var ns = await CreateNamespaceAsync("deleted", hasOperator: false);
         var running = await ns.StartOperatorAsync();
         var cluster = ns.Cluster("doomed") with { IsSecured = isSecured };
-        await cluster.ApplyAsync(1, 1, "terminationGracePeriodSeconds: 900", storage);
+        await cluster.ApplyAsync(1, 1, $"terminationGracePeriodSeconds: {grace}", storage);
         await cluster.WaitUntilReadyAsync();
         await cluster.WriteKeysAsync(Keys);
         return (ns, cluster, running);

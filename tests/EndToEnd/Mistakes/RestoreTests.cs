@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using Slotwise.EndToEnd.Access;
 using Slotwise.EndToEnd.Clusters;
+using Slotwise.Testing;
 
 namespace Slotwise.EndToEnd.Mistakes;
 
@@ -70,6 +72,34 @@ public sealed class RestoreTests(KubernetesFixture kubernetes) : EndToEndTest(ku
         Assert.Equal(await PasswordsAsync(ns), await PasswordsAsync(other));
         Assert.Equal(Keys, await cluster.CountKeysAsync());
         Assert.Equal(processes, await cluster.ProcessesAsync());
+    }
+
+    [Fact]
+    public async Task A_copy_that_starts_with_the_certificate_of_the_original_takes_its_own()
+    {
+        using var authority = new TestAuthority(DateTimeOffset.UtcNow);
+        var ns = await CreateNamespaceAsync("signed", hasOperator: false);
+        await ns.StartOperatorAsync();
+        var cluster = ns.Cluster("saved") with { IsSecured = false };
+        await cluster.SetCertificateAsync(authority.Issue(cluster.Names), authority.Root);
+        await cluster.ApplyAsync(1, 1, $"tls: {{secretName: {cluster.TlsSecret}}}");
+        await cluster.WaitUntilReadyAsync();
+
+        var other = await CreateNamespaceAsync("resigned", hasOperator: false);
+        await other.StartOperatorAsync();
+        var copy = other.Cluster(cluster.Name) with { IsSecured = false };
+        await copy.SetCertificateAsync(authority.Issue(cluster.Names), authority.Root);
+        await RestoreAsync(other, await SaveAsync(ns, "secrets,configmaps,services,statefulsets", "redisclusters"));
+        await copy.WaitForConditionAsync("Stalled", "BadCertificate", other.Name);
+        await EventuallyAsync("the copy's servers run", async () =>
+            await other.KubectlAsync("get", "pods", "-o", "jsonpath={..containerStatuses[0].started}") is var started
+            && started == "true true" ? null : started);
+
+        var own = authority.Issue(copy.Names);
+        await copy.SetCertificateAsync(own, authority.Root);
+
+        await copy.WaitUntilShownAsync(own.Certificate);
+        await copy.WaitUntilReadyAsync();
     }
 
     async Task<(TestNamespace Namespace, TestCluster Cluster)> CreateAsync(string name, string[] spec)

@@ -29,13 +29,48 @@ public sealed class TlsProbeTests
         Assert.Equal(1, (await pod.RunAsync(ConfigMaps.ProbeScript, "liveness")).Code);
     }
 
+    [Theory]
+    [InlineData("dash", "redis", "7.0")]
+    [InlineData("busybox", "redis", "7.0")]
+    [InlineData("dash", "valkey", "9")]
+    public async Task A_master_hands_over_while_two_roots_of_one_name_change_over(
+        string shell, string product, string version)
+    {
+        await using var cluster = await ScriptedCluster.FormAsync(shell, product, version, shards: 1, replicas: 1);
+        var (master, replica) = (cluster[0, 0], cluster[0, 1]);
+        const string Script = "ids=$no_ids subject=vault; for n in old new; do key $n RSA; leaf $n $n; done";
+        using var made = new OpenSslFiles([cluster.HostOf(master.Name)], Script);
+        var (old, next) = (SelfSigned(made, "old"), SelfSigned(made, "new"));
+        var (before, after) = (SettingsFor(old), SettingsFor(next));
+        var files = TlsFiles.Of(null).With(old).With(next).Keep([old.Id], after, shown: old.Id);
+        cluster.Write("credentials", files.ByName.Select(file => (file.Key, file.Value)));
+
+        // The master's pod has not heard yet that the replica shows the new certificate.
+        foreach (var (pod, shown) in new[] { (master, before), (replica, after) })
+        {
+            var config = new TlsConfig(before, DateTimeOffset.UtcNow).ToString();
+            cluster.Write($"{pod.Name}/config", [(TlsConfig.Key, config)]);
+            await pod.AskAsync(ServerCommands.ConfigSet(shown.Directives));
+        }
+
+        Assert.Equal((0, ""), await replica.RunAsync(ConfigMaps.ProbeScript, "readiness"));
+        Assert.Equal((0, $"handover: {replica.Address} has the slots\n"), await master.HandOverAsync());
+        Assert.True((await replica.MyselfAsync()).IsMaster);
+    }
+
+    static ServerCertificate SelfSigned(OpenSslFiles files, string name) =>
+        new(files[$"{name}.crt"], files[$"{name}.key"], files[$"{name}.crt"], default, default);
+
+    static TlsSettings SettingsFor(ServerCertificate certificate) =>
+        new(certificate.Id, certificate.Id, ClientCertificates.Required);
+
     /// <summary>Gives the pod the files of a certificate of a new root, as a kubelet does.</summary>
     static TlsSettings Bring(ScriptedCluster cluster, ScriptedPod pod)
     {
         using var authority = new TestAuthority(DateTimeOffset.UtcNow);
         var (text, key) = authority.Issue([cluster.HostOf(pod.Name)]);
         var certificate = new ServerCertificate(text, key, authority.Root, default, default);
-        var settings = new TlsSettings(certificate.Id, certificate.Id, ClientCertificates.Required);
+        var settings = SettingsFor(certificate);
         cluster.Write("credentials", TlsFiles.Of(null).With(certificate).Keep([], settings).ByName.Select(file => (file.Key, file.Value)));
         cluster.Write($"{pod.Name}/config", [(TlsConfig.Key, new TlsConfig(settings, DateTimeOffset.UtcNow).ToString())]);
         return settings;

@@ -94,6 +94,24 @@ public sealed class AuthenticationTests
         Assert.Equal(["HELLO 3 AUTH bob secret", "PING"], server.Received);
     }
 
+    [Fact]
+    public async Task A_pinned_certificate_is_trusted_under_another_name_and_no_other_is()
+    {
+        using var certificate = CreateCertificate();
+        using var another = CreateCertificate();
+        var options = new SslServerAuthenticationOptions { ServerCertificate = certificate };
+        await using var server = FakeServer.Start(_ => RespValue.Pong, options);
+        var moved = new RedisTls(certificate.ExportCertificatePem()) { ServerName = "other.example" };
+
+        await using var connection = await ConnectAsync(certificate);
+
+        Assert.Equal("PONG", await connection.ExecuteAsync(ServerCommands.Ping, Stop));
+        await Assert.ThrowsAsync<RedisConnectionException>(() => ConnectAsync(another));
+
+        Task<RedisConnection> ConnectAsync(X509Certificate2 pinned) => RedisConnection.ConnectAsync(
+            server.Endpoint with { Tls = moved with { Pinned = pinned.ExportCertificatePem() } }, Bob, Patient, Stop);
+    }
+
     static X509Certificate2 CreateCertificate()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

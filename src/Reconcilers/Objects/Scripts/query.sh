@@ -35,7 +35,26 @@ read_password() {
 # alone may take more than 1 s on a busy host or at the pod's processor limit.
 # usage: query HOST PORT [SECONDS]
 query() {
-    talk "${3:-3}" -h "$1" -p "$2" 2>&1 || true
+    fitting=
+    [ -z "$secure" ] || [ ! -s "$namesakes" ] || find_fitting_files "$1" "$2"
+    talk "${3:-3}" -h "$1" -p "$2" $fitting 2>&1 || true
+}
+
+# This file lists the certificates while two have roots of the same name. OpenSSL then trusts only one of these roots at
+# a time, and servers change over before the kubelet tells this pod.
+namesakes=/etc/slotwise/credentials/tls-namesakes
+
+# Sets $fitting to the client's arguments for the certificate that a server shows.
+# usage: find_fitting_files HOST PORT
+find_fitting_files() {
+    while read -r shown; do
+        shown=/etc/slotwise/credentials/tls-$shown
+        fitting="--cacert $shown.ca --cert $shown.crt --key $shown.key"
+        case $(echo PING | talk 3 -h "$1" -p "$2" $fitting 2>&1) in
+            *SSL* | *'I/O error'* | *Error:*) fitting= ;;
+            *) break ;;
+        esac
+    done < "$namesakes"
 }
 
 # Runs the client for at most this many seconds. It does not use timeout: the one of busybox leaves a process behind

@@ -61,6 +61,16 @@ public sealed class DeletionTests
         });
     });
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void The_keys_outlive_the_deletion_of_all_pods_while_the_replica_hangs(int shards) => Run(shards, () =>
+        AssertKeySurvivesAsync(() =>
+        {
+            _run.Server(_run.MasterOf(0) == "orders-0-0" ? "orders-0-1" : "orders-0-0").IsPaused = true;
+            return DeletePodsAsync();
+        }));
+
     [Fact]
     public void A_cluster_that_is_deleted_without_its_objects_dismisses_no_server() => Run(shards: 1, async () =>
     {

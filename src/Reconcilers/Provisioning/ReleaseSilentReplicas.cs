@@ -1,0 +1,60 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Provisioning;
+
+/// <summary>
+/// Makes way for the next replica when all pods of a shard without volumes are deleted, and a replica hangs or its host
+/// is lost. That replica keeps the name of its pod for the whole grace period. The master has no more time than that
+/// to wait for a copy, and would end with the only one.
+/// </summary>
+public static class ReleaseSilentReplicas
+{
+    /// <summary>A replica that works confirms its offset every second, and a deleted one ends within seconds.</summary>
+    static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
+
+    public static RuleResult Plan(ClusterView view) => view.Spec.Storage is not null || !view.MastersAgree
+        ? RuleResult.Nothing
+        : RuleResult.Of(
+        [
+            .. from pod in view.Observation.Pods
+               where pod is { IsTerminating: true, Server: null } && pod.Shard < view.Spec.Shards
+               let master = view.MasterOf(pod.Shard)
+               where master is not null && HasLastCopy(view, master) && IsSilent(view, pod, master)
+               select new ReleasePod(ObjectReference.Of(pod.Pod), master.Pod.Name),
+        ]);
+
+    static bool HasLastCopy(ClusterView view, Member master) =>
+        master is { Server.HoldsKeys: true, Server.Slots.IsEmpty: false }
+        && view.Observation.Pods.Where(pod => pod.Shard == master.Shard).All(pod => pod.IsTerminating);
+
+    /// <summary>The master is the second witness: the operator alone may be cut off from the replica.</summary>
+    static bool IsSilent(ClusterView view, PodObservation pod, Member master)
+    {
+        var metadata = pod.Pod.Metadata;
+        var deletedAt = metadata.DeletionTimestamp - TimeSpan.FromSeconds(metadata.DeletionGracePeriodSeconds ?? 0);
+        return metadata.DeletionGracePeriodSeconds > 0
+            && view.Observation.At - deletedAt > Silence
+            && master.Server.Info.Replicas.All(link =>
+                link.Ip != pod.Address || link.LagSeconds > Silence.TotalSeconds);
+    }
+}
+
+/// <summary>Removes the object of a pod that is being deleted, so that its StatefulSet makes the next pod.</summary>
+/// <param name="Pod">The pod of the replica.</param>
+/// <param name="Master">The name of the pod that waits for the next replica.</param>
+public sealed record ReleasePod(ObjectReference Pod, string Master) : IStep
+{
+    public string Description => $"make way for the successor of {Pod}, which is deleted and does not end";
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var options = new DeleteOptions { PreconditionUid = Pod.Uid, GracePeriodSeconds = 0 };
+        await context.Kubernetes.DeleteAsync<V1Pod>(Pod.Namespace, Pod.Name, options, cancellationToken);
+        return StepOutcome.Done(
+            "Deleted",
+            $"removed the deleted pod {Pod}, whose server is silent: {Master} has the last copy of the shard's keys, "
+            + "and needs a new replica before its grace period ends");
+    }
+}
