@@ -10,9 +10,10 @@ public static class BusProtection
     public const string Directive = "cluster-bus-port-protected-mode";
     public const string Off = "no";
 
-    /// <summary>Whether the last words of a server say that it does not start without TLS.</summary>
+    /// <summary>Whether a server does not run, and its last words say that it does not start without TLS.</summary>
     public static bool HasRefused(V1ContainerStatus? container) =>
-        (container?.State?.Terminated ?? container?.LastState?.Terminated)?.Message is { } words
+        container?.State?.Running is null
+        && (container?.State?.Terminated ?? container?.LastState?.Terminated)?.Message is { } words
         && words.Contains($"{Directive} is enabled", StringComparison.Ordinal);
 
     /// <summary>

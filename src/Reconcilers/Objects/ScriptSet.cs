@@ -25,7 +25,8 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
         CultureInfo.InvariantCulture, $"{set.Number}={set.Scripts.Hash}{(set.IsUntried ? $",{Untried}" : "")}")));
 
     /// <summary>
-    /// The sets of a ConfigMap, by number. Earlier releases wrote no note: their scripts count as they are.
+    /// The sets of a ConfigMap, by number. Earlier releases wrote no note: their scripts count as they are, and only
+    /// get the guard against copies.
     /// </summary>
     /// <param name="map">The ConfigMap.</param>
     /// <param name="own">The operator's scripts. They replace a set that was edited by hand.</param>
@@ -41,7 +42,8 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
                let words = noted.Find(words => ParseNumber(words[0]) == number)
                let found = Read(data, number, own)
                let isEdited = words is not null && words[1] != found.Hash
-               select new ScriptSet(number, isEdited ? own : found, IsUntried: words is [_, _, Untried])
+               let scripts = isEdited || found == own ? own : found.WithCopyGuard()
+               select new ScriptSet(number, scripts, IsUntried: words is [_, _, Untried])
         ];
     }
 

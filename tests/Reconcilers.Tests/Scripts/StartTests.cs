@@ -97,6 +97,38 @@ public sealed class StartTests
         Assert.Contains("Dual channel replication: ", cluster[0, 1].ReadLog(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("dash", false)]
+    [InlineData("busybox", false)]
+    [InlineData("dash", true)]
+    [InlineData("busybox", true)]
+    public async Task A_pod_starts_at_home_and_not_as_a_copy_in_another_namespace(string shell, bool isOfEarlierRelease)
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(shell, "redis", "7.0", shards: 1, replicas: 0);
+        var pod = cluster[0, 0];
+        var map = ConfigMaps.Build(cluster.Resource);
+        if (isOfEarlierRelease)
+        {
+            var paragraphs = map.Data![ConfigMaps.StartScript].Split("\n\n");
+            var unguarded = string.Join("\n\n", paragraphs.Where(text => !text.Contains("/etc/hosts")));
+            var data = new Dictionary<string, string>(map.Data) { [ConfigMaps.StartScript] = unguarded };
+            map = new V1ConfigMap { Metadata = new V1ObjectMeta(), Data = data };
+        }
+
+        var stored = ScriptSet.ReadAll(map, ConfigMaps.Scripts).Single();
+        cluster.Write($"{pod.Name}/config", stored.Entries.Select(file => (file.Key, file.Value)));
+        await pod.KillAsync();
+        await pod.StartAsync();
+        await pod.RunsAsync("redis-server");
+
+        await pod.KillAsync();
+        cluster.Write("etc", [("hosts", $"{pod.Address}\t{pod.Name}.orders-nodes.staging.svc.cluster.local\n")]);
+        await pod.StartAsync();
+
+        await pod.EndedAsync();
+        Assert.Contains($"is a copy of {cluster.HostOf(pod.Name)}", pod.ReadLog(), StringComparison.Ordinal);
+    }
+
     /// <summary>A volume that was restored from a snapshot, or cloned: the original lives, and its servers have the same node ids.</summary>
     [Theory]
     [InlineData("dash", "redis", "7.0")]

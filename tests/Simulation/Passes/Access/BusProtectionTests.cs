@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
@@ -107,6 +108,28 @@ public sealed class BusProtectionTests
         world.Settle(within: 300);
 
         world.AssertWhole(1, 1);
+    }
+
+    [Fact]
+    public void A_cluster_that_its_user_mended_with_the_directive_is_not_restarted()
+    {
+        var world = new ClusterCase { Scripts = EarlierScripts };
+        world.Create(ClusterCase.NewCluster(1, 1, spec => spec with { Image = Protected }));
+        world.Run(5);
+        var map = ClusterNames.ConfigMap(ClusterCase.Key.Name);
+        var file = new JsonObject { [ConfigMaps.RedisConfKey] = $"{BusProtection.Directive} no\n{SharedFile(world)}" };
+        world.Patch<V1ConfigMap>(map, new JsonObject { ["data"] = file }.ToJsonString());
+        world.Change(spec => With(spec, tls: null, "no"));
+        world.WaitUntil(() => world.Servers.Count == 2, within: 300);
+        world.Wait(10);
+        world.Settle();
+        var servers = world.Servers;
+        Assert.All(world.Caches.Pods.List(), pod => Assert.NotNull(pod.Status!.ContainerStatuses![0].LastState));
+
+        world.Scripts = ConfigMaps.Scripts;
+        world.Run(120);
+
+        Assert.Equal(servers, world.Servers);
     }
 
     [Fact]
