@@ -10,7 +10,7 @@ static class MemoryUseCheck
     public const string LeaveMoreRoom =
         "raise spec.resources.limits.memory, or lower spec.maxMemoryPercent to leave more room for buffers and forks";
 
-    const string MakeRoom = "raise spec.resources.limits.memory, add shards, or delete keys";
+    const string MakeRoom = "raise spec.resources.limits.memory, or add shards";
     const int NearlyFullPercent = 80;
     const int NearLimitPercent = 90;
 

@@ -16,7 +16,7 @@ static class VolumeCheck
             yield break;
         }
 
-        var grow = $"raise spec.storage.size, which is {storage.Size}, or delete keys";
+        var grow = $"raise spec.storage.size, which is {storage.Size}";
         if (At(VolumeLevel.Full) is [_, ..] full)
         {
             var problem = $"the volume of {Names(full)} is 95 % full or takes no writes: the server may crash";

@@ -93,7 +93,7 @@ public static class MemoryCheck
             "InsufficientMemory",
             $"{server} has room for {ByteText.Of(RoomOf(view, server))} ({usage}), "
             + $"but the slots that come from {(sources.Count == 1 ? "shard" : "shards")} {string.Join(", ", sources)} "
-            + $"need about {ByteText.Of(shortage.Need)}: {remedy}delete keys, "
+            + $"need about {ByteText.Of(shortage.Need)}: {remedy}raise spec.resources.limits.memory, "
             + $"or accept that keys are evicted or writes refused with {command}");
     }
 

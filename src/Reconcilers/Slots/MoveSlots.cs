@@ -220,11 +220,11 @@ public sealed record MoveSlots(
         {
             SlotMoveObstacleKind.LargeKey => StepOutcome.Refused(
                 $"{first.Message}, more than the {SlotMove.LongestStall.TotalSeconds:0} s that are allowed: "
-                + "split the key or delete it (redis-cli --memkeys finds it)",
+                + "split the key (redis-cli --memkeys finds it)",
                 "KeyTooLarge"),
             SlotMoveObstacleKind.KeyConflict => StepOutcome.Refused(first.Message, "KeyConflict"),
             SlotMoveObstacleKind.NoMemory => StepOutcome.Refused(
-                $"{first.Message}: raise the memory limit, or delete keys",
+                $"{first.Message}: raise the memory limit",
                 "InsufficientMemory"),
             SlotMoveObstacleKind.NotReady => StepOutcome.Skipped(first.Message),
             _ => StepOutcome.Failed($"could not {Description}: {first.Message}"),

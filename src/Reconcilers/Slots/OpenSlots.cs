@@ -217,7 +217,7 @@ public static class OpenSlots
     static Refusal Refuse(string holders, SlotSet slots) => new(
         "SlotConflict",
         $"slots {slots} are open, and {holders} all hold keys of them: compare the keys "
-        + "(CLUSTER GETKEYSINSLOT SLOT 100 on each) and delete the wrong copies; pods and volumes can stay")
+        + "(CLUSTER GETKEYSINSLOT SLOT 100 on each) and decide whose count: see SlotConflict in docs/conditions.md")
     {
         HidesKeys = true,
     };

@@ -282,7 +282,7 @@ public static class Conditions
                 VolumeNearlyFull,
                 true,
                 full.Count > 0 ? "Full" : "NearlyFull",
-                $"raise spec.storage.size, which is {storage.Size}, or delete keys: {Join(volumes)}");
+                $"raise spec.storage.size, which is {storage.Size}: {Join(volumes)}");
             yield break;
         }
 
