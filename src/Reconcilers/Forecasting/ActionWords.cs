@@ -74,7 +74,8 @@ sealed class ActionWords(ClusterView view)
             [new(step, ActionKind.ReplacePod, $"replace pod {replace.Name}", replace.Reason) { Pods = [replace.Name] }],
         Handover handover => [HandOver(handover)],
         MoveSlots move => [Move(move)],
-        GiveValue or PassTrial or NoteTrials => [],
+        GiveValue trial => Of(trial.Give),
+        PassTrial or NoteTrials => [],
         ChangeStatefulSet or ChangeDirectiveNotes or ChangeClaim or ForgetSavedSet => [],
         AskAboutMissingPod or MarkServingPod => [],
         AnnotatePod { Name: ClusterMetadata.FilesAnnotation or ClusterMetadata.FailedWithAnnotation } => [],
@@ -151,15 +152,13 @@ sealed class ActionWords(ClusterView view)
     IEnumerable<ForecastAction> Configure(ConfigureServers step) =>
         from change in step.Changes
         where !DirectiveOutlook.IsStartOnly(change.Name, ServerVersion.Of(TrialOf(step).Server.Info))
-        let servers = change.Servers.Count == 1 ? change.Servers[0].Pod : $"{change.Servers.Count} running servers"
+        let lacking = ConfigState.Of(view).Lacking(change.Name, change.Value)
+        let servers = lacking is [var only] ? only.Pod.Name : $"{lacking.Count} running servers"
+        let topic = $"set {change.Name} {ConfigSyntax.Write(change.Name, change.Value)}"
         let reason = view.Spec.Config.Keys.Contains(change.Name, StringComparer.OrdinalIgnoreCase) ? "spec.config"
             : ConfigState.Of(view).Wanted.ContainsKey(change.Name) ? "the operator's value for this spec"
             : "the server's default applies again"
-        select new ForecastAction(
-            step,
-            ActionKind.Configure,
-            $"set {change.Name} {ConfigSyntax.Write(change.Name, change.Value)} on {servers}",
-            reason);
+        select new ForecastAction(step, ActionKind.Configure, $"{topic} on {servers}", reason) { Topic = topic };
 
     /// <summary>The server that is asked first, and speaks for all.</summary>
     public Member TrialOf(ConfigureServers step) =>

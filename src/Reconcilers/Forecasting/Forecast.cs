@@ -51,6 +51,9 @@ public sealed record ForecastAction(IStep Step, ActionKind Kind, string Text, st
     public IReadOnlyList<string> Pods { get; init; } = [];
 
     public ForecastMove? Move { get; init; }
+
+    /// <summary>The same for all rounds of one change, such as the trial of a directive and its spreading.</summary>
+    public string Topic { get => field ?? Text; init; }
 }
 
 public enum ActionKind

@@ -142,7 +142,7 @@ public sealed class Rehearsal
     List<ForecastAction> Say(ClusterView view, IEnumerable<IStep> steps)
     {
         var actions = steps.SelectMany(new ActionWords(view).Of)
-            .Where(action => action.Pods.Count > 0 || action.Move is not null || _said.Add(action.Text))
+            .Where(action => action.Pods.Count > 0 || action.Move is not null || _said.Add(action.Topic))
             .ToList();
         foreach (var action in actions)
         {

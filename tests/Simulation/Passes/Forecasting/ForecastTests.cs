@@ -87,6 +87,20 @@ public sealed class ForecastTests
     }
 
     [Theory]
+    [InlineData(0, "orders-0-0")]
+    [InlineData(2, "3 running servers")]
+    public void A_directive_is_named_once_with_all_its_servers(int replicas, string servers)
+    {
+        var world = Settled(spec => OneShard(spec) with { ReplicasPerShard = replicas });
+
+        var forecast = Foresee(world, spec => Set(spec, "maxmemory-policy", "allkeys-lru"));
+
+        Assert.Equal(
+            [$"set maxmemory-policy allkeys-lru on {servers}"],
+            forecast.Actions.Where(action => action.Kind == ActionKind.Configure).Select(action => action.Text));
+    }
+
+    [Theory]
     [MemberData(nameof(RefusedNames))]
     public void The_operator_refuses_what_was_forecast_as_refused(string name)
     {
