@@ -77,8 +77,10 @@ public sealed class TestNamespace : IAsyncDisposable
         await _kubernetes.HelmAsync("uninstall", Release, "--namespace", Name, "--ignore-not-found");
         await _kubernetes.KubectlAsync("delete", "namespace", Name, "--wait=false", "--ignore-not-found");
 
-        // masters look for a replica before they end, for as long as they may, and the next test needs the processors
-        await KubectlAsync("delete", "pods", "--all", "--grace-period=1", "--wait=false");
+        // Masters wait for a replica as long as they may, and the next test needs the processors.
+        // The deletion only saves time, and may fail when the proxy of an API fault stops at this moment.
+        await _kubernetes.TryKubectlAsync(
+            "", "delete", "pods", "--namespace", Name, "--all", "--grace-period=1", "--wait=false");
     }
 
     /// <summary>Of an image that nobody built here, as <c>build/on-cluster.sh</c> has it.</summary>
