@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs the test projects:   build/test.sh [PROJECT...]   such as Redis.Tests or Reconcilers.Tests.Scripts; none means all but those that have a command of their own
+# Runs the test projects:   build/test.sh [PROJECT...]   such as Redis.Tests, Reconcilers.Tests.Scripts or Simulation.Differential; none means all but those that have a command of their own
 # (make scenarios, make smoke) and what takes longer (EndToEnd.Rest: make end-to-end). The last line says "N passed, N failed"; a project that fails as a whole counts as one failed.
 set -uo pipefail
 cd "$(dirname "$0")/.."
