@@ -38,9 +38,13 @@ static class KubeconfigTokens
             {
                 return new FileStream(path, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 1, FileOptions.DeleteOnClose);
             }
-            catch (IOException) when (attempt < 20 && File.Exists(path))
+            catch (IOException) when (attempt < 20)
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(50), time);
+                // kubectl may have released the lock since the attempt failed.
+                if (File.Exists(path))
+                {
+                    await Task.Delay(TimeSpan.FromMilliseconds(50), time);
+                }
             }
         }
     }
