@@ -34,8 +34,9 @@ public static partial class RedisClusterRules
             Id = "directive-name",
             Path = "spec.config",
             Cel = null,
-            Message = "config takes directives in lower case, such as maxmemory-policy: write the name so",
-            Check = cluster => Keys(cluster, key => !FieldRanges.Matches(key, "^[a-z][a-z0-9._-]*$")),
+            Message = "config takes directives in lower case and of up to 100 characters, such as maxmemory-policy: "
+                + "write the name so",
+            Check = cluster => Keys(cluster, key => !FieldRanges.Matches(key, "^[a-z][a-z0-9._-]{0,99}$")),
         },
         new()
         {
@@ -81,5 +82,6 @@ public static partial class RedisClusterRules
 
     // a value is not repeated, since what is refused may be a password
     static IEnumerable<Violation> Keys(RedisCluster cluster, Func<string, bool> isRefused) =>
-        cluster.Spec.Config.Keys.Where(isRefused).Order(StringComparer.Ordinal).Select(key => new Violation($"spec.config.{key}", "set"));
+        cluster.Spec.Config.Keys.Where(isRefused).Order(StringComparer.Ordinal)
+            .Select(key => new Violation($"spec.config.{(key.Length > 100 ? $"{key[..100]}..." : key)}", "set"));
 }

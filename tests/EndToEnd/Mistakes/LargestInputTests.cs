@@ -43,12 +43,21 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
         await small.WaitUntilShapedAsync(1, 1, Patience);
         await large.WaitUntilReadyAsync();
         await large.WaitForConditionAsync("Reconciling", "Settled");
-        Measure("the largest Secrets, users, config and podTemplate");
+        Measure("the largest Secrets, users and podTemplate");
 
         var renewed = await RenewAsync(ns, large, roots);
         await large.WaitUntilShownAsync(renewed);
         await large.WaitForConditionAsync("Reconciling", "Settled");
         Measure("a new root");
+
+        // No server knows that many directives with long values, so the largest config is one that servers refuse.
+        await ApplyAsync(ns, large, shards: 1, Variables(count: 6000, length: 80), Directives(nameLength: 100));
+        await large.WaitForConditionAsync("Stalled", "BadConfig");
+        Measure("the most directives, with the longest values");
+
+        await ApplyAsync(ns, large, shards: 1, Variables(count: 1, length: 80), Directives(nameLength: 4000));
+        await large.WaitForConditionAsync("Stalled", "InvalidSpec", "spec.config");
+        Measure("directives whose names fill the resource");
 
         program.Kill();
         program = await ns.StartOperatorAsync(HeapLimit);
@@ -122,7 +131,7 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
         return issued.Certificate;
     }
 
-    Task ApplyAsync(TestNamespace ns, TestCluster cluster, int shards, object podTemplate)
+    Task ApplyAsync(TestNamespace ns, TestCluster cluster, int shards, object podTemplate, object? config = null)
     {
         var users = from user in Enumerable.Range(0, Users)
                     let passwordSecrets = Enumerable.Range(4 * user, 4)
@@ -130,14 +139,16 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
                     let rules = string.Join(' ', Enumerable.Range(0, 400).Select(key => $"~u{user:00}:{key:000}*"))
                     select new { name = $"user{user}", passwordSecrets, rules };
 
-        // Few directives take a long value. The operator handles those that servers refuse no differently.
         var percentiles = string.Join(' ', Enumerable.Repeat("50", 340));
-        var config = new Dictionary<string, string> { ["latency-tracking-info-percentiles"] = percentiles };
+        config ??= new Dictionary<string, string> { ["latency-tracking-info-percentiles"] = percentiles };
         var auth = new { enabled = true };
         var tls = new { secretName = cluster.TlsSecret, clientCertificates = "Optional" };
         var spec = new { shards, replicasPerShard = 1, image = cluster.Image, auth, users, config, tls, podTemplate };
         return ApplyOnServerAsync(Json(cluster.Name, ns, spec));
     }
+
+    static Dictionary<string, string> Directives(int nameLength) => Enumerable.Range(0, 128)
+        .ToDictionary(index => $"d{index}".PadRight(nameLength, 'x'), _ => new string('1', 1024));
 
     static object Variables(int count, int length)
     {
