@@ -60,7 +60,8 @@ static class VolumeCheck
                     Urgency.Warning,
                     Name,
                     $"claim {claim.Metadata.Name} was deleted: its data goes as soon as {pod.Name} does",
-                    $"make sure that another pod of the shard is in sync, then delete {pod.Name}: it gets a new claim");
+                    "set persistentVolumeReclaimPolicy: Retain on its PersistentVolume to keep the data; "
+                    + "the next pod of this name gets an empty claim, and copies its master");
             }
         }
 
