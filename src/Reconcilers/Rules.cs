@@ -105,6 +105,7 @@ public static class Rules
         // After healing, and before anything that disturbs: while cluster-node-timeout is still raised for a large key,
         // failures are noticed late.
         ConfigureRunningServers.Plan,
+        AnnounceServers.Plan,
 
         // Independent of all others: a password is changed also while a shard is down.
         ManageUsers.Plan,

@@ -12,6 +12,7 @@ sealed class LoadedSettings
     readonly Dictionary<int, GatewayRoute> _byPort = [];
     readonly Dictionary<string, GatewayRoute> _byPod = [];
     readonly string _hostSuffix;
+    readonly NodeNames _names;
 
     /// <exception cref="FormatException">Why the content cannot be used. It quotes no secret.</exception>
     public LoadedSettings(ReadOnlySpan<byte> json, LoadedSettings? former)
@@ -19,6 +20,7 @@ sealed class LoadedSettings
         _file = GatewaySettings.Parse(json) ?? throw new FormatException("it is no JSON, or a field is missing or has the wrong type");
         Stamp = GatewaySettings.StampOf(json);
         _hostSuffix = HostOf("");
+        _names = new NodeNames(new(_file.Namespace, _file.Cluster));
         foreach (var route in _file.Routes)
         {
             if (route is not { ListenPort: > 0 and <= IPEndPoint.MaxPort } || !_byPort.TryAdd(route.ListenPort, route))
@@ -72,11 +74,14 @@ sealed class LoadedSettings
 
     public string AnswerOf(GatewayRoute route) => _file.AnswerOf(route, Stamp);
 
-    /// <summary>The hostname that the pod's server announces.</summary>
+    /// <summary>The pod's hostname, which the servers' certificate has.</summary>
     public string HostOf(string pod) => ClusterNames.StableHost(new(_file.Namespace, _file.Cluster), pod);
 
     /// <summary>Null for a hostname of no pod of this cluster.</summary>
     public string? PodOf(string hostname) => hostname.EndsWith(_hostSuffix, StringComparison.Ordinal) ? hostname[..^_hostSuffix.Length] : null;
+
+    /// <summary>Null for a node of no pod of this cluster.</summary>
+    public string? PodOf(ClusterNode node) => _names.PodOf(node);
 
     public override string ToString() => $"{_file}, {_file.Tls?.ToString() ?? "no TLS"}";
 }

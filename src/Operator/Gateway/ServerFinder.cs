@@ -66,9 +66,9 @@ sealed class ServerFinder
     {
         var table = await connection.ExecuteAsync(ClusterCommands.Nodes, _stopping);
         var settings = _settings.Current;
-        if (settings.PodOf(table.Myself?.Hostname ?? "") is null)
+        if (table.Myself is null || settings.PodOf(table.Myself) is null)
         {
-            throw new RedisConnectionException(connection.Endpoint, "the server announces no hostname of this cluster");
+            throw new RedisConnectionException(connection.Endpoint, "the server names no pod of this cluster");
         }
 
         lock (_lock)

@@ -38,12 +38,12 @@ sealed class ServerMap
     /// <summary>With what one more server has said.</summary>
     public ServerMap With(ClusterNodesTable table, LoadedSettings settings)
     {
-        // Best first: of two nodes with one hostname or one address, one is a former self.
+        // Best first: of two nodes with one pod or one address, one is a former self.
         var nodes = table.Nodes
-            .Where(node => node.Ip.Length > 0 && !node.IsInHandshake && !node.HasNoAddress && settings.PodOf(node.Hostname) is not null)
+            .Where(node => node.Ip.Length > 0 && !node.IsInHandshake && !node.HasNoAddress && settings.PodOf(node) is not null)
             .OrderByDescending(node => (node.IsMyself, IsHeard(node), !node.HasFailed, node.PongReceivedMs))
-            .DistinctBy(node => node.Hostname)
-            .Select(node => (Pod: settings.PodOf(node.Hostname)!, Node: node))
+            .DistinctBy(settings.PodOf)
+            .Select(node => (Pod: settings.PodOf(node)!, Node: node))
             .ToList();
         var hasJoined = HasJoined(table);
         var (byPod, podByIp) = (new Dictionary<string, ServerPlace>(), new Dictionary<string, string>());

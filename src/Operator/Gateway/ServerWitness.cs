@@ -130,7 +130,10 @@ sealed class ServerWitness : IAsyncDisposable
         try
         {
             var myself = (await _finder.AskAsync(connection)).Myself!;
-            _proof = proof = myself.Hostname == _settings.Current.HostOf(_pod) ? new Proof(connection, myself.Id) : throw Failure($"the server there is {myself.Hostname}");
+            var found = _settings.Current.PodOf(myself);
+            _proof = proof = found == _pod
+                ? new Proof(connection, myself.Id)
+                : throw Failure($"the server there is {found}");
             return new Answer(proof, Serves: true);
         }
         catch

@@ -157,8 +157,9 @@ public sealed class ConfigState
         }
 
         // The stamp tells what the operator wrote last, whatever the text says by now.
-        var scripts = ScriptState.Of(_view).Stored;
-        var written = ConfigMaps.Build(_view.Observation.Cluster, settled, TlsConfig.Of(map), scripts);
+        var scripts = ScriptState.Of(_view);
+        var written = ConfigMaps.Build(
+            _view.Observation.Cluster, settled, TlsConfig.Of(map), scripts.Stored, scripts.NeedHostnames);
         var source = (map.Metadata.Uid, map.Metadata.ResourceVersion, written.Data![ConfigMaps.RedisConfKey]);
         return _view.Lasting.GetOrDerive(nameof(ReadFile), source, () => ObjectApplier.IsMadeFrom(written, map))
             ? settled

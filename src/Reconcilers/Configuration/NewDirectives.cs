@@ -19,13 +19,15 @@ public sealed class NewDirectives
     /// <summary>Directives that a trial has left on a server, and that the spec has no more.</summary>
     readonly List<NewValue> _abandoned = [];
 
-    /// <summary>What would leave keys too little memory is neither tried nor set. Other directives go on.</summary>
+    /// <summary>Directives that would do harm now are neither tried nor set. Other directives go on.</summary>
     readonly IReadOnlyList<string> _postponed;
 
     NewDirectives(ClusterView view)
     {
         (_view, _config) = (view, ConfigState.Of(view));
-        _postponed = MemoryLimit.Postponed(view);
+        _postponed = AnnounceServers.AreHostnamesAwaited(view)
+            ? [.. MemoryLimit.Postponed(view), RedisConfig.EndpointType]
+            : MemoryLimit.Postponed(view);
         foreach (var (name, value) in _config.LiveValues)
         {
             var lacking = _config.Lacking(name, value);

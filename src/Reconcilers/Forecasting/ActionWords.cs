@@ -64,6 +64,7 @@ sealed class ActionWords(ClusterView view)
         SetUsers or AllowManagingUsers =>
             [new(step, ActionKind.Configure, step.Description, "spec.auth, spec.users, spec.metrics or spec.access")],
         SetOwnPasswords => [new(step, ActionKind.Configure, "set the operator's passwords", "their Secret was edited")],
+        Announce set => [new(step, ActionKind.Configure, $"give each server its {set.Directive}", "clients need it")],
         SetTls => [new(step, ActionKind.Configure, "change TLS on running servers", "spec.tls")],
         SwitchLinks => [new(step, ActionKind.Configure, step.Description, "spec.tls")],
         CopyFunctions => [new(step, ActionKind.Configure, step.Description, "functions do not move with slots")],

@@ -23,6 +23,7 @@ static class ServerEffects
             GiveValue give => () => Give(cluster, give),
             PassTrial pass => () => Note(cluster, pass.Passed),
             ConfigureServers configure => () => Configure(cluster, configure),
+            Announce set => () => Set(cluster, [set.Server], [new(set.Directive, set.Value)]),
             SetTls set => () => Set(cluster, [set.Server], set.Directives),
             SwitchLinks links => () => Set(cluster, links.Servers, links.To.Directives),
             SetUsers set => () => SetUsers(cluster, set),

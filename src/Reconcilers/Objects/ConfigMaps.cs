@@ -26,7 +26,7 @@ public static class ConfigMaps
     public const string QueryScript = "query.sh";
 
     /// <summary>Whether the server may start at all.</summary>
-    const string GateScript = "gate.sh";
+    public const string GateScript = "gate.sh";
 
     /// <summary>What is on the volume, and whether a server can start from it.</summary>
     const string DatasetScript = "dataset.sh";
@@ -64,19 +64,25 @@ public static class ConfigMaps
     /// <param name="directives">The directives that the operator does not own; null for those of the spec.</param>
     /// <param name="tls">What servers shall know about TLS; null for nothing.</param>
     /// <param name="scripts">The sets of scripts; null for those of this release alone.</param>
+    /// <param name="gatesNeedHostnames">Whether a pod may run a gate that knows nodes only by their hostnames.</param>
     public static V1ConfigMap Build(
         RedisCluster cluster,
         IReadOnlyDictionary<string, string>? directives = null,
         TlsConfig? tls = null,
-        IReadOnlyList<ScriptSet>? scripts = null)
+        IReadOnlyList<ScriptSet>? scripts = null,
+        bool gatesNeedHostnames = false)
     {
         scripts ??= [new ScriptSet(0, Scripts)];
         directives ??= RedisConfig.Directives(cluster, RedisConfig.MemoryLimit(cluster.Spec.Resources));
+        var hostnames = gatesNeedHostnames
+            || tls is not null
+            || RedisConfig.RedirectsToHostnames(directives)
+            || RedisConfig.NeedsHostnames(cluster.Spec);
         var files = scripts.SelectMany(set => set.Entries).ToDictionary();
         var data = new SortedDictionary<string, string>(files, StringComparer.Ordinal)
         {
             [RedisConfKey] = RedisConfig.Render(cluster, directives),
-            [ShardScript] = RenderShardScript(cluster),
+            [ShardScript] = RenderShardScript(cluster, hostnames),
         };
         if (tls is not null)
         {
@@ -107,10 +113,12 @@ public static class ConfigMaps
         return [.. names];
     }
 
-    static string RenderShardScript(RedisCluster cluster) => string.Create(CultureInfo.InvariantCulture, $"""
+    static string RenderShardScript(RedisCluster cluster, bool hostnames) => FormattableString.Invariant($"""
         replicas={cluster.Spec.ReplicasPerShard}
         grace={cluster.Spec.TerminationGracePeriodSeconds}
         volume={(cluster.Spec.Storage is null ? "no" : "yes")}
+        node_mark={new NodeNames(NamespacedName.Of(cluster)).Mark}
+        hostnames={(hostnames ? "yes" : "no")}
         {HandoverLimits.Script}
 
         """);

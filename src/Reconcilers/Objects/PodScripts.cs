@@ -6,9 +6,6 @@ namespace Slotwise.Reconcilers.Objects;
 /// <param name="files">The text of each script, by its name.</param>
 public sealed class PodScripts(SortedDictionary<string, string> files)
 {
-    /// <summary>What start.sh says when it refuses to run in a copy from another namespace.</summary>
-    const string CopyRefusal = "this pod is a copy of";
-
     public IReadOnlyDictionary<string, string> Files => files;
 
     public string Hash { get; } = ContentHash.Of(
@@ -22,20 +19,9 @@ public sealed class PodScripts(SortedDictionary<string, string> files)
     public bool KnowBusProtection => files.GetValueOrDefault(ConfigMaps.StartScript, "")
         .Contains(BusProtection.Directive, StringComparison.Ordinal);
 
-    /// <summary>
-    /// These scripts with the one paragraph of today's start.sh that cannot wait for a rolling update. The first two
-    /// releases lack it: a pod that a backup tool copies into another namespace would join the original cluster.
-    /// </summary>
-    public PodScripts WithCopyGuard()
-    {
-        var start = files.GetValueOrDefault(ConfigMaps.StartScript, "");
-        if (start.Contains(CopyRefusal, StringComparison.Ordinal) || start.Split('\n', 2) is not [var first, var rest])
-        {
-            return this;
-        }
+    /// <summary>Whether the gate reads a node's pod from its id (<see cref="NodeNames"/>).</summary>
+    public bool KnowNodeIds { get; } =
+        files.GetValueOrDefault(ConfigMaps.GateScript, "").Contains("node_mark", StringComparison.Ordinal);
 
-        var guard = ConfigMaps.Scripts.Files[ConfigMaps.StartScript].Split("\n\n")
-            .Single(paragraph => paragraph.Contains(CopyRefusal, StringComparison.Ordinal));
-        return new(new(files, StringComparer.Ordinal) { [ConfigMaps.StartScript] = $"{first}\n{guard}\n\n{rest}" });
-    }
+    public PodScripts With(string script, string text) => new(new(files, StringComparer.Ordinal) { [script] = text });
 }

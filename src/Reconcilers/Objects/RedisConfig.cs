@@ -12,6 +12,9 @@ public static class RedisConfig
     public const string RunDirectory = "/run/slotwise";
     public const string EndpointType = "cluster-preferred-endpoint-type";
 
+    /// <summary>Valkey 8 and later tell it to clients, which can then read from a replica in their own zone.</summary>
+    public const string Zone = "availability-zone";
+
     const string OwnedHeading = "# Owned by the operator.";
 
     const long DefaultNodeTimeout = 15000;
@@ -102,6 +105,15 @@ public static class RedisConfig
     /// <summary>Whether servers keep an append-only file, from which a restarted container reads its data.</summary>
     public static bool IsAppendOnly(RedisClusterSpec spec) =>
         Given(spec, "appendonly")?.Equals("yes", StringComparison.OrdinalIgnoreCase) ?? (spec.Storage is not null);
+
+    /// <summary>Whether the spec has clients reach servers by their hostnames.</summary>
+    public static bool NeedsHostnames(RedisClusterSpec spec) =>
+        spec.Tls is not null || IsHostname(Given(spec, EndpointType));
+
+    public static bool RedirectsToHostnames(IReadOnlyDictionary<string, string>? directives) =>
+        IsHostname(directives?.GetValueOrDefault(EndpointType));
+
+    static bool IsHostname(string? endpointType) => "hostname".Equals(endpointType, StringComparison.OrdinalIgnoreCase);
 
     static long Number(RedisClusterSpec spec, long byDefault, params string[] names) =>
         long.TryParse(Given(spec, names), NumberStyles.None, CultureInfo.InvariantCulture, out var number)

@@ -26,7 +26,7 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
 
     /// <summary>
     /// The sets of a ConfigMap, by number. Earlier releases wrote no note: their scripts count as they are, and only
-    /// get the guard against copies.
+    /// get the <see cref="ScriptMigrations"/>.
     /// </summary>
     /// <param name="map">The ConfigMap.</param>
     /// <param name="own">The operator's scripts. They replace a set that was edited by hand.</param>
@@ -42,7 +42,7 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
                let words = noted.Find(words => ParseNumber(words[0]) == number)
                let found = Read(data, number, own)
                let isEdited = words is not null && words[1] != found.Hash
-               let scripts = isEdited || found == own ? own : found.WithCopyGuard()
+               let scripts = isEdited || found == own ? own : ScriptMigrations.Apply(found, own)
                select new ScriptSet(number, scripts, IsUntried: words is [_, _, Untried])
         ];
     }

@@ -53,10 +53,11 @@ public static class EnsureObjects
         }
 
         AddIfDifferent(steps, view, Policies.BuildNetworkPolicy(cluster), objects.NetworkPolicies);
-        var scripts = ScriptState.Of(view).Wanted;
-        var map = ConfigMaps.Build(cluster, ConfigFile.Next(view), tls.NextConfig(), scripts);
+        var scripts = ScriptState.Of(view);
+        var map = ConfigMaps.Build(
+            cluster, ConfigFile.Next(view), tls.NextConfig(), scripts.Wanted, scripts.NeedHostnames);
         var details = map.Data![ConfigMaps.RedisConfKey] + map.Data.GetValueOrDefault(TlsConfig.Key)
-            + ScriptSet.NoteFor(scripts);
+            + map.Data[ConfigMaps.ShardScript] + ScriptSet.NoteFor(scripts.Wanted);
         AddIfDifferent(steps, view, map, objects.ConfigMaps, details);
         for (var shard = 0; shard < cluster.Spec.Shards; shard++)
         {

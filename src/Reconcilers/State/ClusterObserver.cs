@@ -43,7 +43,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         // Asked in the same round trip as everything else, so that a settled cluster costs no second one.
         string[] directives =
         [
-            .. ConfigMaps.DirectiveNames(cluster, objects.ConfigMaps), VolumeReport.Directive,
+            .. ConfigMaps.DirectiveNames(cluster, objects.ConfigMaps), VolumeReport.Directive, RedisConfig.Zone,
             .. objects.ConfigMaps.SelectMany(map => TrialNotes.Of(map).Directives),
             .. doors.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.Names : Array.Empty<string>(),
             .. arePasswordsEdited ? [Credentials.MasterLoginDirective] : Array.Empty<string>(),

@@ -79,7 +79,7 @@ sealed class DetailObserver(
 
     /// <summary>
     /// Asks nodes that run in none of our pods who they are, without credentials, as they may not be ours. Nodes that
-    /// announced the name of one of our pods are not asked. They ran in a pod that was replaced, or in one of an
+    /// name one of our pods are not asked. They ran in a pod that was replaced, or in one of an
     /// earlier cluster of the same name, whose successor has the node id from its volume.
     /// </summary>
     public async Task<IReadOnlyList<UnknownNode>> AskUnknownNodesAsync(NamespacedName cluster, ServerDoors doors)
@@ -90,15 +90,12 @@ sealed class DetailObserver(
             where !_ids.Contains(node.Id)
                 && node is { IsInHandshake: false, HasNoAddress: false, Ip.Length: > 0, Port: > 0 }
                 && !addresses.Contains(node.Ip)
-                && !IsNamedLikeOurPod(cluster, node)
+                && new NodeNames(cluster).PodOf(node) is null
             group doors.OfStranger(node) by node.Id into endpoints
             orderby endpoints.Key
             select AskAsync(endpoints.Key, endpoints.First());
         return await Task.WhenAll(unknown);
     }
-
-    static bool IsNamedLikeOurPod(NamespacedName cluster, ClusterNode node) =>
-        node.Hostname == ClusterNames.StableHost(cluster, node.Hostname.Split('.')[0]);
 
     async Task<UnknownNode> AskAsync(NodeId id, RedisEndpoint endpoint)
     {

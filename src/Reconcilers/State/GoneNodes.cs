@@ -20,19 +20,18 @@ static class GoneNodes
         && member.Server.Myself.Migrating.Concat(member.Server.Myself.Importing).Any(open => open.Peer == gone));
 
     /// <summary>
-    /// Whether the node may be in a pod that does not answer: in the one whose name it announced or, if it announced
-    /// none of ours, in any.
+    /// Whether the node may be in a pod that does not answer: in the pod that it names or, if it names none of
+    /// ours, in any.
     /// </summary>
     public static bool MayReturn(ClusterView view, NodeId gone) =>
         PodOf(view, gone) is { } pod ? view.Unreachable.Contains(pod) : view.Unreachable.Count > 0;
 
-    /// <summary>The pod whose name the node announced; null if that is not the name of a pod of this cluster.</summary>
+    /// <summary>The pod that the node names by its hostname or id; null if that is no pod of this cluster.</summary>
     public static string? PodOf(ClusterView view, NodeId node)
     {
         var hostname = view.Members
             .Select(member => member.Server.Nodes.Find(node)?.Hostname)
             .FirstOrDefault(name => !string.IsNullOrEmpty(name)) ?? "";
-        var pod = hostname.Split('.')[0];
-        return hostname == ClusterNames.StableHost(view.Observation.Key, pod) ? pod : null;
+        return new NodeNames(view.Observation.Key).PodOf(node, hostname);
     }
 }

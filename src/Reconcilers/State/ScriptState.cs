@@ -38,6 +38,10 @@ public sealed class ScriptState
     /// <summary>The metadata of everything that mounts a set.</summary>
     public IReadOnlyList<V1ObjectMeta?> PodsAndTemplates { get; }
 
+    /// <summary>Whether a set is in use whose gate knows other nodes only by their hostnames.</summary>
+    public bool NeedHostnames => Wanted.Any(set =>
+        !set.Scripts.KnowNodeIds && PodsAndTemplates.Any(user => PodTemplates.ScriptSetOf(user) == set.Number));
+
     public static ScriptState Of(ClusterView view) =>
         view.GetOrDerive(nameof(ScriptState), view => new ScriptState(view));
 

@@ -243,7 +243,11 @@ data:
         decision= lost=nothing my_role=new my_id= my_epoch=0 my_ranges= followers= reached= others=
         find_siblings
         [ ! -s "$data/nodes.conf" ] || read_own_entry
-        [ -z "$my_id" ] || [ "$my_role" = master ] || ! is_forgotten || take_new_id
+        if [ -n "$my_id" ] && [ "$my_role" != master ] && is_forgotten; then
+            take_new_id "the other nodes have forgotten node $my_id"
+        elif [ "$my_role" = replica ] && may_be_renamed; then
+            take_new_id "the id of node $my_id does not name its pod"
+        fi
         case $my_role in
             replica)
                 # A replica copies its master, and is never elected before that.
@@ -264,6 +268,57 @@ data:
                 ;;
         esac
         prepare_dataset
+        [ -s "$data/nodes.conf" ] || write_first_table
+    }
+
+    # --- which pod a node runs in ---
+    #
+    # A node's id ends with the mark of its cluster, its shard and its ordinal (NodeNames.cs). So every table of nodes names
+    # the pods, although servers announce no hostname. A node with any other id announces its hostname.
+
+    . "$config/shard.sh"
+    my_shard=${POD_NAME%-*} my_shard=${my_shard##*-}
+    id_end=$(printf '%s%03d%s' "$node_mark" "$my_shard" "${POD_NAME##*-}")
+
+    make_id() {
+        echo "$(tr -d '\n-' < /proc/sys/kernel/random/uuid | head -c 28)$id_end"
+    }
+
+    has_telling_id() {
+        grep -qs "^[0-9a-f]*$id_end [^ ]* myself," "$data/nodes.conf"
+    }
+
+    # The file is read again, as TLS may have been switched on while this server waited.
+    needs_hostname() {
+        . "$config/shard.sh"
+        [ "$hostnames" = yes ] || ! has_telling_id
+    }
+
+    # Copies a table of nodes, and gives each node without a hostname the name that its id tells.
+    with_names() {
+        entry="[0-9a-f]\{28\}${node_mark}0\{0,2\}\([0-9]\{1,3\}\)\([0-9]\) [^ ,]*"
+        sed -e "s/^\($entry\) /\1, /" -e "s/^\($entry,\)\([ ,]\)/\1${POD_NAME%-*-*}-\2-\3.${STABLE_HOST#*.}\4/"
+    }
+
+    # The table that a new server would write itself, with an id of ours.
+    write_first_table() {
+        printf '%s\n' "$(make_id) :0@0 myself,master - 0 0 0 connected" 'vars currentEpoch 0 lastVoteEpoch 0' \
+            > "$data/nodes.conf.new" && mv "$data/nodes.conf.new" "$data/nodes.conf" || rm -f "$data/nodes.conf.new"
+    }
+
+    # Whether this replica keeps an id of an earlier release, and can do without it: its master serves, and will be copied.
+    may_be_renamed() {
+        [ "$hostnames" = no ] && ! has_telling_id || return 1
+        mkdir -p "$answers"
+        ask_these $siblings
+        is_spare=no
+        for host in $siblings; do
+            read_answer "$host"
+            [ "$answer $is_loading" = 'server no' ] && is_in_service || continue
+            ! grep -q "^$my_id [^ ]* [^ ]*slave" "$answers/$host" || is_spare=yes
+        done
+        rm -rf "$answers"
+        [ "$is_spare" = yes ]
     }
 
     # --- what nodes.conf says of this node ---
@@ -286,6 +341,7 @@ data:
             esac
         done < "$data/nodes.conf"
 
+        with_names < "$data/nodes.conf" > "$run/table"
         count=0
         while read -r _ address flags master _; do
             case $address in *,?*) ;; *) continue ;; esac
@@ -306,7 +362,7 @@ data:
                     esac
                     ;;
             esac
-        done < "$data/nodes.conf"
+        done < "$run/table"
     }
 
     # Whether the other nodes know each other but not this one any more, as when its shard or replica was removed and came
@@ -333,18 +389,18 @@ data:
         [ -n "$told" ]
     }
 
+    # usage: take_new_id WHY
     take_new_id() {
-        new_id=$(tr -d '\n-' < /proc/sys/kernel/random/uuid)$(head -c 8 /proc/sys/kernel/random/uuid)
+        new_id=$(make_id)
         sed "s/$my_id/$new_id/g" "$data/nodes.conf" > "$data/nodes.conf.new" || true
-        replace_table && echo "gate: the other nodes have forgotten node $my_id, so it starts under the new id $new_id" \
-            && my_id=$new_id || true
+        replace_table && echo "gate: $1, so it starts under the new id $new_id" && my_id=$new_id || true
     }
 
     # Prints the hosts that follow another node at this address, according to a table of nodes.
     followers_of_address() {
         for previous in $(sed -n "s/^\([0-9a-f]*\) $POD_IP:[0-9]*@[^ ]* [^ ]*master.*/\1/p" "$1"); do
             [ "$previous" = "$my_id" ] \
-                || sed -n "s/^[0-9a-f]* [^ ,]*,\([^ ,]*\)[^ ]* [^ ]*slave[^ ]* $previous .*/\1/p" "$1"
+                || with_names < "$1" | sed -n "s/^[0-9a-f]* [^ ,]*,\([^ ,]*\)[^ ]* [^ ]*slave[^ ]* $previous .*/\1/p"
         done
     }
 
@@ -361,7 +417,7 @@ data:
         command -v getent > /dev/null || return 0
         named=
         for host in $siblings; do
-            ! timeout 3 getent hosts "$host" > /dev/null || named="$named $host"
+            ! timeout 3 getent hosts "$host${dns_suffix:-}" > /dev/null || named="$named $host"
         done
         siblings=$named
     }
@@ -369,7 +425,7 @@ data:
     # Whether names can be looked up at all. In the first moments of a pod its network may not let it through, and every
     # sibling would seem not to exist.
     has_names() {
-        ! command -v getent > /dev/null || timeout 3 getent hosts kubernetes.default.svc > /dev/null
+        ! command -v getent > /dev/null || timeout 3 getent hosts "kubernetes.default.svc${dns_suffix:-}" > /dev/null
     }
 
     # Whether the last host that was read has slots.
@@ -392,7 +448,7 @@ data:
     GET has
     END
     ) ;; esac
-        printf '%s\n' "$heard" > "$answers/$1"
+        printf '%s\n' "$heard" | with_names > "$answers/$1"
     }
 
     # All at once, so that a silent one does not delay the others.
@@ -813,9 +869,9 @@ data:
     is_nobody() {
         if command -v getent > /dev/null; then
             # This name always exists. A name server without access to the outside fails for other names, or takes long.
-            timeout 3 getent hosts kubernetes.default.svc > /dev/null || return 1
+            timeout 3 getent hosts "kubernetes.default.svc$dns_suffix" > /dev/null || return 1
             # A lost packet is no answer: then timeout ends it, with another exit code.
-            timeout 3 getent hosts "$1" > /dev/null
+            timeout 3 getent hosts "$1$dns_suffix" > /dev/null
             [ $? -eq 2 ]
         else
             is_unknown_name "$(echo PING | query "$1" "$data_port" 1)" \
@@ -1441,6 +1497,13 @@ data:
     }
     read_tls
 
+    # What makes a name that ends in .svc absolute, such as ".cluster.local.". The kubelet writes the pod's whole name into
+    # /etc/hosts. The search list cannot be relied on: musl skips it for a name with as many dots as ndots.
+    dns_suffix=
+    while read -r _ whole_name _; do
+        case $whole_name in "$STABLE_HOST".?*) dns_suffix=${whole_name#"$STABLE_HOST"} dns_suffix=${dns_suffix%.}. ;; esac
+    done < /etc/hosts
+
     # Sets $password to the one in use for operator or replication. A user may have edited ROLE-password before servers know
     # the new value. Earlier releases of the operator write no ROLE-login.
     read_password() {
@@ -1454,6 +1517,7 @@ data:
     # alone may take more than 1 s on a busy host or at the pod's processor limit.
     # usage: query HOST PORT [SECONDS]
     query() {
+        case $1 in *.svc) set -- "$1$dns_suffix" "$2" "${3:-}" ;; esac
         fitting=
         [ -z "$secure" ] || [ ! -s "$namesakes" ] || find_fitting_files "$1" "$2"
         talk "${3:-3}" -h "$1" -p "$2" $fitting 2>&1 || true
@@ -1600,6 +1664,8 @@ data:
     replicas=2
     grace=90
     volume=yes
+    node_mark=644f7b8c
+    hostnames=no
     max_lag=16777216
     voter_memory=2
     candidate_memory=4
@@ -1748,7 +1814,7 @@ data:
         printf '%s\n' "${FIXED_CONFIG:-}"
         # Corrects the address of an earlier pod in nodes.conf at once.
         echo "cluster-announce-ip $POD_IP"
-        echo "cluster-announce-hostname $STABLE_HOST"
+        ! needs_hostname || echo "cluster-announce-hostname $STABLE_HOST"
         read_password replication
         printf 'masterauth %s\n' "$password"
     } > "$file"

@@ -80,6 +80,20 @@ static class GateSituations
             ["replica: a newer server wrote the file, and the master is gone"] = (
                 Always with { IsReplica = true, Volume = VolumeState.TooNew, Sibling = Sibling.Gone },
                 new(null, null) { Failures = GateAnswer.MostStarts }),
+
+            ["upgraded: the replica has the keys"] = (InMemory with { IsUpgraded = true }, new(ForHeir, null)),
+            ["upgraded: the replica took over"] = (
+                Always with { IsUpgraded = true, Sibling = Sibling.TookOver },
+                new(null, "redis-replaced.conf as a replica, with a hostname")),
+            ["upgraded: a new node"] = (
+                InMemory with { IsUpgraded = true, IsReplica = true, Volume = VolumeState.Empty },
+                new(null, "redis.conf without keys, with a new id")),
+            ["upgraded: a replica whose master runs"] = (
+                Always with { IsUpgraded = true, IsReplica = true },
+                new(null, "redis.conf as a replica, with a new id")),
+            ["upgraded: a replica whose master is gone"] = (
+                Always with { IsUpgraded = true, IsReplica = true, Sibling = Sibling.Gone },
+                new(null, "redis.conf as a replica, with a hostname")),
         };
 
     public static TheoryData<string> Names => [.. Table.Keys];
@@ -94,10 +108,12 @@ static class GateSituations
         .LastOrDefault(words => words is not null);
 
     /// <summary>A server that has read its data, in the words of the table.</summary>
-    public static string Describe(string configFile, bool isMaster, bool hasKeys, bool hasNewId, bool lacksAddresses) =>
+    public static string Describe(
+        string configFile, bool isMaster, bool hasKeys, bool hasNewId, string hostname, bool lacksAddresses) =>
         Path.GetFileName(configFile)
         + (!isMaster ? " as a replica" : hasKeys ? " with keys" : " without keys")
         + (hasNewId ? ", with a new id" : "")
+        + (hostname.Length > 0 ? ", with a hostname" : "")
         + (lacksAddresses ? ", without addresses" : "");
 }
 
@@ -109,6 +125,9 @@ sealed record GateSituation(string? AppendFsync)
 
     /// <summary>Whether the killed server was the replica, and its sibling the master.</summary>
     public bool IsReplica { get; init; }
+
+    /// <summary>Whether the second release formed the cluster, and its scripts were migrated afterwards.</summary>
+    public bool IsUpgraded { get; init; }
 
     public bool HasKeys { get; init; } = true;
 

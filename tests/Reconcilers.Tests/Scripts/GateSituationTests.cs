@@ -17,8 +17,10 @@ public sealed class GateSituationTests
     public async Task The_script_answers_as_the_table_says(string name)
     {
         var (situation, expected) = GateSituations.Find(name);
-        await using var cluster = await ScriptedCluster.FormAsync(
-            "dash", "redis", "7.0", situation.Shards, situation.Replicas, situation.Config);
+        await using var cluster = situation.IsUpgraded
+            ? await ScriptedCluster.FormUpgradedAsync(situation.Config)
+            : await ScriptedCluster.FormAsync(
+                "dash", "redis", "7.0", situation.Shards, situation.Replicas, situation.Config);
         var pod = cluster[0, situation.IsReplica ? 1 : 0];
         var id = (await pod.MyselfAsync()).Id;
         await WriteAsync(cluster, situation, id);
@@ -140,6 +142,7 @@ public sealed class GateSituationTests
                 nodes.Myself!.IsMaster,
                 keys > 0,
                 nodes.Myself.Id != id,
+                nodes.Myself.Hostname,
                 nodes.Nodes.Any(node => node.HasNoAddress));
         }
         catch (Exception e) when (e is RedisConnectionException or RedisServerException)

@@ -2,6 +2,7 @@ using System.Globalization;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Redis;
 using Slotwise.Testing;
 
@@ -64,6 +65,8 @@ sealed class ScriptedCluster : IAsyncDisposable
 
     public RedisCluster Resource { get; }
 
+    public NodeNames Names => new(NamespacedName.Of(Resource));
+
     public RedisCredentials Operator { get; }
 
     /// <summary>The shell that runs the scripts.</summary>
@@ -86,6 +89,16 @@ sealed class ScriptedCluster : IAsyncDisposable
         {
             await cluster.StartPodsAsync();
             await cluster.MeetAsync();
+        });
+
+    /// <summary>A shard that the second release formed, with its scripts as today's operator migrates them.</summary>
+    public static Task<ScriptedCluster> FormUpgradedAsync((string Name, string Value)[] config) =>
+        MakeAsync(new ScriptedCluster("dash", "redis", "7.0", shards: 1, replicas: 1, config), async cluster =>
+        {
+            cluster.Install(ReleasedScripts.Second);
+            await cluster.StartPodsAsync();
+            await cluster.MeetAsync();
+            cluster.Install(ScriptMigrations.Apply(ReleasedScripts.Second, ConfigMaps.Scripts));
         });
 
     public string HostOf(string pod) => ClusterNames.StableHost(NamespacedName.Of(Resource), pod);
@@ -174,6 +187,14 @@ sealed class ScriptedCluster : IAsyncDisposable
         }
     }
 
+    void Install(PodScripts scripts)
+    {
+        foreach (var pod in Pods)
+        {
+            Write($"{pod.Name}/config", scripts.Files.Select(file => (file.Key, file.Value)));
+        }
+    }
+
     async Task StartPodsAsync()
     {
         await Task.WhenAll(Pods.Select(pod => pod.StartAsync()));
@@ -201,7 +222,7 @@ sealed class ScriptedCluster : IAsyncDisposable
         foreach (var pod in Pods)
         {
             await Eventually.HoldsAsync($"{pod.Name} knows everybody", async () =>
-                (await pod.AskAsync(ClusterCommands.Nodes)).Nodes.Count(node => !node.IsInHandshake && node.Hostname.Length > 0) == Pods.Count ? null : "it does not");
+                (await pod.AskAsync(ClusterCommands.Nodes)).Nodes.Count(node => !node.IsInHandshake && Names.PodOf(node) is not null) == Pods.Count ? null : "it does not");
         }
 
         for (var shard = 0; shard < shards; shard++)

@@ -20,6 +20,7 @@ sealed class GateInquiry
     readonly RedisWorld _redis;
     readonly ContainerStart _start;
     readonly NodesFile? _was;
+    readonly NodeIds _ids;
     readonly List<string> _siblings = [];
     readonly List<string> _followers = [];
     readonly List<string> _reached = [];
@@ -31,6 +32,7 @@ sealed class GateInquiry
         _redis = redis;
         _start = start;
         _was = was;
+        _ids = new NodeIds(start);
         var (pod, dot) = (start.Pod.Metadata.Name!, hostname.IndexOf('.', StringComparison.Ordinal));
         for (var ordinal = 0; ordinal < MostSiblings; ordinal++)
         {
@@ -54,6 +56,11 @@ sealed class GateInquiry
     public bool IsForgotten =>
         _siblings.Concat(_others).Select(FindServer).OfType<ServerProcess>().ToList() is { Count: > 0 } servers
         && servers.TrueForAll(server => server.Cluster.Find(_was!.MyId) is null);
+
+    /// <summary>Whether a sibling serves slots as a master, and knows this node as a replica.</summary>
+    public bool IsSpare => _siblings.Select(FindServer).Any(server =>
+        server?.View is { IsMaster: true, IsLoading: false, Slots.IsEmpty: false }
+        && server.Cluster.Find(_was!.MyId) is { IsReplica: true });
 
     public bool IsAnybodySilent => _siblings.Concat(_others).Select(_start.Resolve).OfType<string>().Any(address => !Reaches(address) || _redis.Find(address) is { IsPaused: true });
 
@@ -126,7 +133,8 @@ sealed class GateInquiry
     {
         foreach (var node in _was?.Nodes ?? [])
         {
-            if (node.Hostname.Length == 0 || node.Flags.HasFlag(NodeFlags.Myself))
+            var name = _ids.NameOf(node.Id, node.Hostname);
+            if (name.Length == 0 || node.Flags.HasFlag(NodeFlags.Myself))
             {
                 continue;
             }
@@ -135,13 +143,13 @@ sealed class GateInquiry
             {
                 if (node.Master == _was!.MyId)
                 {
-                    _followers.Add(node.Hostname);
-                    _reached.AddRange(node.Flags.HasFlag(NodeFlags.Failed) ? [] : [node.Hostname]);
+                    _followers.Add(name);
+                    _reached.AddRange(node.Flags.HasFlag(NodeFlags.Failed) ? [] : [name]);
                 }
             }
-            else if (!_siblings.Contains(node.Hostname) && _others.Count < MostOthers)
+            else if (!_siblings.Contains(name) && _others.Count < MostOthers)
             {
-                _others.Add(node.Hostname);
+                _others.Add(name);
             }
         }
     }
@@ -151,7 +159,8 @@ sealed class GateInquiry
     {
         var nodes = table.ToList();
         var previous = nodes.Where(node => node.Ip == _start.Address && node.Master is null && node.Id != _was?.MyId).Select(node => node.Id).ToList();
-        return nodes.Where(node => node.Master is { } master && previous.Contains(master)).Select(node => node.Hostname);
+        return nodes.Where(node => node.Master is { } master && previous.Contains(master))
+            .Select(node => _ids.NameOf(node.Id, node.Hostname));
     }
 
     /// <summary>The server of a host, if it answers and proves to be the one.</summary>
@@ -160,7 +169,9 @@ sealed class GateInquiry
 
     bool IsAdmittedBy(ServerProcess server) => ScriptClient.IsAdmitted(server, StartFiles.ReadTls(_start));
 
-    bool IsThat(ServerProcess server, string host) => server.Setup.Hostname == host && server.Setup.ConfigFile.Contains(StartFiles.ClusterOf(_start), StringComparison.Ordinal);
+    bool IsThat(ServerProcess server, string host) =>
+        _ids.NameOf(server.Cluster.Myself.Id, server.Cluster.Myself.Hostname) == host
+        && server.Setup.ConfigFile.Contains(StartFiles.ClusterOf(_start), StringComparison.Ordinal);
 
     Answer Ask(string host)
     {
@@ -204,7 +215,8 @@ sealed class GateInquiry
 
         // A replica of this node that is the master by now has replaced it, also when it lacks slots that were on their way or has given some away.
         foreach (var node in server.Cluster.Nodes.Where(node => node.IsMaster && node.Id != _was!.MyId
-            && (_siblings.Contains(node.Hostname) ? _was.Slots.Overlaps(node.Slots) : _was.Slots.Except(node.Slots).IsEmpty)))
+            && (_siblings.Contains(_ids.NameOf(node.Id, node.Hostname))
+                ? _was.Slots.Overlaps(node.Slots) : _was.Slots.Except(node.Slots).IsEmpty)))
         {
             var isNewer = node.ConfigEpoch > MyEpoch;
             answer = answer with

@@ -283,13 +283,18 @@ public sealed class RedisContainer : IContainer
         var file = decision is null ? "redis.conf" : $"redis-{decision}.conf";
         var directives = StartFiles.WithTls(_start, _directives);
         directives["masterauth"] = StartFiles.ReadPassword(_start, "replication");
+        var ids = new NodeIds(_start);
+        var isRandom = NodesFile.Read(Data) is { } table
+            ? !ids.NamesThisPod(table.MyId)
+            : _redis.Simulator.Now < _all.RandomIdsUntil;
         Server = _redis.Start(new ServerSetup
         {
             Name = _start.Pod.Metadata.Name!,
             Address = _start.Address,
             Port = int.Parse(directives["port"], CultureInfo.InvariantCulture),
             BusPort = int.Parse(_directives["cluster-port"], CultureInfo.InvariantCulture),
-            Hostname = StartFiles.HostnameOf(_start),
+            Hostname = isRandom || ids.AreHostnamesWanted ? StartFiles.HostnameOf(_start) : "",
+            IdEnd = isRandom ? "" : ids.End,
             ConfigFile = $"{RedisConfig.RunDirectory}/{StartFiles.ClusterOf(_start)}/{_start.Pod.Metadata.Uid}/{file}",
             Directives = directives,
             Volume = _start.Volumes[ClusterNames.DataVolume],

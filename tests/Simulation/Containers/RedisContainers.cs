@@ -22,6 +22,9 @@ public sealed class RedisContainers : IContainerRuntime
     /// <summary>Whether no preStop hook looks at the hooks of other pods: the fault of a mutant.</summary>
     public bool HooksAreBlind { get; set; }
 
+    /// <summary>Until when new nodes get random ids and hostnames, as those that an earlier release started.</summary>
+    public TimeSpan RandomIdsUntil { get; set; }
+
     /// <summary>How long the next preStop hook takes to ask the voters.</summary>
     public Func<TimeSpan> VotersTake { get; set; } = () => TimeSpan.Zero;
 

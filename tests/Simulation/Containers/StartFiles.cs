@@ -87,13 +87,24 @@ static class StartFiles
     public static bool KnowsLogins(ContainerStart start) =>
         ReadScript(start, ConfigMaps.QueryScript)?.Contains("read_password", StringComparison.Ordinal) == true;
 
-    static string? ReadScript(ContainerStart start, string name) => start.ReadFile(
+    public static string? ReadScript(ContainerStart start, string name) => start.ReadFile(
         start.Container.VolumeMounts!.First(mount => mount.MountPath == RedisConfig.ConfigDirectory).Name, name);
 
     /// <summary>The password of the operator or of replication, as query.sh reads it.</summary>
     public static string ReadPassword(ContainerStart start, string role) =>
         ((KnowsLogins(start) ? start.ReadFile(Credentials, $"{role}-login") : null)
             ?? start.ReadFile(Credentials, $"{role}-password") ?? "").TrimEnd('\n');
+
+    /// <summary>The hashes that a gate accepts. The gates of earlier releases take only the first.</summary>
+    public static string[] ReadGateLogins(ContainerStart start)
+    {
+        var hashes = from line in (ReadCredential(start, "users.acl") ?? "").Split('\n')
+                     where line.StartsWith("user slotwise-operator ", StringComparison.Ordinal)
+                     from word in line.Split(' ')
+                     where word.StartsWith('#')
+                     select word;
+        return [.. KnowsLogins(start) ? hashes : hashes.Take(1)];
+    }
 
     /// <summary>What was asked for of the shard.</summary>
     public static SortedDictionary<string, string> ReadShard(ContainerStart start)

@@ -34,6 +34,7 @@ public sealed class StartGate
     readonly TimeSpan _began;
     readonly NodesFile? _was;
     readonly GateInquiry _inquiry;
+    readonly string[] _logins;
     TimeSpan? _ownerSince;
     TimeSpan _reachedAt;
     bool _isClosed;
@@ -50,7 +51,8 @@ public sealed class StartGate
         _began = Simulator.Now;
         _was = NodesFile.Read(Data);
         Hostname = hostname;
-        if (_was is not null && !WasMaster && new GateInquiry(all, redis, start, hostname, _was).IsForgotten)
+        _logins = StartFiles.ReadGateLogins(start);
+        if (_was is not null && !WasMaster && NeedsNewId(_was, new GateInquiry(all, redis, start, hostname, _was)))
         {
             TakeNewId(_was);
             _was = NodesFile.Read(Data);
@@ -91,8 +93,10 @@ public sealed class StartGate
         _appendsOnly && Data.Read(VolumeMarks.Unread) is not null && AppendOnlyFile.Read(Data)?.HasDamagedEnd == true;
 
     /// <summary>What it tells an operator.</summary>
-    internal RespValue Answer(RedisCommand question) => question switch
+    internal RespValue Answer(RedisCredentials? login, RedisCommand question) => question switch
     {
+        _ when !_logins.Contains(ServerUsers.Hash(login?.Password ?? "")) =>
+            RespValue.Error("WRONGPASS invalid username-password pair or user is disabled."),
         { Name: "INFO" } => RespValue.Text($"config_file:{RedisConfig.RunDirectory}/{ClusterUid}/{_start.Pod.Metadata.Uid}/gate.conf\r\n"),
         _ when question.ArgumentText(1) == "waits" => RespValue.Text(WaitsFor),
         _ => RespValue.Text(EndedPredecessor),
@@ -122,15 +126,22 @@ public sealed class StartGate
         IsWaiting = false;
     }
 
-    /// <summary>The other nodes ban an id that they have forgotten.</summary>
+    /// <summary>The other nodes ban an id that they have forgotten. An id of an earlier release names no pod.</summary>
+    bool NeedsNewId(NodesFile table, GateInquiry inquiry) => inquiry.IsForgotten
+        || (!table.IsMaster
+            && new NodeIds(_start) is { AreHostnamesWanted: false } ids
+            && !ids.NamesThisPod(table.MyId)
+            && inquiry.IsSpare);
+
     void TakeNewId(NodesFile table)
     {
         var bytes = new byte[NodeId.TextLength / 2];
         Simulator.NewRandom($"successor of {table.MyId}").NextBytes(bytes);
-        var id = NodeId.Parse(Convert.ToHexStringLower(bytes));
+        var end = new NodeIds(_start).End;
+        var id = NodeId.Parse(Convert.ToHexStringLower(bytes)[..^end.Length] + end);
         if (Data.TryWrite(NodesFile.Name, table.WithMyId(id)))
         {
-            Simulator.Trace.Add(_start.Pod.Metadata.Name!, $"gate: node {table.MyId} is forgotten, and is {id} now");
+            Simulator.Trace.Add(_start.Pod.Metadata.Name!, $"gate: node {table.MyId} is {id} now");
         }
     }
 

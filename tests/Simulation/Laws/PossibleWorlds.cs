@@ -59,8 +59,8 @@ static class PossibleWorlds
         foreach (var entries in observation.Members.SelectMany(member => member.Server!.Nodes.Nodes).Where(node => !node.IsInHandshake && !present.Contains(node.Id)).GroupBy(node => node.Id))
         {
             var hostname = entries.Select(entry => entry.Hostname).FirstOrDefault(name => name.Length > 0) ?? "";
-            var announced = hostname.Split('.')[0];
-            if (announced == pod.Name || hostname != ClusterNames.StableHost(observation.Key, announced))
+            var announced = new NodeNames(observation.Key).PodOf(entries.Key, hostname);
+            if (announced == pod.Name || announced is null)
             {
                 ids.Add(entries.Key);
             }

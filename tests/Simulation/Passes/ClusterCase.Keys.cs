@@ -1,6 +1,7 @@
 using System.Globalization;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
 using Slotwise.Simulation.Redis.Server;
 
@@ -12,9 +13,10 @@ sealed partial class ClusterCase
     readonly SortedDictionary<string, string> _written = new(StringComparer.Ordinal);
 
     /// <summary>A cluster that serves, with keys in it; what happened while it formed is forgotten.</summary>
-    public static ClusterCase Formed(int shards = 3, int replicas = 1, Func<RedisClusterSpec, RedisClusterSpec>? change = null, int hosts = 3, int keys = 200, bool startsAlways = false)
+    public static ClusterCase Formed(int shards = 3, int replicas = 1, Func<RedisClusterSpec, RedisClusterSpec>? change = null, int hosts = 3, int keys = 200, bool startsAlways = false,
+        PodScripts? scripts = null)
     {
-        var world = new ClusterCase(hosts, startsAlways);
+        var world = new ClusterCase(hosts, startsAlways) { Scripts = scripts ?? ConfigMaps.Scripts };
         world.Form(NewCluster(shards, replicas, change));
         world.Fill(keys);
         return world;

@@ -39,7 +39,11 @@ pass_gate() {
     decision= lost=nothing my_role=new my_id= my_epoch=0 my_ranges= followers= reached= others=
     find_siblings
     [ ! -s "$data/nodes.conf" ] || read_own_entry
-    [ -z "$my_id" ] || [ "$my_role" = master ] || ! is_forgotten || take_new_id
+    if [ -n "$my_id" ] && [ "$my_role" != master ] && is_forgotten; then
+        take_new_id "the other nodes have forgotten node $my_id"
+    elif [ "$my_role" = replica ] && may_be_renamed; then
+        take_new_id "the id of node $my_id does not name its pod"
+    fi
     case $my_role in
         replica)
             # A replica copies its master, and is never elected before that.
@@ -60,6 +64,57 @@ pass_gate() {
             ;;
     esac
     prepare_dataset
+    [ -s "$data/nodes.conf" ] || write_first_table
+}
+
+# --- which pod a node runs in ---
+#
+# A node's id ends with the mark of its cluster, its shard and its ordinal (NodeNames.cs). So every table of nodes names
+# the pods, although servers announce no hostname. A node with any other id announces its hostname.
+
+. "$config/shard.sh"
+my_shard=${POD_NAME%-*} my_shard=${my_shard##*-}
+id_end=$(printf '%s%03d%s' "$node_mark" "$my_shard" "${POD_NAME##*-}")
+
+make_id() {
+    echo "$(tr -d '\n-' < /proc/sys/kernel/random/uuid | head -c 28)$id_end"
+}
+
+has_telling_id() {
+    grep -qs "^[0-9a-f]*$id_end [^ ]* myself," "$data/nodes.conf"
+}
+
+# The file is read again, as TLS may have been switched on while this server waited.
+needs_hostname() {
+    . "$config/shard.sh"
+    [ "$hostnames" = yes ] || ! has_telling_id
+}
+
+# Copies a table of nodes, and gives each node without a hostname the name that its id tells.
+with_names() {
+    entry="[0-9a-f]\{28\}${node_mark}0\{0,2\}\([0-9]\{1,3\}\)\([0-9]\) [^ ,]*"
+    sed -e "s/^\($entry\) /\1, /" -e "s/^\($entry,\)\([ ,]\)/\1${POD_NAME%-*-*}-\2-\3.${STABLE_HOST#*.}\4/"
+}
+
+# The table that a new server would write itself, with an id of ours.
+write_first_table() {
+    printf '%s\n' "$(make_id) :0@0 myself,master - 0 0 0 connected" 'vars currentEpoch 0 lastVoteEpoch 0' \
+        > "$data/nodes.conf.new" && mv "$data/nodes.conf.new" "$data/nodes.conf" || rm -f "$data/nodes.conf.new"
+}
+
+# Whether this replica keeps an id of an earlier release, and can do without it: its master serves, and will be copied.
+may_be_renamed() {
+    [ "$hostnames" = no ] && ! has_telling_id || return 1
+    mkdir -p "$answers"
+    ask_these $siblings
+    is_spare=no
+    for host in $siblings; do
+        read_answer "$host"
+        [ "$answer $is_loading" = 'server no' ] && is_in_service || continue
+        ! grep -q "^$my_id [^ ]* [^ ]*slave" "$answers/$host" || is_spare=yes
+    done
+    rm -rf "$answers"
+    [ "$is_spare" = yes ]
 }
 
 # --- what nodes.conf says of this node ---
@@ -82,6 +137,7 @@ read_own_entry() {
         esac
     done < "$data/nodes.conf"
 
+    with_names < "$data/nodes.conf" > "$run/table"
     count=0
     while read -r _ address flags master _; do
         case $address in *,?*) ;; *) continue ;; esac
@@ -102,7 +158,7 @@ read_own_entry() {
                 esac
                 ;;
         esac
-    done < "$data/nodes.conf"
+    done < "$run/table"
 }
 
 # Whether the other nodes know each other but not this one any more, as when its shard or replica was removed and came
@@ -129,18 +185,18 @@ $my_id "*) told= && break ;;
     [ -n "$told" ]
 }
 
+# usage: take_new_id WHY
 take_new_id() {
-    new_id=$(tr -d '\n-' < /proc/sys/kernel/random/uuid)$(head -c 8 /proc/sys/kernel/random/uuid)
+    new_id=$(make_id)
     sed "s/$my_id/$new_id/g" "$data/nodes.conf" > "$data/nodes.conf.new" || true
-    replace_table && echo "gate: the other nodes have forgotten node $my_id, so it starts under the new id $new_id" \
-        && my_id=$new_id || true
+    replace_table && echo "gate: $1, so it starts under the new id $new_id" && my_id=$new_id || true
 }
 
 # Prints the hosts that follow another node at this address, according to a table of nodes.
 followers_of_address() {
     for previous in $(sed -n "s/^\([0-9a-f]*\) $POD_IP:[0-9]*@[^ ]* [^ ]*master.*/\1/p" "$1"); do
         [ "$previous" = "$my_id" ] \
-            || sed -n "s/^[0-9a-f]* [^ ,]*,\([^ ,]*\)[^ ]* [^ ]*slave[^ ]* $previous .*/\1/p" "$1"
+            || with_names < "$1" | sed -n "s/^[0-9a-f]* [^ ,]*,\([^ ,]*\)[^ ]* [^ ]*slave[^ ]* $previous .*/\1/p"
     done
 }
 
@@ -157,7 +213,7 @@ leave_named_siblings() {
     command -v getent > /dev/null || return 0
     named=
     for host in $siblings; do
-        ! timeout 3 getent hosts "$host" > /dev/null || named="$named $host"
+        ! timeout 3 getent hosts "$host${dns_suffix:-}" > /dev/null || named="$named $host"
     done
     siblings=$named
 }
@@ -165,7 +221,7 @@ leave_named_siblings() {
 # Whether names can be looked up at all. In the first moments of a pod its network may not let it through, and every
 # sibling would seem not to exist.
 has_names() {
-    ! command -v getent > /dev/null || timeout 3 getent hosts kubernetes.default.svc > /dev/null
+    ! command -v getent > /dev/null || timeout 3 getent hosts "kubernetes.default.svc${dns_suffix:-}" > /dev/null
 }
 
 # Whether the last host that was read has slots.
@@ -188,7 +244,7 @@ INFO server
 GET has
 END
 ) ;; esac
-    printf '%s\n' "$heard" > "$answers/$1"
+    printf '%s\n' "$heard" | with_names > "$answers/$1"
 }
 
 # All at once, so that a silent one does not delay the others.

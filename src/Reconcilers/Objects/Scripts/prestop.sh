@@ -86,9 +86,9 @@ can_rely_on() {
 is_nobody() {
     if command -v getent > /dev/null; then
         # This name always exists. A name server without access to the outside fails for other names, or takes long.
-        timeout 3 getent hosts kubernetes.default.svc > /dev/null || return 1
+        timeout 3 getent hosts "kubernetes.default.svc$dns_suffix" > /dev/null || return 1
         # A lost packet is no answer: then timeout ends it, with another exit code.
-        timeout 3 getent hosts "$1" > /dev/null
+        timeout 3 getent hosts "$1$dns_suffix" > /dev/null
         [ $? -eq 2 ]
     else
         is_unknown_name "$(echo PING | query "$1" "$data_port" 1)" \

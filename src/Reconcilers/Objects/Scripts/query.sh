@@ -22,6 +22,13 @@ read_tls() {
 }
 read_tls
 
+# What makes a name that ends in .svc absolute, such as ".cluster.local.". The kubelet writes the pod's whole name into
+# /etc/hosts. The search list cannot be relied on: musl skips it for a name with as many dots as ndots.
+dns_suffix=
+while read -r _ whole_name _; do
+    case $whole_name in "$STABLE_HOST".?*) dns_suffix=${whole_name#"$STABLE_HOST"} dns_suffix=${dns_suffix%.}. ;; esac
+done < /etc/hosts
+
 # Sets $password to the one in use for operator or replication. A user may have edited ROLE-password before servers know
 # the new value. Earlier releases of the operator write no ROLE-login.
 read_password() {
@@ -35,6 +42,7 @@ read_password() {
 # alone may take more than 1 s on a busy host or at the pod's processor limit.
 # usage: query HOST PORT [SECONDS]
 query() {
+    case $1 in *.svc) set -- "$1$dns_suffix" "$2" "${3:-}" ;; esac
     fitting=
     [ -z "$secure" ] || [ ! -s "$namesakes" ] || find_fitting_files "$1" "$2"
     talk "${3:-3}" -h "$1" -p "$2" $fitting 2>&1 || true

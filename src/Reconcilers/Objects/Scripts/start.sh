@@ -138,7 +138,7 @@ file="$run/redis${decision:+-$decision}.conf"
     printf '%s\n' "${FIXED_CONFIG:-}"
     # Corrects the address of an earlier pod in nodes.conf at once.
     echo "cluster-announce-ip $POD_IP"
-    echo "cluster-announce-hostname $STABLE_HOST"
+    ! needs_hostname || echo "cluster-announce-hostname $STABLE_HOST"
     read_password replication
     printf 'masterauth %s\n' "$password"
 } > "$file"

@@ -27,7 +27,15 @@ public sealed class StartGateTests
             situation.Shards,
             situation.Replicas,
             spec => ClusterCase.WithVolumes(spec) with { Config = config },
-            keys: situation.HasKeys ? 10 : 0);
+            keys: situation.HasKeys ? 10 : 0,
+            scripts: situation.IsUpgraded ? ReleasedScripts.Second : null);
+        if (situation.IsUpgraded)
+        {
+            world.Scripts = ConfigMaps.Scripts;
+            world.Run(1);
+            world.Wait(90);
+        }
+
         world.Wait(10);
         var server = situation.IsReplica ? world.Replica(0) : world.Master(0);
         var sibling = situation.IsReplica || situation.Replicas == 0 ? world.Master(0) : world.Replica(0);
@@ -125,6 +133,7 @@ public sealed class StartGateTests
             server.View.IsMaster,
             server.View.Keys.Count > 0,
             server.View.Id != killed.View.Id,
+            server.Cluster.Myself.Hostname,
             server.Cluster.Nodes.Any(node => !node.HasAddress));
         return new GateAnswer(GateSituations.LastWait([$"gate: {last.Gate?.WaitsFor}"]), start) { Failures = failures };
     }

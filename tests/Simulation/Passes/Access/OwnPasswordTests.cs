@@ -2,6 +2,7 @@ using System.Text;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
 using Slotwise.Simulation.Redis.Server;
 using Slotwise.Simulation.Takeover;
 
@@ -50,6 +51,28 @@ public sealed class OwnPasswordTests
 
         AssertReplaced(world, old, "new");
         Assert.Equal(servers, world.Servers);
+    }
+
+    [Fact]
+    public void A_gate_of_the_first_release_is_heard_before_the_new_password_is_in_use()
+    {
+        var world = RecordedCluster.Restore("settled");
+        world.Settle();
+        var old = InUse(world);
+        Edit(world, "new");
+        world.Run(2);
+        world.Wait(90);
+
+        world.Hang(world.Replica(0));
+        var master = world.Master(0);
+        world.End(master);
+        world.Wait(5);
+
+        var observer = new ClusterObserver(world.Caches, world.Redis.NodesFor("operator"), world.Simulator.Time);
+        IReadOnlyList<PodObservation> pods = [];
+        world.Simulator.Run(async () => pods = (await observer.ObserveAsync(world.Cluster, default)).Pods);
+        Assert.Equal(old, InUse(world));
+        Assert.Equal(master.Name, Assert.Single(pods, pod => pod.IsAtGate).Name);
     }
 
     [Fact]

@@ -4,7 +4,7 @@ using Slotwise.Simulation.Redis.Server;
 namespace Slotwise.Simulation.Redis.Clients;
 
 /// <summary>What answers where a server may not start yet: only what it waits for.</summary>
-sealed class GateNode(RedisWorld world, string from, RedisEndpoint endpoint) : IRedisNode
+sealed class GateNode(RedisWorld world, string from, RedisEndpoint endpoint, RedisCredentials? login) : IRedisNode
 {
     static readonly TimeSpan ThereAndBack = TimeSpan.FromMilliseconds(1);
 
@@ -22,7 +22,7 @@ sealed class GateNode(RedisWorld world, string from, RedisEndpoint endpoint) : I
             }
             else if (world.FindGate?.Invoke(endpoint.Host) is { } gate)
             {
-                replies.SetResult([.. commands.Select(gate)]);
+                replies.SetResult([.. commands.Select(command => gate(login, command))]);
             }
             else
             {

@@ -22,7 +22,7 @@ public sealed class SimulatedNodes : IRedisNodes
     {
         if (endpoint.Port == ClusterPorts.Gate)
         {
-            return new GateNode(_world, _from, endpoint);
+            return new GateNode(_world, _from, endpoint, credentials);
         }
 
         if (_nodes.TryGetValue(key, out var known) && known.Endpoint == endpoint && known.Credentials == credentials)

@@ -21,7 +21,8 @@ sealed partial class ClusterMember
     public ClusterMember(ServerProcess server)
     {
         _server = server;
-        Myself = new KnownNode(server.RandomId(), NodeFlags.Myself | NodeFlags.Master, server.Now);
+        var id = NodeId.Parse($"{server.RandomId()}"[..^server.Setup.IdEnd.Length] + server.Setup.IdEnd);
+        Myself = new KnownNode(id, NodeFlags.Myself | NodeFlags.Master, server.Now);
         _nodes.Add(Myself);
     }
 

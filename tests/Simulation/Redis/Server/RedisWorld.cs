@@ -1,3 +1,4 @@
+using Slotwise.Redis;
 using Slotwise.Simulation.Clock;
 using Slotwise.Simulation.Redis.Clients;
 using Slotwise.Simulation.World;
@@ -21,7 +22,7 @@ public sealed class RedisWorld(Simulator simulator, Network network)
     public IReadOnlyList<ServerProcess> Running => _runningNow ??= [.. _running.Values];
 
     /// <summary>What answers at an address whose server may not start yet; null where none waits.</summary>
-    public Func<string, Func<Slotwise.Redis.RedisCommand, Slotwise.Redis.RespValue>?>? FindGate { get; set; }
+    public Func<string, Func<RedisCredentials?, RedisCommand, RespValue>?>? FindGate { get; set; }
 
     /// <summary>
     /// Asked about every command before it takes effect: whether it takes effect, and whether the connection breaks. May also do anything to the world.

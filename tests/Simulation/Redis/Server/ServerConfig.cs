@@ -6,6 +6,7 @@ namespace Slotwise.Simulation.Redis.Server;
 sealed class ServerConfig
 {
     const string Protection = "cluster-bus-port-protected-mode";
+    const string Zone = "availability-zone";
 
     readonly SortedDictionary<string, string> _values = new(Directives.Defaults.ToDictionary(), StringComparer.Ordinal);
 
@@ -16,11 +17,16 @@ sealed class ServerConfig
             _values[Protection] = "yes";
         }
 
+        if (setup.Profile.IsValkey)
+        {
+            _values[Zone] = "";
+        }
+
         _values["cluster-announce-ip"] = setup.Address;
         _values["cluster-announce-hostname"] = setup.Hostname;
         foreach (var (name, text) in setup.Directives)
         {
-            var (value, refusal) = IsProtection(name)
+            var (value, refusal) = IsOfThisVersion(name)
                 ? (text.Trim('"'), null)
                 : Directives.Read(name, text, setup.Profile);
             if (refusal is not null)
@@ -105,15 +111,15 @@ sealed class ServerConfig
     public string? Refuse(IReadOnlyList<(string Name, string Value)> values)
     {
         var refusals = from entry in values
-                       where !IsProtection(entry.Name)
+                       where !IsOfThisVersion(entry.Name)
                        select Directives.RefuseSet(entry.Name, entry.Value);
         return refusals.FirstOrDefault(refusal => refusal is not null) ?? (LacksProtection(values)
             ? $"ERR CONFIG SET failed - can't disable tls-cluster while {Protection} is enabled"
             : null);
     }
 
-    /// <summary>Whether the directive is the protection of the bus, and this server knows it.</summary>
-    bool IsProtection(string name) => name == Protection && _values.ContainsKey(name);
+    /// <summary>Whether only some versions know the directive, and this server does.</summary>
+    bool IsOfThisVersion(string name) => name is Protection or Zone && _values.ContainsKey(name);
 
     /// <summary>The server judges the state that all changes together lead to.</summary>
     bool LacksProtection(IReadOnlyList<(string Name, string Value)> changes)

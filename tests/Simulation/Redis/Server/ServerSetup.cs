@@ -19,6 +19,9 @@ public sealed record ServerSetup
     /// <summary>cluster-announce-hostname; empty for none.</summary>
     public string Hostname { get; init; } = "";
 
+    /// <summary>The last digits of its id if it is a new node. It stands for the table that gate.sh writes.</summary>
+    public string IdEnd { get; init; } = "";
+
     /// <summary>Where its configuration is, as INFO says.</summary>
     public string ConfigFile { get; init; } = "/etc/redis/redis.conf";
 

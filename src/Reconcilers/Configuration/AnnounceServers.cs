@@ -1,0 +1,70 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Configuration;
+
+/// <summary>
+/// Gives each running server what it tells clients about itself: its hostname where one is needed, and its zone. A
+/// hostname is never taken away. It stays true for as long as its pod lives.
+/// </summary>
+public static class AnnounceServers
+{
+    public static RuleResult Plan(ClusterView view)
+    {
+        if (InvalidSpec.Of(view).Count > 0)
+        {
+            return RuleResult.Nothing;
+        }
+
+        var message = "servers redirect clients to hostnames once they have all heard each other's";
+        var wait = new Wait("AwaitingHostnames", message, view.GossipInterval) { IsLocal = true, HoldsReady = true };
+        return new([.. GiveHostnames(view), .. GiveZones(view)], AreHostnamesAwaited(view) ? [wait] : [], []);
+    }
+
+    /// <summary>Whether servers must not redirect to hostnames yet: they would send clients to "?".</summary>
+    public static bool AreHostnamesAwaited(ClusterView view) =>
+        RedisConfig.RedirectsToHostnames(ConfigState.Of(view).Wanted)
+        && !RedisConfig.RedirectsToHostnames(ConfigState.Of(view).File)
+        && view.Members.SelectMany(member => member.Server.Nodes.Nodes).Any(node =>
+            node.Hostname.Length == 0 && (view.Find(node.Id) is not null || !node.Slots.IsEmpty));
+
+    static IEnumerable<IStep> GiveHostnames(ClusterView view)
+    {
+        var (key, config) = (view.Observation.Key, ConfigState.Of(view));
+        var names = new NodeNames(key);
+        var areNeeded = RedisConfig.NeedsHostnames(view.Spec)
+            || RedisConfig.RedirectsToHostnames(config.File)
+            || ScriptState.Of(view).NeedHostnames;
+
+        // CLUSTER RESET HARD gives a server an id that names no pod.
+        return from member in view.Members
+               where member.Server.Myself.Hostname.Length == 0
+               where areNeeded || names.PodOf(member.Server.Myself) != member.Pod.Name
+               let hostname = ClusterNames.StableHost(key, member.Pod.Name)
+               select new Announce(member.Reference, NodeNames.HostnameDirective, hostname);
+    }
+
+    /// <summary>Only servers that know the directive report it. A value in spec.config wins.</summary>
+    static IEnumerable<IStep> GiveZones(ClusterView view) =>
+        from member in view.Members
+        let zone = view.Observation.Host(member.Pod.Host)?.Zone
+        where zone is not null && member.Server.Config.GetValueOrDefault(RedisConfig.Zone, zone) != zone
+        where ConfigState.Of(view).LiveValues.All(directive => directive.Key != RedisConfig.Zone)
+        select new Announce(member.Reference, RedisConfig.Zone, zone);
+}
+
+/// <summary>Sets a directive whose value differs from server to server.</summary>
+public sealed record Announce(ServerReference Server, string Directive, string Value) : IStep
+{
+    public IReadOnlyList<ServerReference> Servers => [Server];
+
+    public string Description => $"set {Directive} of {Server} to {Value}";
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var answer = await context.ExecuteAsync(
+            Server, _ => null, [ServerCommands.ConfigSet(Directive, Value)], cancellationToken);
+        return StepOutcome.Of(answer, $"{Server} did not take {Directive}", new(StepResult.Done, Description));
+    }
+}
