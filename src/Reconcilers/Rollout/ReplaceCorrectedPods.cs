@@ -51,8 +51,10 @@ public static class ReplaceCorrectedPods
     {
         var restarts = pod.Restarts.ToString(CultureInfo.InvariantCulture);
         var noted = pod.Pod.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.FailedWithAnnotation)?.Split(' ');
+
+        // The start after the noted one may still have read the old files: kubelets take a minute to bring new ones.
         if (noted is not [var notedRestarts, var files]
-            || notedRestarts != restarts
+            || (notedRestarts != restarts && (notedRestarts != $"{pod.Restarts - 1}" || files == HashOfFiles(view)))
             || (files != HashOfFiles(view) && AreFilesAboutToChange(view)))
         {
             var what = $"note the files of {pod.Name}, which does not answer";
