@@ -68,7 +68,8 @@ static class RequestKinds
             "skip" => RequestKind.ReplySkip,
             _ => RequestKind.Ordinary,
         },
-        "blpop" or "brpop" or "blmpop" or "blmove" or "brpoplpush" or "bzpopmin" or "bzpopmax" or "bzmpop" or "xread" or "xreadgroup" => RequestKind.Blocking,
+        "blpop" or "brpop" or "blmpop" or "blmove" or "blmovem" or "brpoplpush"
+            or "bzpopmin" or "bzpopmax" or "bzmpop" or "xread" or "xreadgroup" => RequestKind.Blocking,
         "multi" when words == 1 => RequestKind.Multi,
         "exec" => RequestKind.EndOfMulti,
         "discard" when words == 1 => RequestKind.EndOfMulti,

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using static Slotwise.Redis.Tests.Relays.RelayedClusters;
+using Slotwise.Redis.Relays;
 
 namespace Slotwise.Redis.Tests.Relays;
 
@@ -182,6 +183,11 @@ public sealed class RelayTests(RelayedClusters clusters) : IClassFixture<Relayed
 
         await UntilBlockedAsync(server, 0);
     }
+
+    /// <summary>None of the tests' servers has this command of Redis 8.10.</summary>
+    [Fact]
+    public void BLMOVEM_is_taken_for_a_blocked_pop() =>
+        Assert.Equal(RequestKind.Blocking, RequestKinds.Of("blmovem", "from", "to", words: 6));
 
     [Fact]
     public async Task A_drain_waits_for_a_reply_the_rest_of_a_request_and_the_end_of_a_transaction()
