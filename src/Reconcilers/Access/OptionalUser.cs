@@ -16,8 +16,12 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
     {
         var password = Credentials.InUse(view.Observation.CredentialsSecret, Credentials.ExporterUser);
         return HasExporters(view)
-            ? new(Credentials.ExporterUsers(password), [], NeedsPassword: true)
+            ? new([.. Credentials.ExporterUsers(password).Select(WithCommandLog)], [], NeedsPassword: true)
             : Leaving(view, Credentials.ExporterUser, password);
+
+        // Only on running servers: a server that does not know the command would not start with it in the ACL file.
+        AclUser WithCommandLog(AclUser user) =>
+            view.Members.All(HasCommandLog) ? user with { Rules = $"{user.Rules} +commandlog|len" } : user;
     }
 
     public static OptionalUser OfGateway(ClusterView view)
@@ -42,6 +46,9 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
 
         bool HasUser(PodObservation pod) => pod.Server?.Users?.Any(user => user.Name == name) == true;
     }
+
+    static bool HasCommandLog(Member member) =>
+        ServerVersion.Of(member.Server.Info) is (true, > 8, _) or (true, 8, >= 1);
 
     static bool HasExporters(ClusterView view) =>
         view.Spec.Metrics is { Enabled: true }

@@ -152,6 +152,8 @@ public sealed class ExporterTests(KubernetesFixture kubernetes) : EndToEndTest(k
 
         Assert.Contains("uptime_in_seconds", result.Output, StringComparison.Ordinal);
         Assert.True(result.Output.Split('\n').Count(line => line.StartsWith("NOPERM", StringComparison.Ordinal)) == refused.Length, result.Output);
+        var lengths = await Command.RunAsync("redis-cli", server, $"AUTH {User} {password}\nCOMMANDLOG LEN slow\n");
+        Assert.DoesNotContain("NOPERM", lengths.Output, StringComparison.Ordinal);
         Assert.All(await PodsAsync(cluster), pod => Assert.DoesNotContain(password, pod.ToJsonString(), StringComparison.Ordinal));
     }
 
