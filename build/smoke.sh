@@ -1,10 +1,13 @@
 #!/bin/bash
 # Runs the smoke test on a cluster of its own, or on that of KUBECONFIG (on-cluster.sh).
 # Writes a line for each step and stops at the first that fails. The last line says "N passed, N failed".
+#   SERVER=IMAGE   another image than redis:7.0
+#   NDOTS=N        that option for the name lookups of its pods
 set -uo pipefail
 cd "$(dirname "$0")/.."
 . build/results.sh
 
+export IMAGES=${SERVER:-redis:7.0}
 results=$(mktemp -d)
 trap 'rm -rf "$results"' EXIT
 

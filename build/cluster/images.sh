@@ -68,12 +68,15 @@ get_images() {
         elif [ "$name" = redis:8.8 ]; then
             echo "Making $name from conda-forge's packages, as no registry has it for us"
             conda redis-8.8 redis-server=8.8 && make_conda_image redis-8.8 | import_image "$name"
+        elif [ "$name" = redis:7.0-alpine ]; then
+            echo "Making $name from Debian's source and musl, as no registry has it for us"
+            make_alpine_image | import_image "$name"
         elif [ "$name" = "$exporter" ]; then
             echo "Making $name from Debian's older version, as no registry has it for us"
             make_exporter | import_image "$name"
         else
             tail -n 1 "$store/pull.log" >&2
-            echo "$name can neither be pulled nor made of packages, which have redis:7.0, redis:8.0, redis:8.8, valkey/valkey:8.1, valkey/valkey:9 and $exporter" >&2
+            echo "$name can neither be pulled nor made of packages, which have redis:7.0, redis:7.0-alpine, redis:8.0, redis:8.8, valkey/valkey:8.1, valkey/valkey:9 and $exporter" >&2
             return 1
         fi || return 1
     done
@@ -129,6 +132,14 @@ make_conda_image() {
     make_debian_layer bookworm dash "$directory/layer.tar" || { rm -r "$directory"; return 1; }
     tar -C "$cache/$1" --transform 's,^,usr/local/,S' -cf "$directory/server.tar" bin lib
     archive "$name" '"Cmd":["redis-server"],"WorkingDir":"/data"' "$directory/layer.tar" "$directory/server.tar"
+    rm -r "$directory"
+}
+
+make_alpine_image() {
+    local directory
+    directory=$(mktemp -d)
+    "$(dirname "${BASH_SOURCE[0]}")/alpine.sh" "$directory/layer.tar" >&2 || { rm -r "$directory"; return 1; }
+    archive "$name" '"Cmd":["redis-server"],"WorkingDir":"/data"' "$directory/layer.tar"
     rm -r "$directory"
 }
 

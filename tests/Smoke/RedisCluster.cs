@@ -32,7 +32,12 @@ public sealed class RedisCluster(IKubernetes kubernetes, string namespaceName)
             {
                 ["shards"] = shards,
                 ["replicasPerShard"] = 1,
-                ["image"] = "redis:7.0",
+                ["image"] = Environment.GetEnvironmentVariable("SERVER") ?? "redis:7.0",
+                ["podTemplate"] = Environment.GetEnvironmentVariable("NDOTS") is { } dots
+                    ? JsonNode.Parse($$"""
+                        {"spec": {"dnsConfig": {"options": [{"name": "ndots", "value": "{{dots}}"}]} } }
+                        """)
+                    : null,
                 ["resources"] = JsonNode.Parse("""{"requests": {"cpu": "20m", "memory": "64Mi"}, "limits": {"memory": "64Mi"}}"""),
                 ["storage"] = hasVolumes ? JsonNode.Parse("""{"size": "1Gi", "whenDeleted": "Delete", "whenScaled": "Delete"}""") : null,
             },
