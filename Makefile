@@ -66,7 +66,7 @@ families: setup ## forming, failover, restarts, scaling, TLS and the commands on
 clients: setup ## five client libraries, inside and outside, through a rolling restart, a failover and reshards (SERVER=IMAGE; BY_NAME=1: with spec.access.hostname); a report in dist/clients.md
 	@build/clients.sh
 	@$(DOTNET_BUILD) tests/EndToEnd
-	@IMAGES=$(or $(SERVER),redis:7.0) build/end-to-end.sh 2400 tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -explicit only -class "*.ClientEventTests"
+	@IMAGES=$(or $(SERVER),redis:7.0) build/end-to-end.sh 2400 tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -explicit only -class "*.ClientEventTests" -class "*.DefaultClientTests"
 
 scenarios: setup ## what happens to clusters under load, from a killed process to a lost host (SCENARIO=, SHAPE=, OPERATOR= choose by text); the last line is "N passed, N failed"
 	@$(DOTNET_BUILD) tests/Scenarios
@@ -158,4 +158,4 @@ manifests: restore ## write config/crd, the roles and docs/reference.md from the
 
 clean: ## remove what was built
 	@rm -rf dist .local
-	@find src tests bench tools -type d \( -name bin -o -name obj \) -prune -exec rm -rf {} +
+	@find src tests bench samples tools -type d \( -name bin -o -name obj \) -prune -exec rm -rf {} +

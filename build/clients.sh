@@ -43,6 +43,8 @@ build_go() {
     mkdir "$built/src"
     cp -r "$programs/go-redis" "$built/src"
     GO111MODULE=off CGO_ENABLED=0 GOPATH=$built:$folder/usr/share/gocode go build -o "$built/go-redis" go-redis
+    GO111MODULE=off CGO_ENABLED=0 GOPATH=$built:$folder/usr/share/gocode \
+        go build -o "$built/go-redis-defaults" go-redis/defaults
 }
 
 # Leaves Java's arguments in jedis/arguments. Without that file the tests of Jedis are skipped.

@@ -5,6 +5,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 
 sample=config/samples/rediscluster.yaml
+application=samples/counter/deployment.yaml
 cluster=$(sed -n 's/^  name: //p' $sample)
 slotwise=(kubectl exec -n slotwise-system deploy/slotwise)
 [ ! -t 0 ] || slotwise+=(-it)
@@ -16,6 +17,7 @@ run() { printf '\n==> %s\n' "$*"; "$@"; }
 ! kubectl get -f $sample > /dev/null 2>&1 || fail "there is a RedisCluster $cluster in this cluster already: delete it first, or use another cluster"
 remove() {
     [ -n "${KEPT_CLUSTER:-}" ] || return 0
+    [ -z "${has_application:-}" ] || kubectl delete -f $application --ignore-not-found > /dev/null
     kubectl delete -f $sample --ignore-not-found --timeout=120s > /dev/null
     kubectl wait pods -l "slotwise.dev/cluster=$cluster" --for=delete --timeout=120s > /dev/null
 }
@@ -35,6 +37,20 @@ password="kubectl get secret $cluster-auth -o go-template='{{.data.password | ba
 set="kubectl exec -i $cluster-0-0 -- redis-cli -c --askpass set hello world"
 printf '\n==> %s |\n    %s\n' "$password" "$set"
 eval "$password" | $set
+
+# The application's image is made here, so only a Kubernetes on this machine gets it.
+context=$(kubectl config current-context)
+if [[ $context == slotwise-* ]] && command -v dotnet > /dev/null; then
+    dotnet publish samples/counter --output dist/counter --nologo -v quiet &&
+        NAME=${context#slotwise-} build/cluster.sh program slotwise/counter:1 dist/counter/Slotwise.Counter ||
+        fail "the image of samples/counter could not be made"
+    run kubectl create -f $application || fail "$application was refused"
+    has_application=yes
+    . build/cluster/common.sh
+    await 120 "the application to count" sh -c 'kubectl logs deployment/counter | grep -q "^counted"' ||
+        fail "the application does not count: $(kubectl logs deployment/counter --tail=5 2>&1)"
+    run kubectl logs deployment/counter
+fi
 
 if [ -n "${ONCE:-}" ]; then
     run "${slotwise[@]}" check "$cluster" -n default --keys 10000 || fail "the check failed"

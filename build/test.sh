@@ -15,7 +15,8 @@ rest=(    # what takes longer, of Slotwise.EndToEnd
     Install.ChartLifeTests Install.ChartValuesTests Install.GitOpsTests Install.AutoscalingTests
     Exposure.NodePortTests Exposure.LoadBalancerTests Exposure.LostHostTests
     Monitoring.PrometheusTests Monitoring.ExporterTests PlanTests DoctorTests PortForwardTests ToolTests
-    Networks.LiveMemberTests Networks.MeshTests
+    Networks.LiveMemberTests Networks.MeshTests Networks.NetworkPolicyTests
+    Images.OpenShiftTests Images.IncompleteImageTests
 )
 part() {
     case $1 in

@@ -87,6 +87,7 @@ public static class Rules
 
         // These only say what will not be done. They are reported whatever else is wrong.
         RefuseImage.Plan,
+        ReportIncompleteImage.Plan,
         RefuseLessMemory.Plan,
         ReportExporters.Plan,
 
@@ -180,7 +181,8 @@ public static class Rules
 
         Change(view, plan);
 
-        // After all others, so that a Service that is refused or pending holds none of them back.
+        // After all others, so that a Secret or a Service that is refused or pending holds none of them back.
+        plan.Add(PublishBinding.Plan(view));
         plan.Add(ExposeServers.Plan(view));
         return plan.Build();
     }

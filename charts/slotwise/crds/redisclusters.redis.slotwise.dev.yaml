@@ -1794,6 +1794,12 @@ spec:
                     format: int32
                     minimum: 1
                     maximum: 62535
+                  firstLoadBalancerPort:
+                    description: Gives each load balancer a port of its own, counted as with firstNodePort. k3s and k3d need that, as their load balancers share the addresses of the hosts. By default all have port 6379.
+                    type: integer
+                    format: int32
+                    minimum: 1
+                    maximum: 62535
                   gateway:
                     description: The pods behind these Services. They take the node selector, node affinity, tolerations and priority class of spec.scheduling.
                     type: object
@@ -1860,6 +1866,176 @@ spec:
                         additionalProperties:
                           type: string
                         maxProperties: 64
+              networkPolicy:
+                description: Narrows the NetworkPolicy NAME-bus, which otherwise admits everybody to the ports of clients and exporters. The operator, the gateway and the cluster's own pods always get through.
+                type: object
+                properties:
+                  clients:
+                    description: Who may reach the servers. Without the list everybody may. An empty list leaves it to your own policies.
+                    type: array
+                    items:
+                      description: Pods or addresses that may connect.
+                      type: object
+                      properties:
+                        podSelector:
+                          description: The pods; all of them if only namespaceSelector is given.
+                          type: object
+                          properties:
+                            matchLabels:
+                              description: Labels and the values that they must have.
+                              type: object
+                              additionalProperties:
+                                type: string
+                            matchExpressions:
+                              description: Further requirements on labels.
+                              type: array
+                              items:
+                                description: 'One condition on a label: In, NotIn, Exists or DoesNotExist.'
+                                type: object
+                                properties:
+                                  key:
+                                    description: The label.
+                                    type: string
+                                  operator:
+                                    description: In, NotIn, Exists or DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: The values for In and NotIn, none for Exists and DoesNotExist.
+                                    type: array
+                                    items:
+                                      type: string
+                                required:
+                                - key
+                                - operator
+                        namespaceSelector:
+                          description: The namespaces of these pods; by default that of the policy.
+                          type: object
+                          properties:
+                            matchLabels:
+                              description: Labels and the values that they must have.
+                              type: object
+                              additionalProperties:
+                                type: string
+                            matchExpressions:
+                              description: Further requirements on labels.
+                              type: array
+                              items:
+                                description: 'One condition on a label: In, NotIn, Exists or DoesNotExist.'
+                                type: object
+                                properties:
+                                  key:
+                                    description: The label.
+                                    type: string
+                                  operator:
+                                    description: In, NotIn, Exists or DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: The values for In and NotIn, none for Exists and DoesNotExist.
+                                    type: array
+                                    items:
+                                      type: string
+                                required:
+                                - key
+                                - operator
+                        ipBlock:
+                          description: Addresses, instead of the two selectors.
+                          type: object
+                          properties:
+                            cidr:
+                              description: The range, such as 192.0.2.0/24.
+                              type: string
+                            except:
+                              description: Smaller ranges within it that are left out.
+                              type: array
+                              items:
+                                type: string
+                          required:
+                          - cidr
+                    maxItems: 64
+                    x-kubernetes-list-type: atomic
+                  metrics:
+                    description: Who may reach the exporters. Without the list everybody may. An empty list leaves it to your own policies.
+                    type: array
+                    items:
+                      description: Pods or addresses that may connect.
+                      type: object
+                      properties:
+                        podSelector:
+                          description: The pods; all of them if only namespaceSelector is given.
+                          type: object
+                          properties:
+                            matchLabels:
+                              description: Labels and the values that they must have.
+                              type: object
+                              additionalProperties:
+                                type: string
+                            matchExpressions:
+                              description: Further requirements on labels.
+                              type: array
+                              items:
+                                description: 'One condition on a label: In, NotIn, Exists or DoesNotExist.'
+                                type: object
+                                properties:
+                                  key:
+                                    description: The label.
+                                    type: string
+                                  operator:
+                                    description: In, NotIn, Exists or DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: The values for In and NotIn, none for Exists and DoesNotExist.
+                                    type: array
+                                    items:
+                                      type: string
+                                required:
+                                - key
+                                - operator
+                        namespaceSelector:
+                          description: The namespaces of these pods; by default that of the policy.
+                          type: object
+                          properties:
+                            matchLabels:
+                              description: Labels and the values that they must have.
+                              type: object
+                              additionalProperties:
+                                type: string
+                            matchExpressions:
+                              description: Further requirements on labels.
+                              type: array
+                              items:
+                                description: 'One condition on a label: In, NotIn, Exists or DoesNotExist.'
+                                type: object
+                                properties:
+                                  key:
+                                    description: The label.
+                                    type: string
+                                  operator:
+                                    description: In, NotIn, Exists or DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: The values for In and NotIn, none for Exists and DoesNotExist.
+                                    type: array
+                                    items:
+                                      type: string
+                                required:
+                                - key
+                                - operator
+                        ipBlock:
+                          description: Addresses, instead of the two selectors.
+                          type: object
+                          properties:
+                            cidr:
+                              description: The range, such as 192.0.2.0/24.
+                              type: string
+                            except:
+                              description: Smaller ranges within it that are left out.
+                              type: array
+                              items:
+                                type: string
+                          required:
+                          - cidr
+                    maxItems: 64
+                    x-kubernetes-list-type: atomic
             required:
             - shards
             - image
@@ -1998,6 +2174,17 @@ spec:
               externalAddress:
                 description: Where clients outside connect first, as HOST:PORT; absent without spec.access, and while its Service has no address.
                 type: string
+              binding:
+                description: The Secret that connects an application, in the keys of the Service Binding specification; absent until a server accepts its login.
+                type: object
+                properties:
+                  name:
+                    description: The Secret's name.
+                    type: string
+                    minLength: 1
+                    maxLength: 253
+                required:
+                - name
               operation:
                 description: What is being done; absent when nothing is.
                 type: object

@@ -51,6 +51,13 @@ public sealed record RedisClusterAccess
     [Range(1, 62535)]
     public int? FirstNodePort { get; init; }
 
+    /// <summary>
+    /// Gives each load balancer a port of its own, counted as with firstNodePort. k3s and k3d need that, as their load
+    /// balancers share the addresses of the hosts. By default all have port 6379.
+    /// </summary>
+    [Range(1, 62535)]
+    public int? FirstLoadBalancerPort { get; init; }
+
     /// <summary>The pods behind these Services. They take the node selector, node affinity, tolerations and priority class of spec.scheduling.</summary>
     public RedisClusterGateway? Gateway { get; init; }
 }

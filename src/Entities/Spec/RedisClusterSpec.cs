@@ -126,6 +126,12 @@ public sealed record RedisClusterSpec
     /// </summary>
     public RedisClusterAccess? Access { get; init; }
 
+    /// <summary>
+    /// Narrows the NetworkPolicy NAME-bus, which otherwise admits everybody to the ports of clients and exporters. The
+    /// operator, the gateway and the cluster's own pods always get through.
+    /// </summary>
+    public RedisClusterNetworkPolicy? NetworkPolicy { get; init; }
+
     /// <summary>Whether clients outside shall reach the servers.</summary>
     [JsonIgnore]
     public bool IsExposed => Access is { Type: not AccessType.Internal };

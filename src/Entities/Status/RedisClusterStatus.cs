@@ -47,6 +47,12 @@ public sealed record RedisClusterStatus
     /// <summary>Where clients outside connect first, as HOST:PORT; absent without spec.access, and while its Service has no address.</summary>
     public string? ExternalAddress { get; init; }
 
+    /// <summary>
+    /// The Secret that connects an application, in the keys of the Service Binding specification; absent until a server
+    /// accepts its login.
+    /// </summary>
+    public SecretReference? Binding { get; init; }
+
     /// <summary>What is being done; absent when nothing is.</summary>
     public RedisClusterOperation? Operation { get; init; }
 }

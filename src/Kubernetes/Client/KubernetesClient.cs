@@ -39,6 +39,21 @@ public sealed class KubernetesClient(
     public Task<ServerVersion> GetVersionAsync(CancellationToken cancellationToken) =>
         ReadOneAsync(new Call(HttpMethod.Get, "/version", Repeatable: true), ClientJson.Default.ServerVersion, cancellationToken);
 
+    /// <summary>Whether the server has an API group. False also where discovery is closed to this user.</summary>
+    public async Task<bool> HasGroupAsync(string group, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var call = new Call(HttpMethod.Get, "/apis", Repeatable: true);
+            var answer = await ReadOneAsync(call, ClientJson.Default.JsonObject, cancellationToken);
+            return answer["groups"] is JsonArray groups && groups.Any(known => (string?)known?["name"] == group);
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden || error.IsNotFound)
+        {
+            return false;
+        }
+    }
+
     public Task<T> GetAsync<T>(string? ns, string name, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> =>
         ReadOneAsync(new Call(HttpMethod.Get, RequestUri.Object<T>(ns, name), Repeatable: true), T.JsonTypeInfo, cancellationToken);

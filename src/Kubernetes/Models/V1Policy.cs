@@ -56,8 +56,27 @@ public sealed record V1NetworkPolicyIngressRule
     public IReadOnlyList<V1NetworkPolicyPort>? Ports { get; init; }
 }
 
-public sealed record V1NetworkPolicyPeer(
-    V1LabelSelector? PodSelector = null,
-    V1LabelSelector? NamespaceSelector = null);
+/// <summary>Pods or addresses that may connect.</summary>
+public sealed record V1NetworkPolicyPeer
+{
+    /// <summary>The pods; all of them if only namespaceSelector is given.</summary>
+    public V1LabelSelector? PodSelector { get; init; }
+
+    /// <summary>The namespaces of these pods; by default that of the policy.</summary>
+    public V1LabelSelector? NamespaceSelector { get; init; }
+
+    /// <summary>Addresses, instead of the two selectors.</summary>
+    public V1IPBlock? IpBlock { get; init; }
+}
+
+/// <summary>A range of addresses.</summary>
+public sealed record V1IPBlock
+{
+    /// <summary>The range, such as 192.0.2.0/24.</summary>
+    public required string Cidr { get; init; }
+
+    /// <summary>Smaller ranges within it that are left out.</summary>
+    public IReadOnlyList<string>? Except { get; init; }
+}
 
 public sealed record V1NetworkPolicyPort(IntOrString? Port = null, string? Protocol = null);

@@ -19,8 +19,7 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
         var cluster = await live.ReadResourceAsync(cancellationToken);
         var view = await live.ObserveAnywayAsync(cluster, cancellationToken);
         var servers = new ServerQuestions(live.Redis, view);
-        var budgets = live.Api.AskAsync(
-            (client, token) => client.ListAsync<V1PodDisruptionBudget>(view.Observation.Key.Namespace, new ListOptions { Limit = null }, token), cancellationToken);
+        var (budgets, policies) = (ListAsync<V1PodDisruptionBudget>(), ListAsync<V1NetworkPolicy>());
         var answers = await servers.AskAllAsync(cancellationToken);
 
         // A server that hangs has used up the time that somebody waits for the line about it.
@@ -45,7 +44,13 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
             HasOperator = hasOperator,
             Facts = answers.ToDictionary(answer => answer.Key, answer => answer.Value.Facts),
             Budgets = (await budgets).Items,
+            Policies = (await policies).Items,
         };
         return new Visit(examination, answers, obstacle);
+
+        Task<KubernetesList<T>> ListAsync<T>()
+            where T : class, IKubernetesObject<T> => live.Api.AskAsync(
+                (client, token) => client.ListAsync<T>(view.Observation.Key.Namespace, new() { Limit = null }, token),
+                cancellationToken);
     }
 }

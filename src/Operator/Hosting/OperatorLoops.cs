@@ -43,7 +43,7 @@ sealed partial class OperatorLoops(
     /// <exception cref="LeadershipLostException">Somebody else leads.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await WaitForKindAsync(cancellationToken);
+        var place = await WaitForApiAsync(cancellationToken);
         var informers = new ClusterInformers(kubernetes, options.Namespaces, time, Random.Shared, loggers.CreateLogger("Slotwise.Informers"));
         var events = new EventRecorder(kubernetes, "slotwise", _identity, time, loggers.CreateLogger<EventRecorder>());
         await using var redis = new RedisConnectionPool();
@@ -51,7 +51,11 @@ sealed partial class OperatorLoops(
         var image = new OwnImage(kubernetes, new NamespacedName(options.Kubernetes.Namespace, Environment.MachineName), time);
         var reconciler = new RedisClusterController(
             informers.Caches,
-            new ClusterObserver(informers.Caches, redis, time) { Gateways = new GatewayObserver(informers.Caches, routes, image.TryFind) },
+            new ClusterObserver(informers.Caches, redis, time)
+            {
+                Gateways = new GatewayObserver(informers.Caches, routes, image.TryFind),
+                Place = place,
+            },
             kubernetes,
             redis,
             new RandomPasswordSource(),
@@ -140,7 +144,7 @@ sealed partial class OperatorLoops(
         : null;
 
     /// <summary>An operator that is installed a moment before its CRD waits for it, instead of ending again and again.</summary>
-    async Task WaitForKindAsync(CancellationToken cancellationToken)
+    async Task<OperatorPlace> WaitForApiAsync(CancellationToken cancellationToken)
     {
         var ns = options.Namespaces.Count == 0 ? null : options.Namespaces[0];
         for (var pause = FirstRetry; ; pause = pause * 2 < LongestRetry ? pause * 2 : LongestRetry)
@@ -148,7 +152,8 @@ sealed partial class OperatorLoops(
             try
             {
                 await kubernetes.ListAsync<RedisCluster>(ns, new ListOptions { Limit = 1 }, cancellationToken);
-                return;
+                var isOpenShift = await kubernetes.HasGroupAsync("security.openshift.io", cancellationToken);
+                return new OperatorPlace(options.Kubernetes.Namespace, isOpenShift);
             }
             catch (KubernetesApiException error) when (ErrorText.IsKindUnknown(error))
             {

@@ -33,9 +33,9 @@ public static class AnnounceServers
     {
         var (key, config) = (view.Observation.Key, ConfigState.Of(view));
         var names = new NodeNames(key);
-        var areNeeded = RedisConfig.NeedsHostnames(view.Spec)
+        var areNeeded = config.WantsHostnames
             || RedisConfig.RedirectsToHostnames(config.File)
-            || ScriptState.Of(view).NeedHostnames;
+            || TlsConfig.Of(config.Map) is not null;
 
         // CLUSTER RESET HARD gives a server an id that names no pod.
         return from member in view.Members

@@ -57,6 +57,9 @@ public sealed class ConfigState
     /// <summary>The maxmemory that the servers should have, in bytes; 0 for no limit.</summary>
     public long MaxMemory => DirectiveText.Amount(Wanted.GetValueOrDefault(MemoryLimit.Directive) ?? "") ?? 0;
 
+    /// <summary>Whether clients are to be sent to hostnames, or a gate of the first release needs hostnames.</summary>
+    public bool WantsHostnames => RedisConfig.RedirectsToHostnames(Wanted) || ScriptState.Of(_view).NeedHostnames;
+
     /// <summary>The directives in the file; null where there is none.</summary>
     public IReadOnlyDictionary<string, string>? File { get; }
 
@@ -157,9 +160,8 @@ public sealed class ConfigState
         }
 
         // The stamp tells what the operator wrote last, whatever the text says by now.
-        var scripts = ScriptState.Of(_view);
-        var written = ConfigMaps.Build(
-            _view.Observation.Cluster, settled, TlsConfig.Of(map), scripts.Stored, scripts.NeedHostnames);
+        var scripts = ScriptState.Of(_view).Stored;
+        var written = ConfigMaps.Build(_view.Observation.Cluster, settled, TlsConfig.Of(map), scripts, WantsHostnames);
         var source = (map.Metadata.Uid, map.Metadata.ResourceVersion, written.Data![ConfigMaps.RedisConfKey]);
         return _view.Lasting.GetOrDerive(nameof(ReadFile), source, () => ObjectApplier.IsMadeFrom(written, map))
             ? settled

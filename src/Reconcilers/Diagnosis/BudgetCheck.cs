@@ -41,21 +41,6 @@ static class BudgetCheck
         }
     }
 
-    /// <summary>A missing selector selects no pod, an empty one all.</summary>
-    static bool Selects(V1PodDisruptionBudget budget, PodObservation pod)
-    {
-        return budget.Spec?.Selector is { } selector
-            && selector.MatchLabels?.All(label => Label(label.Key) == label.Value) != false
-            && selector.MatchExpressions?.All(Holds) != false;
-
-        string? Label(string key) => pod.Pod.Metadata.Labels?.GetValueOrDefault(key);
-
-        bool Holds(V1LabelSelectorRequirement term) => term.OperatorProperty switch
-        {
-            "In" => term.Values?.Contains(Label(term.Key)) == true,
-            "NotIn" => term.Values?.Contains(Label(term.Key)) != true,
-            "Exists" => Label(term.Key) is not null,
-            _ => Label(term.Key) is null,
-        };
-    }
+    static bool Selects(V1PodDisruptionBudget budget, PodObservation pod) =>
+        LabelSelectors.Selects(budget.Spec?.Selector, pod.Pod.Metadata.Labels);
 }

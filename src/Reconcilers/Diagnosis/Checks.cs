@@ -17,6 +17,7 @@ public static class Checks
         (MemoryUseCheck.Find, false),
         (CredentialCheck.Find, false),
         (ExposureCheck.Find, false),
+        (NetworkPolicyCheck.Find, false),
         (AgreementCheck.Find, true),
         (OpenSlotCheck.Find, true),
         (LagCheck.Find, true),

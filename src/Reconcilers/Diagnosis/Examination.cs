@@ -45,6 +45,9 @@ public sealed class Examination
     /// <summary>All disruption budgets of the namespace, also those of others.</summary>
     public IReadOnlyList<V1PodDisruptionBudget> Budgets { get; init; } = [];
 
+    /// <summary>All network policies of the namespace.</summary>
+    public IReadOnlyList<V1NetworkPolicy> Policies { get; init; } = [];
+
     internal string Namespace => View.Observation.Key.Namespace;
 
     /// <summary>Whether the operator is changing the cluster, so that slots are open and servers differ.</summary>

@@ -69,7 +69,8 @@ public static class ExposureProblems
 
         var message = $"{subject} has no address from a load balancer yet; kubectl describe service "
             + $"{route.ServiceName} -n {view.Observation.Key.Namespace} tells why. "
-            + "Check spec.access.loadBalancerClass and the cloud's quota, or set spec.access.type to NodePort";
+            + "Check spec.access.loadBalancerClass and the cloud's quota, or set spec.access.type to NodePort. "
+            + "On k3s and k3d, set spec.access.firstLoadBalancerPort";
         return Routes.BalancerOf(service) is not null ? RuleResult.Nothing
             : PendingSince(view, service) + BalancedWithin > view.Observation.At
                 ? Local(new Wait("LoadBalancerPending", message, Slow))

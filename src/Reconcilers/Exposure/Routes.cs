@@ -63,9 +63,10 @@ public static class Routes
         var nodePort = service?.Metadata.DeletionTimestamp is null ? service?.Spec?.Ports?[0].NodePort : null;
         if (access.Type == AccessType.LoadBalancer)
         {
-            // One name for all pods would send redirections in circles.
-            var (balancer, own) = (BalancerOf(service), name == access.Hostname ? null : name);
-            return balancer is not null ? way with { Host = own ?? balancer, Port = ExternalServices.Port }
+            // One name for all pods would send redirections in circles, unless their ports differ.
+            var own = name == access.Hostname && access.FirstLoadBalancerPort is null ? null : name;
+            var balancer = BalancerOf(service);
+            return balancer is not null ? way with { Host = own ?? balancer, Port = service!.Spec!.Ports![0].Port }
                 : before is not null && before.Port == nodePort ? before
                 : way;
         }

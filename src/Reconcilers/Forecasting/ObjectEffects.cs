@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Exposure;
 using Slotwise.Reconcilers.Provisioning;
@@ -32,6 +33,7 @@ static class ObjectEffects
             ApplyExternalService apply => () => ApplyExternal(objects, apply.Desired),
             RemoveGateway remove => () => Remove(objects, remove),
             DeleteObject<V1Service> delete => () => objects.Delete<V1Service>(delete.Name),
+            ApplyBinding apply => () => objects.Apply(apply.Desired),
             ApplyCredentials apply => () => ApplySecrets(cluster, apply),
             ChangeTemplate change => () => objects.Apply(change.Desired),
             ReplaceStatefulSet replace => () => objects.Apply(replace.Successor),

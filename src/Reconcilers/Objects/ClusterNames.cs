@@ -26,6 +26,9 @@ public static class ClusterNames
     /// <summary>The Secret with the password of clients, where the user names none.</summary>
     public static string AuthSecret(string cluster) => $"{cluster}-auth";
 
+    /// <summary>The Secret with all that an application needs to connect.</summary>
+    public static string BindingSecret(string cluster) => $"{cluster}-binding";
+
     /// <summary>The Certificate of cert-manager, and the Secret that it fills.</summary>
     public static string Certificate(string cluster) => $"{cluster}-tls";
 

@@ -64,20 +64,17 @@ public static class ConfigMaps
     /// <param name="directives">The directives that the operator does not own; null for those of the spec.</param>
     /// <param name="tls">What servers shall know about TLS; null for nothing.</param>
     /// <param name="scripts">The sets of scripts; null for those of this release alone.</param>
-    /// <param name="gatesNeedHostnames">Whether a pod may run a gate that knows nodes only by their hostnames.</param>
+    /// <param name="wantsHostnames">Whether servers announce hostnames even if these files need none.</param>
     public static V1ConfigMap Build(
         RedisCluster cluster,
         IReadOnlyDictionary<string, string>? directives = null,
         TlsConfig? tls = null,
         IReadOnlyList<ScriptSet>? scripts = null,
-        bool gatesNeedHostnames = false)
+        bool wantsHostnames = false)
     {
         scripts ??= [new ScriptSet(0, Scripts)];
         directives ??= RedisConfig.Directives(cluster, RedisConfig.MemoryLimit(cluster.Spec.Resources));
-        var hostnames = gatesNeedHostnames
-            || tls is not null
-            || RedisConfig.RedirectsToHostnames(directives)
-            || RedisConfig.NeedsHostnames(cluster.Spec);
+        var hostnames = wantsHostnames || tls is not null || RedisConfig.RedirectsToHostnames(directives);
         var files = scripts.SelectMany(set => set.Entries).ToDictionary();
         var data = new SortedDictionary<string, string>(files, StringComparer.Ordinal)
         {

@@ -6,9 +6,6 @@ namespace Slotwise.Reconcilers.Objects;
 /// </summary>
 public static class ExternalServices
 {
-    /// <summary>The one port of each Service, for clients with and without TLS.</summary>
-    public const int Port = ClusterPorts.Data;
-
     /// <summary>The gateway's ports end at 13000, well below Linux's ephemeral ports.</summary>
     const int FirstListenPort = 10000;
 
@@ -34,6 +31,7 @@ public static class ExternalServices
     {
         var (name, access) = (cluster.Metadata.Name!, cluster.Spec.Access!);
         var isBalanced = access.Type == AccessType.LoadBalancer;
+        var firstPort = isBalanced ? access.FirstLoadBalancerPort : null;
         var firstNodePort = isBalanced && access.AllocateLoadBalancerNodePorts == false ? null : access.FirstNodePort;
         var annotations = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (key, value) in access.ServiceAnnotations?.AsEnumerable() ?? [])
@@ -61,7 +59,7 @@ public static class ExternalServices
                     new V1ServicePort
                     {
                         Name = "redis",
-                        Port = Port,
+                        Port = (firstPort + route.ListenPort - FirstListenPort) ?? ClusterPorts.Data,
                         TargetPort = route.ListenPort,
                         NodePort = firstNodePort + route.ListenPort - FirstListenPort,
                         Protocol = "TCP",

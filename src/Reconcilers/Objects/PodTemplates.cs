@@ -15,6 +15,9 @@ public static class PodTemplates
     /// <summary>Set where the server opens no port in the clear; start.sh looks at it.</summary>
     public const string OnlyTlsVariable = "ONLY_TLS";
 
+    /// <summary>Marks a template with <see cref="TemplateExtras.LeavesUserOpen"/>.</summary>
+    public const string UserAnnotation = $"{ClusterMetadata.AnnotationPrefix}user";
+
     /// <summary>Names directories for the cluster autoscaler that do not keep a pod on its host.</summary>
     public const string EvictableVolumes = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
 
@@ -55,6 +58,13 @@ public static class PodTemplates
         && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
             : 0;
+
+    /// <summary>Whether <c>spec.podTemplate</c> chooses the user of the pods.</summary>
+    public static bool NamesUser(RedisClusterSpec spec) =>
+        spec.PodTemplate is { ValueKind: JsonValueKind.Object } given
+        && JsonObject.Create(given)!["spec"] is JsonObject pod
+        && pod["securityContext"] is JsonObject context
+        && context["runAsUser"] is not null;
 
     static V1PodTemplateSpec Merge(RedisCluster cluster, V1PodTemplateSpec own) =>
         cluster.Spec.PodTemplate is { ValueKind: JsonValueKind.Object } given
@@ -110,6 +120,9 @@ public sealed record TemplateExtras(string? Restart, string FixedConfig)
 {
     /// <summary>Whether the server opens no port in the clear.</summary>
     public bool IsOnlyTls { get; init; }
+
+    /// <summary>Whether the pod names no user, as OpenShift gives it one.</summary>
+    public bool LeavesUserOpen { get; init; }
 
     /// <summary>How often the password of the exporters was replaced.</summary>
     public int ExporterReplacements { get; init; }

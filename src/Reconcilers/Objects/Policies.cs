@@ -3,38 +3,54 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>Who may connect to the servers, and how many of them may be evicted.</summary>
 public static class Policies
 {
+    const string NamespaceLabel = "kubernetes.io/metadata.name";
+
+    /// <summary>The chart and the kustomize base give the operator's pods this name.</summary>
+    const string OperatorName = "slotwise";
+
     /// <summary>
     /// Admits only the cluster's own pods to the gossip port: gossip accepts any node that greets it, and two clusters
-    /// would merge (redis #6174). The ports for clients, of the gate and of the exporter are open to all. They have to
-    /// be listed, because a policy closes every port that it does not name, and the operator does not know from where
-    /// it connects itself.
+    /// would merge (redis #6174). A policy closes every port that it does not name. So the ports of clients, the gate
+    /// and the exporter are opened to all, unless <c>spec.networkPolicy</c> says to whom.
     /// </summary>
-    public static V1NetworkPolicy BuildNetworkPolicy(RedisCluster cluster)
+    /// <param name="cluster">The cluster.</param>
+    /// <param name="operatorNamespace">Where the operator runs; null for the cluster's namespace.</param>
+    public static V1NetworkPolicy BuildNetworkPolicy(RedisCluster cluster, string? operatorNamespace = null)
     {
-        var members = new V1LabelSelector { MatchLabels = ClusterMetadata.Selector(cluster) };
-        V1NetworkPolicyPort[] exporter = cluster.Spec.Metrics is { Enabled: true } metrics ? [Port(metrics.Port)] : [];
+        var given = cluster.Spec.NetworkPolicy;
+        var members = PodsWith(ClusterMetadata.Selector(cluster));
+        var operators = PodsWith(Label(RedisClusterLabels.Name, OperatorName)) with
+        {
+            NamespaceSelector = new()
+            {
+                MatchLabels = Label(NamespaceLabel, operatorNamespace ?? cluster.Metadata.NamespaceProperty!),
+            },
+        };
+        IReadOnlyList<V1NetworkPolicyPeer>? clients = given?.Clients is { } named
+            ? [operators, members, PodsWith(Gateway.Selector(cluster)), .. named]
+            : null;
+        int[] servers = [ClusterPorts.Data, ClusterPorts.Gate, ClusterPorts.Tls];
+        int[] exporter = cluster.Spec.Metrics is { Enabled: true } metrics ? [metrics.Port] : [];
+        V1NetworkPolicyIngressRule[] others = given is null
+            ? Admit(peers: null, [.. servers, .. exporter])
+            : [.. Admit(clients, servers), .. Admit(given.Metrics, exporter)];
         return new V1NetworkPolicy
         {
             Metadata = ClusterMetadata.Owned(cluster, ClusterNames.NetworkPolicy(cluster.Metadata.Name!)),
             Spec = new V1NetworkPolicySpec
             {
-                PodSelector = members,
+                PodSelector = members.PodSelector!,
                 PolicyTypes = ["Ingress"],
-                Ingress =
-                [
-                    new V1NetworkPolicyIngressRule
-                    {
-                        Ports = [Port(ClusterPorts.Data), Port(ClusterPorts.Gate), Port(ClusterPorts.Tls), .. exporter],
-                    },
-                    new V1NetworkPolicyIngressRule
-                    {
-                        FromProperty = [new V1NetworkPolicyPeer { PodSelector = members }],
-                        Ports = [Port(ClusterPorts.Bus(NamespacedName.Of(cluster)))],
-                    },
-                ],
+                Ingress = [.. others, .. Admit([members], [ClusterPorts.Bus(NamespacedName.Of(cluster))])],
             },
         };
     }
+
+    /// <summary>The namespace from which a policy of ours admits the operator; null if it names none.</summary>
+    public static string? OperatorNamespaceOf(V1NetworkPolicy? policy) =>
+        policy?.Spec?.Ingress is [{ FromProperty: [var operators, ..] }, ..]
+            ? operators.NamespaceSelector?.MatchLabels?.GetValueOrDefault(NamespaceLabel)
+            : null;
 
     /// <summary>
     /// Allows the eviction of one pod of a shard at a time, so that a drain of hosts leaves every shard a copy. There
@@ -51,5 +67,16 @@ public static class Policies
             },
         };
 
-    static V1NetworkPolicyPort Port(int port) => new() { Port = port, Protocol = "TCP" };
+    /// <summary>No rule for an empty list: Kubernetes would read it as everybody, or as every port.</summary>
+    /// <param name="peers">Null for everybody.</param>
+    /// <param name="ports">The ports.</param>
+    static V1NetworkPolicyIngressRule[] Admit(IReadOnlyList<V1NetworkPolicyPeer>? peers, int[] ports) =>
+        peers is [] || ports is [] ? []
+        : [new() { FromProperty = peers, Ports = [.. ports.Select(port => new V1NetworkPolicyPort(port, "TCP"))] }];
+
+    static V1NetworkPolicyPeer PodsWith(SortedDictionary<string, string> labels) =>
+        new() { PodSelector = new V1LabelSelector { MatchLabels = labels } };
+
+    static SortedDictionary<string, string> Label(string name, string value) =>
+        new(StringComparer.Ordinal) { [name] = value };
 }

@@ -106,14 +106,8 @@ public static class RedisConfig
     public static bool IsAppendOnly(RedisClusterSpec spec) =>
         Given(spec, "appendonly")?.Equals("yes", StringComparison.OrdinalIgnoreCase) ?? (spec.Storage is not null);
 
-    /// <summary>Whether the spec has clients reach servers by their hostnames.</summary>
-    public static bool NeedsHostnames(RedisClusterSpec spec) =>
-        spec.Tls is not null || IsHostname(Given(spec, EndpointType));
-
     public static bool RedirectsToHostnames(IReadOnlyDictionary<string, string>? directives) =>
-        IsHostname(directives?.GetValueOrDefault(EndpointType));
-
-    static bool IsHostname(string? endpointType) => "hostname".Equals(endpointType, StringComparison.OrdinalIgnoreCase);
+        "hostname".Equals(directives?.GetValueOrDefault(EndpointType), StringComparison.OrdinalIgnoreCase);
 
     static long Number(RedisClusterSpec spec, long byDefault, params string[] names) =>
         long.TryParse(Given(spec, names), NumberStyles.None, CultureInfo.InvariantCulture, out var number)

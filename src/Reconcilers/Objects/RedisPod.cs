@@ -44,12 +44,20 @@ static class RedisPod
             annotations[RedisClusterAnnotations.Restart] = restart;
         }
 
+        if (extras.LeavesUserOpen)
+        {
+            // Under a laxer constraint, such as anyuid, OpenShift would leave the image's user, which is root.
+            annotations[PodTemplates.UserAnnotation] = "assigned";
+            annotations["openshift.io/required-scc"] = "restricted-v2";
+        }
+
         return annotations;
     }
 
     static V1PodSpec BuildPod(RedisCluster cluster, int shard, TemplateExtras extras)
     {
         var spec = cluster.Spec;
+        long? user = extras.LeavesUserOpen ? null : UserId;
         return new V1PodSpec
         {
             // The pods ask nothing of the API server, so they get no token for it.
@@ -62,9 +70,9 @@ static class RedisPod
             SecurityContext = new V1PodSecurityContext
             {
                 RunAsNonRoot = true,
-                RunAsUser = UserId,
-                RunAsGroup = UserId,
-                FsGroup = UserId,
+                RunAsUser = user,
+                RunAsGroup = user,
+                FsGroup = user,
                 FsGroupChangePolicy = "OnRootMismatch",
                 SeccompProfile = new V1SeccompProfile { Type = "RuntimeDefault" },
             },

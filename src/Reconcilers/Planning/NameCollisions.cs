@@ -43,6 +43,8 @@ static class NameCollisions
             : secret == ClusterNames.Gateway(cluster) && view.Spec.IsExposed ? "the settings of the gateway"
             : secret == ClusterNames.AuthSecret(cluster) && view.Spec.Auth is { Enabled: true, PasswordSecret: null }
                 ? "the generated password of clients"
+            : secret == ClusterNames.BindingSecret(cluster) && HasKey(view, secret, "uri")
+                ? "the connection settings of applications"
             : null;
     }
 
@@ -50,7 +52,9 @@ static class NameCollisions
     static bool IsUsable(ClusterView view, SecretKeyReference password) =>
         (password.Name == ClusterNames.AuthSecret(view.Observation.Key.Name)
             && password.Key == Credentials.ClientPasswordKey)
-        || (!OwnLogin.IsKey(password.Key) && HasKey(view, password.Name, password.Key));
+        || (password.Name != ClusterNames.BindingSecret(view.Observation.Key.Name)
+            && !OwnLogin.IsKey(password.Key)
+            && HasKey(view, password.Name, password.Key));
 
     /// <summary>Whether one of the cluster's own Secrets has the key.</summary>
     static bool HasKey(ClusterView view, string name, string key) => view.Observation.Objects.Secrets.Any(secret =>

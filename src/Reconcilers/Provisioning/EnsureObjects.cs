@@ -52,12 +52,12 @@ public static class EnsureObjects
             return new(steps, [new Wait("CertificateMissing", "no server starts without a certificate", Slow)], []);
         }
 
-        AddIfDifferent(steps, view, Policies.BuildNetworkPolicy(cluster), objects.NetworkPolicies);
-        var scripts = ScriptState.Of(view);
+        AddNetworkPolicy(steps, view);
+        var scripts = ScriptState.Of(view).Wanted;
         var map = ConfigMaps.Build(
-            cluster, ConfigFile.Next(view), tls.NextConfig(), scripts.Wanted, scripts.NeedHostnames);
+            cluster, ConfigFile.Next(view), tls.NextConfig(), scripts, ConfigState.Of(view).WantsHostnames);
         var details = map.Data![ConfigMaps.RedisConfKey] + map.Data.GetValueOrDefault(TlsConfig.Key)
-            + map.Data[ConfigMaps.ShardScript] + ScriptSet.NoteFor(scripts.Wanted);
+            + map.Data[ConfigMaps.ShardScript] + ScriptSet.NoteFor(scripts);
         AddIfDifferent(steps, view, map, objects.ConfigMaps, details);
         for (var shard = 0; shard < cluster.Spec.Shards; shard++)
         {
@@ -94,6 +94,15 @@ public static class EnsureObjects
         {
             steps.Add(step);
         }
+    }
+
+    static void AddNetworkPolicy(List<IStep> steps, ClusterView view)
+    {
+        var (seen, live) = (view.Observation, view.Observation.Objects.NetworkPolicies);
+        var operatorNamespace = seen.Place?.Namespace
+            ?? Policies.OperatorNamespaceOf(Find(live, ClusterNames.NetworkPolicy(seen.Key.Name)));
+        var policy = Policies.BuildNetworkPolicy(seen.Cluster, operatorNamespace);
+        AddIfDifferent(steps, view, policy, live, operatorNamespace ?? "");
     }
 
     static void AddDisruptionBudget(List<IStep> steps, ClusterView view, int shard)

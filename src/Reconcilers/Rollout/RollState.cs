@@ -142,10 +142,21 @@ public sealed class RollState
         new(restart, ConfigState.Of(view).FixedLines)
         {
             IsOnlyTls = TlsState.Of(view).IsOnly,
+            LeavesUserOpen = LeavesUserOpen(view),
             ServersUid = view.Observation.ServersUid,
             ExporterReplacements =
                 OwnLogin.Read(view.Observation.CredentialsSecret, Credentials.ExporterUser)?.Replacements ?? 0,
         };
+
+    /// <summary>Decided when a cluster is created: its pods keep their kind of user, so none restarts for it.</summary>
+    static bool LeavesUserOpen(ClusterView view)
+    {
+        var made = ScriptState.Of(view).PodsAndTemplates;
+        var isAssigned = made.Count == 0
+            ? view.Observation.Place is { IsOpenShift: true }
+            : made.Any(metadata => metadata?.Annotations?.ContainsKey(PodTemplates.UserAnnotation) == true);
+        return isAssigned && !PodTemplates.NamesUser(view.Spec);
+    }
 
     static string? RestartOf(V1ObjectMeta? metadata) =>
         metadata?.Annotations?.GetValueOrDefault(RedisClusterAnnotations.Restart);

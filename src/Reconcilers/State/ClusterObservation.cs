@@ -14,6 +14,9 @@ public sealed record ClusterObservation
     /// <summary>The scripts that this operator brings.</summary>
     public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
 
+    /// <summary>Null where a command observes, and not the operator.</summary>
+    public OperatorPlace? Place { get; init; }
+
     public NamespacedName Key => NamespacedName.Of(Cluster);
 
     /// <summary>The uid that the cluster's servers prove: its own, or that of the cluster that it took over.</summary>

@@ -25,6 +25,9 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
     /// <summary>The scripts that this operator brings.</summary>
     public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
 
+    /// <summary>Null for a command, which does not know where the operator runs.</summary>
+    public OperatorPlace? Place { get; init; }
+
     public async Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         var watchedSince = WatchedSince;
@@ -43,7 +46,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         // Asked in the same round trip as everything else, so that a settled cluster costs no second one.
         string[] directives =
         [
-            .. ConfigMaps.DirectiveNames(cluster, objects.ConfigMaps), VolumeReport.Directive, RedisConfig.Zone,
+            .. ConfigMaps.DirectiveNames(cluster, objects.ConfigMaps),
+            VolumeReport.Directive, RedisConfig.Zone, LackingPrograms.Directive,
             .. objects.ConfigMaps.SelectMany(map => TrialNotes.Of(map).Directives),
             .. doors.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.Names : Array.Empty<string>(),
             .. arePasswordsEdited ? [Credentials.MasterLoginDirective] : Array.Empty<string>(),
@@ -70,6 +74,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             Cluster = cluster,
             ServersUid = uid,
             Scripts = Scripts,
+            Place = Place,
             Objects = objects,
             Pods = pods,
             EarlierPods = FindEarlierPods(cluster, objects, labelled),

@@ -40,6 +40,7 @@ static class SpecWarnings
             ("loadBalancerClass", access.LoadBalancerClass is not null),
             ("loadBalancerSourceRanges", access.LoadBalancerSourceRanges is { Count: > 0 }),
             ("firstNodePort", access.FirstNodePort is not null),
+            ("firstLoadBalancerPort", access.FirstLoadBalancerPort is not null),
         ];
         return [.. fields.Where(field => field.IsSet).Select(field => field.Field)];
     }

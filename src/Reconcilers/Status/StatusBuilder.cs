@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
@@ -24,6 +25,10 @@ public static class StatusBuilder
         Plan plan,
         IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes)
     {
+        var unreported = outcomes.Where(tried => tried.Outcome.IsOnlyEvent).Select(tried => tried.Step).ToList();
+        plan = plan with { Steps = [.. plan.Steps.Where(step => !unreported.Contains(step))] };
+        outcomes = [.. outcomes.Where(tried => !tried.Outcome.IsOnlyEvent)];
+
         var cluster = view.Observation.Cluster;
         var wanted = cluster.Spec.Shards * cluster.Spec.NodesPerShard;
         var ready = view.Members.Count(member =>
@@ -46,6 +51,7 @@ public static class StatusBuilder
             ExternalAddress = view.Spec.IsExposed && view.Observation.Published?.Find(pod: null) is { } first
                 ? new RedisEndpoint(first.Host!, first.Port).ToString()
                 : null,
+            Binding = PublishBinding.Find(view) is { } secret ? new() { Name = secret.Metadata.Name! } : null,
             Operation = BuildOperation(view),
         };
     }

@@ -23,6 +23,9 @@ public sealed record StepOutcome(StepResult Result, string Message, string? Even
     /// </summary>
     public TimeSpan? StandsFor { get; init; }
 
+    /// <summary>Whether only an event reports the refusal, as the cluster is all that its spec asks for.</summary>
+    public bool IsOnlyEvent { get; init; }
+
     /// <summary>What the step sent to another shard; null if it moves no keys itself.</summary>
     public MovedData? Moved { get; init; }
 

@@ -16,7 +16,7 @@ sealed class ClientCluster(TestNamespace ns)
     /// <summary>Without it, clients outside are told the hosts' addresses.</summary>
     static readonly string? Hostname = Environment.GetEnvironmentVariable("BY_NAME") == "1" ? "redis.example.test" : null;
 
-    public TestCluster Cluster { get; } = ns.Cluster("shop") with { IsSecured = true, Image = Environment.GetEnvironmentVariable("SERVER") ?? "redis:7.0" };
+    public TestCluster Cluster { get; init; } = ns.Cluster("shop") with { IsSecured = true, Image = Environment.GetEnvironmentVariable("SERVER") ?? "redis:7.0" };
 
     public string HostsFile => $"{Cluster.TlsFolder}/hosts";
 
@@ -54,6 +54,14 @@ sealed class ClientCluster(TestNamespace ns)
         await ns.KubectlAsync("annotate", "rediscluster", Cluster.Name, $"{RedisClusterAnnotations.Restart}=now");
         await WaitUntilGoneAsync(Cluster.Selector, before);
         await Cluster.WaitUntilShapedAsync(3, 1, OneAtATime.ScalesWithin);
+    }
+
+    public async Task DeletePodsAsync()
+    {
+        var before = await PodsAsync(Cluster.Selector);
+        await ns.KubectlAsync("delete", "pods", "-l", Cluster.Selector, "--wait=false");
+        await WaitUntilGoneAsync(Cluster.Selector, before);
+        await Cluster.WaitUntilReadyAsync();
     }
 
     /// <summary>The master is frozen first, so that every client has a command under way when it ends.</summary>

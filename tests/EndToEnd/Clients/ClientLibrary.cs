@@ -9,7 +9,7 @@ sealed record ClientLibrary(string Name, params string[] Command)
 {
     public static readonly string Sources = Path.Combine(Repository.Root, "tests/EndToEnd/Clients");
 
-    static readonly string Built = Path.Combine(Repository.Root, "dist/clients");
+    public static readonly string Built = Path.Combine(Repository.Root, "dist/clients");
 
     public static IReadOnlyList<ClientLibrary> All { get; } =
     [

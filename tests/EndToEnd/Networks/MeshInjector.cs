@@ -1,12 +1,5 @@
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Text.Json.Nodes;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
-using Slotwise.EndToEnd.Clusters;
 using Slotwise.Entities;
-using Slotwise.Testing;
 
 namespace Slotwise.EndToEnd.Networks;
 
@@ -14,78 +7,25 @@ namespace Slotwise.EndToEnd.Networks;
 /// Stands in for Istio's webhook in one namespace: Redis pods that do not opt out get its annotation and a container of its proxy's name. In the cluster named
 /// <see cref="Strict"/>, that container has the server's port and turns everybody away, as a proxy that demands mutual TLS does.
 /// </summary>
-sealed class MeshInjector(KubernetesFixture kubernetes, string ns) : IAsyncDisposable
+static class MeshInjector
 {
     public const string Strict = "strict";
 
-    WebApplication? _server;
-
-    public async Task StartAsync()
+    public static string PatchOf(JsonNode pod)
     {
-        Assert.SkipUnless(
-            (await kubernetes.KubectlAsync("config", "current-context")).StartsWith("slotwise-", StringComparison.Ordinal), "the API server has to reach this machine");
-        using var authority = new TestAuthority(DateTimeOffset.UtcNow);
-        var (certificate, key) = authority.Issue([$"injector.{ns}.svc"]);
-        var address = kubernetes.OwnAddress();
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(options => options.Listen(address, 0, port => port.UseHttps(X509Certificate2.CreateFromPem(certificate, key))));
-        _server = builder.Build();
-        _server.Run(AnswerAsync);
-        await _server.StartAsync();
-        await kubernetes.ApplyAsync($$"""
-            apiVersion: v1
-            kind: Service
-            metadata: {name: injector, namespace: {{ns}} }
-            spec: {type: ExternalName, externalName: {{address}} }
-            ---
-            apiVersion: admissionregistration.k8s.io/v1
-            kind: MutatingWebhookConfiguration
-            metadata: {name: {{ns}} }
-            webhooks:
-              - name: injector.slotwise.dev
-                admissionReviewVersions: [v1]
-                sideEffects: None
-                rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
-                namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: {{ns}} } }
-                objectSelector:
-                  matchExpressions:
-                    - {key: {{RedisClusterLabels.Cluster}}, operator: Exists}
-                    - {key: sidecar.istio.io/inject, operator: NotIn, values: ["false"]}
-                clientConfig:
-                  caBundle: {{Convert.ToBase64String(Encoding.ASCII.GetBytes(authority.Root))}}
-                  service: {name: injector, namespace: {{ns}}, port: {{new Uri(_server.Urls.Single()).Port}} }
-            """);
-        await Eventually.SeenAsync("the webhook injects", TimeSpan.FromSeconds(60), async () =>
-            await kubernetes.TryKubectlAsync("", "run", "trial", "-n", ns, "--image=redis:7.0", $"--labels={RedisClusterLabels.Cluster}=trial", "--dry-run=server", "-o", "json") is var made
-            && made.Output.Contains("istio-proxy", StringComparison.Ordinal) ? null : $"{made}");
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        if (_server is not null)
+        if ((string?)pod["metadata"]!["labels"]!["sidecar.istio.io/inject"] == "false")
         {
-            await kubernetes.KubectlAsync("delete", "mutatingwebhookconfiguration", ns, "--ignore-not-found");
-            await _server.DisposeAsync();
+            return "[]";
         }
-    }
 
-    static async Task AnswerAsync(HttpContext context)
-    {
-        var request = (await JsonNode.ParseAsync(context.Request.Body))!["request"]!;
-        var pod = request["object"]!;
         var isStrict = (string?)pod["metadata"]!["labels"]![RedisClusterLabels.Cluster] == Strict;
         var annotations = pod["metadata"]!["annotations"]?.DeepClone() ?? new JsonObject();
         annotations["sidecar.istio.io/status"] = """{"containers":["istio-proxy"],"revision":"default"}""";
         var moveServer = """, {"op": "add", "path": "/spec/containers/0/env/-", "value": {"name": "FIXED_CONFIG", "value": "port 6390"}}""";
-        var patch = $$"""
+        return $$"""
             [{"op": "add", "path": "/metadata/annotations", "value": {{annotations.ToJsonString()}} },
              {"op": "add", "path": "/spec/containers/-", "value": {"name": "istio-proxy", "image": {{pod["spec"]!["containers"]![0]!["image"]!.ToJsonString()}},
               "command": ["redis-server", "--port", "{{(isStrict ? 6379 : 15006)}}", "--protected-mode", "yes", "--save", ""]} }{{(isStrict ? moveServer : "")}}]
             """;
-        context.Response.ContentType = "application/json";
-        await context.Response.WriteAsync($$"""
-            {"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview",
-             "response": {"uid": "{{request["uid"]}}", "allowed": true, "patchType": "JSONPatch", "patch": "{{Convert.ToBase64String(Encoding.UTF8.GetBytes(patch))}}"} }
-            """);
     }
 }

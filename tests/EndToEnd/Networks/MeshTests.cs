@@ -9,7 +9,7 @@ public sealed class MeshTests(KubernetesFixture kubernetes) : EndToEndTest(kuber
     public async Task A_mesh_is_named_and_the_lines_of_the_condition_take_the_pods_out_of_it()
     {
         var space = await CreateNamespaceAsync("mesh", hasOperator: false);
-        await using var injector = new MeshInjector(Kubernetes, space.Name);
+        await using var injector = new PodWebhook(Kubernetes, space.Name, MeshInjector.PatchOf, "istio-proxy");
         await injector.StartAsync();
         await space.StartOperatorAsync();
         var (working, hidden) = (space.Cluster("permissive"), space.Cluster(MeshInjector.Strict));

@@ -14,6 +14,11 @@ public sealed class RoutesTests
     {
         { "each pod is at its own host", Three(NodePorts), "192.0.2.1:32000 192.0.2.0:32001 192.0.2.1:32002 192.0.2.2:32003" },
         { "the ports are fixed", Three(NodePorts with { FirstNodePort = 31000 }), "192.0.2.1:31000 192.0.2.0:31001 192.0.2.1:31007 192.0.2.2:31013" },
+        {
+            "load balancers differ by their ports",
+            Three(new() { Type = AccessType.LoadBalancer, FirstLoadBalancerPort = 7000, Hostname = "k3s.example" }),
+            "k3s.example:7000 k3s.example:7001 k3s.example:7007 k3s.example:7013"
+        },
         { "only the gateway's hosts pass connections on", Three(Local), "192.0.2.0:32000 192.0.2.0:32001 192.0.2.1:32002 192.0.2.1:32003" },
         {
             "the gateway left a host", Three(Local).GatewayIs(gateway => gateway with { Pods = [gateway.Pods[1]] }),

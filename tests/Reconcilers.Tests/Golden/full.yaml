@@ -243,11 +243,8 @@ data:
         decision= lost=nothing my_role=new my_id= my_epoch=0 my_ranges= followers= reached= others=
         find_siblings
         [ ! -s "$data/nodes.conf" ] || read_own_entry
-        if [ -n "$my_id" ] && [ "$my_role" != master ] && is_forgotten; then
-            take_new_id "the other nodes have forgotten node $my_id"
-        elif [ "$my_role" = replica ] && may_be_renamed; then
-            take_new_id "the id of node $my_id does not name its pod"
-        fi
+        [ -z "$my_id" ] || [ "$my_role" = master ] || ! is_forgotten \
+            || take_new_id "the other nodes have forgotten node $my_id"
         case $my_role in
             replica)
                 # A replica copies its master, and is never elected before that.
@@ -269,6 +266,7 @@ data:
         esac
         prepare_dataset
         [ -s "$data/nodes.conf" ] || write_first_table
+        ! may_be_renamed || take_new_id "the id of node $my_id does not name its pod"
     }
 
     # --- which pod a node runs in ---
@@ -306,19 +304,16 @@ data:
             > "$data/nodes.conf.new" && mv "$data/nodes.conf.new" "$data/nodes.conf" || rm -f "$data/nodes.conf.new"
     }
 
-    # Whether this replica keeps an id of an earlier release, and can do without it: its master serves, and will be copied.
+    # Whether this node has an id of an earlier release, and nothing depends on that id: the node starts as a replica, and
+    # its master serves and knows of no slots here. The master is asked at its address, as its name may still be stale.
     may_be_renamed() {
-        [ "$hostnames" = no ] && ! has_telling_id || return 1
-        mkdir -p "$answers"
-        ask_these $siblings
-        is_spare=no
-        for host in $siblings; do
-            read_answer "$host"
-            [ "$answer $is_loading" = 'server no' ] && is_in_service || continue
-            ! grep -q "^$my_id [^ ]* [^ ]*slave" "$answers/$host" || is_spare=yes
-        done
-        rm -rf "$answers"
-        [ "$is_spare" = yes ]
+        [ "$hostnames" = no ] && [ -n "$my_id" ] && ! has_telling_id || return 1
+        master=$(sed -n 's/.* myself,slave[^ ]* \([0-9a-f]*\) .*/\1/p' "$data/nodes.conf")
+        address=$(sed -n "s/^$master \([^ @]*\):[0-9]*@.*/\1/p" "$data/nodes.conf")
+        [ -n "$address" ] || return 1
+        echo 'CLUSTER NODES' | query "$address" "$data_port" > "$run/table"
+        grep -q "^$master [^ ]* myself,master.* connected [0-9]" "$run/table" \
+            && ! grep -q "^$my_id .*connected [0-9]" "$run/table"
     }
 
     # --- what nodes.conf says of this node ---
@@ -425,7 +420,12 @@ data:
     # Whether names can be looked up at all. In the first moments of a pod its network may not let it through, and every
     # sibling would seem not to exist.
     has_names() {
-        ! command -v getent > /dev/null || timeout 3 getent hosts "kubernetes.default.svc${dns_suffix:-}" > /dev/null
+        if command -v getent > /dev/null; then
+            timeout 3 getent hosts "kubernetes.default.svc${dns_suffix:-}" > /dev/null
+        else
+            # Only a name server that answers can deny a name.
+            is_unknown_name "$(echo PING | query "nobody.${STABLE_HOST#*.}" "$data_port")"
+        fi
     }
 
     # Whether the last host that was read has slots.
@@ -1689,8 +1689,19 @@ data:
     credentials=/etc/slotwise/credentials
     data=/data
 
-    server=$(command -v valkey-server || command -v redis-server) || {
-        echo "the image has neither redis-server nor valkey-server on its PATH" >&2
+    # Sets $lacking to those of the programs that are not on the PATH, each after a comma.
+    find_lacking() {
+        lacking=
+        for program; do
+            command -v "$program" > /dev/null || lacking="$lacking,${program##*/}"
+        done
+    }
+
+    server=$(command -v valkey-server || command -v redis-server) || server=redis-server
+    find_lacking "$server" "$(command -v valkey-cli || echo redis-cli)" \
+        cat date grep head mkdir mv rm sed sleep sort tail timeout touch tr wc
+    [ -z "$lacking" ] || {
+        echo "start: the image lacks ${lacking#,}" >&2
         exit 127
     }
 
@@ -1815,6 +1826,9 @@ data:
         # Corrects the address of an earlier pod in nodes.conf at once.
         echo "cluster-announce-ip $POD_IP"
         ! needs_hostname || echo "cluster-announce-hostname $STABLE_HOST"
+        # A server runs without these, but its volume is not guarded. The operator reads this path, and says so.
+        find_lacking flock stat df dd ln cp "${server%-server}-check-aof" "${server%-server}-check-rdb"
+        [ -z "$lacking" ] || echo "pidfile $run/lacks$lacking"
         read_password replication
         printf 'masterauth %s\n' "$password"
     } > "$file"

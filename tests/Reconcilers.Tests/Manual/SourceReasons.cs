@@ -15,7 +15,7 @@ static partial class SourceReasons
     public static readonly (string File, string[] Words)[] NoReasons =
     [
         ("AdoptEndingPods.cs", ["StatefulSet"]),
-        ("BudgetCheck.cs", ["In", "NotIn", "Exists"]),
+        ("LabelSelectors.cs", ["In", "NotIn", "Exists"]),
         ("CanonicalTemplate.cs", ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"]),
         ("ClusterInformers.cs", ["True"]),
         ("Conditions.cs", ["True", "False"]),
@@ -39,6 +39,7 @@ static partial class SourceReasons
         ("PodObservation.cs", ["Ready", "True", "False", "PodScheduled", "ContainerCreating", "PodInitializing"]),
         ("PodUsage.cs", ["Always", "Exists", "DoesNotExist", "In", "Terminating", "NotTerminating", "BestEffort", "NotBestEffort", "PriorityClass"]),
         ("Policies.cs", ["Ingress"]),
+        ("NetworkPolicyCheck.cs", ["Ingress"]),
         ("ProjectedCluster.cs", ["Bound"]),
         ("ProjectedNode.cs", ["Ready", "True"]),
 

@@ -84,7 +84,7 @@ static class GateSituations
             ["upgraded: the replica has the keys"] = (InMemory with { IsUpgraded = true }, new(ForHeir, null)),
             ["upgraded: the replica took over"] = (
                 Always with { IsUpgraded = true, Sibling = Sibling.TookOver },
-                new(null, "redis-replaced.conf as a replica, with a hostname")),
+                new(null, "redis-replaced.conf as a replica, with a new id")),
             ["upgraded: a new node"] = (
                 InMemory with { IsUpgraded = true, IsReplica = true, Volume = VolumeState.Empty },
                 new(null, "redis.conf without keys, with a new id")),

@@ -21,7 +21,8 @@ static class GivenExporters
     public static Given HasExporterPassword(this Given given) => given.Observed(observation =>
     {
         var secret = Credentials.BuildSecret(observation.Cluster, "operator", "replication", exporterPassword: "figures");
-        return observation with { Objects = observation.Objects with { Secrets = [GivenObjects.Live(secret)] } };
+        var secrets = observation.Objects.Secrets.Skip(1).Prepend(GivenObjects.Live(secret));
+        return observation with { Objects = observation.Objects with { Secrets = [.. secrets] } };
     });
 
     public static V1ContainerStatus Waiting(string reason, string message = "the kubelet's words") => new()

@@ -26,7 +26,11 @@ sealed class GivenObjects(RedisCluster cluster)
         {
             Services = [Live(Services.BuildNodes(cluster)), Live(Services.BuildClient(cluster))],
             ConfigMaps = [Live(ConfigMaps.Build(cluster))],
-            Secrets = [Live(Credentials.BuildSecret(cluster, "operator", "replication"))],
+            Secrets =
+            [
+                Live(Credentials.BuildSecret(cluster, "operator", "replication")),
+                Live(BindingSecret.Build(cluster, [], roots: null)),
+            ],
             NetworkPolicies = [Live(Policies.BuildNetworkPolicy(cluster))],
             DisruptionBudgets = [.. shards.Select(shard => Policies.BuildDisruptionBudget(cluster, shard)).OfType<V1PodDisruptionBudget>().Select(Live)],
             StatefulSets = [.. shards.Select(shard => NewSet(shard, notesOf))],

@@ -73,7 +73,7 @@ sealed class ScriptedCluster : IAsyncDisposable
     public string Shell { get; }
 
     /// <summary>What a container of any pod sees, as bubblewrap wants it.</summary>
-    public IReadOnlyList<string> Filesystem { get; }
+    public IReadOnlyList<string> Filesystem { get; private set; }
 
     public IReadOnlyCollection<ScriptedPod> Pods => _pods.Values;
 
@@ -145,6 +145,10 @@ sealed class ScriptedCluster : IAsyncDisposable
         using var chmod = System.Diagnostics.Process.Start("chmod", ["+x", file]);
         chmod.WaitForExit();
     }
+
+    /// <summary>Takes programs out of the containers that are started from now on.</summary>
+    public void Hide(string[] programs) => Filesystem =
+        [.. Filesystem, .. programs.SelectMany(name => (string[])["--ro-bind", "/dev/null", $"/usr/bin/{name}"])];
 
     /// <summary>A hash tag in the slots of that master.</summary>
     public static async Task<string> TagOfAsync(ScriptedPod master)

@@ -57,11 +57,6 @@ sealed class GateInquiry
         _siblings.Concat(_others).Select(FindServer).OfType<ServerProcess>().ToList() is { Count: > 0 } servers
         && servers.TrueForAll(server => server.Cluster.Find(_was!.MyId) is null);
 
-    /// <summary>Whether a sibling serves slots as a master, and knows this node as a replica.</summary>
-    public bool IsSpare => _siblings.Select(FindServer).Any(server =>
-        server?.View is { IsMaster: true, IsLoading: false, Slots.IsEmpty: false }
-        && server.Cluster.Find(_was!.MyId) is { IsReplica: true });
-
     public bool IsAnybodySilent => _siblings.Concat(_others).Select(_start.Resolve).OfType<string>().Any(address => !Reaches(address) || _redis.Find(address) is { IsPaused: true });
 
     bool WasMaster => _was is { IsMaster: true, Slots.IsEmpty: false };
@@ -82,6 +77,18 @@ sealed class GateInquiry
     /// <summary>Whether the node of a table is a replica, and a sibling says that it is a master with slots.</summary>
     public bool HasMaster(NodesFile? table) => table is { IsMaster: false }
         && _siblings.Exists(host => FindServer(host)?.View is { IsMaster: true, IsLoading: false, Slots.IsEmpty: false });
+
+    /// <summary>Whether the node's master serves at its known address, and knows of no slots of the node.</summary>
+    public bool IsSpare(NodesFile table)
+    {
+        var master = table.Nodes.First(node => node.Id == table.MyId).Master;
+        return table.Nodes.Any(node => node.Id == master
+            && _redis.Find(node.Ip) is { IsPaused: false, View: { IsLoading: false, Slots.IsEmpty: false } } server
+            && Reaches(node.Ip)
+            && IsAdmittedBy(server)
+            && server.View is { IsMaster: true } view && view.Id == master
+            && server.Cluster.Find(table.MyId) is not { Slots.IsEmpty: false });
+    }
 
     /// <summary>Who would copy this server because it is where his master was.</summary>
     public List<string> FindLodgers()

@@ -52,7 +52,7 @@ public sealed class StartGate
         _was = NodesFile.Read(Data);
         Hostname = hostname;
         _logins = StartFiles.ReadGateLogins(start);
-        if (_was is not null && !WasMaster && NeedsNewId(_was, new GateInquiry(all, redis, start, hostname, _was)))
+        if (_was is not null && !WasMaster && new GateInquiry(all, redis, start, hostname, _was).IsForgotten)
         {
             TakeNewId(_was);
             _was = NodesFile.Read(Data);
@@ -127,12 +127,6 @@ public sealed class StartGate
     }
 
     /// <summary>The other nodes ban an id that they have forgotten. An id of an earlier release names no pod.</summary>
-    bool NeedsNewId(NodesFile table, GateInquiry inquiry) => inquiry.IsForgotten
-        || (!table.IsMaster
-            && new NodeIds(_start) is { AreHostnamesWanted: false } ids
-            && !ids.NamesThisPod(table.MyId)
-            && inquiry.IsSpare);
-
     void TakeNewId(NodesFile table)
     {
         var bytes = new byte[NodeId.TextLength / 2];
@@ -275,6 +269,12 @@ public sealed class StartGate
         if (decision is not null)
         {
             Simulator.Trace.Add(_start.Pod.Metadata.Name!, string.Create(CultureInfo.InvariantCulture, $"gate: started as {decision} after {(Simulator.Now - _began).TotalSeconds:0} s"));
+        }
+
+        if (NodesFile.Read(Data) is { } table && new NodeIds(_start) is { AreHostnamesWanted: false } ids
+            && !ids.NamesThisPod(table.MyId) && _inquiry.IsSpare(table))
+        {
+            TakeNewId(table);
         }
 
         _open(decision);

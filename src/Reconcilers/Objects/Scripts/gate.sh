@@ -39,11 +39,8 @@ pass_gate() {
     decision= lost=nothing my_role=new my_id= my_epoch=0 my_ranges= followers= reached= others=
     find_siblings
     [ ! -s "$data/nodes.conf" ] || read_own_entry
-    if [ -n "$my_id" ] && [ "$my_role" != master ] && is_forgotten; then
-        take_new_id "the other nodes have forgotten node $my_id"
-    elif [ "$my_role" = replica ] && may_be_renamed; then
-        take_new_id "the id of node $my_id does not name its pod"
-    fi
+    [ -z "$my_id" ] || [ "$my_role" = master ] || ! is_forgotten \
+        || take_new_id "the other nodes have forgotten node $my_id"
     case $my_role in
         replica)
             # A replica copies its master, and is never elected before that.
@@ -65,6 +62,7 @@ pass_gate() {
     esac
     prepare_dataset
     [ -s "$data/nodes.conf" ] || write_first_table
+    ! may_be_renamed || take_new_id "the id of node $my_id does not name its pod"
 }
 
 # --- which pod a node runs in ---
@@ -102,19 +100,16 @@ write_first_table() {
         > "$data/nodes.conf.new" && mv "$data/nodes.conf.new" "$data/nodes.conf" || rm -f "$data/nodes.conf.new"
 }
 
-# Whether this replica keeps an id of an earlier release, and can do without it: its master serves, and will be copied.
+# Whether this node has an id of an earlier release, and nothing depends on that id: the node starts as a replica, and
+# its master serves and knows of no slots here. The master is asked at its address, as its name may still be stale.
 may_be_renamed() {
-    [ "$hostnames" = no ] && ! has_telling_id || return 1
-    mkdir -p "$answers"
-    ask_these $siblings
-    is_spare=no
-    for host in $siblings; do
-        read_answer "$host"
-        [ "$answer $is_loading" = 'server no' ] && is_in_service || continue
-        ! grep -q "^$my_id [^ ]* [^ ]*slave" "$answers/$host" || is_spare=yes
-    done
-    rm -rf "$answers"
-    [ "$is_spare" = yes ]
+    [ "$hostnames" = no ] && [ -n "$my_id" ] && ! has_telling_id || return 1
+    master=$(sed -n 's/.* myself,slave[^ ]* \([0-9a-f]*\) .*/\1/p' "$data/nodes.conf")
+    address=$(sed -n "s/^$master \([^ @]*\):[0-9]*@.*/\1/p" "$data/nodes.conf")
+    [ -n "$address" ] || return 1
+    echo 'CLUSTER NODES' | query "$address" "$data_port" > "$run/table"
+    grep -q "^$master [^ ]* myself,master.* connected [0-9]" "$run/table" \
+        && ! grep -q "^$my_id .*connected [0-9]" "$run/table"
 }
 
 # --- what nodes.conf says of this node ---
@@ -221,7 +216,12 @@ leave_named_siblings() {
 # Whether names can be looked up at all. In the first moments of a pod its network may not let it through, and every
 # sibling would seem not to exist.
 has_names() {
-    ! command -v getent > /dev/null || timeout 3 getent hosts "kubernetes.default.svc${dns_suffix:-}" > /dev/null
+    if command -v getent > /dev/null; then
+        timeout 3 getent hosts "kubernetes.default.svc${dns_suffix:-}" > /dev/null
+    else
+        # Only a name server that answers can deny a name.
+        is_unknown_name "$(echo PING | query "nobody.${STABLE_HOST#*.}" "$data_port")"
+    fi
 }
 
 # Whether the last host that was read has slots.

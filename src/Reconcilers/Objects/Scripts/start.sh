@@ -13,8 +13,19 @@ config=/etc/slotwise/config
 credentials=/etc/slotwise/credentials
 data=/data
 
-server=$(command -v valkey-server || command -v redis-server) || {
-    echo "the image has neither redis-server nor valkey-server on its PATH" >&2
+# Sets $lacking to those of the programs that are not on the PATH, each after a comma.
+find_lacking() {
+    lacking=
+    for program; do
+        command -v "$program" > /dev/null || lacking="$lacking,${program##*/}"
+    done
+}
+
+server=$(command -v valkey-server || command -v redis-server) || server=redis-server
+find_lacking "$server" "$(command -v valkey-cli || echo redis-cli)" \
+    cat date grep head mkdir mv rm sed sleep sort tail timeout touch tr wc
+[ -z "$lacking" ] || {
+    echo "start: the image lacks ${lacking#,}" >&2
     exit 127
 }
 
@@ -139,6 +150,9 @@ file="$run/redis${decision:+-$decision}.conf"
     # Corrects the address of an earlier pod in nodes.conf at once.
     echo "cluster-announce-ip $POD_IP"
     ! needs_hostname || echo "cluster-announce-hostname $STABLE_HOST"
+    # A server runs without these, but its volume is not guarded. The operator reads this path, and says so.
+    find_lacking flock stat df dd ln cp "${server%-server}-check-aof" "${server%-server}-check-rdb"
+    [ -z "$lacking" ] || echo "pidfile $run/lacks$lacking"
     read_password replication
     printf 'masterauth %s\n' "$password"
 } > "$file"

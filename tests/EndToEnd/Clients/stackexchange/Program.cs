@@ -2,6 +2,11 @@
 using StackExchange.Redis;
 using StackExchange.Redis.Availability;
 
+if (args is ["defaults"])
+{
+    await Defaults.WriteAsync();
+}
+
 // With these, the retry policy repeats a script or a message whose reply was lost.
 const CommandFlags Repeatable = CommandFlags.CommandRetryWriteChecked;
 

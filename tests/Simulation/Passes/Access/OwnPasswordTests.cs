@@ -63,8 +63,9 @@ public sealed class OwnPasswordTests
         world.Run(2);
         world.Wait(90);
 
-        world.Hang(world.Replica(0));
         var master = world.Master(0);
+        world.CutApart();
+        master.Setup.Volume.TryWrite(Containers.VolumeMarks.MemoryOnly, "");
         world.End(master);
         world.Wait(5);
 

@@ -1,0 +1,19 @@
+namespace Slotwise.Entities;
+
+/// <summary>Who may connect to the pods. Each list has the entries of a NetworkPolicy's from.</summary>
+public sealed record RedisClusterNetworkPolicy
+{
+    /// <summary>
+    /// Who may reach the servers. Without the list everybody may. An empty list leaves it to your own policies.
+    /// </summary>
+    [MaxEntries(64)]
+    [AtomicList]
+    public IReadOnlyList<V1NetworkPolicyPeer>? Clients { get; init; }
+
+    /// <summary>
+    /// Who may reach the exporters. Without the list everybody may. An empty list leaves it to your own policies.
+    /// </summary>
+    [MaxEntries(64)]
+    [AtomicList]
+    public IReadOnlyList<V1NetworkPolicyPeer>? Metrics { get; init; }
+}

@@ -1,0 +1,73 @@
+using System.Net;
+
+namespace Slotwise.Entities.Validation;
+
+/// <summary>What Kubernetes demands of a policy's peers. Its own refusal would name no field of the spec.</summary>
+static class NetworkPolicyRules
+{
+    /// <summary>Labels, values and ranges of one peer.</summary>
+    const int MostTerms = 256;
+
+    const string Name = "[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?";
+    const string Domain = "[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?";
+    const string Spelling = "up to 63 letters, digits, '-', '_' and '.', with a letter or a digit at both ends";
+
+    public static IEnumerable<FieldError> Check(RedisClusterNetworkPolicy? policy) =>
+        [.. CheckPeers("clients", policy?.Clients), .. CheckPeers("metrics", policy?.Metrics)];
+
+    static IEnumerable<FieldError> CheckPeers(string list, IReadOnlyList<V1NetworkPolicyPeer>? peers) =>
+        (peers ?? []).SelectMany((peer, index) => CheckPeer($"spec.networkPolicy.{list}[{index}]", peer).Take(1));
+
+    static IEnumerable<FieldError> CheckPeer(string path, V1NetworkPolicyPeer peer) => peer switch
+    {
+        _ when CountTerms(peer) is > MostTerms and var terms =>
+            [new(path, $"{terms} terms", $"may have {MostTerms}: put the others into a NetworkPolicy of your own")],
+        { PodSelector: null, NamespaceSelector: null, IpBlock: null } =>
+            [new(path, "{}", "names nobody: give it a podSelector, a namespaceSelector or an ipBlock")],
+        { PodSelector: null, NamespaceSelector: null, IpBlock: { } block } => CheckBlock($"{path}.ipBlock", block),
+        { IpBlock: { } block } =>
+            [new($"{path}.ipBlock", block.Cidr, "cannot stand beside a selector: give it an entry of its own")],
+        _ => CheckSelector($"{path}.podSelector", peer.PodSelector)
+            .Concat(CheckSelector($"{path}.namespaceSelector", peer.NamespaceSelector)),
+    };
+
+    static int CountTerms(V1NetworkPolicyPeer peer) =>
+        CountTerms(peer.PodSelector) + CountTerms(peer.NamespaceSelector) + (peer.IpBlock?.Except?.Count ?? 0);
+
+    static int CountTerms(V1LabelSelector? selector) => (selector?.MatchLabels?.Count ?? 0)
+        + (selector?.MatchExpressions?.Sum(term => 1 + (term.Values?.Count ?? 0)) ?? 0);
+
+    static IEnumerable<FieldError> CheckBlock(string path, V1IPBlock block) =>
+        !IPNetwork.TryParse(block.Cidr, out var all)
+            ? [new($"{path}.cidr", block.Cidr, "is no range of addresses: write it like 192.0.2.0/24")]
+            : from text in block.Except ?? []
+              where !IPNetwork.TryParse(text, out var part)
+                  || !all.Contains(part.BaseAddress)
+                  || part.PrefixLength <= all.PrefixLength
+              select new FieldError($"{path}.except", text, $"write a smaller range within {block.Cidr}");
+
+    static IEnumerable<FieldError> CheckSelector(string path, V1LabelSelector? selector) =>
+    [
+        .. selector?.MatchLabels?.SelectMany(label => CheckLabel($"{path}.matchLabels", label.Key, [label.Value]))
+            ?? [],
+        .. selector?.MatchExpressions?.SelectMany((term, index) => CheckTerm($"{path}.matchExpressions[{index}]", term))
+            ?? [],
+    ];
+
+    static IEnumerable<FieldError> CheckTerm(string path, V1LabelSelectorRequirement term) =>
+        (term.OperatorProperty, term.Values ?? []) switch
+        {
+            ("In" or "NotIn", []) => [new($"{path}.values", "[]", $"{term.OperatorProperty} needs values: add one")],
+            ("Exists" or "DoesNotExist", [var first, ..]) =>
+                [new($"{path}.values", first, $"{term.OperatorProperty} takes no values: remove them")],
+            ("In" or "NotIn" or "Exists" or "DoesNotExist", var values) => CheckLabel(path, term.Key, values),
+            var (unknown, _) => [new($"{path}.operator", unknown, "write In, NotIn, Exists or DoesNotExist")],
+        };
+
+    static IEnumerable<FieldError> CheckLabel(string path, string key, IReadOnlyList<string> values) =>
+        !FieldRanges.Matches(key, $"^({Domain}/)?{Name}$")
+            ? [new(path, key, $"is no name of a label: after an optional DOMAIN/, write {Spelling}")]
+            : from value in values
+              where !FieldRanges.Matches(value, $"^({Name})?$")
+              select new FieldError(path, value, $"is no value of a label: write {Spelling}");
+}

@@ -1,0 +1,40 @@
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>The Secret that connects an application, in the keys of the Service Binding specification.</summary>
+public static class BindingSecret
+{
+    /// <summary>Every key is always there, so a pod that names one starts whatever is switched off.</summary>
+    /// <param name="cluster">The cluster.</param>
+    /// <param name="password">The password of the user default; empty for none.</param>
+    /// <param name="roots">The roots of the servers' certificates; null without TLS.</param>
+    public static V1Secret Build(RedisCluster cluster, byte[] password, string? roots)
+    {
+        var (ns, name) = NamespacedName.Of(cluster);
+        var host = $"{ClusterNames.ClientService(name)}.{ns}.svc";
+        var (scheme, port) = roots is null ? ("redis", ClusterPorts.Data) : ("rediss", ClusterPorts.Tls);
+        var login = password.Length == 0 ? "" : $"{AclUser.Default}:{Escape(password)}@";
+        return new V1Secret
+        {
+            Metadata = ClusterMetadata.Owned(cluster, ClusterNames.BindingSecret(name)),
+            Type = "servicebinding.io/redis",
+            Data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
+            {
+                ["type"] = Bytes("redis"),
+                ["provider"] = Bytes("slotwise"),
+                ["host"] = Bytes(host),
+                ["port"] = Bytes($"{port}"),
+                ["username"] = Bytes(AclUser.Default),
+                [Credentials.ClientPasswordKey] = password,
+                ["uri"] = Bytes($"{scheme}://{login}{host}:{port}"),
+                ["ssl"] = Bytes(roots is null ? "false" : "true"),
+                [ServerCertificate.AuthoritiesKey] = Bytes(roots ?? ""),
+            },
+        };
+    }
+
+    /// <summary>Byte by byte, as a password need not be UTF-8.</summary>
+    static string Escape(byte[] password) => string.Concat(password.Select(octet =>
+        char.IsAscii((char)octet) ? Uri.EscapeDataString($"{(char)octet}") : Uri.HexEscape((char)octet)));
+
+    static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
+}

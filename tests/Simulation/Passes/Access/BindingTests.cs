@@ -1,0 +1,113 @@
+using System.Text;
+using Slotwise.Entities;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Objects;
+using Slotwise.Simulation.World;
+
+namespace Slotwise.Simulation.Passes.Access;
+
+/// <summary>The Secret that connects an application.</summary>
+public sealed class BindingTests
+{
+    static readonly RedisClusterAuth Auth = new() { Enabled = true, PasswordSecret = new() { Name = "given" } };
+
+    [Theory]
+    [InlineData("p@ss/w%41:rd", "p%40ss%2Fw%2541%3Ard")]
+    [InlineData("größe 7+#?", "gr%C3%B6%C3%9Fe%207%2B%23%3F")]
+    [InlineData("typed\r\n", "typed")]
+    public void The_uri_has_any_password(string password, string escaped)
+    {
+        var world = new ClusterCase();
+        SetSecret(world, "given", password);
+
+        world.Form(ClusterCase.NewCluster(1, 0, spec => spec with { Auth = Auth }));
+
+        Assert.Equal($"redis://default:{escaped}@orders.default.svc:6379", Read(world, "uri"));
+        Assert.Equal(Uri.UnescapeDataString(escaped), Read(world, "password"));
+    }
+
+    [Fact]
+    public void Its_password_works_on_every_server_at_every_moment()
+    {
+        var world = ClusterCase.Formed(1, 1);
+        Assert.Equal("redis://orders.default.svc:6379", Read(world, "uri"));
+        world.Writing = () =>
+            Assert.All(world.Servers, server => Assert.True(server.Users!.LetsIn("default", Read(world, "password"))));
+
+        SetSecret(world, "given", "first");
+        world.Change(spec => spec with { Auth = Auth with { GracePeriod = "5s" } });
+        AssertBecomes("first");
+        SetSecret(world, "given", "second");
+        AssertBecomes("second");
+        world.Delete<V1Secret>("given");
+        AssertBecomes("second");
+        world.Change(spec => spec with { Auth = null });
+        AssertBecomes("second");
+        world.Change(spec => spec with { Auth = new() { Enabled = false } });
+        AssertBecomes("");
+
+        void AssertBecomes(string password)
+        {
+            world.Run(30);
+            Assert.Equal(password, Read(world, "password"));
+        }
+    }
+
+    [Fact]
+    public void It_follows_TLS_and_a_new_root()
+    {
+        var world = ClusterCase.Formed(1, 1);
+        var tls = new RedisClusterTls { SecretName = Certificates.SecretName, Mode = TlsMode.Optional };
+        world.Change(spec => spec with { Tls = tls });
+        world.Run(5);
+        Assert.Equal("false", Read(world, "ssl"));
+
+        foreach (var name in (string[])[Certificates.First, Certificates.OfSecondRoot])
+        {
+            var certificate = Certificates.Secret("default", name);
+            world.Create(certificate);
+            world.RunUntil(
+                () => Read(world, "ca.crt").Contains(Credentials.Read(certificate, "ca.crt")!.Trim()), within: 300);
+            Assert.Equal("rediss://orders.default.svc:6381", Read(world, "uri"));
+            Assert.All(world.Servers, server => Assert.Equal("6381", server.Config.Find("tls-port")));
+        }
+
+        world.Change(spec => spec with { Tls = null });
+        world.Run(5);
+        Assert.Equal("redis://orders.default.svc:6379", Read(world, "uri"));
+    }
+
+    [Fact]
+    public void A_strangers_Secret_of_its_name_stays_and_stalls_nothing()
+    {
+        var world = new ClusterCase();
+        SetSecret(world, "orders-binding", "theirs");
+
+        world.Form(ClusterCase.NewCluster(1, 0));
+
+        Assert.Null(world.Status.Binding);
+        Assert.Equal("False", world.Condition("Stalled").Status);
+        Assert.Contains(world.Events, line => line.StartsWith("Warning BindingRefused", StringComparison.Ordinal));
+        Assert.Equal(["password"], world.Caches.Secrets.Get(new("default", "orders-binding"))!.Data!.Keys);
+    }
+
+    [Fact]
+    public void It_cannot_be_the_source_of_its_own_password()
+    {
+        var world = ClusterCase.Formed(1, 0);
+
+        world.Change(spec => spec with { Auth = Auth with { PasswordSecret = new() { Name = "orders-binding" } } });
+        world.Run(1);
+
+        Assert.StartsWith("spec.auth.passwordSecret.name: orders-binding", world.Condition("Stalled").Message);
+    }
+
+    static string Read(ClusterCase world, string key) =>
+        Encoding.UTF8.GetString(world.Caches.Secrets.Get(new("default", world.Status.Binding!.Name))!.Data![key]);
+
+    static void SetSecret(ClusterCase world, string name, string password) => world.Create(new V1Secret
+    {
+        Metadata = new V1ObjectMeta { Name = name, NamespaceProperty = "default" },
+        Data = new Dictionary<string, byte[]> { ["password"] = Encoding.UTF8.GetBytes(password) },
+    });
+}
