@@ -93,6 +93,7 @@ public sealed partial class RedisClusterController(
         Announce(cluster, outcomes, _refusals.Remember(cluster, refused, outcomes));
         var status = StatusBuilder.Build(view, plan, [.. refused, .. outcomes]);
         List<StepOutcome> ends = [.. refused.Concat(outcomes).Select(outcome => outcome.Outcome)];
+        ends.RemoveAll(outcome => outcome.IsOnlyEvent);
         Figures?.Keep(key, ClusterFigures.After(Figures.Find(key), view, status, ends));
         var reportAgain = await ReportAsync(view, plan, status, cancellationToken);
         measure.Conclude(plan, ends);

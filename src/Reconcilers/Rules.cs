@@ -69,6 +69,9 @@ public static class Rules
         OpenSlots.Close,
         BackOffFailedMoves.Plan,
 
+        // Before other nodes hear of a server: they would redirect clients to "?".
+        AnnounceServers.PlanHostnames,
+
         // Before replicas: a node can only follow a master that it knows. After slots: a greeting may fail for ever,
         // and would take the server's one step.
         IntroduceNodes.Plan,
@@ -87,7 +90,7 @@ public static class Rules
 
         // These only say what will not be done. They are reported whatever else is wrong.
         RefuseImage.Plan,
-        ReportIncompleteImage.Plan,
+        ReportIncompleteImage.ForStart,
         RefuseLessMemory.Plan,
         ReportExporters.Plan,
 
@@ -102,11 +105,12 @@ public static class Rules
 
         // Such a replica may be out of sync, so it cannot wait for a healthy cluster.
         ReplaceMisledReplicas.Plan,
+        WaitForNewGate.Plan,
 
         // After healing, and before anything that disturbs: while cluster-node-timeout is still raised for a large key,
         // failures are noticed late.
         ConfigureRunningServers.Plan,
-        AnnounceServers.Plan,
+        AnnounceServers.PlanZones,
 
         // Independent of all others: a password is changed also while a shard is down.
         ManageUsers.Plan,
@@ -181,7 +185,8 @@ public static class Rules
 
         Change(view, plan);
 
-        // After all others, so that a Secret or a Service that is refused or pending holds none of them back.
+        // After all others, so that what these refuse or wait for holds none of the others back.
+        plan.Add(ReportIncompleteImage.ForVolumes(view));
         plan.Add(PublishBinding.Plan(view));
         plan.Add(ExposeServers.Plan(view));
         return plan.Build();

@@ -1,4 +1,5 @@
 using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
@@ -19,7 +20,7 @@ public static class PublishBinding
             return RuleResult.Nothing;
         }
 
-        var roots = view.Spec.Tls is not null && TlsState.Of(view).StartsEncrypted
+        var roots = OffersTls(view)
             ? Credentials.Read(view.Observation.CredentialsSecret, TlsFiles.AllRootsKey) ?? ""
             : null;
         var isApplied = Find(view) is { } live && view.Lasting.GetOrDerive(
@@ -35,6 +36,11 @@ public static class PublishBinding
     /// <summary>The Secret as it is; null where the cluster has none.</summary>
     public static V1Secret? Find(ClusterView view) =>
         FindOwn(view, ClusterNames.BindingSecret(view.Observation.Key.Name));
+
+    /// <summary>A client with TLS cannot verify a server to whose address it is redirected.</summary>
+    static bool OffersTls(ClusterView view) => view.Spec.Tls is not null
+        && TlsState.Of(view) is { StartsEncrypted: true } tls
+        && (tls.IsOnly || !ConfigState.Of(view).IsSwitchingToHostnames);
 
     /// <summary>A Secret that the spec names is the user's, also while the user has not created it.</summary>
     static bool IsNameTaken(ClusterView view) => Find(view) is null

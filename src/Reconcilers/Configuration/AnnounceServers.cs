@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Configuration;
 /// </summary>
 public static class AnnounceServers
 {
-    public static RuleResult Plan(ClusterView view)
+    public static RuleResult PlanHostnames(ClusterView view)
     {
         if (InvalidSpec.Of(view).Count > 0)
         {
@@ -19,13 +19,15 @@ public static class AnnounceServers
 
         var message = "servers redirect clients to hostnames once they have all heard each other's";
         var wait = new Wait("AwaitingHostnames", message, view.GossipInterval) { IsLocal = true, HoldsReady = true };
-        return new([.. GiveHostnames(view), .. GiveZones(view)], AreHostnamesAwaited(view) ? [wait] : [], []);
+        return new([.. GiveHostnames(view)], AreHostnamesAwaited(view) ? [wait] : [], []);
     }
+
+    public static RuleResult PlanZones(ClusterView view) =>
+        InvalidSpec.Of(view).Count > 0 ? RuleResult.Nothing : RuleResult.Of([.. GiveZones(view)]);
 
     /// <summary>Whether servers must not redirect to hostnames yet: they would send clients to "?".</summary>
     public static bool AreHostnamesAwaited(ClusterView view) =>
-        RedisConfig.RedirectsToHostnames(ConfigState.Of(view).Wanted)
-        && !RedisConfig.RedirectsToHostnames(ConfigState.Of(view).File)
+        ConfigState.Of(view).IsSwitchingToHostnames
         && view.Members.SelectMany(member => member.Server.Nodes.Nodes).Any(node =>
             node.Hostname.Length == 0 && (view.Find(node.Id) is not null || !node.Slots.IsEmpty));
 

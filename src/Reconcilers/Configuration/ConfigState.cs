@@ -57,8 +57,16 @@ public sealed class ConfigState
     /// <summary>The maxmemory that the servers should have, in bytes; 0 for no limit.</summary>
     public long MaxMemory => DirectiveText.Amount(Wanted.GetValueOrDefault(MemoryLimit.Directive) ?? "") ?? 0;
 
-    /// <summary>Whether clients are to be sent to hostnames, or a gate of the first release needs hostnames.</summary>
-    public bool WantsHostnames => RedisConfig.RedirectsToHostnames(Wanted) || ScriptState.Of(_view).NeedHostnames;
+    /// <summary>
+    /// Whether clients are to be sent to hostnames, or a gate or a gateway of an earlier release may need hostnames.
+    /// </summary>
+    public bool WantsHostnames => RedisConfig.RedirectsToHostnames(Wanted)
+        || ScriptState.Of(_view).NeedHostnames
+        || _view.Spec is { IsExposed: true, Access.Gateway.Image: not null };
+
+    /// <summary>Whether servers are to redirect clients to hostnames, and do not all do so yet.</summary>
+    public bool IsSwitchingToHostnames =>
+        RedisConfig.RedirectsToHostnames(Wanted) && !RedisConfig.RedirectsToHostnames(File);
 
     /// <summary>The directives in the file; null where there is none.</summary>
     public IReadOnlyDictionary<string, string>? File { get; }

@@ -46,6 +46,7 @@ sealed class ActionWords(ClusterView view)
             [Apply(step, apply.Desired, view.Observation.Objects.ConfigMaps, "pods read their settings from it")],
         ApplyObject<V1Certificate> apply =>
             [Apply(step, apply.Desired, view.Observation.Certificates.Values, Differs) with { Reason = "spec.tls" }],
+        ApplyBinding when PublishBinding.Find(view) is null => [],
         ApplyBinding apply => [Apply(step, apply.Desired, view.Observation.Objects.Secrets, "applications read it")],
         ApplyCredentials apply => ApplySecrets(apply),
         DeleteObject<V1StatefulSet> delete => [Delete(delete, view.Observation.Objects.StatefulSets)],

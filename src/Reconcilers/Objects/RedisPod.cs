@@ -14,7 +14,7 @@ static class RedisPod
     const string TemporaryVolume = "tmp";
 
     /// <summary>The user redis in Debian-based images. Alpine-based images run under any user.</summary>
-    const long UserId = 999;
+    public const long UserId = 999;
 
     /// <summary>0440: readable by the server's group, and writable by nobody.</summary>
     const int ReadOnlyMode = 288;

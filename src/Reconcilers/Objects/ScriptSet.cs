@@ -12,6 +12,17 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
 {
     const string Prefix = "scripts-";
     const string Untried = "untried";
+    const string Gate = "gate@";
+
+    /// <summary>Whether a migration has given the set another gate, which some pods may still lack.</summary>
+    public bool HasNewGate { get; init; }
+
+    /// <summary>Since when the ConfigMap has that gate; null before it does.</summary>
+    public DateTimeOffset? NewGateSince { get; init; }
+
+    string Note => string.Create(CultureInfo.InvariantCulture, $"{Number}={Scripts.Hash}")
+        + (IsUntried ? $",{Untried}" : "")
+        + (NewGateSince is { } since ? $",{Gate}{since.UtcDateTime:s}Z" : "");
 
     /// <summary>The entries of the ConfigMap.</summary>
     public IEnumerable<KeyValuePair<string, string>> Entries =>
@@ -20,9 +31,8 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
     public static string KeyOf(int number, string script) =>
         number == 0 ? script : string.Create(CultureInfo.InvariantCulture, $"{Prefix}{number}.{script}");
 
-    /// <summary>The note on the ConfigMap, such as <c>0=HASH 1=HASH,untried</c>.</summary>
-    public static string NoteFor(IEnumerable<ScriptSet> sets) => string.Join(' ', sets.Select(set => string.Create(
-        CultureInfo.InvariantCulture, $"{set.Number}={set.Scripts.Hash}{(set.IsUntried ? $",{Untried}" : "")}")));
+    /// <summary>The note on the ConfigMap, such as <c>0=HASH,gate@TIME 1=HASH,untried</c>.</summary>
+    public static string NoteFor(IEnumerable<ScriptSet> sets) => string.Join(' ', sets.Select(set => set.Note));
 
     /// <summary>
     /// The sets of a ConfigMap, by number. Earlier releases wrote no note: their scripts count as they are, and only
@@ -43,7 +53,12 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
                let found = Read(data, number, own)
                let isEdited = words is not null && words[1] != found.Hash
                let scripts = isEdited || found == own ? own : ScriptMigrations.Apply(found, own)
-               select new ScriptSet(number, scripts, IsUntried: words is [_, _, Untried])
+               let since = ParseGateTime(words?[^1])
+               select new ScriptSet(number, scripts, IsUntried: words is [_, _, Untried, ..])
+               {
+                   HasNewGate = since is not null || (!isEdited && scripts.KnowNodeIds && !found.KnowNodeIds),
+                   NewGateSince = since,
+               }
         ];
     }
 
@@ -53,6 +68,11 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
             && ParseNumber(digits) is { } number
             && key == KeyOf(number, ConfigMaps.StartScript) ? number
         : null;
+
+    static DateTimeOffset? ParseGateTime(string? word) =>
+        word?.Split(Gate) is ["", var text] && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time)
+            ? time
+            : null;
 
     static int? ParseNumber(string digits) =>
         int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;

@@ -6,24 +6,25 @@ namespace Slotwise.Reconcilers.Rollout;
 /// <summary>Says which programs the image of the spec lacks. The report holds no correction back.</summary>
 public static class ReportIncompleteImage
 {
-    public static RuleResult Plan(ClusterView view)
+    public static RuleResult ForStart(ClusterView view) =>
+        Report(view, LackingPrograms.ForStart, "no server starts from it");
+
+    public static RuleResult ForVolumes(ClusterView view) => view.Spec.Storage is null
+        ? RuleResult.Nothing
+        : Report(view, LackingPrograms.ForVolume, "its servers run without some guards of their volumes");
+
+    static RuleResult Report(ClusterView view, Func<PodObservation, string[]> findLacking, string consequence)
     {
-        var problems = from shard in RollState.Of(view).Shards
-                       from pod in shard.Pods
-                       let problem = Describe(view, pod)
-                       where problem is not null && shard.IsCurrent(pod)
-                       select problem;
-        return problems.FirstOrDefault() is { } first
+        var lacking = from shard in RollState.Of(view).Shards
+                      from pod in shard.Pods
+                      let programs = findLacking(pod)
+                      where programs.Length > 0 && shard.IsCurrent(pod)
+                      select string.Join(", ", programs);
+        return lacking.FirstOrDefault() is { } first
             ? RuleResult.Refuse(
                 "ImageIncomplete",
-                $"spec.image {view.Spec.Image} lacks {first}: choose an image with a shell and the usual tools, such "
-                + "as the official Debian or Alpine variant, or add these programs to yours")
+                $"spec.image {view.Spec.Image} lacks {first}, so {consequence}: choose an image with a shell and the "
+                + "usual tools, such as the official Debian or Alpine variant, or add these programs to yours")
             : RuleResult.Nothing;
     }
-
-    static string? Describe(ClusterView view, PodObservation pod) =>
-        LackingPrograms.ForStart(pod) is [_, ..] needed ? $"{string.Join(", ", needed)}, so no server starts from it"
-        : view.Spec.Storage is not null && LackingPrograms.ForVolume(pod) is [_, ..] guards
-            ? $"{string.Join(", ", guards)}, so its servers run without all guards of their volumes"
-        : null;
 }

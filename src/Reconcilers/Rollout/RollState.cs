@@ -148,14 +148,17 @@ public sealed class RollState
                 OwnLogin.Read(view.Observation.CredentialsSecret, Credentials.ExporterUser)?.Replacements ?? 0,
         };
 
-    /// <summary>Decided when a cluster is created: its pods keep their kind of user, so none restarts for it.</summary>
+    /// <summary>A cluster that OpenShift lets run as the operator's usual user stays so: no pod restarts.</summary>
     static bool LeavesUserOpen(ClusterView view)
     {
-        var made = ScriptState.Of(view).PodsAndTemplates;
-        var isAssigned = made.Count == 0
-            ? view.Observation.Place is { IsOpenShift: true }
-            : made.Any(metadata => metadata?.Annotations?.ContainsKey(PodTemplates.UserAnnotation) == true);
-        return isAssigned && !PodTemplates.NamesUser(view.Spec);
+        var (seen, sets) = (view.Observation, view.Observation.Objects.StatefulSets);
+        var wasOpen = ScriptState.Of(view).PodsAndTemplates
+            .Any(metadata => metadata?.Annotations?.ContainsKey(PodTemplates.UserAnnotation) == true);
+        return (wasOpen || (seen.Place is { IsOpenShift: true } && !HasRunAsUsualUser()))
+            && !PodTemplates.NamesUser(view.Spec);
+
+        bool HasRunAsUsualUser() => (seen.Pods.Count > 0 || seen.WasFormed)
+            && sets.All(set => set.Spec?.Template.Spec?.SecurityContext?.RunAsUser == RedisPod.UserId);
     }
 
     static string? RestartOf(V1ObjectMeta? metadata) =>

@@ -6,6 +6,9 @@ namespace Slotwise.Reconcilers.State;
 /// </summary>
 public sealed class ScriptState
 {
+    /// <summary>The kubelet of a ready host looks at the files of each pod at least every 90 s.</summary>
+    static readonly TimeSpan GateArrivesWithin = TimeSpan.FromSeconds(100);
+
     readonly ClusterObservation _observation;
 
     ScriptState(ClusterView view)
@@ -38,9 +41,12 @@ public sealed class ScriptState
     /// <summary>The metadata of everything that mounts a set.</summary>
     public IReadOnlyList<V1ObjectMeta?> PodsAndTemplates { get; }
 
-    /// <summary>Whether a set is in use whose gate knows other nodes only by their hostnames.</summary>
-    public bool NeedHostnames => Wanted.Any(set =>
-        !set.Scripts.KnowNodeIds && PodsAndTemplates.Any(user => PodTemplates.ScriptSetOf(user) == set.Number));
+    /// <summary>
+    /// Whether a pod may run a gate that knows other nodes only by their hostnames. Such a gate would start an emptied
+    /// master beside a replica that has the keys and no hostname.
+    /// </summary>
+    public bool NeedHostnames => Wanted.Any(set => (set.HasNewGate || !set.Scripts.KnowNodeIds)
+        && PodsAndTemplates.Any(user => PodTemplates.ScriptSetOf(user) == set.Number));
 
     public static ScriptState Of(ClusterView view) =>
         view.GetOrDerive(nameof(ScriptState), view => new ScriptState(view));
@@ -77,6 +83,7 @@ public sealed class ScriptState
             .Select(number => new ScriptSet(number, own, IsUntried: !_observation.WasFormed));
         var sets = Stored.Concat(missing)
             .Select(set => set.IsUntried && HasReadyPod(set) ? set with { IsUntried = false } : set)
+            .Select(set => set.HasNewGate ? FollowNewGate(set) : set)
             .OrderBy(set => set.Number)
             .ToList();
         if (!sets.Exists(IsOwn))
@@ -85,6 +92,15 @@ public sealed class ScriptState
         }
 
         return sets.FindAll(set => used.Contains(set.Number) || IsOwn(set));
+    }
+
+    ScriptSet FollowNewGate(ScriptSet set)
+    {
+        var since = set.NewGateSince ?? _observation.At;
+        var areHostsReady = _observation.Pods.All(pod => _observation.Host(pod.Host) is not { IsReady: false });
+        return _observation.At - since > (areHostsReady ? GateArrivesWithin : ConfigMaps.FilesAreUpdatedWithin)
+            ? set with { HasNewGate = false, NewGateSince = null }
+            : set with { NewGateSince = since };
     }
 
     /// <summary>Only the server's container counts: a sidecar that fails says nothing about the scripts.</summary>

@@ -18,8 +18,8 @@ public sealed class RollingTests(KubernetesFixture kubernetes) : EndToEndTest(ku
     [InlineData("restarted-1", 1)]
     public async Task A_restart_and_a_change_of_configuration_lose_no_write(string name, int shards)
     {
-        var cluster = (await CreateNamespaceAsync(name)).Cluster(name) with { HasUsers = true };
-        await cluster.ApplyAsync(shards, 1, cluster.IsSecured ? [] : ["auth: {enabled: false}"]);
+        var cluster = (await CreateNamespaceAsync(name)).Cluster(name);
+        await cluster.ApplyAsync(shards, 1);
         await cluster.WaitUntilReadyAsync();
         var before = await UidsAsync(cluster);
         await using (var load = await FullLoad.StartAsync(cluster, keys: 2000, rate: 300))

@@ -22,9 +22,6 @@ sealed partial record TestCluster
     /// <summary>The password of its clients; null where they give none.</summary>
     public string? Password { get => field ?? (IsSecured ? UsualPassword : null); init; }
 
-    /// <summary>Whether it has the two users, which a cluster that is not secured can have too.</summary>
-    public bool HasUsers { get => field || IsSecured; init; }
-
     public string UsersPassword => Password ?? UsualPassword;
 
     public int Port => IsSecured ? 6381 : 6379;
@@ -48,7 +45,7 @@ sealed partial record TestCluster
         $"tls: {{secretName: {TlsSecret}, clientCertificates: Required}}",
     ];
 
-    string[] UsersSpec => !HasUsers ? [] :
+    string[] UsersSpec => !IsSecured ? [] :
     [
         "users:",
         $"- {{name: {Application}, passwordSecrets: [{{name: {PasswordSecret}}}], rules: \"~* &* +@all -@admin\"}}",
@@ -82,7 +79,7 @@ sealed partial record TestCluster
     /// <summary>Makes the Secrets that its spec names, unless the test has.</summary>
     async Task MakeSecretsAsync()
     {
-        if (HasUsers)
+        if (IsSecured)
         {
             await SetPasswordAsync(UsersPassword);
         }

@@ -12,9 +12,9 @@ static class StackExchangeSettings
     {
         var hosts = cluster.IsSecured ? await cluster.HostsAsync() : await cluster.AddressesAsync();
         var settings = ConfigurationOptions.Parse(string.Join(',', hosts.Select(host => $"{host}:{cluster.Port}")));
-        if (cluster.HasUsers || cluster.Password is not null)
+        if (cluster.Password is not null)
         {
-            (settings.User, settings.Password) = (cluster.HasUsers ? TestCluster.DotNetApplication : "default", cluster.UsersPassword);
+            (settings.User, settings.Password) = (cluster.IsSecured ? TestCluster.DotNetApplication : "default", cluster.UsersPassword);
         }
 
         settings.Ssl = cluster.IsSecured;

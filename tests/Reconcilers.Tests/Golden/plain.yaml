@@ -266,7 +266,7 @@ data:
         esac
         prepare_dataset
         [ -s "$data/nodes.conf" ] || write_first_table
-        ! may_be_renamed || take_new_id "the id of node $my_id does not name its pod"
+        ! may_be_renamed || rename_node
     }
 
     # --- which pod a node runs in ---
@@ -298,10 +298,12 @@ data:
         sed -e "s/^\($entry\) /\1, /" -e "s/^\($entry,\)\([ ,]\)/\1${POD_NAME%-*-*}-\2-\3.${STABLE_HOST#*.}\4/"
     }
 
-    # The table that a new server would write itself, with an id of ours.
+    # The table that a new server would write itself, with an id of ours. Without a shard-id, Redis 8.0 and Valkey leave
+    # themselves out of CLUSTER SHARDS, and abort after many such commands. Redis 7.0 ignores the field.
     write_first_table() {
-        printf '%s\n' "$(make_id) :0@0 myself,master - 0 0 0 connected" 'vars currentEpoch 0 lastVoteEpoch 0' \
-            > "$data/nodes.conf.new" && mv "$data/nodes.conf.new" "$data/nodes.conf" || rm -f "$data/nodes.conf.new"
+        printf '%s\n' "$(make_id) :0@0,,shard-id=$(make_id) myself,master - 0 0 0 connected" \
+            'vars currentEpoch 0 lastVoteEpoch 0' > "$data/nodes.conf.new" \
+            && mv "$data/nodes.conf.new" "$data/nodes.conf" || rm -f "$data/nodes.conf.new"
     }
 
     # Whether this node has an id of an earlier release, and nothing depends on that id: the node starts as a replica, and
@@ -314,6 +316,12 @@ data:
         echo 'CLUSTER NODES' | query "$address" "$data_port" > "$run/table"
         grep -q "^$master [^ ]* myself,master.* connected [0-9]" "$run/table" \
             && ! grep -q "^$my_id .*connected [0-9]" "$run/table"
+    }
+
+    # The master at $address greets the new id as soon as the server listens, so the node rejoins without an operator.
+    rename_node() {
+        [ "$(echo "CLUSTER MEET $POD_IP $data_port $(directive cluster-port)" | query "$address" "$data_port")" != OK ] \
+            || take_new_id "the id of node $my_id does not name its pod"
     }
 
     # --- what nodes.conf says of this node ---

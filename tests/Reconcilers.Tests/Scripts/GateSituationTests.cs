@@ -143,7 +143,7 @@ public sealed class GateSituationTests
                 keys > 0,
                 nodes.Myself.Id != id,
                 nodes.Myself.Hostname,
-                nodes.Nodes.Any(node => node.HasNoAddress));
+                nodes.Nodes.Any(node => node.HasNoAddress && node.Id != id));
         }
         catch (Exception e) when (e is RedisConnectionException or RedisServerException)
         {

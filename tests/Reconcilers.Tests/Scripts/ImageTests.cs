@@ -1,6 +1,5 @@
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Redis;
@@ -44,7 +43,9 @@ public sealed class ImageTests
     }
 
     static IEnumerable<string> Report(Given given) =>
-        ReportIncompleteImage.Plan(given.Build()).Refusals.Select(refusal => refusal.Message);
+        from refusal in Rules.Plan(given.Build()).Refusals
+        where refusal.Reason == "ImageIncomplete"
+        select refusal.Message;
 
     static async Task<ScriptedPod> RestartWithoutAsync(ScriptedCluster cluster, params string[] programs)
     {

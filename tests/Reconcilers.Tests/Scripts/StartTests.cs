@@ -51,6 +51,38 @@ public sealed class StartTests
         await Eventually.HoldsAsync("it runs", async () => (await second.MyselfAsync()).Id == id ? null : "under another id");
     }
 
+    [Theory]
+    [MemberData(nameof(ScriptedCluster.Images), MemberType = typeof(ScriptedCluster))]
+    public async Task New_nodes_name_their_pods_without_a_hostname(string shell, string product, string version)
+    {
+        await using var cluster = await ScriptedCluster.FormAsync(shell, product, version, shards: 1, replicas: 1);
+
+        foreach (var pod in cluster.Pods)
+        {
+            var nodes = (await pod.AskAsync(ClusterCommands.Nodes)).Nodes;
+            var inShards = (await pod.AskAsync(ClusterCommands.Offsets)).Keys;
+            Assert.Equal(cluster.Pods.Select(each => each.Name), nodes.Select(cluster.Names.PodOf).Order());
+            Assert.All(nodes, node => Assert.Empty(node.Hostname));
+            Assert.Equal(nodes.Select(node => node.Id).Order(), inShards.Order());
+        }
+    }
+
+    [Fact]
+    public async Task A_replica_that_gives_up_an_id_of_the_second_release_can_take_over_without_an_operator()
+    {
+        await using var cluster = await ScriptedCluster.FormUpgradedAsync([("cluster-node-timeout", "5000")]);
+        var (master, replica) = (cluster[0, 0], cluster[0, 1]);
+        var keys = await cluster.WriteAsync(master, 10);
+        await replica.KillAsync();
+        replica.MoveAway();
+        await replica.StartAsync();
+
+        await master.HandOverAsync();
+
+        Assert.True(await replica.MyselfAsync() is { IsMaster: true, Hostname: "" }, master.ReadLog());
+        Assert.Equal(keys, await replica.KeysAsync());
+    }
+
     /// <summary>Only dash: busybox looks at the permissions alone, which forbid nothing to the root that runs this.</summary>
     [Fact]
     public async Task A_volume_that_cannot_be_written_to_is_told_with_the_remedy()

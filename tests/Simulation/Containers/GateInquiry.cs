@@ -78,16 +78,16 @@ sealed class GateInquiry
     public bool HasMaster(NodesFile? table) => table is { IsMaster: false }
         && _siblings.Exists(host => FindServer(host)?.View is { IsMaster: true, IsLoading: false, Slots.IsEmpty: false });
 
-    /// <summary>Whether the node's master serves at its known address, and knows of no slots of the node.</summary>
-    public bool IsSpare(NodesFile table)
+    /// <summary>The node's master, if that serves at its known address and knows of no slots of the node.</summary>
+    public ServerProcess? FindServingMaster(NodesFile table)
     {
         var master = table.Nodes.First(node => node.Id == table.MyId).Master;
-        return table.Nodes.Any(node => node.Id == master
-            && _redis.Find(node.Ip) is { IsPaused: false, View: { IsLoading: false, Slots.IsEmpty: false } } server
-            && Reaches(node.Ip)
-            && IsAdmittedBy(server)
-            && server.View is { IsMaster: true } view && view.Id == master
-            && server.Cluster.Find(table.MyId) is not { Slots.IsEmpty: false });
+        return table.Nodes.Where(node => node.Id == master).Select(node => _redis.Find(node.Ip)).FirstOrDefault(found =>
+            found is { IsPaused: false, View: { IsMaster: true, IsLoading: false, Slots.IsEmpty: false } }
+            && found.View.Id == master
+            && Reaches(found.Address)
+            && IsAdmittedBy(found)
+            && found.Cluster.Find(table.MyId) is not { Slots.IsEmpty: false });
     }
 
     /// <summary>Who would copy this server because it is where his master was.</summary>

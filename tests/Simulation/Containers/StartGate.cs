@@ -272,8 +272,10 @@ public sealed class StartGate
         }
 
         if (NodesFile.Read(Data) is { } table && new NodeIds(_start) is { AreHostnamesWanted: false } ids
-            && !ids.NamesThisPod(table.MyId) && _inquiry.IsSpare(table))
+            && !ids.NamesThisPod(table.MyId) && _inquiry.FindServingMaster(table) is { } master)
         {
+            var meet = ClusterCommands.Meet(_start.Address, ClusterPorts.Data, master.Setup.BusPort);
+            master.Cluster.Execute(meet, "CLUSTER MEET");
             TakeNewId(table);
         }
 

@@ -32,7 +32,9 @@ public sealed class StartGateTests
         if (situation.IsUpgraded)
         {
             world.Scripts = ConfigMaps.Scripts;
-            world.Run(1);
+            world.Pass();
+            world.Wait(105);
+            world.Pass();
             world.Wait(90);
         }
 
@@ -134,7 +136,7 @@ public sealed class StartGateTests
             server.View.Keys.Count > 0,
             server.View.Id != killed.View.Id,
             server.Cluster.Myself.Hostname,
-            server.Cluster.Nodes.Any(node => !node.HasAddress));
+            server.Cluster.Nodes.Any(node => !node.HasAddress && node.Id != killed.View.Id));
         return new GateAnswer(GateSituations.LastWait([$"gate: {last.Gate?.WaitsFor}"]), start) { Failures = failures };
     }
 }

@@ -26,7 +26,7 @@ public sealed class AnnouncementTests
         Assert.All(old, server => Assert.NotEmpty(HostnameOf(server)));
 
         world.Scripts = ConfigMaps.Scripts;
-        world.Run(30);
+        world.Run(areAllDeleted ? 105 : 1);
         Assert.Equal(old, world.Servers);
 
         if (areAllDeleted)
@@ -44,6 +44,36 @@ public sealed class AnnouncementTests
         Assert.All(world.Servers, server => Assert.Empty(HostnameOf(server)));
         world.AssertWhole(2, 1);
         world.AssertNoKeyLost();
+    }
+
+    [Fact]
+    public void An_emptied_master_waits_for_a_replica_that_came_right_after_the_upgrade()
+    {
+        var world = ClusterCase.Formed(1, 1, scripts: ReleasedScripts.Second);
+        world.Scripts = ConfigMaps.Scripts;
+        world.Pass();
+        var old = world.Replica(0);
+        world.Delete<V1Pod>(old.Name);
+        world.RunUntil(() => world.Servers.Any(server => server != old && server.View.IsInSync));
+
+        world.End(world.Master(0));
+        world.Wait(30);
+
+        world.Run(1);
+        world.Settle();
+        world.AssertNoKeyLost();
+    }
+
+    [Fact]
+    public void A_gateway_of_another_image_gets_hostnames()
+    {
+        var world = ClusterCase.Formed(1, 1);
+
+        var access = new RedisClusterAccess { Type = AccessType.NodePort, Gateway = new() { Image = "slotwise:old" } };
+        world.Change(spec => spec with { Access = access });
+        world.Run(2);
+
+        Assert.All(world.Servers, server => Assert.NotEmpty(HostnameOf(server)));
     }
 
     [Fact]
