@@ -14,6 +14,7 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
 {
     const string AllWritten = "30";
     const string Restart = "rolling restart";
+    const string Deletion = "all pods deleted";
 
     static readonly TimeSpan ReturnsWithin = TimeSpan.FromSeconds(30);
 
@@ -30,9 +31,9 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
         ("start", _ => Task.CompletedTask),
         (Restart, cluster => cluster.RestartAsync()),
         ("failover", cluster => cluster.KillMasterAsync()),
-        ("all pods deleted", cluster => cluster.DeletePodsAsync()),
         ("3 to 4 shards", cluster => cluster.ScaleAsync(4)),
         ("4 to 3 shards", cluster => cluster.ScaleAsync(3)),
+        (Deletion, cluster => cluster.DeletePodsAsync()),
     ];
 
     [Theory(Explicit = true)]
@@ -43,31 +44,39 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
         var ns = await CreateNamespaceAsync("defaults");
         var shop = new ClientCluster(ns) { Cluster = new ClientCluster(ns).Cluster with { IsSecured = false } };
         var binding = await CreateAsync(shop.Cluster, hasTls);
-        var inside = Path.Combine(Repository.Root, "build/inside.sh");
-        var clients = Commands.ToDictionary(
-            command => command.Key,
-            command => Kubernetes.StartSlotwise(["env", "-C", binding, .. command.Value], [], inside));
+        var clients = Commands.Keys.Where(library => IsPromised(library, hasTls, "start"))
+            .Select(library => new Client(library, binding))
+            .ToList();
         var faults = new List<string>();
-        foreach (var (happened, happenAsync) in Events)
+        try
         {
-            var before = clients.ToDictionary(client => client.Key, client => client.Value.Output.Count);
-            await happenAsync(shop);
-            var waits = await Task.WhenAll(clients.Values.Select(WaitForReturnAsync));
-            foreach (var ((library, client), wait) in clients.Zip(waits))
+            foreach (var (happened, happenAsync) in Events)
             {
-                var failed = client.Output.Skip(before[library]).Count(line => line != AllWritten);
-                var line = $"{library} | TLS {hasTls} | {happened} | {failed} rounds failed | {wait.TotalSeconds:0} s";
-                Console.WriteLine(line);
-                if (wait >= ReturnsWithin || (library, happened, failed) is ("stackexchange", Restart, > 0))
+                var before = clients.ConvertAll(client => client.Rounds.Length);
+                await happenAsync(shop);
+                var waits = await Task.WhenAll(clients.Select(client => client.WaitForReturnAsync()));
+                foreach (var (client, earlier, wait) in clients.Zip(before, waits))
                 {
-                    faults.Add($"{line}\n{client.Tail}");
+                    var failed = client.Rounds.Skip(earlier).Count(line => line != AllWritten);
+                    var line = $"{client.Library} | TLS {hasTls} | {happened} | {failed} failed | {wait.Seconds} s";
+                    Console.WriteLine(line);
+                    var isLost = wait >= ReturnsWithin && IsPromised(client.Library, hasTls, happened);
+                    var hasNoticed = (client.Library, happened, failed) is ("stackexchange", Restart, > 0);
+                    faults.AddRange(isLost || hasNoticed ? [$"{line}\n{client.Program.Tail}"] : Array.Empty<string>());
                 }
             }
         }
+        finally
+        {
+            clients.ForEach(client => client.Program.Dispose());
+        }
 
-        clients.Values.ToList().ForEach(client => client.Kill());
         Assert.True(faults.Count == 0, string.Join('\n', faults));
     }
+
+    /// <summary>The exceptions that docs/clients.md lists.</summary>
+    static bool IsPromised(string library, bool hasTls, string happened) =>
+        (library, hasTls, happened) is not (("ioredis" or "stackexchange", true, _) or ("go-redis", false, Deletion));
 
     /// <returns>A folder with the Secret that the status names.</returns>
     async Task<string> CreateAsync(TestCluster cluster, bool hasTls)
@@ -91,15 +100,28 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
         return folder;
     }
 
-    /// <summary>The first line may end a round that began before the event did.</summary>
-    static async Task<TimeSpan> WaitForReturnAsync(RunningProgram client)
+    /// <summary>A program that writes a line for each round into a file of the folder.</summary>
+    sealed class Client(string library, string folder)
     {
-        var (watch, skipped) = (Stopwatch.StartNew(), client.Output.Count + 1);
-        while (!client.Output.Skip(skipped).Contains(AllWritten) && watch.Elapsed < ReturnsWithin)
-        {
-            await Task.Delay(100);
-        }
+        public string Library => library;
 
-        return watch.Elapsed;
+        public RunningProgram Program { get; } = RunningProgram.Start(
+            Path.Combine(Repository.Root, "build/inside.sh"),
+            new Dictionary<string, string>(),
+            ["env", "-C", folder, "sh", "-c", "exec \"$@\" > \"$0\"", library, .. Commands[library]]);
+
+        public string[] Rounds => File.Exists($"{folder}/{library}") ? File.ReadAllLines($"{folder}/{library}") : [];
+
+        /// <summary>The first new line may end a round that began before the event did.</summary>
+        public async Task<TimeSpan> WaitForReturnAsync()
+        {
+            var (watch, skipped) = (Stopwatch.StartNew(), Rounds.Length + 1);
+            while (!Rounds.Skip(skipped).Contains(AllWritten) && watch.Elapsed < ReturnsWithin)
+            {
+                await Task.Delay(100);
+            }
+
+            return watch.Elapsed;
+        }
     }
 }
