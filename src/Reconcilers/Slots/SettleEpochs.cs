@@ -21,14 +21,14 @@ public static class SettleEpochs
         var candidates = view.Masters.Where(master => CanBeRaised(view, absent, master));
         if (!view.IsFormed && candidates.FirstOrDefault(master => HasEpochOfPredecessor(view, master)) is { } successor)
         {
-            // BUMPEPOCH does not raise the highest epoch of all, so another node must exceed it first.
-            var hasHighest = successor.Server.Myself.ConfigEpoch >= successor.Server.Cluster.CurrentEpoch;
-            return Raise(hasHighest ? FindOther(view, absent, successor) ?? successor : successor);
+            return RaiseAboveAll(view, absent, successor);
         }
 
         var mistakes = view.IsFormed ? [] : FindMistakes(view);
         var master = candidates.FirstOrDefault(master => IsDisbelieved(mistakes, master) || MustGiveWay(view, master));
-        return master is null ? RuleResult.Nothing : Raise(master);
+        return master is null ? RuleResult.Nothing
+            : IsDisbelieved(mistakes.FindAll(node => node.HasNoAddress), master) ? RaiseAboveAll(view, absent, master)
+            : Raise(master);
     }
 
     /// <summary>
@@ -49,6 +49,16 @@ public static class SettleEpochs
 
         var message = $"no slot leaves {source} until {rival} has heard of its epoch, {epoch}, and has another one";
         return new Wait("SettlingEpochs", message, view.GossipInterval) { IsLocal = true };
+    }
+
+    /// <summary>
+    /// BUMPEPOCH does not raise the highest epoch of all, so another node must exceed it first. A node that has lost
+    /// its address can have that epoch too: Redis notes the epoch of whoever answers in its place.
+    /// </summary>
+    static RuleResult RaiseAboveAll(ClusterView view, List<ClusterNode> absent, Member master)
+    {
+        var hasHighest = master.Server.Myself.ConfigEpoch >= master.Server.Cluster.CurrentEpoch;
+        return Raise(hasHighest ? FindOther(view, absent, master) ?? master : master);
     }
 
     static RuleResult Raise(Member member) =>
