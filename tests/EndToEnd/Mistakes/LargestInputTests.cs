@@ -41,7 +41,9 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
         await ApplyAsync(ns, large, shards: 1, Variables(count: 6000, length: 80));
         await small.ChangeAsync("\"replicasPerShard\": 1");
         await small.WaitUntilShapedAsync(1, 1, Patience);
-        await large.WaitUntilReadyAsync();
+
+        // The rules of the users have their trials one after the other.
+        await large.WaitUntilShapedAsync(1, 1, 3 * Patience);
         await large.WaitForConditionAsync("Reconciling", "Settled");
         Measure("the largest Secrets, users and podTemplate");
 

@@ -13,7 +13,8 @@ public sealed record Hunt(RunResult? Found, int Runs)
         RunResult? found = null;
         var runs = 0;
         Batch.Run(
-            Enumerable.Range(1, seeds).Select(seed => ScenarioGenerator.Draw((ulong)seed)),
+            Enumerable.Range(1, seeds).Prepend(FindingSeeds.Of(mutant)).Distinct()
+                .Select(seed => ScenarioGenerator.Draw((ulong)seed)),
             result =>
             {
                 runs++;

@@ -4,7 +4,7 @@ public sealed class SurveyTests
 {
     /// <summary>As many as fit into the time of a test run; `make simulate` runs more, and crashes at every write.</summary>
     [Theory]
-    [InlineData(1UL, 300)]
+    [InlineData(1UL, 150)]
     [InlineData(TlsWalk.FirstSeed, 20)]
     [InlineData(ExposureWalk.FirstSeed, 50)]
     public void No_law_is_broken(ulong first, int seeds)

@@ -1,0 +1,28 @@
+namespace Slotwise.Simulation.Mutants;
+
+/// <summary>
+/// The seed that found each rare mutant last. A hunt tries it first, and so needs no hundreds of runs. A seed that a
+/// change has outdated only costs time.
+/// </summary>
+static class FindingSeeds
+{
+    static readonly Dictionary<string, int> ByMutant = new(StringComparer.Ordinal)
+    {
+        ["delete a StatefulSet before its slots are gone"] = 58,
+        ["delete a volume before the last copy is elsewhere"] = 58,
+        ["trust a pod's name for its role"] = 21,
+        ["MEET by address alone"] = 263,
+        ["roll a master without a handover"] = 52,
+        ["two shards rolled at once"] = 353,
+        ["edit all templates at once"] = 78,
+        ["FAILOVER before the voters know the candidate"] = 434,
+        ["TAKEOVER when only the pod object is gone"] = 768,
+        ["skip the re-check before a step"] = 759,
+        ["SETSLOT NODE to the source first"] = 14,
+        ["go on after a failed MIGRATE"] = 60,
+        ["count a replica that cannot follow as a copy"] = 424,
+        ["remember a decision only in the process"] = 284,
+    };
+
+    public static int Of(Mutant mutant) => ByMutant.GetValueOrDefault(mutant.Name, 1);
+}
