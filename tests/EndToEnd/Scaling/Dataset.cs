@@ -21,7 +21,14 @@ sealed class Dataset(TestCluster cluster, int keys) : IAsyncDisposable
     {
         await DisposeAsync();
         var database = await ConnectAsync();
-        var values = await Task.WhenAll(Enumerable.Range(0, keys).Select(index => database.StringGetAsync(Key(index))));
+
+        // In batches: with TLS, some servers drop a client whose replies fill its socket (valkey #1135).
+        var values = new List<RedisValue>();
+        foreach (var batch in Enumerable.Range(0, keys).Chunk(300))
+        {
+            values.AddRange(await Task.WhenAll(batch.Select(index => database.StringGetAsync(Key(index)))));
+        }
+
         var wrong = Enumerable.Range(0, keys).Where(index => values[index] != Value(index)).ToList();
         Assert.True(wrong.Count == 0, $"{wrong.Count} of {keys} keys are gone or changed, such as {Key(wrong.FirstOrDefault())}");
         Assert.Equal(keys, await cluster.CountKeysAsync());

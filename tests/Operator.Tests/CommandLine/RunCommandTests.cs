@@ -88,7 +88,7 @@ public sealed class RunCommandTests
         Assert.Contains(objects, path => path.Contains("/namespaces/bank/redisclusters", StringComparison.Ordinal));
 
         // hosts belong to no namespace
-        Assert.All(objects, path => Assert.Matches("^/api/v1/nodes$|/namespaces/(shop|bank)/", path));
+        Assert.All(objects, path => Assert.Matches("^/apis$|^/api/v1/nodes$|/namespaces/(shop|bank)/", path));
     }
 
     [Fact]
