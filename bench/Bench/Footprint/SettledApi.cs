@@ -79,6 +79,10 @@ sealed class SettledApi : IAsyncDisposable
 
             context.Response.StatusCode = StatusCodes.Status403Forbidden;
         }
+        else if (context.Request.Path == "/apis")
+        {
+            await context.Response.WriteAsync("""{"groups": []}""");
+        }
         else if (context.Request.Query.ContainsKey("watch"))
         {
             await context.Response.Body.FlushAsync();
