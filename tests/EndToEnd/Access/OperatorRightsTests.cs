@@ -33,7 +33,9 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
         ];
         await EventuallyAsync("every right is needed", async () =>
             granted.Except(NotNeeded.Keys).Except(await AuditLog.RightsNeededByAsync(ns.OperatorUser)).ToList() is { Count: > 0 } others ? $"nothing needs {string.Join(", ", others)}" : null);
-        Assert.Empty((await AuditLog.RightsNeededByAsync(ns.OperatorUser)).Except(granted));
+
+        // Kubernetes lets every account read the list of API groups.
+        Assert.Empty((await AuditLog.RightsNeededByAsync(ns.OperatorUser)).Except([.. granted, "get /apis"]));
         Assert.Empty(NotNeeded.Keys.Except(granted));
     }
 

@@ -22,6 +22,7 @@ static class FindingSeeds
         ["go on after a failed MIGRATE"] = 60,
         ["count a replica that cannot follow as a copy"] = 424,
         ["remember a decision only in the process"] = 284,
+        ["end master and replica without a look at each other"] = 160,
     };
 
     public static int Of(Mutant mutant) => ByMutant.GetValueOrDefault(mutant.Name, 1);

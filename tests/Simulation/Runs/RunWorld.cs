@@ -54,7 +54,7 @@ public sealed partial class RunWorld
         {
             StartsAlways = mutant?.StartsAlways == true,
             HooksAreBlind = mutant?.HooksAreBlind == true,
-            RandomIdsUntil = scenario.Seed % 5 == 4 ? Scenario.QuickForming : TimeSpan.Zero,
+            RandomIdsUntil = scenario.Seed % 8 == 3 ? Scenario.QuickForming : TimeSpan.Zero,
             VotersTake = () => Between.Milliseconds(0, 2000).Draw(hooks),
         };
         var delays = KubernetesDelays.Draw(Simulator.NewRandom("delays"));
