@@ -57,9 +57,10 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
         await large.WaitForConditionAsync("Stalled", "BadConfig");
         Measure("the most directives, with the longest values");
 
-        await ApplyAsync(ns, large, shards: 1, Variables(count: 1, length: 80), Directives(nameLength: 4000));
+        // An apply is read as YAML, which has no longer keys.
+        await ApplyAsync(ns, large, shards: 1, Variables(count: 6000, length: 80), Directives(nameLength: 1000));
         await large.WaitForConditionAsync("Stalled", "InvalidSpec", "spec.config");
-        Measure("directives whose names fill the resource");
+        Measure("directives with the longest names");
 
         program.Kill();
         program = await ns.StartOperatorAsync(HeapLimit);

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
-using static Slotwise.Redis.Tests.Relays.RelayedClusters;
 using Slotwise.Redis.Relays;
+using static Slotwise.Redis.Tests.Relays.RelayedClusters;
 
 namespace Slotwise.Redis.Tests.Relays;
 

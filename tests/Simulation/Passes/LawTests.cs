@@ -143,16 +143,18 @@ public sealed class LawTests
     public void Lost_passwords_of_running_servers_are_not_replaced()
     {
         var world = ClusterCase.Formed();
-        var secret = world.Caches.Secrets.List().Single();
+        var name = ClusterCase.Key with { Name = "orders-credentials" };
+        var secret = world.Caches.Secrets.Get(name)!;
 
         world.Delete<V1Secret>(secret.Metadata.Name!);
         world.Pass();
 
-        Assert.Empty(world.Caches.Secrets.List());
+        Assert.Null(world.Caches.Secrets.Get(name));
         Assert.Contains("Secret orders-credentials lost passwords", world.Condition("Stalled").Message, StringComparison.Ordinal);
         world.Add(new V1Secret { Metadata = new V1ObjectMeta { Name = secret.Metadata.Name, NamespaceProperty = "default" }, Data = secret.Data });
         world.Settle();
-        Assert.Contains(world.Caches.Secrets.List().Single().Metadata.OwnerReferences!, owner => owner.Uid == world.Cluster.Metadata.Uid);
+        var owners = world.Caches.Secrets.Get(name)!.Metadata.OwnerReferences!;
+        Assert.Contains(owners, owner => owner.Uid == world.Cluster.Metadata.Uid);
         Assert.Equal("True", world.Condition("Ready").Status);
     }
 

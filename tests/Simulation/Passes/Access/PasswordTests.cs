@@ -164,7 +164,8 @@ public sealed class PasswordTests
         var roll = new Roll(3, 1);
         foreach (var server in roll.World.Servers)
         {
-            var password = Credentials.Read(roll.World.Caches.Secrets.List().Single(), Credentials.OperatorPasswordKey)!;
+            var secret = roll.World.Caches.Secrets.Get(ClusterCase.Key with { Name = "orders-credentials" });
+            var password = Credentials.Read(secret, Credentials.OperatorPasswordKey)!;
             Assert.Null(server.Users!.Set(Credentials.OperatorUser, ["reset", "on", ServerUsers.Hash(password), "+acl|load"]));
         }
 

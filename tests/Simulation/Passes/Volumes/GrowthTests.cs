@@ -40,7 +40,9 @@ public sealed class GrowthTests
     public void Notes_are_kept()
     {
         var world = Stored(2, 1, "1Gi");
-        world.Tell(world.Replica(1), "CLUSTER", "FAILOVER");
+        var replica = world.Replica(1);
+        world.Tell(replica, "CLUSTER", "FAILOVER");
+        world.WaitUntil(() => replica.View.IsMaster);
         world.Settle();
         var note = world.Note("orders-1", ClusterMetadata.FailoverAnnotation);
         Assert.NotNull(note);
