@@ -73,7 +73,7 @@ public sealed partial class RedisClusterController(
             _pace.Forget(key);
             _refusals.Forget(key);
             Results.Forget(key);
-            observer.Gateways.Forget(key);
+            observer.Forget(key);
             Figures?.Forget(key);
             return new ReconcileResult(await _dismissal.DismissAsync(key, cancellationToken) ? AfterFailure : null);
         }

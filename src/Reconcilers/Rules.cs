@@ -90,6 +90,7 @@ public static class Rules
 
         // These only say what will not be done. They are reported whatever else is wrong.
         RefuseImage.Plan,
+        ReportStrayKeys.Plan,
         ReportIncompleteImage.ForStart,
         RefuseLessMemory.Plan,
         ReportExporters.Plan,

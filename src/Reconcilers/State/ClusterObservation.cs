@@ -83,6 +83,9 @@ public sealed record ClusterObservation
     /// <summary>Which masters hold keys of slots without a clear owner.</summary>
     public SlotKeys Keys { get; init; } = SlotKeys.None;
 
+    /// <summary>The slots of other masters in which a promoted master holds keys, by its node id.</summary>
+    public IReadOnlyDictionary<NodeId, SlotSet> StrayKeys { get; init; } = new SortedDictionary<NodeId, SlotSet>();
+
     /// <summary>Nodes that members know and that run in none of the cluster's pods.</summary>
     public IReadOnlyList<UnknownNode> UnknownNodes { get; init; } = [];
 

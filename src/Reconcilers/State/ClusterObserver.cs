@@ -9,6 +9,7 @@ namespace Slotwise.Reconcilers.State;
 public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, TimeProvider time)
 {
     readonly Lazy<DateTimeOffset> _watchedSince = new(time.GetUtcNow);
+    readonly StrayKeySearch _strayKeys = new();
 
     /// <summary>
     /// Since when this operator is at work: its first observation, unless set otherwise. Time as a standby does not
@@ -97,7 +98,15 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             Keys = await keys,
             UnknownNodes = await unknownNodes,
             MissingBytes = await missingBytes,
+            StrayKeys = isComplete ? await _strayKeys.SearchAsync(observation, details) : observation.StrayKeys,
         };
+    }
+
+    /// <summary>Forgets a cluster that was deleted.</summary>
+    public void Forget(NamespacedName cluster)
+    {
+        Gateways.Forget(cluster);
+        _strayKeys.Forget(cluster);
     }
 
     internal static SortedDictionary<string, T?> ReadNamed<T>(INamedObjects<T> cache, IEnumerable<NamespacedName> names)

@@ -57,9 +57,9 @@ sealed class DetailObserver(
     }
 
     /// <summary>The slots of which a master holds keys; null if it does not answer.</summary>
-    async Task<(NodeId Master, SlotSet Held)?> FindHeldSlotsAsync(Member master, SlotSet slots)
+    public async Task<(NodeId Master, SlotSet Held)?> FindHeldSlotsAsync(Member master, SlotSet slots)
     {
-        if (!master.Server.HoldsKeys)
+        if (!master.Server.HoldsKeys || slots.IsEmpty)
         {
             return (master.Id, SlotSet.Empty);
         }

@@ -74,6 +74,32 @@ public sealed class TwoImportersTests
         world.AssertWhole(3, 1);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Keys_whose_marks_all_ended_with_their_masters_hold_Ready_back_until_the_user_decides(bool isStale)
+    {
+        var world = Importing();
+        var key = world.NewKey(Slot);
+        world.Write(world.Master(1), key);
+        Replace(world, world.Master(1));
+        Replace(world, world.Master(2));
+        world.Run(200);
+
+        Assert.Equal(("False", "StrayKeys"), (world.Condition("Ready").Status, world.Condition("Stalled").Reason));
+        Assert.Contains($"SETSLOT {Slot} IMPORTING {world.Master(0).View.Id}", world.Condition("Stalled").Message);
+
+        world.Tell(world.Master(1), "CLUSTER", "SETSLOT", Slot, "IMPORTING", world.Master(0).View.Id);
+        if (isStale)
+        {
+            world.Ask(world.Master(1), new("ASKING"), new("DEL", key));
+            world.Forget(Slotwise.Redis.SlotSet.Of(Slot));
+        }
+
+        world.Settle();
+        world.AssertWhole(3, 1);
+    }
+
     static ClusterCase Importing()
     {
         var world = ClusterCase.Formed();

@@ -1,0 +1,31 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Slots;
+
+/// <summary>
+/// Reports keys that a master holds in slots of other masters, without a mark that leads clients there. These keys may
+/// be the only copies, or stale ones of keys that clients have deleted. Only the user can tell (law 10).
+/// </summary>
+public static class ReportStrayKeys
+{
+    public const string Reason = "StrayKeys";
+
+    public static RuleResult Plan(ClusterView view) => RuleResult.Of(
+    [
+        .. from stray in view.Observation.StrayKeys
+           let holder = view.Find(stray.Key)
+           let owner = view.Claims.OwnerOf(stray.Value.First())
+           where holder is not null && owner is not null
+           select Refuse(holder, stray.Value, owner),
+    ]);
+
+    static Refusal Refuse(Member holder, SlotSet slots, Member owner) => new(
+        Reason,
+        $"{holder} holds keys of slots {slots}, which other masters own, so clients do not see these keys. On "
+        + $"{holder}, CLUSTER GETKEYSINSLOT {slots.First()} 100 lists them, and CLUSTER SETSLOT {slots.First()} "
+        + $"IMPORTING {owner.Id} brings them back. For stale copies, see {Reason} in docs/conditions.md")
+    {
+        HidesKeys = true,
+    };
+}
