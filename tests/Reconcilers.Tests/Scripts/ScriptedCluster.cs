@@ -101,6 +101,12 @@ sealed class ScriptedCluster : IAsyncDisposable
             cluster.Install(ScriptMigrations.Apply(ReleasedScripts.Second, ConfigMaps.Scripts));
         });
 
+    /// <summary>Gives one pod the files that an operator of the second release writes.</summary>
+    public void RollBack(ScriptedPod pod) => Write(
+        $"{pod.Name}/config",
+        ReleasedScripts.Second.Files.Select(file => (file.Key, file.Value))
+            .Append((ConfigMaps.ShardScript, $"replicas=1\ngrace=30\nvolume=no\n{HandoverLimits.Script}\n")));
+
     public string HostOf(string pod) => ClusterNames.StableHost(NamespacedName.Of(Resource), pod);
 
     /// <summary>Has the names of these pods, and of no others, lead to their addresses.</summary>
