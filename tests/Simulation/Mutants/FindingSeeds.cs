@@ -17,10 +17,10 @@ static class FindingSeeds
         ["edit all templates at once"] = 78,
         ["FAILOVER before the voters know the candidate"] = 434,
         ["TAKEOVER when only the pod object is gone"] = 768,
-        ["skip the re-check before a step"] = 759,
+        ["skip the re-check before a step"] = 1773,
         ["SETSLOT NODE to the source first"] = 14,
         ["go on after a failed MIGRATE"] = 60,
-        ["count a replica that cannot follow as a copy"] = 424,
+        ["count a replica that cannot follow as a copy"] = 1102,
         ["remember a decision only in the process"] = 284,
         ["end master and replica without a look at each other"] = 160,
     };
