@@ -1,14 +1,16 @@
 #!/bin/bash
 # Brings the client libraries that tests/EndToEnd/Clients uses into /var/cache/slotwise, and builds its Go and Java programs into dist/clients.
-# redis-py and Go come from conda-forge, ioredis from npm, go-redis from Debian unstable, and Jedis from Maven Central.
-#   JEDIS_CLASSPATH=JAR:JAR...   Jedis and what it needs, instead of Maven's
+# redis-py and Go come from conda-forge, ioredis from npm, go-redis from Debian unstable,
+# and Jedis and Lettuce from Maven Central.
+#   JEDIS_CLASSPATH=JAR:JAR...     Jedis and what it needs, instead of Maven's
+#   LETTUCE_CLASSPATH=JAR:JAR...   the same for Lettuce
 set -euo pipefail
 cd "$(dirname "$(realpath "$0")")/.."
 . build/packages.sh
 . build/cluster/programs.sh
 programs=$PWD/tests/EndToEnd/Clients built=$PWD/dist/clients
 
-# The versions that docs/clients.md names. go-redis is that of Debian, and Jedis that of its pom.xml.
+# The versions that docs/clients.md names. go-redis is that of Debian; Jedis and Lettuce have theirs in a pom.xml.
 redis_py=7.4.0 ioredis=6.2.0
 
 bring_ioredis() {
@@ -47,15 +49,17 @@ build_go() {
         go build -o "$built/go-redis-defaults" go-redis/defaults
 }
 
-# Leaves Java's arguments in jedis/arguments. Without that file the tests of Jedis are skipped.
-build_jedis() {
-    local folder=$built/jedis jars=${JEDIS_CLASSPATH:-}
+# Leaves Java's arguments in LIBRARY/arguments. Without that file the library's tests are skipped.
+build_java() {
+    local library=$1 variable=$2
+    local folder=$built/$library jars=${!variable:-}
     install_missing javac:default-jdk-headless
-    cp -r "$programs/jedis" "$folder"
+    cp -r "$programs/$library" "$folder"
     if [ -z "$jars" ]; then
         install_missing mvn:maven
         if ! timeout 300 mvn --batch-mode --quiet --file "$folder" dependency:copy-dependencies > "$folder/log" 2>&1; then
-            echo "Maven could not bring Jedis (see $folder/log), so its tests are skipped. With jars of your own, say JEDIS_CLASSPATH=JAR:JAR..." >&2
+            echo "Maven could not bring $library (see $folder/log), so its tests are skipped." \
+                "With jars of your own, say $variable=JAR:JAR..." >&2
             return
         fi
         jars=$(find "$folder/target/dependency" -name '*.jar' | paste -sd :)
@@ -70,4 +74,5 @@ conda "redis-py-$redis_py" "redis-py=$redis_py"
 ln -s "$cache/redis-py-$redis_py" "$built/redis-py"
 bring_ioredis
 build_go
-build_jedis
+build_java jedis JEDIS_CLASSPATH
+build_java lettuce LETTUCE_CLASSPATH
