@@ -97,6 +97,10 @@ monitoring:
   prometheusRule: auto
   # Whether ConfigMaps hold the Grafana dashboards: true, false, or auto, which means where the ServiceMonitor's CRD exists.
   dashboards: auto
+  # Whether to suit OpenShift's monitoring for user projects: true, false, or auto, which means on OpenShift.
+  openShift: auto
+  # The namespaces whose exporters are scraped. None means the value namespaces. OpenShift needs one of the two.
+  exporterNamespaces: []
   # More labels for the monitors and the rules, by which your Prometheus selects them.
   labels: {}
   # How often the monitors scrape: 1s to 59s, or 1m. The alerts need a sample every minute.

@@ -2,6 +2,11 @@
 {{- if include "slotwise.monitors" (list . "dashboards" "ServiceMonitor") }}
 {{- $monitoring := .Values.monitoring | default dict }}
 {{- range $path, $_ := .Files.Glob "monitoring/*.json" }}
+{{- $dashboard := $.Files.Get $path }}
+{{- if include "slotwise.monitorsOnOpenShift" $ }}
+{{- /* The label in queries, legends and links. The variable of that name stays. */}}
+{{- $dashboard = regexReplaceAll `([{(.]|, )namespace\b` $dashboard "${1}exported_namespace" }}
+{{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -16,6 +21,6 @@ metadata:
   {{- end }}
 data:
   {{ base $path }}: |
-    {{- $.Files.Get $path | trim | nindent 4 }}
+    {{- $dashboard | trim | nindent 4 }}
 {{- end }}
 {{- end }}

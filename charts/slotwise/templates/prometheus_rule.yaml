@@ -6,6 +6,12 @@
 {{- with $monitoring.runbookUrl }}
 {{- $file = replace "runbook_url: docs/operations.md" (printf "runbook_url: %s" .) $file }}
 {{- end }}
+{{- $exported := "{{ $labels.exported_namespace }}" }}
+{{- if include "slotwise.monitorsOnOpenShift" . }}
+{{- $file = replace "by (namespace, rediscluster" "by (namespace, exported_namespace, rediscluster" $file }}
+{{- $file = replace "on (namespace, rediscluster" "on (exported_namespace, rediscluster" $file }}
+{{- $file = replace "{{ $labels.namespace }}" $exported $file }}
+{{- end }}
 {{- $disabled := $monitoring.disabledAlerts | default list }}
 {{- $alerts := list }}
 {{- $groups := list }}
@@ -13,6 +19,10 @@
 {{- $rules := list }}
 {{- range .rules }}
 {{- $alerts = append $alerts .alert }}
+{{- /* OpenShift overwrites this label, unless the release's namespace is exempt. */}}
+{{- if contains $exported (dig "annotations" "summary" "" .) }}
+{{- $_ := set .labels "namespace" $exported }}
+{{- end }}
 {{- if not (has .alert $disabled) }}
 {{- $rules = append $rules . }}
 {{- end }}

@@ -22,6 +22,14 @@ spec:
       interval: {{ dig "interval" "30s" $monitoring }}
       # A cluster's series name its namespace, not the operator's.
       honorLabels: true
+      {{- if include "slotwise.monitorsOnOpenShift" . }}
+      # OpenShift's Prometheus makes exported_namespace by itself. This does so for another one, which honors labels.
+      metricRelabelings:
+        - sourceLabels: [exported_namespace, namespace, rediscluster]
+          regex: ;(.+);.+
+          targetLabel: exported_namespace
+          action: replace
+      {{- end }}
       {{- if include "slotwise.protectsMetrics" . }}
       scheme: https
       # The operator signs its certificate itself.

@@ -138,6 +138,8 @@ public sealed class MonitoringChartTests
 
     [Theory]
     [InlineData("monitoring: {podMonitor: 'on'}", "podMonitor")]
+    [InlineData("monitoring: {openShift: 'on'}", "openShift")]
+    [InlineData("monitoring: {exporterNamespaces: [Shop]}", "exporterNamespaces")]
     [InlineData("monitoring: {interval: 5m}", "interval")]
     [InlineData("monitoring: {runbookUrl: wiki}", "runbookUrl")]
     [InlineData("monitoring: {prometheusRule: true, disabledAlerts: [Down]}", "monitoring.disabledAlerts names Down, which is no alert: choose from SlotwiseSlotsNotServed, ")]

@@ -332,3 +332,27 @@ tests:
             exp_annotations:
               summary: Most passes of the Slotwise operator in system fail.
               runbook_url: docs/operations.md#slotwiseoperatorfailing
+
+  - name: Clusters of one name have an alert each, and a paused one silences only its own
+    interval: 1m
+    input_series:
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Stalled"}
+        values: 1x6
+      - series: slotwise_cluster_condition{namespace="bank", rediscluster="orders", condition="Stalled"}
+        values: 1x6
+      - series: slotwise_cluster_condition{namespace="other", rediscluster="orders", condition="Stalled"}
+        values: 1x6
+      - series: slotwise_cluster_paused{namespace="other", rediscluster="orders"}
+        values: 1x6
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: SlotwiseClusterStalled
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, condition: Stalled, severity: warning}
+            exp_annotations:
+              summary: shop/orders waits for you to decide or correct something.
+              runbook_url: docs/operations.md#slotwiseclusterstalled
+          - exp_labels: {namespace: bank, rediscluster: orders, condition: Stalled, severity: warning}
+            exp_annotations:
+              summary: bank/orders waits for you to decide or correct something.
+              runbook_url: docs/operations.md#slotwiseclusterstalled
