@@ -15,7 +15,7 @@ rest=(    # what takes longer, of Slotwise.EndToEnd
     Install.ChartLifeTests Install.ChartValuesTests Install.GitOpsTests Install.AutoscalingTests
     Exposure.NodePortTests Exposure.LoadBalancerTests Exposure.LostHostTests
     Monitoring.PrometheusTests Monitoring.ExporterTests PlanTests DoctorTests PortForwardTests ToolTests
-    Networks.LiveMemberTests Networks.MeshTests Networks.NetworkPolicyTests
+    Networks.LiveMemberTests Networks.MeshTests Networks.NetworkPolicyTests Networks.ServiceAddressTests
     Images.OpenShiftTests Images.IncompleteImageTests
 )
 part() {

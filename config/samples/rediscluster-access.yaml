@@ -7,6 +7,7 @@ spec:
   shards: 3
   replicasPerShard: 1
   image: redis:7.0
+  announce: ServiceAddresses
   auth:
     enabled: true
   resources:

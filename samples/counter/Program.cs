@@ -12,7 +12,6 @@ var options = new ConfigurationOptions
 };
 if (options.Ssl)
 {
-    // With TLS, the library also needs a user of its own to follow restarts: docs/clients/stackexchange.md.
     options.TrustIssuer(Path.Combine(binding, "ca.crt"));
 }
 

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.Addresses;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Exposure;
@@ -71,6 +72,10 @@ public static class Rules
 
         // Before other nodes hear of a server: they would redirect clients to "?".
         AnnounceServers.PlanHostnames,
+
+        // Before introductions, which spread a new address, and before replicas ask a new master for a copy.
+        AnnounceAddresses.Plan,
+        AllowCopies.Plan,
 
         // Before replicas: a node can only follow a master that it knows. After slots: a greeting may fail for ever,
         // and would take the server's one step.
@@ -189,12 +194,18 @@ public static class Rules
         // After all others, so that what these refuse or wait for holds none of the others back.
         plan.Add(ReportIncompleteImage.ForVolumes(view));
         plan.Add(PublishBinding.Plan(view));
+        plan.Add(ProvideServices.Plan(view));
         plan.Add(ExposeServers.Plan(view));
         return plan.Build();
     }
 
     static IEnumerable<NewValue> FindNewValues(ClusterView view) =>
-        [.. NewRules.Of(view), .. NewDirectives.Of(view).Values, .. NewCertificate.Of(view)];
+    [
+        .. NewRules.Of(view),
+        .. NewDirectives.Of(view).Values,
+        .. AddressState.Of(view).Trial is { } addresses ? [addresses] : Array.Empty<NewValue>(),
+        .. NewCertificate.Of(view),
+    ];
 
     static void Change(ClusterView view, PlanBuilder plan)
     {

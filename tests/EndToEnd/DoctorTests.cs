@@ -131,7 +131,7 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         await WaitUntilHealthyAsync();
         Assert.Equal("found", (await _cluster.AskAsync(other.Ip, "-c", "GET", "{stray}")).Trim());
 
-        static string PodOf(ClusterNode node) => node.Hostname.Split('.')[0];
+        string PodOf(ClusterNode node) => _cluster.PodOf(node);
     }
 
     async Task WhatKeepsItFromExaminingIsOneLineAsync(RunningProgram running)
@@ -147,7 +147,7 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         Assert.Contains("WARNING  operator: no operator", await FailsAsync("no operator looks after orders", () => DoctorAsync()));
 
         var replica = ClusterNodesTable.Parse(await _cluster.AskAsync((await _cluster.AddressesAsync())[0], "CLUSTER", "NODES")).Nodes.First(node => node.IsReplica);
-        var pod = replica.Hostname.Split('.')[0];
+        var pod = _cluster.PodOf(replica);
         await SendAsync(replica, "CLIENT PAUSE 600000 ALL");
         Assert.Contains($"WARNING  pods: {pod}", await FailsAsync($"the server in pod {pod} runs and does not answer", () => DoctorAsync()));
     }

@@ -43,7 +43,7 @@ public sealed class PlanTests(KubernetesFixture kubernetes) : EndToEndTest(kuber
         Assert.All(await cluster.AskAllAsync("CONFIG", "GET", "maxmemory-policy"), reply => Assert.Contains("allkeys-lru", reply, StringComparison.Ordinal));
         var moves = Steps(more, "moveSlots").Select(step => step["move"]!).ToList();
         var owned = ClusterNodesTable.Parse(await cluster.AskAsync((await cluster.AddressesAsync())[0], "CLUSTER", "NODES")).Nodes
-            .Single(node => node.Hostname.StartsWith("orders-3-", StringComparison.Ordinal) && node.IsMaster).Slots;
+            .Single(node => cluster.PodOf(node).StartsWith("orders-3-", StringComparison.Ordinal) && node.IsMaster).Slots;
         Assert.Equal($"{owned}", string.Join(',', moves.OrderBy(move => (int)move["fromShard"]!).Select(move => Text(move["ranges"]))));
         var left = await KeysByShardAsync(cluster, 3);
         Assert.All(moves, move => Assert.InRange(keys[(int)move["fromShard"]!] - left[(int)move["fromShard"]!], (int)move["keys"]! * 0.8, (int)move["keys"]! * 1.2));
@@ -147,7 +147,7 @@ public sealed class PlanTests(KubernetesFixture kubernetes) : EndToEndTest(kuber
     static async Task<int[]> KeysByShardAsync(TestCluster cluster, int shards)
     {
         var nodes = ClusterNodesTable.Parse(await cluster.AskAsync((await cluster.AddressesAsync())[0], "CLUSTER", "NODES")).Nodes;
-        var masters = Enumerable.Range(0, shards).Select(shard => nodes.Single(node => node.IsMaster && node.Hostname.StartsWith($"orders-{shard}-", StringComparison.Ordinal)));
+        var masters = Enumerable.Range(0, shards).Select(shard => nodes.Single(node => node.IsMaster && cluster.PodOf(node).StartsWith($"orders-{shard}-", StringComparison.Ordinal)));
         return await Task.WhenAll(masters.Select(async master => int.Parse(await cluster.AskAsync(master.Ip, "DBSIZE"), CultureInfo.InvariantCulture)));
     }
 

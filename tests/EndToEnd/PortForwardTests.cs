@@ -41,7 +41,8 @@ public sealed partial class PortForwardTests(KubernetesFixture kubernetes) : End
         await cluster.ChangeAsync("\"shards\": 4");
         await cluster.WaitUntilShapedAsync(4, 1, Patience);
 
-        Assert.Contains($"{cluster.Name}-0-0.", (await Command.RunAsync("redis-cli", ["-p", before, "CONFIG", "GET", "cluster-announce-hostname"])).Output, StringComparison.Ordinal);
+        var uid = await ns.KubectlAsync("get", "pod", $"{cluster.Name}-0-0", "-o", "jsonpath={.metadata.uid}");
+        Assert.Contains(uid, (await Command.RunAsync("redis-cli", ["-p", before, "INFO", "server"])).Output);
         await PortOfAsync(forward, $"{cluster.Name}-3-1");
         await AssertCliReadsAsync(port);
         await WriteAsync(redis);

@@ -33,6 +33,7 @@ public sealed class RedisCluster(IKubernetes kubernetes, string namespaceName)
                 ["shards"] = shards,
                 ["replicasPerShard"] = 1,
                 ["image"] = Environment.GetEnvironmentVariable("SERVER") ?? "redis:7.0",
+                ["announce"] = Environment.GetEnvironmentVariable("ANNOUNCE"),
                 ["podTemplate"] = Environment.GetEnvironmentVariable("NDOTS") is { } dots
                     ? JsonNode.Parse($$"""
                         {"spec": {"dnsConfig": {"options": [{"name": "ndots", "value": "{{dots}}"}]} } }

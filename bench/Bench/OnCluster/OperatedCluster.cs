@@ -40,6 +40,7 @@ sealed class OperatedCluster(BenchNamespace home, string name) : IMeasuredCluste
             spec["config"] = new JsonObject { ["cluster-preferred-endpoint-type"] = "ip" };
         }
 
+        spec["announce"] = Environment.GetEnvironmentVariable("ANNOUNCE");
         var cluster = new JsonObject
         {
             ["apiVersion"] = $"{Group}/{Version}",

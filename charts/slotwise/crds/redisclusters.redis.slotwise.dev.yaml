@@ -1738,6 +1738,12 @@ spec:
                             - false
                             - []
                             - {}
+              announce:
+                description: With ServiceAddresses, every pod gets a ClusterIP Service, and its server announces that address. The address outlasts the pod, so clients follow restarts with their default settings. Clients must reach Services for that. Without this field, servers announce PodAddresses. A change restarts no server.
+                type: string
+                enum:
+                - PodAddresses
+                - ServiceAddresses
               access:
                 description: Access from outside of the Kubernetes cluster, beside that from inside. It can be switched on and off while the cluster is in use, and restarts no server.
                 type: object

@@ -122,6 +122,13 @@ public sealed record RedisClusterSpec
     public RedisClusterMetrics? Metrics { get; init; }
 
     /// <summary>
+    /// With ServiceAddresses, every pod gets a ClusterIP Service, and its server announces that address. The address
+    /// outlasts the pod, so clients follow restarts with their default settings. Clients must reach Services for that.
+    /// Without this field, servers announce PodAddresses. A change restarts no server.
+    /// </summary>
+    public AnnouncedAddresses? Announce { get; init; }
+
+    /// <summary>
     /// Access from outside of the Kubernetes cluster, beside that from inside. It can be switched on and off while the cluster is in use, and restarts no server.
     /// </summary>
     public RedisClusterAccess? Access { get; init; }
@@ -135,6 +142,10 @@ public sealed record RedisClusterSpec
     /// <summary>Whether clients outside shall reach the servers.</summary>
     [JsonIgnore]
     public bool IsExposed => Access is { Type: not AccessType.Internal };
+
+    /// <summary>Whether every server shall announce the address of a Service.</summary>
+    [JsonIgnore]
+    public bool AnnouncesServices => Announce == AnnouncedAddresses.ServiceAddresses;
 
     /// <summary><see cref="MaxMemoryPercent"/>, or its default.</summary>
     [JsonIgnore]

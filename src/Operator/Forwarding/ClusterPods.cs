@@ -4,6 +4,7 @@ using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Operator.CommandLine;
 using Slotwise.Operator.Live;
+using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Operator.Forwarding;
@@ -95,6 +96,7 @@ sealed class ClusterPods(LiveApi api, NamespacedName cluster, ForwardText text)
     {
         for (var address = Canonical(ip); ; await Task.Delay(BetweenLooks, cancellationToken))
         {
+            bool isNew;
             lock (_lock)
             {
                 if (_podsByAddress.TryGetValue(address, out var pod))
@@ -102,12 +104,46 @@ sealed class ClusterPods(LiveApi api, NamespacedName cluster, ForwardText text)
                     return pod;
                 }
 
-                _missedSince.TryAdd(address, TimeProvider.System.GetTimestamp());
+                isNew = _missedSince.TryAdd(address, TimeProvider.System.GetTimestamp());
                 if (TimeProvider.System.GetElapsedTime(_missedSince[address]) > AddressWithin)
                 {
                     return null;
                 }
             }
+
+            if (isNew)
+            {
+                await ReadAnnouncedAsync(address, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>With spec.announce, servers name the addresses of their pods' Services.</summary>
+    async Task ReadAnnouncedAsync(string missed, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var options = new ListOptions { LabelSelector = $"{RedisClusterLabels.Cluster}={cluster.Name}" };
+            var list = await api.Client.ListAsync<V1Service>(
+                cluster.Namespace, options with { Limit = null }, cancellationToken);
+            lock (_lock)
+            {
+                foreach (var service in list.Items)
+                {
+                    if (PodServices.PodOf(cluster.Name, service.Metadata.Name!) is { } pod)
+                    {
+                        _podsByAddress[Canonical(service.Spec!.ClusterIP!)] = pod;
+                    }
+                }
+            }
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            text.Warn($"no pod has the address {missed}: with spec.announce, ask for a role that may list services");
+        }
+        catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
+        {
+            // FollowAsync reports the outage. Its next list has missed addresses looked up again.
         }
     }
 
@@ -131,6 +167,7 @@ sealed class ClusterPods(LiveApi api, NamespacedName cluster, ForwardText text)
         {
             _version = list.ResourceVersion;
             _pods.Clear();
+            _missedSince.Clear();
             foreach (var pod in list.Items)
             {
                 Take(pod, exists: true);

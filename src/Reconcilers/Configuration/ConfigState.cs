@@ -136,6 +136,11 @@ public sealed class ConfigState
 
     bool Has(Member member, string name, string value)
     {
+        if (CopyHold.Needs(member.Server, name))
+        {
+            return true;
+        }
+
         if (member.Server.Config.TryGetValue(name, out var reading))
         {
             return DirectiveText.IsSame(name, value, reading)
@@ -169,7 +174,8 @@ public sealed class ConfigState
 
         // The stamp tells what the operator wrote last, whatever the text says by now.
         var scripts = ScriptState.Of(_view).Stored;
-        var written = ConfigMaps.Build(_view.Observation.Cluster, settled, TlsConfig.Of(map), scripts, WantsHostnames);
+        var written = ConfigMaps.Build(
+            _view.Observation.Cluster, settled, TlsConfig.Of(map), scripts, WantsHostnames, StartAddresses.Of(map));
         var source = (map.Metadata.Uid, map.Metadata.ResourceVersion, written.Data![ConfigMaps.RedisConfKey]);
         return _view.Lasting.GetOrDerive(nameof(ReadFile), source, () => ObjectApplier.IsMadeFrom(written, map))
             ? settled

@@ -19,7 +19,7 @@ public sealed record ApplyExternalService(V1Service Desired, string Target, stri
         {
             return await new ApplyObject<V1Service>(Desired, ClusterUid).ExecuteAsync(context, cancellationToken);
         }
-        catch (KubernetesApiException e) when (e.IsInvalid || IsFull(e) || (e.IsForbidden && !e.IsNamespaceTerminating))
+        catch (KubernetesApiException e) when (e.IsInvalid || ServiceRefusals.RemedyFor(e) is not null)
         {
             var port = Desired.Spec!.Ports![0].NodePort;
             var outcome = port is not null && e.Message.Contains("already allocated", StringComparison.Ordinal)
@@ -33,12 +33,8 @@ public sealed record ApplyExternalService(V1Service Desired, string Target, stri
         }
     }
 
-    /// <summary>The API server reports that as an error of its own.</summary>
-    static bool IsFull(KubernetesApiException e) => e.Message.Contains("range is full", StringComparison.Ordinal);
-
     string Remedy(KubernetesApiException e) =>
-        IsFull(e) ? "delete Services that are not needed, or have the Kubernetes cluster's range widened"
-        : e.IsForbidden ? "raise the namespace's quota, or allow it in the policy that refuses it"
+        ServiceRefusals.RemedyFor(e) is { } remedy ? remedy
         : e.Message.Contains("nodePort", StringComparison.Ordinal) ? "correct spec.access.firstNodePort"
         : e.Message.Contains("may not change", StringComparison.Ordinal)
             ? $"delete Service {Desired.Metadata.Name} to get a new one, with a new address"

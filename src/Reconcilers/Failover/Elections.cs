@@ -105,7 +105,7 @@ static class Elections
     public static bool CanVote(Member voter, Member candidate, NodeId master) =>
         voter.Server.Nodes.Find(candidate.Id) is { HasFailed: false, IsInHandshake: false, IsLinkUp: true } entry
         && entry.MasterId == master
-        && entry.Ip == candidate.Address
+        && candidate.IsAt(entry)
         && candidate.Server.Nodes.Find(voter.Id) is { IsInHandshake: false, IsLinkUp: true }
         && candidate.Server.Cluster.CurrentEpoch >= voter.Server.Cluster.CurrentEpoch;
 

@@ -36,10 +36,20 @@ public sealed record NodeFate(ProcessEnd End, string Description)
     /// <param name="find">Finds a host by its name.</param>
     /// <param name="endsBefore">See <see cref="EndsBefore"/>.</param>
     public static NodeFate Judge(
-        NodeTrace trace, PodObservation? pod, Func<string, HostObservation?> find, DateTimeOffset endsBefore) =>
-        pod is not null && trace.IsIn(pod)
+        NodeTrace trace, PodObservation? pod, Func<string, HostObservation?> find, DateTimeOffset endsBefore)
+    {
+        if (pod is not null && trace.IsIn(pod))
+        {
+            return JudgePresent(trace, pod, find(pod.Host));
+        }
+
+        // Of two pods in which the node may run, the one counts of which less is known.
+        var gone = JudgeGone(trace, pod, find, endsBefore);
+        var present = pod?.Uid == trace.PossiblePodUid && pod is not null
             ? JudgePresent(trace, pod, find(pod.Host))
-            : JudgeGone(trace, pod, find, endsBefore);
+            : gone;
+        return present.End < gone.End ? present : gone;
+    }
 
     /// <summary>
     /// How long a kubelet takes at most to end a process without a pod: the pod's grace period and a margin.

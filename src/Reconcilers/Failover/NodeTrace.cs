@@ -25,6 +25,12 @@ public sealed record NodeTrace(NodeId Id, string Pod, IReadOnlyList<string> Addr
     /// </summary>
     public bool HasEnded { get; init; }
 
+    /// <summary>
+    /// The uid of a later pod on the node's volume, in which the node may run. Behind a Service, other servers know of
+    /// a new process only by its bus port, and not in which pod it runs.
+    /// </summary>
+    public string? PossiblePodUid { get; init; }
+
     /// <summary>The trace of a node; null if it is unknown in which pod it ran.</summary>
     public static NodeTrace? Of(ClusterView view, NodeId id)
     {
@@ -44,6 +50,7 @@ public sealed record NodeTrace(NodeId Id, string Pod, IReadOnlyList<string> Addr
             Host = note?.Host,
             Restarts = note?.Restarts ?? 0,
             HasEnded = note is not null && HasProcessEnded(view, note),
+            PossiblePodUid = FindPossiblePod(view, id, pod)?.Uid,
         };
     }
 
@@ -63,6 +70,15 @@ public sealed record NodeTrace(NodeId Id, string Pod, IReadOnlyList<string> Addr
 
     /// <summary>Whether the server of the pod answers and is another node.</summary>
     public bool IsAnother(PodObservation pod) => pod.Server is { } server && server.Id != Id;
+
+    static PodObservation? FindPossiblePod(ClusterView view, NodeId id, string name)
+    {
+        var service = StartAddresses.Of(view.ConfigMap).ByPod.GetValueOrDefault(name);
+        var mayHaveRestarted = view.Spec.Storage is not null && view.Members.Any(member =>
+            member.Server.Nodes.Find(id) is { } line && line.Ip == service && line.BusPort == member.Server.BusPort);
+        return view.Observation.Pods.FirstOrDefault(pod =>
+            mayHaveRestarted && pod.Name == name && pod is { Server: null, IsAtGate: false, NeverStarted: false });
+    }
 
     static bool HasProcessEnded(ClusterView view, MemberNote note) =>
         note.HasEnded

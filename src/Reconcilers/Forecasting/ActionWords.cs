@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.Addresses;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Exposure;
@@ -19,6 +20,7 @@ sealed class ActionWords(ClusterView view)
 {
     const string Differs = "it differs from what the spec asks for";
     const string Access = "spec.access";
+    const string Announced = "spec.announce";
 
     string Cluster => view.Observation.Key.Name;
 
@@ -38,6 +40,10 @@ sealed class ActionWords(ClusterView view)
         ApplyObject<V1Deployment> apply => [Expose(step, apply.Desired, [view.Observation.Gateway.Deployment])],
         ApplyObject<V1PodDisruptionBudget> apply when ClusterMetadata.ShardOf(apply.Desired.Metadata) is null =>
             [Expose(step, apply.Desired, view.Observation.Objects.DisruptionBudgets)],
+        ApplyPodService apply =>
+            [Apply(step, apply.Desired, view.Observation.Objects.Services, Announced) with { Reason = Announced }],
+        DeleteObject<V1Service> delete when PodServices.PodOf(Cluster, delete.Name) is not null =>
+            [Delete(delete, view.Observation.Objects.Services) with { Reason = Announced }],
         DeleteObject<V1Service> delete => [Delete(delete, view.Observation.Objects.Services) with { Reason = Access }],
         RemoveGateway => [new(step, ActionKind.Delete, step.Description, Access)],
         ApplyObject<V1PodDisruptionBudget> apply =>
@@ -66,6 +72,9 @@ sealed class ActionWords(ClusterView view)
         SetUsers or AllowManagingUsers =>
             [new(step, ActionKind.Configure, step.Description, "spec.auth, spec.users, spec.metrics or spec.access")],
         SetOwnPasswords => [new(step, ActionKind.Configure, "set the operator's passwords", "their Secret was edited")],
+        Announce { Directive: CopyHold.Delay } => [],
+        AnnounceAddress { Service: not null } when AddressState.Of(view).File.AreAnnounced => [],
+        AnnounceAddress => [new(step, ActionKind.Configure, "change the address that servers announce", Announced)],
         Announce set => [new(step, ActionKind.Configure, $"give each server its {set.Directive}", "clients need it")],
         SetTls => [new(step, ActionKind.Configure, "change TLS on running servers", "spec.tls")],
         SwitchLinks => [new(step, ActionKind.Configure, step.Description, "spec.tls")],

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.Addresses;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Exposure;
 using Slotwise.Reconcilers.Provisioning;
@@ -30,6 +31,7 @@ static class ObjectEffects
             ApplyObject<V1Certificate> apply => () => AwaitCertificate(cluster, apply.Desired.Metadata.Name!),
             ApplyObject<V1Secret> apply => () => objects.Apply(apply.Desired),
             ApplyObject<V1Deployment> => () => cluster.Seen = cluster.Seen with { Gateway = GatewayObservation.Unread },
+            ApplyPodService apply => () => ApplyWithAddress(objects, apply.Desired),
             ApplyExternalService apply => () => ApplyExternal(objects, apply.Desired),
             RemoveGateway remove => () => Remove(objects, remove),
             DeleteObject<V1Service> delete => () => objects.Delete<V1Service>(delete.Name),
@@ -75,6 +77,16 @@ static class ObjectEffects
         var addresses = objects.Find<V1Service>(name)?.Spec?.ClusterIPs;
         objects.Apply(desired);
         objects.Change<V1Service>(name, live => live with { Spec = live.Spec! with { ClusterIPs = addresses } });
+    }
+
+    /// <summary>The Service keeps its address, or gets one of the range for documentation.</summary>
+    static void ApplyWithAddress(ProjectedObjects objects, V1Service desired)
+    {
+        var name = desired.Metadata.Name!;
+        var address = objects.Find<V1Service>(name)?.Spec?.ClusterIP
+            ?? $"2001:db8::{string.Join(':', name.Split('-')[^3..^1])}";
+        objects.Apply(desired);
+        objects.Change<V1Service>(name, live => live with { Spec = live.Spec! with { ClusterIP = address } });
     }
 
     /// <summary>It keeps its addresses, or gets some that no other Service has.</summary>

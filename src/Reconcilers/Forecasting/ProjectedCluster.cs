@@ -18,7 +18,14 @@ sealed class ProjectedCluster
     /// <param name="view">A cluster in which every slot has one owner.</param>
     public ProjectedCluster(ClusterView view)
     {
-        Seen = view.Observation with { Keys = SlotKeys.None, UnknownNodes = [], EarlierPods = [], EndedPods = [] };
+        Seen = view.Observation with
+        {
+            Keys = SlotKeys.None,
+            UnknownNodes = [],
+            EarlierPods = [],
+            EndedPods = [],
+            UnreachedServices = new SortedDictionary<NodeId, string>(),
+        };
         Objects = new ProjectedObjects(Seen.Objects);
         foreach (var member in view.Members.Where(member => !member.Pod.IsTerminating || !member.Server.Slots.IsEmpty))
         {
@@ -127,6 +134,7 @@ sealed class ProjectedCluster
         return new ProjectedNode(member.Shard, member.Ordinal, pod, member.Id, view.Observation.At - info.Uptime)
         {
             IsMaster = leader?.Id == member.Id,
+            Service = member.AnnouncedAddress == member.Address ? null : member.AnnouncedAddress,
             Slots = server.IsMaster ? server.Slots : SlotSet.Empty,
             Data = (info.KeyCount, info.DatasetMemory, info.FunctionLibraries),
             Overhead = Math.Max(0, info.UsedMemory - data.DatasetMemory),

@@ -30,6 +30,9 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
 
     public IReadOnlyList<AclUser>? Users { get; set; }
 
+    /// <summary>The address of the Service that it announces; null for that of its pod.</summary>
+    public string? Service { get; set; }
+
     /// <summary>Whether it stands in no election.</summary>
     public bool IsExcluded { get; set; }
 
@@ -43,9 +46,9 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
     public ClusterNode Line(NamespacedName cluster, ProjectedNode master) => new()
     {
         Id = Id,
-        Ip = Name,
+        Ip = Service ?? Name,
         Port = ClusterPorts.Data,
-        BusPort = ClusterPorts.Bus(cluster),
+        BusPort = Service is null ? ClusterPorts.Bus(cluster) : ClusterPorts.ServiceBus(ClusterPorts.Bus(cluster)),
         Hostname = ClusterNames.StableHost(cluster, Name),
         Flags = (IsMaster ? ClusterNodeFlags.Master : ClusterNodeFlags.Replica)
             | (IsExcluded ? ClusterNodeFlags.NoFailover : ClusterNodeFlags.None),

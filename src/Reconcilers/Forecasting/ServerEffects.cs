@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.Addresses;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Failover;
@@ -24,6 +25,7 @@ static class ServerEffects
             PassTrial pass => () => Note(cluster, pass.Passed),
             ConfigureServers configure => () => Configure(cluster, configure),
             Announce set => () => Set(cluster, [set.Server], [new(set.Directive, set.Value)]),
+            AnnounceAddress set when cluster.Find(set.Server.Pod) is { } node => () => node.Service = set.Service,
             SetTls set => () => Set(cluster, [set.Server], set.Directives),
             SwitchLinks links => () => Set(cluster, links.Servers, links.To.Directives),
             SetUsers set => () => SetUsers(cluster, set),

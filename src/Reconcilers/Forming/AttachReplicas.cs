@@ -49,9 +49,9 @@ public static class AttachReplicas
     /// </summary>
     static bool FollowsOldAddress(Member replica, Member master) =>
         replica.Server.Info is { IsReplica: true, MasterHost: { } host }
-        && host != master.Address
+        && host != master.AnnouncedAddress
         && replica.Server.Nodes.Find(master.Id) is { IsInHandshake: false, HasNoAddress: false } known
-        && known.Ip == master.Address;
+        && known.Ip == master.AnnouncedAddress;
 
     static RuleResult Attach(ClusterView view, Member member, Member master)
     {

@@ -75,7 +75,7 @@ public static class IntroduceNodes
     /// <summary>Whether a node has the other in its table, at its current address.</summary>
     static bool Knows(Member node, Member other) =>
         node.Server.Nodes.Find(other.Id) is { IsInHandshake: false, HasNoAddress: false } entry
-        && entry.Ip == other.Address;
+        && other.IsAt(entry);
 
     /// <summary>
     /// Which of two nodes that do not know each other greets in a large cluster, as two greetings would open a

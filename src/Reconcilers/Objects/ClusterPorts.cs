@@ -22,6 +22,14 @@ public static class ClusterPorts
     const int BusPorts = 10000;
 
     /// <summary>
+    /// A second port of a pod's Service that leads to the bus, 10000 to 19999. A server announces it once the Service
+    /// is known to lead to this very process. The new port makes all other nodes connect anew. A connection that they
+    /// began while the Service still led to the previous pod would hang for two minutes.
+    /// </summary>
+    /// <param name="bus">The port on which the cluster's servers listen for gossip.</param>
+    public static int ServiceBus(int bus) => bus - BusPorts;
+
+    /// <summary>
     /// The port for gossip, 20000 to 29999, derived from the cluster's namespace and name. Gossip accepts any node that
     /// greets it (redis #6174). Two clusters rarely share a port, so a server that finds another cluster's server at a
     /// re-used address mostly finds no listener there. The range lies below Linux's ephemeral ports and the NodePorts,

@@ -65,12 +65,14 @@ public static class ConfigMaps
     /// <param name="tls">What servers shall know about TLS; null for nothing.</param>
     /// <param name="scripts">The sets of scripts; null for those of this release alone.</param>
     /// <param name="wantsHostnames">Whether servers announce hostnames even if these files need none.</param>
+    /// <param name="addresses">The Services of the pods; null for none.</param>
     public static V1ConfigMap Build(
         RedisCluster cluster,
         IReadOnlyDictionary<string, string>? directives = null,
         TlsConfig? tls = null,
         IReadOnlyList<ScriptSet>? scripts = null,
-        bool wantsHostnames = false)
+        bool wantsHostnames = false,
+        StartAddresses? addresses = null)
     {
         scripts ??= [new ScriptSet(0, Scripts)];
         directives ??= RedisConfig.Directives(cluster, RedisConfig.MemoryLimit(cluster.Spec.Resources));
@@ -79,7 +81,7 @@ public static class ConfigMaps
         var data = new SortedDictionary<string, string>(files, StringComparer.Ordinal)
         {
             [RedisConfKey] = RedisConfig.Render(cluster, directives),
-            [ShardScript] = RenderShardScript(cluster, hostnames),
+            [ShardScript] = RenderShardScript(cluster, hostnames) + addresses?.Script,
         };
         if (tls is not null)
         {

@@ -23,5 +23,9 @@ public sealed class PodScripts(SortedDictionary<string, string> files)
     public bool KnowNodeIds { get; } =
         files.GetValueOrDefault(ConfigMaps.GateScript, "").Contains("node_mark", StringComparison.Ordinal);
 
+    /// <summary>Whether the gate guards the address of the pod's Service (<see cref="StartAddresses"/>).</summary>
+    public bool KnowServices { get; } =
+        files.GetValueOrDefault(ConfigMaps.GateScript, "").Contains("services_of", StringComparison.Ordinal);
+
     public PodScripts With(string script, string text) => new(new(files, StringComparer.Ordinal) { [script] = text });
 }

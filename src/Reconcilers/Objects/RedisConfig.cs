@@ -11,6 +11,7 @@ public static class RedisConfig
     public const string PodDirectory = "/etc/slotwise/pod";
     public const string RunDirectory = "/run/slotwise";
     public const string EndpointType = "cluster-preferred-endpoint-type";
+    public const string BusPort = "cluster-port";
 
     /// <summary>Valkey 8 and later tell it to clients, which can then read from a replica in their own zone.</summary>
     public const string Zone = "availability-zone";
@@ -174,7 +175,7 @@ public static class RedisConfig
         ("cluster-enabled", "yes"),
 
         // Explicit: with 0 the announced port follows tls-cluster, while the listener stays where it was.
-        ("cluster-port", ClusterPorts.Bus(NamespacedName.Of(cluster)).ToString(CultureInfo.InvariantCulture)),
+        (BusPort, ClusterPorts.Bus(NamespacedName.Of(cluster)).ToString(CultureInfo.InvariantCulture)),
         ("cluster-config-file", "nodes.conf"),
 
         // Replicas stay with their shard, and a master whose last slot leaves must not become a replica on its own.

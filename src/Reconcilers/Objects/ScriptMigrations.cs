@@ -17,14 +17,14 @@ public static class ScriptMigrations
     /// The one gate that may replace a stored gate, as no replica tries it first. After a change of gate.sh, enter its
     /// new hash here: GateSituationTests then runs it beside the released scripts.
     /// </summary>
-    const string TestedGate = "0a97f552969005c2";
+    const string TestedGate = "ff00dd1f76ad4fea";
 
     /// <summary>The gates of formats 2 to 4. Format 1 lacks functions that today's gate calls.</summary>
     static readonly string[] ReplaceableGates = ["7f4a9fe3bdafe0a5", "6cc73fdfd8ecb1cb", "1b497701c62da3d2"];
 
     /// <param name="stored">The scripts that pods run.</param>
     /// <param name="own">The operator's scripts.</param>
-    public static PodScripts Apply(PodScripts stored, PodScripts own) => AddCopyGuard(DropHostname(stored, own));
+    public static PodScripts Apply(PodScripts stored, PodScripts own) => AddCopyGuard(ReplaceGate(stored, own));
 
     /// <summary>Without the guard, a pod that a backup tool copies into another namespace joins the original.</summary>
     static PodScripts AddCopyGuard(PodScripts stored)
@@ -42,9 +42,9 @@ public static class ScriptMigrations
 
     /// <summary>
     /// The very next pod must announce no hostname, or StackExchange.Redis loses it. So the gates of its siblings have
-    /// to know it by its id.
+    /// to know it by its id. The same gate lets servers announce Service addresses without a restart.
     /// </summary>
-    static PodScripts DropHostname(PodScripts stored, PodScripts own)
+    static PodScripts ReplaceGate(PodScripts stored, PodScripts own)
     {
         if (!ReplaceableGates.Contains(HashOfGate(stored)) || HashOfGate(own) != TestedGate)
         {
@@ -52,7 +52,8 @@ public static class ScriptMigrations
         }
 
         var start = stored.Files.GetValueOrDefault(ConfigMaps.StartScript, "")
-            .Replace(Announcement, $"! needs_hostname || {Announcement}", StringComparison.Ordinal);
+            .Replace($"  {Announcement}", $"  ! needs_hostname || {Announcement}", StringComparison.Ordinal)
+            .Replace("echo \"cluster-announce-ip $POD_IP\"", "announce_address", StringComparison.Ordinal);
         return stored.With(ConfigMaps.StartScript, start).With(ConfigMaps.GateScript, own.Files[ConfigMaps.GateScript]);
     }
 

@@ -89,6 +89,9 @@ public sealed record ServiceMesh(
         ClusterPorts.Data,
         ClusterPorts.Gate,
         .. withTls ? [ClusterPorts.Tls] : Array.Empty<int>(),
+        .. cluster.Spec.AnnouncesServices
+            ? [ClusterPorts.ServiceBus(ClusterPorts.Bus(NamespacedName.Of(cluster)))]
+            : Array.Empty<int>(),
         ClusterPorts.Bus(NamespacedName.Of(cluster)),
     ];
 

@@ -62,7 +62,7 @@ public static class Services
     /// <summary>
     /// With its protocol: a service mesh that has to guess it breaks connections on which the server speaks first.
     /// </summary>
-    static V1ServicePort Port(string name, int port) =>
+    public static V1ServicePort Port(string name, int port) =>
         new() { Name = name, Port = port, TargetPort = port, Protocol = "TCP", AppProtocol = "tcp" };
 }
 

@@ -17,7 +17,7 @@ public static class StatefulSetPods
         metadata["name"] = name;
         metadata["generateName"] = $"{set.Metadata.Name}-";
         metadata["namespace"] = set.Metadata.NamespaceProperty;
-        metadata["labels"]!["statefulset.kubernetes.io/pod-name"] = name;
+        metadata["labels"]![PodServices.PodNameLabel] = name;
         metadata["labels"]![RedisClusterLabels.PodIndex] = name[(name.LastIndexOf('-') + 1)..];
 
         // Policies refuse pods without a controller. Without blockOwnerDeletion, which needs another right.

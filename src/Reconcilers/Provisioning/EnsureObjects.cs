@@ -1,6 +1,7 @@
 using Slotwise.Entities.Validation;
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.Addresses;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Planning;
@@ -54,8 +55,8 @@ public static class EnsureObjects
 
         AddNetworkPolicy(steps, view);
         var scripts = ScriptState.Of(view).Wanted;
-        var map = ConfigMaps.Build(
-            cluster, ConfigFile.Next(view), tls.NextConfig(), scripts, ConfigState.Of(view).WantsHostnames);
+        var (hostnames, addresses) = (ConfigState.Of(view).WantsHostnames, AddressState.Of(view).NextFile);
+        var map = ConfigMaps.Build(cluster, ConfigFile.Next(view), tls.NextConfig(), scripts, hostnames, addresses);
         var details = map.Data![ConfigMaps.RedisConfKey] + map.Data.GetValueOrDefault(TlsConfig.Key)
             + map.Data[ConfigMaps.ShardScript] + ScriptSet.NoteFor(scripts);
         AddIfDifferent(steps, view, map, objects.ConfigMaps, details);

@@ -86,6 +86,10 @@ public sealed record ClusterObservation
     /// <summary>The slots of other masters in which a promoted master holds keys, by its node id.</summary>
     public IReadOnlyDictionary<NodeId, SlotSet> StrayKeys { get; init; } = new SortedDictionary<NodeId, SlotSet>();
 
+    /// <summary>Why the Service of a member's pod does not lead to that member, by its node id.</summary>
+    public IReadOnlyDictionary<NodeId, string> UnreachedServices { get; init; } =
+        new SortedDictionary<NodeId, string>();
+
     /// <summary>Nodes that members know and that run in none of the cluster's pods.</summary>
     public IReadOnlyList<UnknownNode> UnknownNodes { get; init; } = [];
 

@@ -48,7 +48,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         string[] directives =
         [
             .. ConfigMaps.DirectiveNames(cluster, objects.ConfigMaps),
-            VolumeReport.Directive, RedisConfig.Zone, LackingPrograms.Directive,
+            VolumeReport.Directive, RedisConfig.Zone, RedisConfig.BusPort, LackingPrograms.Directive,
             .. objects.ConfigMaps.SelectMany(map => TrialNotes.Of(map).Directives),
             .. doors.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.Names : Array.Empty<string>(),
             .. arePasswordsEdited ? [Credentials.MasterLoginDirective] : Array.Empty<string>(),
@@ -93,11 +93,13 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var keys = details.CountKeysAsync(isComplete);
         var unknownNodes = details.AskUnknownNodesAsync(key, doors);
         var missingBytes = details.MeasureMissingBytesAsync();
+        var unreachedServices = details.TryServicesAsync(cluster, objects.Services);
         return observation with
         {
             Keys = await keys,
             UnknownNodes = await unknownNodes,
             MissingBytes = await missingBytes,
+            UnreachedServices = await unreachedServices,
             StrayKeys = isComplete ? await _strayKeys.SearchAsync(observation, details) : observation.StrayKeys,
         };
     }

@@ -24,6 +24,9 @@ sealed class DetailObserver(
     /// </summary>
     static readonly TimeSpan OffsetsTimeout = TimeSpan.FromMilliseconds(300);
 
+    /// <summary>A new Service often leads nowhere for a second, and the next pass tries again.</summary>
+    static readonly TimeSpan ServiceTimeout = TimeSpan.FromMilliseconds(300);
+
     static readonly RedisCommand<RedisInfo> WhoAreYou = ServerCommands.Info("server");
 
     readonly List<Member> _members = Member.Of(pods);
@@ -145,6 +148,34 @@ sealed class DetailObserver(
         catch (RedisException)
         {
             return null;
+        }
+    }
+
+    /// <summary>Tries the Services at which members are not settled yet, and tells why those failed that did.</summary>
+    public async Task<IReadOnlyDictionary<NodeId, string>> TryServicesAsync(
+        RedisCluster cluster, IReadOnlyList<V1Service> services)
+    {
+        var byPod = PodServices.Find(cluster, cluster.Spec.AnnouncesServices ? services : []);
+        return ByNode(await Task.WhenAll(
+            from member in _members
+            let address = byPod.GetValueOrDefault(member.Pod.Name)?.Spec!.ClusterIP
+            where address is not null && !member.IsSettledAt(address)
+            select TryServiceAsync(member, member.Reference.Endpoint with { Host = address })));
+    }
+
+    async Task<(NodeId Member, string Why)?> TryServiceAsync(Member member, RedisEndpoint service)
+    {
+        try
+        {
+            await using var session = await redis.OpenAsync(service, credentials, ServiceTimeout, cancellationToken);
+            var replies = await session.ExecuteAsync([WhoAreYou], ServiceTimeout, cancellationToken);
+            return WhoAreYou.Read(replies[0]).RunId == member.Server.Info.RunId
+                ? null
+                : (member.Id, $"another server answers at {service}");
+        }
+        catch (Exception e) when (e is RedisException or FormatException)
+        {
+            return (member.Id, e.Message);
         }
     }
 

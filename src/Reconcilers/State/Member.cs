@@ -16,7 +16,18 @@ public sealed record Member(PodObservation Pod, ServerObservation Server, Server
 
     public int Ordinal => Pod.Ordinal;
 
+    /// <summary>The address of its pod.</summary>
     public string Address => Reference.Endpoint.Host;
+
+    /// <summary>The address that it tells clients and other nodes: that of its pod, or of its pod's Service.</summary>
+    public string AnnouncedAddress => Server.Myself.Ip is { Length: > 0 } announced ? announced : Address;
+
+    /// <summary>Whether it announces this Service, and the operator has reached this process there.</summary>
+    public bool IsSettledAt(string service) =>
+        AnnouncedAddress == service && Server.Myself.BusPort == ClusterPorts.ServiceBus(Server.BusPort);
+
+    /// <summary>Whether its line in the table of another node has the address and bus port that it announces.</summary>
+    public bool IsAt(ClusterNode line) => line.Ip == AnnouncedAddress && line.BusPort == Server.Myself.BusPort;
 
     /// <summary>How a step refers to it.</summary>
     public NodeReference Node => new(Reference, Id, Server.IsMaster);

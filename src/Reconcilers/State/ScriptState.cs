@@ -48,6 +48,10 @@ public sealed class ScriptState
     public bool NeedHostnames => Wanted.Any(set => (set.HasNewGate || !set.Scripts.KnowNodeIds)
         && PodsAndTemplates.Any(user => PodTemplates.ScriptSetOf(user) == set.Number));
 
+    /// <summary>Whether every pod, and every next pod, has a gate that guards Service addresses.</summary>
+    public bool KnowServices => Wanted.All(set =>
+        set.Scripts.KnowServices || PodsAndTemplates.All(user => PodTemplates.ScriptSetOf(user) != set.Number));
+
     public static ScriptState Of(ClusterView view) =>
         view.GetOrDerive(nameof(ScriptState), view => new ScriptState(view));
 
@@ -65,8 +69,9 @@ public sealed class ScriptState
         // the template with the operator's own scripts keeps the decision.
         var needsBusProtection = _observation.Pods.Any(pod => BusProtection.HasRefused(pod.Container))
             || exists(Wanted.First(IsOwn).Number);
-        var kept = Wanted.Where(set => !needsBusProtection || set.Scripts.KnowBusProtection).LastOrDefault(set =>
-            !set.IsUntried && (!needsTls || set.Scripts.KnowTls) && exists(set.Number));
+        var kept = Wanted.Where(set => !needsBusProtection || set.Scripts.KnowBusProtection)
+            .Where(set => !_observation.Cluster.Spec.AnnouncesServices || set.Scripts.KnowServices)
+            .LastOrDefault(set => !set.IsUntried && (!needsTls || set.Scripts.KnowTls) && exists(set.Number));
         return (kept ?? Wanted.First(IsOwn)).Number;
     }
 

@@ -47,8 +47,11 @@ public sealed record ServerObservation(
 
     public SlotSet Slots => Myself.Slots;
 
-    /// <summary>Its port for gossip, as it announces it.</summary>
-    public int BusPort => Myself.BusPort;
+    /// <summary>The port for gossip on which it listens. It may announce a port of its Service instead.</summary>
+    public int BusPort =>
+        int.TryParse(Config.GetValueOrDefault(RedisConfig.BusPort), CultureInfo.InvariantCulture, out var port) && port > 0
+            ? port
+            : Myself.BusPort;
 
     /// <summary>What the start script's gate decided before it started this process.</summary>
     public StartDecision Start { get; } = ServerIdentity.DecisionOf(Info);

@@ -26,6 +26,9 @@ public sealed record NewValue(
     /// </summary>
     public TimeSpan Watch { get; init; } = TimeSpan.FromSeconds(3);
 
+    /// <summary>Harm that only other servers show, in words that follow the server's name; null for none.</summary>
+    public Func<Member, string?> FindHarm { get; init; } = _ => null;
+
     /// <summary>Why no server may even try the value; null unless the value is known to be fatal.</summary>
     public Refusal? Objection { get; init; }
 

@@ -100,6 +100,11 @@ sealed class TrialJudge(ClusterView view, NewValue value)
                 : Fail("lost the link to its master", $"See {Logs}");
         }
 
+        if (value.FindHarm(member) is { } harm)
+        {
+            return Age <= Patience ? GoOn(AfterLapse) : Fail(harm, $"See {Logs}");
+        }
+
         var uptime = (long)member.Server.Info.Uptime.TotalSeconds;
         var from = Math.Min(Run.WatchedFrom ?? uptime, uptime);
         return uptime - from < value.Watch.TotalSeconds

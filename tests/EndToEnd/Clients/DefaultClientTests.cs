@@ -24,6 +24,8 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
         ["redis-py"] = [.. Named("redis-py").Command[..^1], $"{Sources}/defaults/defaults.py"],
         ["ioredis"] = [.. Named("ioredis").Command[..^1], $"{Sources}/defaults/defaults.js"],
         ["go-redis"] = [$"{Built}/go-redis-defaults"],
+        ["jedis"] = [.. Named("jedis").Command[..^1], "Defaults"],
+        ["lettuce"] = [.. Named("jedis").Command[..^2], $"@{Built}/lettuce/arguments", "Defaults"],
     };
 
     static readonly (string Name, Func<ClientCluster, Task> HappenAsync)[] Events =
@@ -39,12 +41,27 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
     [Theory(Explicit = true)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task They_work_again_by_themselves(bool hasTls)
+    public Task All_work_again_by_themselves_with_Service_addresses(bool hasTls) =>
+        RunAsync("ServiceAddresses", hasTls, (_, _) => true);
+
+    /// <summary>docs/clients.md lists the exceptions.</summary>
+    [Theory(Explicit = true)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task Most_work_again_by_themselves_with_pod_addresses(bool hasTls) => RunAsync(
+        announce: null,
+        hasTls,
+        (library, happened) =>
+            (library, hasTls, happened) is not (("stackexchange", true, _) or ("go-redis", false, Deletion)));
+
+    async Task RunAsync(string? announce, bool hasTls, Func<string, string, bool> isPromised)
     {
         var ns = await CreateNamespaceAsync("defaults");
-        var shop = new ClientCluster(ns) { Cluster = new ClientCluster(ns).Cluster with { IsSecured = false } };
-        var binding = await CreateAsync(shop.Cluster, hasTls);
-        var clients = Commands.Keys.Where(library => IsPromised(library, hasTls, "start"))
+        var cluster = new ClientCluster(ns).Cluster with { IsSecured = false, Announce = announce };
+        var shop = new ClientCluster(ns) { Cluster = cluster };
+        var binding = await CreateAsync(cluster, hasTls);
+        var clients = Commands.Keys.Where(library => isPromised(library, "start"))
+            .Where(library => Commands[library][0] != "java" || File.Exists($"{Built}/{library}/arguments"))
             .Select(library => new Client(library, binding))
             .ToList();
         var faults = new List<string>();
@@ -60,7 +77,7 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
                     var failed = client.Rounds.Skip(earlier).Count(line => line != AllWritten);
                     var line = $"{client.Library} | TLS {hasTls} | {happened} | {failed} failed | {wait.Seconds} s";
                     Console.WriteLine(line);
-                    var isLost = wait >= ReturnsWithin && IsPromised(client.Library, hasTls, happened);
+                    var isLost = wait >= ReturnsWithin && isPromised(client.Library, happened);
                     var hasNoticed = (client.Library, happened, failed) is ("stackexchange", Restart, > 0);
                     faults.AddRange(isLost || hasNoticed ? [$"{line}\n{client.Program.Tail}"] : Array.Empty<string>());
                 }
@@ -74,19 +91,20 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
         Assert.True(faults.Count == 0, string.Join('\n', faults));
     }
 
-    /// <summary>The exceptions that docs/clients.md lists.</summary>
-    static bool IsPromised(string library, bool hasTls, string happened) =>
-        (library, hasTls, happened) is not (("ioredis" or "stackexchange", true, _) or ("go-redis", false, Deletion));
-
     /// <returns>A folder with the Secret that the status names.</returns>
     async Task<string> CreateAsync(TestCluster cluster, bool hasTls)
     {
-        using var authority = new TestAuthority(DateTimeOffset.UtcNow);
-        await cluster.SetCertificateAsync(authority.Issue(cluster.Names), authority.Root);
         await cluster.SetPasswordAsync("p@ss/wörd: 100%41 #?+");
         var tls = hasTls ? $"tls: {{secretName: {cluster.TlsSecret}}}" : "";
         var auth = "auth: {enabled: true, passwordSecret: {name: clients}}";
         await cluster.ApplyAsync(3, 1, ClientCluster.Resources, auth, tls);
+
+        // ioredis checks the address of the Service. The operator asks cert-manager for that address too.
+        await Kubernetes.KubectlAsync("wait", "--for=create", $"service/{cluster.Name}", "-n", cluster.Namespace);
+        var service = await Kubernetes.ReadAsync($"/api/v1/namespaces/{cluster.Namespace}/services/{cluster.Name}");
+        using var authority = new TestAuthority(DateTimeOffset.UtcNow);
+        var issued = authority.Issue([.. cluster.Names, (string)service["spec"]!["clusterIP"]!]);
+        await cluster.SetCertificateAsync(issued, authority.Root);
         await cluster.WaitUntilReadyAsync();
 
         var name = (await cluster.GetAsync())["status"]!["binding"]!["name"];

@@ -31,6 +31,9 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
     /// <summary>What its pods run.</summary>
     public string Image { get; init; } = "redis:7.0";
 
+    /// <summary>spec.announce; ANNOUNCE sets it for every test.</summary>
+    public string? Announce { get; init; } = Environment.GetEnvironmentVariable("ANNOUNCE");
+
     public string Selector => $"{RedisClusterLabels.Cluster}={Name}";
 
     /// <summary>Applies the resource.</summary>
@@ -43,6 +46,9 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
         await Kubernetes.ApplyAsync(Manifest(shards, replicas, more));
     }
 
+    /// <summary>The pod of a node in a server's table.</summary>
+    public string PodOf(Redis.ClusterNode node) => new Reconcilers.Objects.NodeNames(new(Namespace, Name)).PodOf(node)!;
+
     public string Manifest(int shards, int replicas, params string[] more) => $"""
         apiVersion: {RedisClusterLabels.Group}/v1beta1
         kind: RedisCluster
@@ -52,7 +58,7 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
         spec:
           shards: {shards}
           replicasPerShard: {replicas}
-          image: {Image}
+          image: {Image}{(Announce is null ? "" : $"\n  announce: {Announce}")}
         {string.Concat(more.Concat(SecuredSpec).Concat(UsersSpec).Select(line => $"  {line}\n"))}
         """;
 

@@ -24,6 +24,7 @@ static class GateSituations
     static readonly GateSituation InMemory = new(AppendFsync: null);
     static readonly GateSituation EverySecond = new("everysec");
     static readonly GateSituation Always = new("always");
+    static readonly GateSituation NewAtService = InMemory with { HasService = true, Volume = VolumeState.Empty };
 
     static readonly SortedDictionary<string, (GateSituation Situation, GateAnswer Answer)> Table =
         new(StringComparer.Ordinal)
@@ -81,6 +82,14 @@ static class GateSituations
                 Always with { IsReplica = true, Volume = VolumeState.TooNew, Sibling = Sibling.Gone },
                 new(null, null) { Failures = GateAnswer.MostStarts }),
 
+            ["service: a new node is at the master's address"] = (NewAtService, new(ForFollower, null)),
+            ["service: the same after an upgrade"] = (NewAtService with { IsUpgraded = true }, new(ForFollower, null)),
+            ["service: a new node, and the replica hangs"] = (
+                NewAtService with { Sibling = Sibling.Hangs },
+                new(null, "redis.conf without keys, with a new id") { IsAtService = true, HoldsCopies = true }),
+            ["service: a master with its file"] =
+                (Always with { HasService = true }, new(null, "redis.conf with keys") { IsAtService = true }),
+
             ["upgraded: the replica has the keys"] = (InMemory with { IsUpgraded = true }, new(ForHeir, null)),
             ["upgraded: the replica took over"] = (
                 Always with { IsUpgraded = true, Sibling = Sibling.TookOver },
@@ -128,6 +137,9 @@ sealed record GateSituation(string? AppendFsync)
 
     /// <summary>Whether the second release formed the cluster, and its scripts were migrated afterwards.</summary>
     public bool IsUpgraded { get; init; }
+
+    /// <summary>Whether the killed server announced the address of a Service.</summary>
+    public bool HasService { get; init; }
 
     public bool HasKeys { get; init; } = true;
 
@@ -188,4 +200,10 @@ sealed record GateAnswer(string? Wait, string? Start)
 
     /// <summary>How often the container ended with an error.</summary>
     public int Failures { get; init; }
+
+    /// <summary>Whether the server announces another address than its pod's.</summary>
+    public bool IsAtService { get; init; }
+
+    /// <summary>Whether the server gives no replica a copy.</summary>
+    public bool HoldsCopies { get; init; }
 }

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Redis;
 
@@ -24,6 +25,10 @@ public sealed class GateSituationTests
         var pod = cluster[0, situation.IsReplica ? 1 : 0];
         var id = (await pod.MyselfAsync()).Id;
         await WriteAsync(cluster, situation, id);
+        if (situation.HasService)
+        {
+            await cluster.GiveServiceAsync(pod);
+        }
 
         // The probe notes that the server has read its data.
         await pod.RunAsync(ConfigMaps.ProbeScript, "readiness");
@@ -129,7 +134,14 @@ public sealed class GateSituationTests
         }
 
         var start = await DescribeAsync(pod, id);
-        return before with { Wait = GateSituations.LastWait(pod.ReadLog().Split('\n')), Start = start };
+        return before with
+        {
+            Wait = GateSituations.LastWait(pod.ReadLog().Split('\n')),
+            Start = start,
+            IsAtService = start is not null && (await pod.MyselfAsync()).Ip != pod.Address,
+            HoldsCopies = start is not null
+                && (await pod.AskAsync(ServerCommands.ConfigGet(CopyHold.Delay)))[CopyHold.Delay] == CopyHold.Endless,
+        };
     }
 
     static async Task<string?> DescribeAsync(ScriptedPod pod, NodeId id)

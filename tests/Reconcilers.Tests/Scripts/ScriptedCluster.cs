@@ -107,6 +107,20 @@ sealed class ScriptedCluster : IAsyncDisposable
         ReleasedScripts.Second.Files.Select(file => (file.Key, file.Value))
             .Append((ConfigMaps.ShardScript, $"replicas=1\ngrace=30\nvolume=no\n{HandoverLimits.Script}\n")));
 
+    /// <summary>Has a running server announce a second address, which leads to its pod as a Service does.</summary>
+    public async Task GiveServiceAsync(ScriptedPod pod)
+    {
+        var address = $"{pod.Address[..pod.Address.LastIndexOf('.')]}.201";
+        var byPod = new Dictionary<string, string> { [pod.Name] = address };
+        var file = new StartAddresses(Resource.Metadata.Uid!, byPod, AreAnnounced: true);
+        File.AppendAllText(Path.Combine(_directory.FullName, pod.Name, "config", ConfigMaps.ShardScript), file.Script);
+        Configure(pod, "bind", $"{pod.Address} {address}");
+        await pod.AskAsync("CONFIG", "SET", "bind", $"{pod.Address} {address}", "cluster-announce-ip", address);
+        await Eventually.HoldsAsync("the replica follows the Service", async () =>
+            await this[0, 1].AskAsync(ServerCommands.Info("replication")) is { IsMasterLinkUp: true } info
+            && info.MasterHost == address ? null : "it does not");
+    }
+
     public string HostOf(string pod) => ClusterNames.StableHost(NamespacedName.Of(Resource), pod);
 
     /// <summary>Has the names of these pods, and of no others, lead to their addresses.</summary>

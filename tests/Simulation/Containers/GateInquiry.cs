@@ -21,6 +21,7 @@ sealed class GateInquiry
     readonly ContainerStart _start;
     readonly NodesFile? _was;
     readonly NodeIds _ids;
+    readonly string? _service;
     readonly List<string> _siblings = [];
     readonly List<string> _followers = [];
     readonly List<string> _reached = [];
@@ -33,6 +34,7 @@ sealed class GateInquiry
         _start = start;
         _was = was;
         _ids = new NodeIds(start);
+        _service = StartFiles.ServiceOf(start);
         var (pod, dot) = (start.Pod.Metadata.Name!, hostname.IndexOf('.', StringComparison.Ordinal));
         for (var ordinal = 0; ordinal < MostSiblings; ordinal++)
         {
@@ -82,7 +84,8 @@ sealed class GateInquiry
     public ServerProcess? FindServingMaster(NodesFile table)
     {
         var master = table.Nodes.First(node => node.Id == table.MyId).Master;
-        return table.Nodes.Where(node => node.Id == master).Select(node => _redis.Find(node.Ip)).FirstOrDefault(found =>
+        var addresses = table.Nodes.Where(node => node.Id == master).Select(node => _redis.Network.Behind(node.Ip));
+        return addresses.Select(_redis.Find).FirstOrDefault(found =>
             found is { IsPaused: false, View: { IsMaster: true, IsLoading: false, Slots.IsEmpty: false } }
             && found.View.Id == master
             && Reaches(found.Address)
@@ -97,7 +100,7 @@ sealed class GateInquiry
             .Select(server => server.Cluster.Nodes.Select(node => (node.Id, node.Ip, node.Hostname, node.Master?.Id)))
             .Append(OwnTable);
         var guests = tables.SelectMany(FollowersOfAddress).Distinct().Order(StringComparer.Ordinal);
-        return [.. guests.Where(host => FindServer(host) is { View.Keys.Count: > 0, Cluster.Myself: { IsReplica: true, Master: { } master } } && master.Ip == _start.Address)];
+        return [.. guests.Where(host => FindServer(host) is { View.Keys.Count: > 0, Cluster.Myself: { IsReplica: true, Master: { } master } } && IsHere(master.Ip))];
     }
 
     /// <summary>
@@ -165,7 +168,7 @@ sealed class GateInquiry
     IEnumerable<string> FollowersOfAddress(IEnumerable<(NodeId Id, string Ip, string Hostname, NodeId? Master)> table)
     {
         var nodes = table.ToList();
-        var previous = nodes.Where(node => node.Ip == _start.Address && node.Master is null && node.Id != _was?.MyId).Select(node => node.Id).ToList();
+        var previous = nodes.Where(node => IsHere(node.Ip) && node.Master is null && node.Id != _was?.MyId).Select(node => node.Id).ToList();
         return nodes.Where(node => node.Master is { } master && previous.Contains(master))
             .Select(node => _ids.NameOf(node.Id, node.Hostname));
     }
@@ -213,7 +216,7 @@ sealed class GateInquiry
 
         var view = server.View;
         var answer = new Answer(AnswerKind.Server) { IsLoading = view.IsLoading, HasKeys = view.Keys.Count > 0 };
-        var followsMe = server.Cluster.Myself is { IsReplica: true, Master: { } master } && (master.Ip == _start.Address || master.Id == _was?.MyId);
+        var followsMe = server.Cluster.Myself is { IsReplica: true, Master: { } master } && (IsHere(master.Ip) || master.Id == _was?.MyId);
         answer = answer with { IsHeir = followsMe && (!(WasMaster && FileEnd is { } end) || HasFollowedUntil(end, server)) };
         if (!WasMaster)
         {
@@ -242,6 +245,8 @@ sealed class GateInquiry
     bool HasFollowedUntil(TimeSpan end, ServerProcess replica) =>
         replica.Replication.Offset >= (replica.Cluster.Find(_was!.MyId)?.Offset ?? 0)
         && (replica.Replication.DownSeconds ?? 0) is >= 0 and var down && _redis.Simulator.Now - TimeSpan.FromSeconds(down) + Blur >= end;
+
+    bool IsHere(string address) => address == _start.Address || address == _service;
 
     bool Reaches(string address) => _redis.Network.Reaches(_start.Address, address) && _redis.Network.Reaches(address, _start.Address);
 

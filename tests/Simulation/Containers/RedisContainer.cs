@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 using Slotwise.Simulation.Redis.Cluster;
 using Slotwise.Simulation.Redis.Server;
@@ -283,6 +284,7 @@ public sealed class RedisContainer : IContainer
         var file = decision is null ? "redis.conf" : $"redis-{decision}.conf";
         var directives = StartFiles.WithTls(_start, _directives);
         directives["masterauth"] = StartFiles.ReadPassword(_start, "replication");
+        AnnounceAddress(directives);
         var ids = new NodeIds(_start);
         var isRandom = NodesFile.Read(Data) is { } table
             ? !ids.NamesThisPod(table.MyId)
@@ -306,6 +308,24 @@ public sealed class RedisContainer : IContainer
         if (Server.End is { } already)
         {
             Finish(new ContainerEnd(already.ExitCode, already.Reason, already.Message));
+        }
+    }
+
+    void AnnounceAddress(SortedDictionary<string, string> directives)
+    {
+        if (StartFiles.ServiceOf(_start) is not { } service)
+        {
+            return;
+        }
+
+        if (StartFiles.ReadShard(_start)["announces_service"] == "yes")
+        {
+            directives["cluster-announce-ip"] = service;
+        }
+
+        if (NodesFile.Read(Data) is null or { IsMaster: true, Slots.IsEmpty: true })
+        {
+            directives[CopyHold.Delay] = CopyHold.Endless;
         }
     }
 

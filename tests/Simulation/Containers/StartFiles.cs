@@ -118,6 +118,13 @@ static class StartFiles
         return wishes;
     }
 
+    /// <summary>The address of the pod's Service, as its gate reads it; null for none.</summary>
+    public static string? ServiceOf(ContainerStart start) =>
+        ReadShard(start) is var shard && shard.GetValueOrDefault("services_of") == ClusterOf(start)
+        && ReadScript(start, ConfigMaps.GateScript)?.Contains("services_of", StringComparison.Ordinal) == true
+            ? shard["services"].Split(',', '=').SkipWhile(word => word != start.Pod.Metadata.Name).ElementAtOrDefault(1)
+            : null;
+
     /// <summary>The users of the ACL file, as the pod has it now.</summary>
     public static ServerUsers ReadUsers(ContainerStart start) => ServerUsers.Read(start.ReadFile(Credentials, Reconcilers.Objects.Credentials.AclFileKey) ?? "");
 

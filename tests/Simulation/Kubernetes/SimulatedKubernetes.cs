@@ -30,6 +30,7 @@ public sealed class SimulatedKubernetes
         Addresses = new Addresses();
         Disks = new Disks(Caches.Claims);
         Names = new Names(simulator, Caches, () => Draw(delays.Names));
+        Proxy = new ServiceProxy(this);
         ControlPlane = new ControlPlane(this, _hosts);
         for (var index = 0; index < hosts; index++)
         {
@@ -61,6 +62,8 @@ public sealed class SimulatedKubernetes
     public Disks Disks { get; }
 
     public Names Names { get; }
+
+    public ServiceProxy Proxy { get; }
 
     /// <summary>What all delays are multiplied by.</summary>
     public double Pace { get; set; } = 1;

@@ -17,7 +17,7 @@ sealed class VotersKnowTheCandidate() : Law("13", "the voters know the candidate
         }
 
         var voters = World.Servers.Where(server => server.Cluster.Myself is { IsMaster: true, Slots.IsEmpty: false }).ToList();
-        var knowing = voters.Where(voter => voter.Cluster.Find(candidate.Id) is { IsInHandshake: false } known && known.Master?.Id == master.Id && known.Ip == command.Process.Address).ToList();
+        var knowing = voters.Where(voter => voter.Cluster.Find(candidate.Id) is { IsInHandshake: false } known && known.Master?.Id == master.Id && World.Network.Behind(known.Ip) == command.Process.Address).ToList();
         if (knowing.Count * 2 <= voters.Count)
         {
             Violated(command.Process.Name, $"is told to replace {master.Id} while only {knowing.Count} of {voters.Count} masters know it as its replica", "it cannot be elected");

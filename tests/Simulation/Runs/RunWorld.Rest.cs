@@ -54,7 +54,15 @@ public sealed partial class RunWorld
         ?? Servers.Where(server => !server.IsPaused).Select(FindUnrest).FirstOrDefault(unrest => unrest is not null)
         ?? FindWrongUser()
         ?? FindWrongTls()
+        ?? FindWrongAddress()
         ?? FindWrongExposure();
+
+    string? FindWrongAddress() => (
+        from server in Servers
+        where Cluster is not null && !Outcome.IsRefused
+        let service = Kubernetes.Caches.Services.Get(Key with { Name = PodServices.NameOf(server.Name) })
+        where server.Config.AnnouncedIp != (Cluster!.Spec.AnnouncesServices ? service?.Spec!.ClusterIP : server.Address)
+        select $"{server.Name} announces {server.Config.AnnouncedIp}").FirstOrDefault();
 
     /// <summary>
     /// A host that is cut off is called ready for most of a minute, so that long nobody knows whether the processes ended that had everything; by a clock that was set back it is

@@ -17,6 +17,11 @@ public static class ScenarioGenerator
     public static Scenario Draw(ulong seed)
     {
         var random = new Random((int)(Mix(seed) >> 33));
+        if (seed >= AddressWalk.FirstSeed)
+        {
+            return AddressWalk.AddTo(Draw(seed - AddressWalk.FirstSeed), random);
+        }
+
         var shape = DrawShape(random);
         var incidents = new List<Appointed>();
         var count = random.Next(1, 7);

@@ -22,6 +22,12 @@ public sealed class Network(Simulator simulator)
     /// <summary>The longest that a packet takes.</summary>
     public TimeSpan MaxDelay { get; set; } = TimeSpan.FromMilliseconds(2);
 
+    /// <summary>Where the address of each Service leads now.</summary>
+    public SortedDictionary<string, ServiceRoute> Services { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The pod behind the address of a Service; any other address itself.</summary>
+    public string Behind(string address) => Services.GetValueOrDefault(address)?.Pod ?? address;
+
     /// <summary>Says on which host an address is, so that cuts between hosts concern it.</summary>
     public void Place(string address, string host) => _hosts[address] = host;
 
@@ -76,3 +82,8 @@ public sealed class Network(Simulator simulator)
     /// <summary>Whether the next packet is lost.</summary>
     public bool LosesNext() => Loss > 0 && _random.NextDouble() < Loss;
 }
+
+/// <summary>What kube-proxy knows of a Service.</summary>
+/// <param name="Pod">The address of its pod; null where it has none, and refuses connections.</param>
+/// <param name="Ports">The port of the pod for each port of the Service.</param>
+public sealed record ServiceRoute(string? Pod, IReadOnlyDictionary<int, int> Ports);

@@ -38,6 +38,7 @@ cr=$(printf '\r')
 pass_gate() {
     decision= lost=nothing my_role=new my_id= my_epoch=0 my_ranges= followers= reached= others=
     find_siblings
+    find_service
     [ ! -s "$data/nodes.conf" ] || read_own_entry
     [ -z "$my_id" ] || [ "$my_role" = master ] || ! is_forgotten \
         || take_new_id "the other nodes have forgotten node $my_id"
@@ -156,6 +157,28 @@ rename_node() {
         || take_new_id "the id of node $my_id does not name its pod"
 }
 
+# --- the pod's Service (spec.announce) ---
+
+# Sets $service_ip to the address of this pod's Service (StartAddresses.cs); empty if there is none.
+find_service() {
+    services_of= services= announces_service= service_ip=
+    . "$config/shard.sh"
+    [ "$services_of" != "$CLUSTER_UID" ] || service_ip=$(echo "$services" | sed -n "s/.*,$POD_NAME=\([^,]*\).*/\1/p")
+}
+
+# Prints the directives for the server's address.
+announce_address() {
+    find_service
+    if [ -n "$service_ip" ] && [ "$announces_service" = yes ]; then
+        printf '%s\n' "cluster-announce-ip $service_ip" "replica-announce-ip $POD_IP"
+    else
+        echo "cluster-announce-ip $POD_IP"
+    fi
+    # A replica that did not answer may follow the Service. It gets no copy until the operator allows it (CopyHold.cs).
+    [ -z "$service_ip" ] || [ "$my_role" != new ] \
+        || printf 'repl-diskless-sync%s\n' ' yes' '-max-replicas 0' '-delay 2147483647'
+}
+
 # --- what nodes.conf says of this node ---
 
 read_own_entry() {
@@ -231,9 +254,10 @@ take_new_id() {
     replace_table && echo "gate: $1, so it starts under the new id $new_id" && my_id=$new_id || true
 }
 
-# Prints the hosts that follow another node at this address, according to a table of nodes.
+# Prints the hosts that follow another node at this pod's address or its Service's, according to a table of nodes.
 followers_of_address() {
-    for previous in $(sed -n "s/^\([0-9a-f]*\) $POD_IP:[0-9]*@[^ ]* [^ ]*master.*/\1/p" "$1"); do
+    for previous in $(grep -F -e " $POD_IP:" -e " ${service_ip:-$POD_IP}:" "$1" \
+        | sed -n 's/^\([0-9a-f]*\) [^ ]*@[^ ]* [^ ]*master.*/\1/p'); do
         [ "$previous" = "$my_id" ] \
             || with_names < "$1" | sed -n "s/^[0-9a-f]* [^ ,]*,\([^ ,]*\)[^ ]* [^ ]*slave[^ ]* $previous .*/\1/p"
     done
@@ -344,7 +368,9 @@ read_answer() {
             loading:1) is_loading=yes ;;
             role:slave) is_replica=yes ;;
             db*:keys=*) has_keys=yes ;;
-            "master_host:$POD_IP" | "master_host:$STABLE_HOST") follows_me=yes is_at_my_address=yes ;;
+            "master_host:$POD_IP" | "master_host:$service_ip" | "master_host:$STABLE_HOST")
+                follows_me=yes is_at_my_address=yes
+                ;;
             master_link_down_since_seconds:*) alone_for=${line#*:} ;;
             master_replid:*) replid=${line#*:} ;;
             master_repl_offset:*) offset=${line#*:} ;;

@@ -148,7 +148,7 @@ file="$run/redis${decision:+-$decision}.conf"
     # not reach a server before its pod is replaced.
     printf '%s\n' "${FIXED_CONFIG:-}"
     # Corrects the address of an earlier pod in nodes.conf at once.
-    echo "cluster-announce-ip $POD_IP"
+    announce_address
     ! needs_hostname || echo "cluster-announce-hostname $STABLE_HOST"
     # A server runs without these, but its volume is not guarded. The operator reads this path, and says so.
     find_lacking flock stat df dd ln cp "${server%-server}-check-aof" "${server%-server}-check-rdb"

@@ -4,8 +4,9 @@ const { setTimeout } = require("node:timers/promises");
 const { Cluster } = require("ioredis");
 
 const read = (key) => readFileSync(key, "utf8");
+const tls = read("ssl") === "true" ? { ca: read("ca.crt") } : undefined;
 const cluster = new Cluster([{ host: read("host"), port: Number(read("port")) }], {
-  redisOptions: { password: read("password") },
+  redisOptions: { password: read("password"), tls },
 });
 
 (async () => {

@@ -9,7 +9,13 @@ static class Defaults
         {
             EndPoints = { $"{File.ReadAllText("host")}:{File.ReadAllText("port")}" },
             Password = File.ReadAllText("password"),
+            Ssl = File.ReadAllText("ssl") == "true",
         };
+        if (options.Ssl)
+        {
+            options.TrustIssuer("ca.crt");
+        }
+
         var database = (await ConnectionMultiplexer.ConnectAsync(options)).GetDatabase();
         while (true)
         {

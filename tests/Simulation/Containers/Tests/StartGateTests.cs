@@ -1,3 +1,4 @@
+using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Tests.Observed;
@@ -35,6 +36,13 @@ public sealed class StartGateTests
             world.Pass();
             world.Wait(105);
             world.Pass();
+            world.Wait(90);
+        }
+
+        if (situation.HasService)
+        {
+            world.Change(spec => spec with { Announce = AnnouncedAddresses.ServiceAddresses });
+            world.Settle();
             world.Wait(90);
         }
 
@@ -137,6 +145,11 @@ public sealed class StartGateTests
             server.View.Id != killed.View.Id,
             server.Cluster.Myself.Hostname,
             server.Cluster.Nodes.Any(node => !node.HasAddress && node.Id != killed.View.Id));
-        return new GateAnswer(GateSituations.LastWait([$"gate: {last.Gate?.WaitsFor}"]), start) { Failures = failures };
+        return new GateAnswer(GateSituations.LastWait([$"gate: {last.Gate?.WaitsFor}"]), start)
+        {
+            Failures = failures,
+            IsAtService = last.Server?.Config.AnnouncedIp != last.Server?.Address,
+            HoldsCopies = last.Server?.Config.SyncDelay > TimeSpan.FromDays(1),
+        };
     }
 }

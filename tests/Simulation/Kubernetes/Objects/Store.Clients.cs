@@ -105,7 +105,7 @@ sealed partial class Store
             throw Refusal.Conflict($"Operation cannot be fulfilled on {kind.Names.Plural} \"{known.Name}\": the object has been modified");
         }
 
-        var obj = WithNodePort(before.Object, Read(kind, known.Name, kind.HasStatus ? WithPart(live, wanted, subresource) : wanted));
+        var obj = WithAddress(before.Object, Read(kind, known.Name, kind.HasStatus ? WithPart(live, wanted, subresource) : wanted));
         obj = kind.With(obj, obj.Metadata with
         {
             Uid = known.Uid,

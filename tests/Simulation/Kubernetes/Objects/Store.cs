@@ -96,7 +96,7 @@ sealed partial class Store(TimeProvider time, Random random)
             throw Refusal.Invalid(kind, obj.Metadata.Name, "metadata.resourceVersion", "must not be set on objects to be created");
         }
 
-        var made = kind.With(WithNodePort(null, Rules.Complete(obj)), obj.Metadata with { Uid = NewUid(), CreationTimestamp = Now, Generation = kind.HasGeneration ? 1 : null });
+        var made = kind.With(WithAddress(null, Rules.Complete(obj)), obj.Metadata with { Uid = NewUid(), CreationTimestamp = Now, Generation = kind.HasGeneration ? 1 : null });
         made = Admit(made);
         Check(kind, null, made);
         var key = NamespacedName.Of(made);

@@ -95,7 +95,7 @@ sealed partial class ClusterMember
             }
 
             // The bus port alone is the right one; whoever listens for clients closes at the first message.
-            if (peer is null || peer.Setup.BusPort != node.BusPort || !peer.IsRunning)
+            if (peer is null || node.BusPort == peer.Setup.Port || node.BusPort == peer.Tls.Port || !peer.IsRunning)
             {
                 _server.Receive(() => FreeLink(link));
                 return;

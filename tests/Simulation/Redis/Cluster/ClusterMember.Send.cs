@@ -78,7 +78,7 @@ sealed partial class ClusterMember
             Offset = _server.Replication.Offset,
             Ip = _server.Config.AnnouncedIp,
             Port = _server.Tls.AnnouncedPort,
-            BusPort = _server.Setup.BusPort,
+            BusPort = Myself.BusPort,
             Hostname = Myself.Hostname,
             IsPaused = Myself.IsMaster && _manualEnd is not null,
         };

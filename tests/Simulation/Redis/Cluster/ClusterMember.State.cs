@@ -57,7 +57,7 @@ sealed partial class ClusterMember
     {
         Myself.Ip = _server.Config.AnnouncedIp;
         Myself.Port = _server.Tls.AnnouncedPort;
-        Myself.BusPort = _server.Setup.BusPort;
+        Myself.BusPort = _server.Config.AnnouncedBusPort ?? _server.Setup.BusPort;
         Myself.Hostname = _server.Config.AnnouncedHostname;
         Myself.Flags = _server.Config.ForbidsFailover ? Myself.Flags | NodeFlags.NoFailover : Myself.Flags & ~NodeFlags.NoFailover;
     }

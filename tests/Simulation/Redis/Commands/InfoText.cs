@@ -39,7 +39,7 @@ static class InfoText
         }
 
         text.Append(CultureInfo.InvariantCulture, $"redis_mode:cluster\r\nprocess_id:1\r\nrun_id:{server.RunId}\r\ntcp_port:{server.Setup.Port}\r\n");
-        text.Append(CultureInfo.InvariantCulture, $"server_time_usec:{(long)server.Now.TotalMicroseconds}\r\nuptime_in_seconds:{uptime}\r\n");
+        text.Append(CultureInfo.InvariantCulture, $"server_time_usec:{(server.World.Epoch + server.Now - DateTimeOffset.UnixEpoch).Ticks / 10}\r\nuptime_in_seconds:{uptime}\r\n");
         text.Append(CultureInfo.InvariantCulture, $"executable:/usr/bin/{profile.Product}-server\r\nconfig_file:{server.Setup.ConfigFile}\r\n");
     }
 

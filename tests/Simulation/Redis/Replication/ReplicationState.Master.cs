@@ -44,6 +44,23 @@ sealed partial class ReplicationState
         }
 
         link.Stage = ReplicaStage.WaitsForSnapshot;
+        BeginFullCopy(link);
+    }
+
+    /// <summary>An endless delay ends only when it is changed, which a server sees within a second.</summary>
+    void BeginFullCopy(ReplicationLink link)
+    {
+        if (!link.IsOpenAtMaster)
+        {
+            return;
+        }
+
+        if (_server.Config.SyncDelay > TimeSpan.FromDays(1))
+        {
+            _server.After(TimeSpan.FromSeconds(1), () => BeginFullCopy(link));
+            return;
+        }
+
         link.Tell(replica => replica.BeginCopy(link));
         if (!HasBacklog)
         {

@@ -11,6 +11,9 @@ public sealed class RedisWorld(Simulator simulator, Network network)
     static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(1);
     static readonly TimeSpan NoRoute = TimeSpan.FromSeconds(3);
 
+    /// <summary>A connection through a Service stays with the pod that it began with, until Linux gives up.</summary>
+    static readonly TimeSpan LastRetry = TimeSpan.FromSeconds(127);
+
     readonly SortedDictionary<string, ServerProcess> _running = new(StringComparer.Ordinal);
     readonly SortedDictionary<string, ServerProcess> _last = new(StringComparer.Ordinal);
     readonly SortedDictionary<string, int> _incarnations = new(StringComparer.Ordinal);
@@ -123,7 +126,25 @@ public sealed class RedisWorld(Simulator simulator, Network network)
     /// <param name="port">Whereto.</param>
     /// <param name="isWanted">False once nobody waits for the outcome.</param>
     /// <param name="done">Called with the process, or null if it was refused.</param>
-    internal void Dial(string from, string to, int port, Func<bool> isWanted, Action<ServerProcess?> done) => Dial(from, to, port, FirstRetry, isWanted, done);
+    internal void Dial(string from, string to, int port, Func<bool> isWanted, Action<ServerProcess?> done)
+    {
+        if (!network.Services.TryGetValue(to, out var route))
+        {
+            Dial(from, to, port, FirstRetry, isWanted, done);
+        }
+        else if (route.Pod is not { } pod || FindLast(pod) is null)
+        {
+            simulator.After(network.NextDelay(), () => done(null));
+        }
+        else if (_addresses.Contains(pod) && route.Ports.TryGetValue(port, out var target))
+        {
+            Dial(from, pod, target, FirstRetry, isWanted, done);
+        }
+        else
+        {
+            simulator.After(LastRetry, () => done(null));
+        }
+    }
 
     /// <summary>The same for a server, to which a handshake that fails is as good as a refusal.</summary>
     internal void Dial(string from, string to, int port, Slotwise.Redis.RedisTls? tls, Func<bool> isWanted, Action<ServerProcess?> done) =>

@@ -82,6 +82,8 @@ sealed class ServerConfig
 
     public string AnnouncedIp => _values["cluster-announce-ip"];
 
+    public int? AnnouncedBusPort => Number("cluster-announce-bus-port") is > 0 and var port ? (int)port : null;
+
     public string AnnouncedHostname => _values["cluster-announce-hostname"];
 
     public string Find(string name) => _values.GetValueOrDefault(name, "");

@@ -74,7 +74,7 @@ sealed class LoadClient(RunWorld world, int number, IReadOnlyList<string> keys)
                     return (address, reply);
                 }
 
-                address = place[..place.LastIndexOf(':')];
+                address = world.Network.Behind(place[..place.LastIndexOf(':')]);
                 isAsked = way == "ASK";
                 if (!isAsked)
                 {

@@ -7,6 +7,7 @@ public sealed class SurveyTests
     [InlineData(1UL, 150)]
     [InlineData(TlsWalk.FirstSeed, 20)]
     [InlineData(ExposureWalk.FirstSeed, 50)]
+    [InlineData(AddressWalk.FirstSeed, 50)]
     public void No_law_is_broken(ulong first, int seeds)
     {
         var survey = Survey.Of(first, seeds, enumeratesCrashes: false);

@@ -1,0 +1,59 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Addresses;
+
+/// <summary>
+/// Creates and removes the <see cref="PodServices"/>. They outlast a scale-in: StackExchange.Redis would look for a
+/// returning pod at its former address.
+/// </summary>
+public static class ProvideServices
+{
+    public static RuleResult Plan(ClusterView view) =>
+        RuleResult.Of([.. view.Spec.AnnouncesServices ? Apply(view) : Remove(view)]);
+
+    static IEnumerable<IStep> Apply(ClusterView view)
+    {
+        var (cluster, state) = (view.Observation.Cluster, AddressState.Of(view));
+        var wanted = from shard in Enumerable.Range(0, view.Spec.Shards)
+                     from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+                     select ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal);
+        return from pod in wanted.Union(state.Services.Keys)
+               let live = state.Services.GetValueOrDefault(pod)
+               where live is null || !view.Lasting.GetOrDerive(
+                   PodServices.NameOf(pod),
+                   (live.Metadata.Uid, live.Metadata.ResourceVersion),
+                   () => ObjectApplier.IsApplied(PodServices.Build(cluster, pod), live))
+               select new ApplyPodService(PodServices.Build(cluster, pod), cluster.Metadata.Uid!)
+               {
+                   FormerAddress = live is null ? state.File.ByPod.GetValueOrDefault(pod) : null,
+               };
+    }
+
+    /// <summary>Clients need time to learn the pods' addresses, and a restarting server may have an old file.</summary>
+    static IEnumerable<IStep> Remove(ClusterView view)
+    {
+        var (seen, state) = (view.Observation, AddressState.Of(view));
+        foreach (var (pod, service) in state.Services)
+        {
+            if (state.File.AreAnnounced || view.Unreachable.Contains(pod) || state.IsUsed(service.Spec!.ClusterIP!))
+            {
+                continue;
+            }
+
+            var note = service.Metadata.Annotations?.GetValueOrDefault(PodServices.UnusedAnnotation);
+            if (!DateTimeOffset.TryParse(note, CultureInfo.InvariantCulture, out var since))
+            {
+                var unused = PodServices.Build(seen.Cluster, pod, seen.At);
+                yield return new ApplyPodService(unused, seen.Cluster.Metadata.Uid!);
+            }
+            else if (seen.At - since > ConfigMaps.FilesAreUpdatedWithin)
+            {
+                var (name, uid) = (service.Metadata.Name!, service.Metadata.Uid!);
+                yield return new DeleteObject<V1Service>(seen.Key.Namespace, name, uid);
+            }
+        }
+    }
+}

@@ -1,0 +1,71 @@
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>The Services of <c>spec.announce</c>: one for each pod, whose address outlasts that pod.</summary>
+public static class PodServices
+{
+    /// <summary>StatefulSets give every pod this label.</summary>
+    public const string PodNameLabel = "statefulset.kubernetes.io/pod-name";
+
+    /// <summary>Since when no server announces the Service, after <c>spec.announce</c> was taken back.</summary>
+    public const string UnusedAnnotation = "slotwise.dev/unused-since";
+
+    public static string NameOf(string pod) => $"{pod}-address";
+
+    /// <summary>The pod of one of these Services, by its name; null for any other Service.</summary>
+    public static string? PodOf(string cluster, string service) =>
+        service.Split('-') is [.., var shardText, var ordinalText, _]
+        && int.TryParse(shardText, NumberStyles.None, CultureInfo.InvariantCulture, out var shard)
+        && int.TryParse(ordinalText, NumberStyles.None, CultureInfo.InvariantCulture, out var ordinal)
+        && ClusterNames.Pod(cluster, shard, ordinal) is var pod
+        && service == NameOf(pod)
+            ? pod
+            : null;
+
+    /// <summary>The cluster's Services of this kind that have an address, by pod.</summary>
+    public static SortedDictionary<string, V1Service> Find(RedisCluster cluster, IEnumerable<V1Service> services)
+    {
+        var found = from service in services
+                    where service is { Metadata.DeletionTimestamp: null, Spec.ClusterIP: not (null or "" or "None") }
+                    let pod = PodOf(cluster.Metadata.Name!, service.Metadata.Name!)
+                    where pod is not null && service.Metadata.IsControlledBy(cluster.Metadata.Uid)
+                    select KeyValuePair.Create(pod, service);
+        return new(found.ToDictionary(), StringComparer.Ordinal);
+    }
+
+    /// <summary>
+    /// The Service leads to its pod from the start to the end: a server needs gossip to become ready, and to hand over.
+    /// The port of TLS is always there, as servers switch to it without waiting for Services.
+    /// </summary>
+    public static V1Service Build(RedisCluster cluster, string pod, DateTimeOffset? unusedSince = null)
+    {
+        var bus = Services.Port("tcp-bus", ClusterPorts.Bus(NamespacedName.Of(cluster)));
+        return new V1Service
+        {
+            Metadata = ClusterMetadata.Owned(cluster, NameOf(pod)) with
+            {
+                Annotations = unusedSince is { } since
+                    ? new SortedDictionary<string, string>(StringComparer.Ordinal)
+                    {
+                        [UnusedAnnotation] = $"{since.UtcDateTime:s}Z",
+                    }
+                    : null,
+            },
+            Spec = new V1ServiceSpec
+            {
+                Type = "ClusterIP",
+                PublishNotReadyAddresses = true,
+                Selector = new SortedDictionary<string, string>(ClusterMetadata.Selector(cluster), StringComparer.Ordinal)
+                {
+                    [PodNameLabel] = pod,
+                },
+                Ports =
+                [
+                    Services.Port("redis", ClusterPorts.Data),
+                    Services.Port("redis-tls", ClusterPorts.Tls),
+                    bus,
+                    bus with { Name = "tcp-service-bus", Port = ClusterPorts.ServiceBus(bus.Port) },
+                ],
+            },
+        };
+    }
+}
