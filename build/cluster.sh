@@ -145,7 +145,11 @@ up() {
     usage
 }
 # usage: route_into VERSION CARD. The route of IPv4 also marks the number as taken, so every cluster has it.
-route_into() { add_address "$1" 254 "$2" && ip route add "$(all_addresses "$1")" via "$(host_address "$1" 1)"; }
+# Services are reached through the first host.
+route_into() {
+    add_address "$1" 254 "$2" && ip route add "$(all_addresses "$1")" via "$(host_address "$1" 1)" &&
+        ip route add "$(all_services "$1")" via "$(host_address "$1" 11)"
+}
 # Whoever starts a cluster holds a lock until it is Ready. Nobody does, and the file is still there: that one was killed.
 end_half_started() {
     [ -e "$state/starting" ] || return 0

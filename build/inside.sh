@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs a command as a client inside the Kubernetes of KUBECONFIG, like a pod in the network of the first host: it reaches pods and Services, by their names too.
-# The cluster has to be one that cluster.sh started. The machine itself reaches no Service address.
+# The cluster has to be one that cluster.sh started.
 #   inside.sh COMMAND...
 set -euo pipefail
 

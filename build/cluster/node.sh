@@ -18,10 +18,6 @@ if [ -z "${3:-}" ]; then
     ip link add "$name" type veth peer name eth0 netns "$name"
     ip link set "$name" master nodes up
     for version in $(versions); do ip route replace "$(pods_of_host "$version" "$number")" via "$(host_address "$version" $((10 + number)))"; done
-    # The machine reaches Services through the first host.
-    for version in $(versions); do
-        [ "$number" != 1 ] || ip route replace "$(all_services "$version")" via "$(host_address "$version" 11)"
-    done
     join_group "$cluster/$name"
     exec nsenter --net="/run/netns/$name" unshare --mount --uts --pid --fork --kill-child --mount-proc --propagation slave "$0" "$state" "$number" started
 fi

@@ -143,7 +143,7 @@ sealed class ClusterPods(LiveApi api, NamespacedName cluster, ForwardText text)
         }
         catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
         {
-            // FollowAsync reports the outage. Its next list has missed addresses looked up again.
+            // FollowAsync reports the outage. Unknown addresses are looked up again after its next list.
         }
     }
 

@@ -65,6 +65,7 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
             new ClusterObserver(caches, Redis, TimeProvider.System)
             {
                 WatchedSince = cluster.Metadata.CreationTimestamp ?? DateTimeOffset.UnixEpoch,
+                TriesServices = false,
                 Gateways = new GatewayObserver(caches, findOperatorImage: FindGatewayImage),
             }.ObserveAsync(cluster, cancellationToken);
 

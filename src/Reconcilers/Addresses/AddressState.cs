@@ -70,6 +70,17 @@ public sealed class AddressState
     public bool IsUsed(string address) =>
         _view.Members.Any(member => member.AnnouncedAddress == address || member.Server.Info.MasterHost == address);
 
+    /// <summary>
+    /// The operator cannot try the bus itself. A network that hides the senders of Service traffic closes it, as the
+    /// NetworkPolicy admits only the cluster's pods there.
+    /// </summary>
+    public string? FindUnansweredPing(Member member, TimeSpan within) => (
+        from witness in _view.Members
+        let line = witness.Server.Nodes.Find(member.Id)
+        where witness != member && line is { PingSentMs: > 0 }
+        where witness.Server.Info.ClockMilliseconds - line.PingSentMs > within.TotalMilliseconds
+        select $"was not reached by the gossip of {witness} at {line.Ip}:{line.BusPort}").FirstOrDefault();
+
     NewValue DescribeTrial()
     {
         var servers = _view.Members.Where(MayAnnounce).ToList();
@@ -84,18 +95,7 @@ public sealed class AddressState
 
             // Every node pings every other one within half of cluster-node-timeout.
             Watch = (RedisConfig.NodeTimeout(_view.Spec) / 2) + (2 * AnswersWithin),
-            FindHarm = FindUnansweredPing,
+            FindHarm = first => FindUnansweredPing(first, AnswersWithin),
         };
     }
-
-    /// <summary>
-    /// The operator cannot try the bus itself. A network that hides the senders of Service traffic closes it, as the
-    /// NetworkPolicy admits only the cluster's pods there.
-    /// </summary>
-    string? FindUnansweredPing(Member first) => (
-        from witness in _view.Members
-        let line = witness.Server.Nodes.Find(first.Id)
-        where witness != first && line is { PingSentMs: > 0 }
-        where witness.Server.Info.ClockMilliseconds - line.PingSentMs > AnswersWithin.TotalMilliseconds
-        select $"was not reached by the gossip of {witness} at {line.Ip}:{line.BusPort}").FirstOrDefault();
 }

@@ -11,9 +11,19 @@ public static class AllowCopies
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(
     [
         .. from member in view.Members
-           where CopyHold.IsOn(member.Server) && (member.Server.IsInSync || view.LeaderOf(member.Shard) == member)
+           where CopyHold.IsOn(member.Server) && (member.Server.IsInSync || Leads(view, member))
            let delay = ConfigState.Of(view).FormerValue(CopyHold.Delay) ?? "0"
            where delay != CopyHold.Endless
            select new Announce(member.Reference, CopyHold.Delay, delay),
     ]);
+
+    /// <summary>A predecessor without slots may have imported keys, of which its replica has the last copy.</summary>
+    static bool Leads(ClusterView view, Member member) => view.LeaderOf(member.Shard) == member
+        && (!member.Server.Slots.IsEmpty || !MayShardHoldKeys(view, member.Shard));
+
+    static bool MayShardHoldKeys(ClusterView view, int shard) =>
+        view.Unreachable.Any(pod => ClusterNames.IsPodOf(view.Observation.Key.Name, shard, pod))
+        || view.Members.Any(other => other.Shard == shard
+            && other.Server is { Myself.MasterId: { } followed } and ({ HoldsKeys: true } or { Info.IsLoading: true })
+            && view.Find(followed) is null);
 }

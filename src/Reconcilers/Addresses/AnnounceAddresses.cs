@@ -30,41 +30,51 @@ public static class AnnounceAddresses
         }
 
         // New connections would disturb the handover of a pod that ends.
-        if (service is null || !state.IsWanted || member.IsSettledAt(service) || member.Pod.IsTerminating)
+        return service is null || !state.IsWanted || member.Pod.IsTerminating ? RuleResult.Nothing
+            : member.IsSettledAt(service) ? ReportClosedBus(view, member)
+            : Settle(view, member, state.Services[member.Pod.Name]);
+    }
+
+    /// <summary>The wait keeps slots and the master's role from a server that clients may not reach.</summary>
+    static RuleResult Settle(ClusterView view, Member member, V1Service service)
+    {
+        var (state, name) = (AddressState.Of(view), service.Metadata.Name);
+        var why = view.Observation.UnreachedServices.GetValueOrDefault(member.Id);
+        var isAtPod = member.AnnouncedAddress == member.Address;
+        var age = new[] { member.Server.Info.Uptime, view.Observation.At - service.Metadata.CreationTimestamp }.Min();
+        var message = why is null
+            ? $"{member} is about to announce Service {name}"
+            : $"Service {name} does not lead to {member} yet";
+        var wait = new Wait("AwaitingService", message, view.IntervalAfter(age!.Value))
         {
-            return RuleResult.Nothing;
+            HoldsReady = true,
+            IsLocal = isAtPod,
+        };
+        if (why is not null && age > LeadsWithin)
+        {
+            var refusal = Refuse($"the operator does not reach {member} through Service {name} ({why})");
+            return new RuleResult(isAtPod ? [] : [AnnounceAddress.Of(member, service: null)], [wait], [refusal]);
         }
 
         var isDue = state.File.AreAnnounced && state.MayAnnounce(member) && IsNoted(view, member);
-        return Await(view, member, state.Services[member.Pod.Name].Metadata) with
-        {
-            Steps = isDue ? [AnnounceAddress.Of(member, service)] : [],
-        };
+        return new RuleResult(isDue ? [AnnounceAddress.Of(member, service.Spec!.ClusterIP)] : [], [wait], []);
     }
 
-    /// <summary>Until a node's new pod is noted, only its first bus port tells that it has restarted.</summary>
+    /// <summary>NodeTrace detects a restart by the first bus port, so that stays until the new pod is noted.</summary>
     static bool IsNoted(ClusterView view, Member member) =>
         view.Notes.All(note => note.Id != member.Id || note.PodUid == member.Pod.Uid);
 
-    /// <summary>No slot and no master's role goes to a server that clients may not reach.</summary>
-    static RuleResult Await(ClusterView view, Member member, V1ObjectMeta service)
-    {
-        var why = view.Observation.UnreachedServices.GetValueOrDefault(member.Id);
-        var age = new[] { member.Server.Info.Uptime, view.Observation.At - service.CreationTimestamp }.Min()!.Value;
-        var message = why is null
-            ? $"{member} is about to announce Service {service.Name}"
-            : $"Service {service.Name} does not lead to {member} yet";
-        var wait = new Wait("AwaitingService", message, view.IntervalAfter(age))
-        {
-            HoldsReady = true,
-            IsLocal = member.AnnouncedAddress == member.Address,
-        };
-        var refusal = new Refusal(
-            "ServiceUnreachable",
-            $"spec.announce: the operator does not reach {member} through Service {service.Name} ({why}): "
-            + "check kube-proxy and the network policies, or set spec.announce to PodAddresses");
-        return new RuleResult([], [wait], why is not null && age > LeadsWithin ? [refusal] : []);
-    }
+    /// <summary>A new cluster has no trial, and a network may change later.</summary>
+    static RuleResult ReportClosedBus(ClusterView view, Member member) =>
+        AddressState.Of(view) is { Trial: null } state
+        && member.Server.Info.Uptime > LeadsWithin
+        && state.FindUnansweredPing(member, LeadsWithin) is { } harm
+            ? RuleResult.Of([Refuse($"{member} {harm}")])
+            : RuleResult.Nothing;
+
+    static Refusal Refuse(string fault) => new(
+        "ServiceUnreachable",
+        $"spec.announce: {fault}: check kube-proxy and the network policies, or set spec.announce to PodAddresses");
 }
 
 /// <summary>Sets the address of a running server. Other nodes and its replicas connect there anew.</summary>
@@ -82,7 +92,7 @@ public sealed record AnnounceAddress(ServerReference Server, string? Service, in
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        // A master lists a replica by the sender of its connection, which a Service may hide.
+        // A master lists a replica by its source address, which a Service may hide.
         var command = new RedisCommand(
             "CONFIG", "SET",
             "cluster-announce-ip", Service ?? Server.Endpoint.Host,

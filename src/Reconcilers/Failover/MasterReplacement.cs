@@ -197,6 +197,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             Trace = lost.Trace,
             EndsBefore = NodeFate.EndsBefore(view),
             Addresses = lost.Returned is null ? lost.Addresses(view) : [],
+            BusPort = replica.Server.Nodes.Find(lost.Id)?.BusPort,
             VoteRequests = mode == FailoverMode.Force ? replica.Server.Cluster.VoteRequestsSent : null,
             ReplicationId = replica.Server.Info.ReplicationId,
             Fate = lost.Fate.Description,

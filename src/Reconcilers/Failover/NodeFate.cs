@@ -43,7 +43,7 @@ public sealed record NodeFate(ProcessEnd End, string Description)
             return JudgePresent(trace, pod, find(pod.Host));
         }
 
-        // Of two pods in which the node may run, the one counts of which less is known.
+        // The node may run in either pod, so the less certain result counts.
         var gone = JudgeGone(trace, pod, find, endsBefore);
         var present = pod?.Uid == trace.PossiblePodUid && pod is not null
             ? JudgePresent(trace, pod, find(pod.Host))

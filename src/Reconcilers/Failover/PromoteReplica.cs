@@ -37,6 +37,9 @@ public sealed record PromoteReplica(
     /// <summary>Where the master would answer if it were back.</summary>
     public IReadOnlyList<RedisEndpoint> Addresses { get; init; } = [];
 
+    /// <summary>The master's bus port when this was decided. Behind a Service, a restart changes only that.</summary>
+    public int? BusPort { get; init; }
+
     /// <summary>
     /// How many votes the candidate had asked for when this was decided; null where that does not matter.
     /// </summary>
@@ -133,11 +136,12 @@ public sealed record PromoteReplica(
             var pod = await LiveObjects.FindAsync<V1Pod>(kubernetes, metadata, cancellationToken) is { } live
                 ? new PodObservation(live, Shard: 0, Ordinal: 0, Server: null, WhyNoAnswer: null)
                 : null;
-            var name = pod is not null && trace.IsIn(pod) ? pod.Host : trace.Host;
-            var host = string.IsNullOrEmpty(name)
-                ? null
-                : await LiveObjects.FindAsync<V1Node>(kubernetes, new V1ObjectMeta { Name = name }, cancellationToken);
-            var fate = NodeFate.Judge(trace, pod, _ => host is null ? null : HostObservation.Of(host), EndsBefore);
+            string?[] names = pod is not null && trace.IsIn(pod) ? [pod.Host]
+                : [trace.Host, pod?.Uid == trace.PossiblePodUid ? pod?.Host : null];
+            var nodes = await Task.WhenAll(names.Where(name => !string.IsNullOrEmpty(name)).Select(name =>
+                LiveObjects.FindAsync<V1Node>(kubernetes, new V1ObjectMeta { Name = name }, cancellationToken)));
+            var hosts = nodes.OfType<V1Node>().Select(HostObservation.Of).ToList();
+            var fate = NodeFate.Judge(trace, pod, name => hosts.Find(host => host.Name == name), EndsBefore);
             return fate.End == ProcessEnd.Proven
                 ? null
                 : $"it is not proven any more that {MasterName} ended: {fate.Description}";
@@ -211,7 +215,8 @@ public sealed record PromoteReplica(
             return $"{Candidate} has restarted, or follows {MasterName} again";
         }
 
-        return nodes.Find(MasterId) is { Ip.Length: > 0 } master && !Addresses.Any(address => address.Host == master.Ip)
+        return nodes.Find(MasterId) is { Ip.Length: > 0 } master
+            && (!Addresses.Any(address => address.Host == master.Ip) || master.BusPort != (BusPort ?? master.BusPort))
             ? $"{MasterName} is back at {master.Ip}"
             : null;
     }

@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Scaling;
 public static class ScalingGates
 {
     static readonly Func<ClusterView, string?>[] Gates =
-        [FindMissingPod, FindUnavailableMaster, FindLaggingReplica, FindUnmarkedShard];
+        [FindMissingPod, FindUnavailableMaster, FindLaggingReplica, FindUnmarkedShard, FindStrayKeys];
 
     /// <summary>The first gate that is closed; null when slots may move.</summary>
     public static Wait? FirstClosed(ClusterView view, SlotPlan plan) =>
@@ -54,6 +54,10 @@ public static class ScalingGates
             && view.LeaderOf(member.Shard)?.Id != member.Id
             && !NodeHealth.IsInSyncWithItsShard(view, member)
         select $"{member} is not a replica in sync").FirstOrDefault();
+
+    /// <summary>A slot that moved to their master would bring stale keys back.</summary>
+    static string? FindStrayKeys(ClusterView view) =>
+        view.Observation.StrayKeys.Keys.Select(id => $"{view.Find(id)} holds keys of others' slots").FirstOrDefault();
 
     /// <summary>After a crash the next operator must know that the shard was being emptied.</summary>
     static string? FindUnmarkedShard(ClusterView view) => (

@@ -9,7 +9,7 @@ namespace Slotwise.Reconcilers.Slots;
 /// </summary>
 public static class ReportStrayKeys
 {
-    public const string Reason = "StrayKeys";
+    const string Reason = "StrayKeys";
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(
     [
@@ -22,9 +22,12 @@ public static class ReportStrayKeys
 
     static Refusal Refuse(Member holder, SlotSet slots, Member owner) => new(
         Reason,
-        $"{holder} holds keys of slots {slots}, which other masters own, so clients do not see these keys. On "
-        + $"{holder}, CLUSTER GETKEYSINSLOT {slots.First()} 100 lists them, and CLUSTER SETSLOT {slots.First()} "
-        + $"IMPORTING {owner.Id} brings them back. For stale copies, see {Reason} in docs/conditions.md")
+        holder.Server.HidesForeignKeys
+            ? $"{holder} holds keys of slots that other masters own, so clients do not see these keys. Its version "
+                + $"does not tell in which slots: {Reason} in docs/conditions.md says how to bring them back"
+            : $"{holder} holds keys of slots {slots}, which other masters own, so clients do not see these keys. On "
+                + $"{holder}, CLUSTER GETKEYSINSLOT {slots.First()} 100 lists them. CLUSTER SETSLOT {slots.First()} "
+                + $"IMPORTING {owner.Id} brings them back. For stale copies, see {Reason} in docs/conditions.md")
     {
         HidesKeys = true,
     };

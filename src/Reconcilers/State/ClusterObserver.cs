@@ -29,6 +29,9 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
     /// <summary>Null for a command, which does not know where the operator runs.</summary>
     public OperatorPlace? Place { get; init; }
 
+    /// <summary>False for a command: on its network, the address of a Service may be a stranger's.</summary>
+    public bool TriesServices { get; init; } = true;
+
     public async Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         var watchedSince = WatchedSince;
@@ -93,7 +96,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var keys = details.CountKeysAsync(isComplete);
         var unknownNodes = details.AskUnknownNodesAsync(key, doors);
         var missingBytes = details.MeasureMissingBytesAsync();
-        var unreachedServices = details.TryServicesAsync(cluster, objects.Services);
+        var unreachedServices = details.TryServicesAsync(cluster, TriesServices ? objects.Services : []);
         return observation with
         {
             Keys = await keys,

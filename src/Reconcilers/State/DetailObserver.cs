@@ -13,6 +13,8 @@ sealed class DetailObserver(
     RedisCredentials? credentials,
     CancellationToken cancellationToken)
 {
+    const string RunningTrims = "cluster_slot_migration_active_trim_running";
+
     /// <summary>For up to 16384 counts in one batch.</summary>
     static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(1);
 
@@ -62,7 +64,7 @@ sealed class DetailObserver(
     /// <summary>The slots of which a master holds keys; null if it does not answer.</summary>
     public async Task<(NodeId Master, SlotSet Held)?> FindHeldSlotsAsync(Member master, SlotSet slots)
     {
-        if (!master.Server.HoldsKeys || slots.IsEmpty)
+        if (!master.Server.HoldsKeys)
         {
             return (master.Id, SlotSet.Empty);
         }
@@ -73,6 +75,29 @@ sealed class DetailObserver(
             var replies = await Ask(master).ExecuteAsync(counts, CountTimeout, cancellationToken);
             var held = slots.Zip(counts, replies).Where(answer => answer.Second.Read(answer.Third) > 0);
             return (master.Id, SlotSet.Of([.. held.Select(answer => answer.First)]));
+        }
+        catch (RedisException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Whether a master holds more keys than its own slots do. Null if it does not answer, or is still deleting the
+    /// keys of slots that have moved away.
+    /// </summary>
+    public async Task<bool?> HoldsForeignKeysAsync(Member master)
+    {
+        try
+        {
+            var keyspace = ServerCommands.Info("keyspace");
+            var counts = master.Server.Slots.Select(ClusterCommands.CountKeysInSlot).ToList();
+            RedisCommand[] commands = [new("MULTI"), keyspace, ClusterCommands.Info, .. counts, new("EXEC")];
+            var all = (await Ask(master).ExecuteAsync(commands, CountTimeout, cancellationToken))[^1];
+            return all.IsError || ClusterCommands.Info.Read(all.Items[1])[RunningTrims] is not (null or "0")
+                ? null
+                : keyspace.Read(all.Items[0]).KeyCount
+                    > counts.Select((count, at) => count.Read(all.Items[at + 2])).Sum();
         }
         catch (RedisException)
         {
@@ -151,7 +176,7 @@ sealed class DetailObserver(
         }
     }
 
-    /// <summary>Tries the Services at which members are not settled yet, and tells why those failed that did.</summary>
+    /// <summary>Tries the Services of members that are not settled, and returns the reason for each failure.</summary>
     public async Task<IReadOnlyDictionary<NodeId, string>> TryServicesAsync(
         RedisCluster cluster, IReadOnlyList<V1Service> services)
     {

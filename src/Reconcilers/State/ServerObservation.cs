@@ -58,6 +58,9 @@ public sealed record ServerObservation(
 
     public bool HoldsKeys => Info.KeysByDatabase.Values.Any(keys => keys > 0);
 
+    /// <summary>Redis 8.4 and later count no keys in a slot that they neither own nor import.</summary>
+    public bool HidesForeignKeys => MoveMethod == SlotMoveMethod.RedisTask;
+
     /// <summary>Whether its table has no other node, not even one in handshake.</summary>
     public bool KnowsNoOtherNode => Nodes.Nodes.Count == 1;
 

@@ -26,20 +26,17 @@ sealed class StrayKeySearch
         var (before, found) = (Recall(seen.Key), new SortedDictionary<string, SlotSet>(StringComparer.Ordinal));
         var promoted = masters.FindAll(master => master.Server.Info["master_replid2"]?.Trim('0').Length > 0);
         var answers = await Task.WhenAll(promoted.Select(master =>
+            SearchAsync(master, before?.GetValueOrDefault(PromotionOf(master)), details)));
+        foreach (var (master, held) in promoted.Zip(answers))
         {
-            var foreign = master.Server.Slots.Complement();
-            return details.FindHeldSlotsAsync(
-                master, before?.GetValueOrDefault(PromotionOf(master))?.Intersect(foreign) ?? foreign);
-        }));
-        foreach (var (master, answer) in promoted.Zip(answers))
-        {
-            if (answer is { Held: var held })
+            if (held is not null)
             {
                 found[PromotionOf(master)] = held;
-                if (!held.IsEmpty)
-                {
-                    strays[master.Id] = held;
-                }
+            }
+
+            if (held is { IsEmpty: false })
+            {
+                strays[master.Id] = held;
             }
         }
 
@@ -58,6 +55,23 @@ sealed class StrayKeySearch
         {
             _found.Remove(cluster);
         }
+    }
+
+    /// <param name="master">The master.</param>
+    /// <param name="known">What its last search found; null if it has not answered one.</param>
+    /// <param name="details">Asks it.</param>
+    static async Task<SlotSet?> SearchAsync(Member master, SlotSet? known, DetailObserver details)
+    {
+        var foreign = master.Server.Slots.Complement();
+        var suspects = known?.Intersect(foreign) ?? foreign;
+        if (suspects.IsEmpty || !master.Server.HoldsKeys)
+        {
+            return SlotSet.Empty;
+        }
+
+        return master.Server.HidesForeignKeys
+            ? await details.HoldsForeignKeysAsync(master) switch { true => foreign, false => SlotSet.Empty, _ => known }
+            : (await details.FindHeldSlotsAsync(master, suspects))?.Held ?? known;
     }
 
     static string PromotionOf(Member master) => $"{master.Server.Info.ReplicationId}";

@@ -13,6 +13,7 @@ public sealed class RollbackTests
         await using var cluster = await ScriptedCluster.FormAsync(shell, product, version, shards: 1, replicas: 1);
         var (master, replica) = (cluster[0, 0], cluster[0, 1]);
         await cluster.WriteAsync(master, 10);
+        await cluster.GiveServiceAsync(master);
         Assert.Equal("", (await replica.MyselfAsync()).Hostname);
 
         cluster.RollBack(master);
@@ -22,11 +23,12 @@ public sealed class RollbackTests
                 (await pod.MyselfAsync()).Hostname == cluster.HostOf(pod.Name) ? null : "it has none");
         }
 
+        Assert.Equal(master.Address, (await master.MyselfAsync()).Ip);
         await master.KillAsync();
         await master.StartAsync();
 
         await Eventually.HoldsAsync("the gate waits for the replica", async () =>
-            (await master.AskGateAsync())?.Contains($"{replica.Name} still has them") == true ? null : master.ReadLog());
+            (await master.AskGateAsync())?.Contains("still has them") == true ? null : master.ReadLog());
         Assert.Equal(10, await replica.KeysAsync());
     }
 }

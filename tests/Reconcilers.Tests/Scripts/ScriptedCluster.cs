@@ -116,6 +116,7 @@ sealed class ScriptedCluster : IAsyncDisposable
         File.AppendAllText(Path.Combine(_directory.FullName, pod.Name, "config", ConfigMaps.ShardScript), file.Script);
         Configure(pod, "bind", $"{pod.Address} {address}");
         await pod.AskAsync("CONFIG", "SET", "bind", $"{pod.Address} {address}", "cluster-announce-ip", address);
+        await pod.AskAsync("CONFIG", "SET", "replica-announce-ip", pod.Address);
         await Eventually.HoldsAsync("the replica follows the Service", async () =>
             await this[0, 1].AskAsync(ServerCommands.Info("replication")) is { IsMasterLinkUp: true } info
             && info.MasterHost == address ? null : "it does not");

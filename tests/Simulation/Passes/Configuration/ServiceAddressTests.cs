@@ -88,6 +88,61 @@ public sealed class ServiceAddressTests
     }
 
     [Fact]
+    public void A_silent_replica_keeps_the_keys_that_its_master_imported_before_it_owned_a_slot()
+    {
+        var world = ClusterCase.Formed(1, 1, WithServices);
+        world.Change(spec => spec with { Shards = 2 });
+        world.RunUntil(() => world.Servers.Count(server => !server.View.IsMaster) == 2);
+        world.Change(spec => spec with { Paused = true });
+        var replica = world.Replica(1);
+        world.WaitUntil(() => replica.View.IsInSync);
+        var importer = replica.View.Master!;
+        world.WaitUntil(() => importer.View.IsServing);
+        world.Tell(importer, "CLUSTER", "SETSLOT", 5, "IMPORTING", world.Master(0).View.Id);
+        world.Tell(world.Master(0), "CLUSTER", "SETSLOT", 5, "MIGRATING", importer.View.Id);
+        world.Write(importer, world.NewKey(5));
+        world.Wait(1);
+
+        world.Hang(replica);
+        importer.Kill();
+        world.Delete<V1Pod>(importer.Name, grace: 0);
+        world.Change(spec => spec with { Paused = false });
+        world.Run(15);
+        world.Hang(replica, isHanging: false);
+        world.Run(20);
+
+        Assert.Equal(1, replica.View.Keys.Count);
+    }
+
+    [Fact]
+    public void A_server_whose_Service_stops_working_announces_its_pod_after_its_restart()
+    {
+        var world = ClusterCase.Formed(2, 0, spec => WithServices(ClusterCase.WithVolumes(spec)));
+        world.Kubernetes.Proxy.IsClosed = _ => true;
+
+        world.Delete<V1Pod>(world.Master(0).Name);
+        world.Run(90);
+
+        Assert.Equal("ServiceUnreachable", world.Condition("Stalled").Reason);
+        Assert.False(AnnouncesService(world.Master(0)));
+        world.AssertServed();
+    }
+
+    [Fact]
+    public void A_new_cluster_names_the_field_where_gossip_does_not_pass_Services()
+    {
+        var world = new ClusterCase();
+        world.Kubernetes.Proxy.IsClosed = port => port != ClusterPorts.Data;
+
+        world.Create(ClusterCase.NewCluster(2, 1, WithServices));
+        world.RunUntil(() => world.Condition("Stalled").Reason == "ServiceUnreachable", within: 200);
+        world.Change(spec => spec with { Announce = null });
+        world.Settle();
+
+        world.AssertShape(2, 1);
+    }
+
+    [Fact]
     public void Deleted_Services_get_their_addresses_back()
     {
         var world = ClusterCase.Formed(3, 1, WithServices);
