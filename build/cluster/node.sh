@@ -32,6 +32,15 @@ for version in $(versions); do
     for ((i = 1; i <= 15; i++)); do [ "$i" = "$number" ] || ip route add "$(pods_of_host "$version" "$i")" via "$(host_address "$version" $((10 + i)))"; done
 done
 
+# The machine's address lies in the range of the pods, so kube-proxy does not hide it. Answers from a Service have to
+# come back through this host all the same.
+nft add table inet machine
+nft add chain inet machine services '{ type nat hook postrouting priority srcnat; }'
+for version in $(versions); do
+    nft add rule inet machine services "ip${version#4}" saddr "$(host_address "$version" 254)" \
+        ct original "ip${version#4}" daddr "$(all_services "$version")" masquerade
+done
+
 # What the daemons write goes to directories of this host, at the paths that they use everywhere.
 mkdir -p "$directory"/{lib,log} "$directory/run" /var/log
 [ -e "$directory/lib/containerd" ] || { . "$here/programs.sh" && . "$here/images.sh" && give_images "$directory/lib/containerd"; }

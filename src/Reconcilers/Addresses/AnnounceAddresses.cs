@@ -31,7 +31,7 @@ public static class AnnounceAddresses
 
         // New connections would disturb the handover of a pod that ends.
         return service is null || !state.IsWanted || member.Pod.IsTerminating ? RuleResult.Nothing
-            : member.IsSettledAt(service) ? ReportClosedBus(view, member)
+            : member.IsSettledAt(service) ? ReportClosedBus(view, member) with { Waits = AwaitNews(view, member) }
             : Settle(view, member, state.Services[member.Pod.Name]);
     }
 
@@ -63,6 +63,12 @@ public static class AnnounceAddresses
     /// <summary>NodeTrace detects a restart by the first bus port, so that stays until the new pod is noted.</summary>
     static bool IsNoted(ClusterView view, Member member) =>
         view.Notes.All(note => note.Id != member.Id || note.PodUid == member.Pod.Uid);
+
+    /// <summary>Replicas connect anew when they hear of the address, so the cluster is not Ready before.</summary>
+    static Wait[] AwaitNews(ClusterView view, Member member) =>
+        view.Members.Any(other => other.Server.Nodes.Find(member.Id) is { } line && !member.IsAt(line))
+            ? [new("AwaitingService", $"{member} is announcing its Service", view.GossipInterval) { HoldsReady = true }]
+            : [];
 
     /// <summary>A new cluster has no trial, and a network may change later.</summary>
     static RuleResult ReportClosedBus(ClusterView view, Member member) =>

@@ -11,8 +11,12 @@ namespace Slotwise.Reconcilers.Addresses;
 /// </summary>
 public static class ProvideServices
 {
-    public static RuleResult Plan(ClusterView view) =>
-        RuleResult.Of([.. view.Spec.AnnouncesServices ? Apply(view) : Remove(view)]);
+    static readonly Wait NoService =
+        new("AwaitingService", "no pod has a Service yet", TimeSpan.FromSeconds(10)) { HoldsReady = true };
+
+    public static RuleResult Plan(ClusterView view) => view.Spec.AnnouncesServices
+        ? new RuleResult([.. Apply(view)], AddressState.Of(view).Services.Count == 0 ? [NoService] : [], [])
+        : RuleResult.Of([.. Remove(view)]);
 
     static IEnumerable<IStep> Apply(ClusterView view)
     {

@@ -45,7 +45,7 @@ public static class ReplaceCorrectedPods
         pod is { IsRunning: true, IsLoading: false, IsAtGate: false }
         && view.Observation.At - pod.StartedAt > Start
         && !view.Observation.HadAllSlotsAssigned
-        && MemberNote.ReadAll(shard.Set).Count == 0;
+        && (MemberNote.ReadAll(shard.Set).Count == 0 || view.MasterOf(pod.Shard) is not null);
 
     static IEnumerable<IStep> PlanPod(ClusterView view, ShardRoll shard, PodObservation pod)
     {

@@ -17,8 +17,9 @@ public static class RemoveShards
     /// <summary>
     /// How long an emptied shard keeps answering MOVED. A command that arrives while the process ends gets no answer,
     /// and its client cannot know that it was not executed. After this time clients have learnt where the slots went.
+    /// Lettuce asks for that at most every 5 s.
     /// </summary>
-    static readonly TimeSpan RedirectTime = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan RedirectTime = TimeSpan.FromSeconds(7);
 
     public static RuleResult Plan(ClusterView view)
     {

@@ -125,6 +125,8 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
     {
         var addresses = await AddressesAsync();
         Assert.Equal(shards * (1 + replicas), addresses.Count);
+        var hasServices = (string?)(await GetAsync())["spec"]!["announce"] == "ServiceAddresses";
+        var announced = hasServices ? await ServiceAddressesAsync() : addresses;
         foreach (var address in addresses)
         {
             // A server that was told to meet a pod which went right then gives that up after cluster-node-timeout.
@@ -132,7 +134,7 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
             await Eventually.SeenAsync($"{address} has ended its handshakes", TimeSpan.FromSeconds(30), async () =>
                 (nodes = await NodesAsync(address)).Find(node => node[2] == "handshake")?[1]);
             var known = nodes.Select(node => node[1][..node[1].LastIndexOf(':')]).Order(StringComparer.Ordinal);
-            Assert.True(known.SequenceEqual(addresses.Order(StringComparer.Ordinal)), $"the pods have {string.Join(", ", addresses)}, and {address} knows\n{string.Join('\n', nodes.Select(node => string.Join(' ', node)))}");
+            Assert.True(known.SequenceEqual(announced.Order(StringComparer.Ordinal)), $"the pods have {string.Join(", ", announced)}, and {address} knows\n{string.Join('\n', nodes.Select(node => string.Join(' ', node)))}");
             Assert.Equal(shards, nodes.Count(node => node[2].Split(',').Contains("master")));
             Assert.Contains("cluster_state:ok", await AskAsync(address, "CLUSTER", "INFO"), StringComparison.Ordinal);
             var refused = IsSecured ? await AskAsync(address, "ACL", "LOG", "128") : "";
@@ -147,6 +149,14 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
         Assert.DoesNotContain("[ERR]", check.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("[WARNING]", check.Output, StringComparison.Ordinal);
     }
+
+    /// <summary>The addresses of its pods' Services.</summary>
+    public async Task<IReadOnlyList<string>> ServiceAddressesAsync() =>
+    [
+        .. from service in await ReadAsync("/api/v1", "services")
+           join pod in await ReadAsync("/api/v1", "pods") on NameOf(service) equals $"{NameOf(pod)}-address"
+           select (string)service["spec"]!["clusterIP"]!,
+    ];
 
     async Task<List<string[]>> NodesAsync(string address) =>
         [.. (await AskAsync(address, "CLUSTER", "NODES")).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' '))];

@@ -20,7 +20,7 @@ public sealed class ServiceAddressTests(KubernetesFixture kubernetes) : EndToEnd
 
         await cluster.ChangeAsync($"\"announce\": \"{Services}\"");
         await cluster.WaitUntilShapedAsync(2, 1, Patience);
-        await WaitUntilAnnouncedAsync(cluster, () => AddressesOfServicesAsync(ns, cluster));
+        await WaitUntilAnnouncedAsync(cluster, cluster.ServiceAddressesAsync);
         await cluster.ChangeAsync("\"announce\": null");
         await WaitUntilAnnouncedAsync(cluster, cluster.AddressesAsync);
 
@@ -43,7 +43,7 @@ public sealed class ServiceAddressTests(KubernetesFixture kubernetes) : EndToEnd
         await cluster.WriteKeysAsync(100);
         await ns.KubectlAsync("delete", "quota", "few");
 
-        await WaitUntilAnnouncedAsync(cluster, () => AddressesOfServicesAsync(ns, cluster));
+        await WaitUntilAnnouncedAsync(cluster, cluster.ServiceAddressesAsync);
         Assert.Equal(100, await cluster.CountKeysAsync());
     }
 
@@ -80,18 +80,11 @@ public sealed class ServiceAddressTests(KubernetesFixture kubernetes) : EndToEnd
             (await theirs.AskAllAsync("ACL", "LOG"))[0].Contains("replication") ? null : "not yet");
         await ours.ChangeAsync("\"paused\": false");
 
-        await WaitUntilAnnouncedAsync(ours, () => AddressesOfServicesAsync(ns, ours));
+        await WaitUntilAnnouncedAsync(ours, ours.ServiceAddressesAsync);
         await ours.WaitUntilShapedAsync(2, 1, Patience);
         await theirs.AssertWholeAsync(1, 0);
         Assert.Equal((100, 7), (await ours.CountKeysAsync(), await theirs.CountKeysAsync()));
     }
-
-    static async Task<IReadOnlyList<string>> AddressesOfServicesAsync(TestNamespace ns, TestCluster cluster) =>
-    [
-        .. from line in (await ns.KubectlAsync("get", "services", "-l", cluster.Selector)).Split('\n')
-           where line.Contains("-address ")
-           select line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[2],
-    ];
 
     static Task WaitUntilAnnouncedAsync(TestCluster cluster, Func<Task<IReadOnlyList<string>>> readAsync) =>
         Eventually.SeenAsync("every server knows all nodes at these addresses", Patience, async () =>

@@ -268,10 +268,8 @@ data:
         prepare_dataset
         [ -s "$data/nodes.conf" ] || write_first_table
         ! may_be_renamed || rename_node
-        if ! needs_hostname; then
-            # The lock on the volume has to end with the server.
-            (exec 9<&- > /dev/null 2>&1 && guard_rollback) &
-        fi
+        # Without descriptor 9, so that the guard does not hold the volume's lock.
+        (exec 9<&- > /dev/null 2>&1 && guard_rollback) &
     }
 
     # --- which pod a node runs in ---
@@ -295,38 +293,6 @@ data:
     needs_hostname() {
         . "$config/shard.sh"
         [ "$hostnames" = yes ] || ! has_telling_id
-    }
-
-    # Runs beside a server without a hostname. An operator of an earlier release writes its own scripts into the pods. Its
-    # gate knows servers only by their hostnames, and would start an emptied master beside a replica that has the keys.
-    # So the first pod that gets these scripts gives every server its hostname.
-    guard_rollback() {
-        set +e
-        while [ -n "$node_mark" ]; do
-            sleep 5
-            kill -0 $$ || return 0
-            node_mark=
-            . "$config/shard.sh"
-        done
-        node_mark=${id_end%????}
-        while kill -0 $$; do
-            read_tls
-            echo 'CLUSTER NODES' | query "$POD_IP" "$data_port" | with_names \
-                | sed -n 's/^\([0-9a-f]*\) \([^ @]*\):[0-9]*@[0-9]*,\([^ ,]\{1,\}\).*/\1 \2 \3/p' > "$run/names"
-            if give_hostname "$POD_IP" "$STABLE_HOST"; then
-                while read -r id address name; do
-                    [ "$(echo 'CLUSTER MYID' | query "$address" "$data_port")" != "$id" ] \
-                        || give_hostname "$address" "$name"
-                done < "$run/names"
-                return 0
-            fi
-            sleep 5
-        done
-    }
-
-    # usage: give_hostname ADDRESS NAME
-    give_hostname() {
-        [ "$(echo "CONFIG SET cluster-announce-hostname $2" | query "$1" "$data_port")" = OK ]
     }
 
     # Copies a table of nodes, and gives each node without a hostname the name that its id tells.
@@ -381,6 +347,40 @@ data:
         # A replica that did not answer may follow the Service. It gets no copy until the operator allows it (CopyHold.cs).
         [ -z "$service_ip" ] || [ "$my_role" != new ] \
             || printf 'repl-diskless-sync%s\n' ' yes' '-max-replicas 0' '-delay 2147483647'
+    }
+
+    # --- a rollback of the operator ---
+
+    # Runs beside the server. An operator of an earlier release writes its own scripts into the pods. Its gate knows servers
+    # only by hostnames and pod addresses, and would start an emptied master beside a replica that has the keys. So the
+    # first pod that gets these scripts has every server announce both.
+    guard_rollback() {
+        set +e
+        while [ -n "$node_mark" ]; do
+            sleep 5
+            kill -0 $$ || return 0
+            node_mark=
+            . "$config/shard.sh"
+        done
+        node_mark=${id_end%????}
+        read_tls
+        until announce_as_released "$POD_IP" "$STABLE_HOST"; do
+            sleep 5
+            kill -0 $$ || return 0
+        done
+        echo 'CLUSTER NODES' | query "$POD_IP" "$data_port" | with_names \
+            | sed -n 's/^\([0-9a-f]*\) \([^ @]*\):[0-9]*@[0-9]*,\([^ ,]\{1,\}\).*/\1 \2 \3/p' > "$run/names"
+        while read -r id address name; do
+            [ "$(echo 'CLUSTER MYID' | query "$address" "$data_port")" != "$id" ] || announce_as_released "$address" "$name"
+        done < "$run/names"
+    }
+
+    # A server that announces a Service has the address of its pod in replica-announce-ip.
+    # usage: announce_as_released ADDRESS HOSTNAME
+    announce_as_released() {
+        its_pod=$(echo 'CONFIG GET replica-announce-ip' | query "$1" "$data_port" | grep '^[0-9a-f.:]*$')
+        [ "$(echo "CONFIG SET cluster-announce-hostname $2 cluster-announce-bus-port 0" \
+            "${its_pod:+cluster-announce-ip $its_pod}" | query "$1" "$data_port")" = OK ]
     }
 
     # --- what nodes.conf says of this node ---

@@ -45,11 +45,11 @@ public sealed class RemoveShardsTests
         },
 
         // Its pods end
-        { "it was emptied a moment ago", Recorded(secondsAgo: 1), "waits: ScalingIn" },
-        { "it was emptied two seconds ago", Recorded(secondsAgo: 2), EndsPods },
+        { "it was emptied a moment ago", Recorded(secondsAgo: 6), "waits: ScalingIn" },
+        { "it was emptied seven seconds ago", Recorded(secondsAgo: 7), EndsPods },
         {
             "it was emptied two seconds ago, and holds keys by now",
-            Recorded(secondsAgo: 2).Server("orders-2-0", HoldsKey),
+            Recorded(secondsAgo: 7).Server("orders-2-0", HoldsKey),
             "refuses: UnexpectedKeys"
         },
 
@@ -95,7 +95,7 @@ public sealed class RemoveShardsTests
     [Fact]
     public void Records_the_nodes_of_the_pods_that_it_ends()
     {
-        var step = Assert.IsType<RetirePods>(Assert.Single(RemoveShards.Plan(Recorded(secondsAgo: 2).Build()).Steps));
+        var step = Assert.IsType<RetirePods>(Assert.Single(RemoveShards.Plan(Recorded(secondsAgo: 7).Build()).Steps));
 
         Assert.Equal(Shard2, step.Change.Notes[ClusterMetadata.RetiredNodesAnnotation]);
         Assert.Equal((0, true), (step.Change.Replicas, step.MustBeEmpty));

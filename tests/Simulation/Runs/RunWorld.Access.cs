@@ -37,6 +37,12 @@ public sealed partial class RunWorld
             return null;
         }
 
+        // New rules wait for a replica to try them, and a refused change may keep the only one from starting.
+        if (Outcome.IsRefused && spec.ReplicasPerShard > 0 && Servers.All(server => server.View.IsMaster))
+        {
+            return null;
+        }
+
         List<(string Name, string? Password, string Rules)> wanted = [(AclUser.Default, auth.Enabled ? PasswordOf(auth) : "", AclUser.AllRules)];
         wanted.AddRange(spec.Users.Select(user => (user.Name, PasswordIn(AccessWalk.Secret), user.Rules)));
         var wrong = from server in Servers

@@ -52,6 +52,7 @@ public sealed partial class RunWorld
         ?? AllServers.GroupBy(ClusterOf).Where(IsToStartAnew).Select(cluster => $"{cluster.First().Name} may get slots when it is sure that nobody has their keys").FirstOrDefault()
         ?? AllServers.Except(Servers).Where(server => !server.View.IsServing).Select(server => $"{server.Name} does not serve").FirstOrDefault()
         ?? Servers.Where(server => !server.IsPaused).Select(FindUnrest).FirstOrDefault(unrest => unrest is not null)
+        ?? Servers.Where(FatalValues.HangsForGood).Select(server => $"{server.Name} still hangs").FirstOrDefault()
         ?? FindWrongUser()
         ?? FindWrongTls()
         ?? FindWrongAddress()

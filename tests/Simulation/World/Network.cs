@@ -79,8 +79,8 @@ public sealed class Network(Simulator simulator)
     /// <summary>How long the next packet takes.</summary>
     public TimeSpan NextDelay() => TimeSpan.FromTicks(1 + (long)(_random.NextDouble() * MaxDelay.Ticks));
 
-    /// <summary>Whether the next packet is lost.</summary>
-    public bool LosesNext() => Loss > 0 && _random.NextDouble() < Loss;
+    /// <summary>Whether the next packet is lost. A pod's packets to itself never are.</summary>
+    public bool LosesNext(string from, string to) => Loss > 0 && _random.NextDouble() < Loss && from != to;
 }
 
 /// <summary>What kube-proxy knows of a Service.</summary>

@@ -163,7 +163,7 @@ public sealed class RedisWorld(Simulator simulator, Network network)
 
     void Dial(string from, string to, int port, TimeSpan retry, Func<bool> isWanted, Action<ServerProcess?> done)
     {
-        if (!network.Reaches(from, to) || !network.Reaches(to, from) || network.LosesNext())
+        if (!network.Reaches(from, to) || !network.Reaches(to, from) || network.LosesNext(from, to))
         {
             simulator.After(retry, () =>
             {

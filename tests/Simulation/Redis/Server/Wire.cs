@@ -40,7 +40,7 @@ sealed class Wire(Simulator simulator, Network network, string from, string to)
     /// <summary>Nothing more can be sent; what was sent still arrives.</summary>
     public void Close() => _isClosed = true;
 
-    bool Passes() => network.Reaches(from, to) && !network.LosesNext();
+    bool Passes() => network.Reaches(from, to) && !network.LosesNext(from, to);
 
     void Deliver(Action arrive)
     {
