@@ -38,7 +38,7 @@ public sealed class AddressState
     /// <summary>Null unless a cluster that serves is switching to Service addresses.</summary>
     public NewValue? Trial { get; }
 
-    /// <summary>The address of a deleted Service stays while a server uses it, as the Service may get it back.</summary>
+    /// <summary>The address of a deleted Service stays while a server uses it: the Service may get it back.</summary>
     public StartAddresses NextFile
     {
         get

@@ -39,6 +39,8 @@ public static class PodServices
     public static V1Service Build(RedisCluster cluster, string pod, DateTimeOffset? unusedSince = null)
     {
         var bus = Services.Port("tcp-bus", ClusterPorts.Bus(NamespacedName.Of(cluster)));
+        var selector = ClusterMetadata.Selector(cluster);
+        selector[PodNameLabel] = pod;
         return new V1Service
         {
             Metadata = ClusterMetadata.Owned(cluster, NameOf(pod)) with
@@ -54,10 +56,7 @@ public static class PodServices
             {
                 Type = "ClusterIP",
                 PublishNotReadyAddresses = true,
-                Selector = new SortedDictionary<string, string>(ClusterMetadata.Selector(cluster), StringComparer.Ordinal)
-                {
-                    [PodNameLabel] = pod,
-                },
+                Selector = selector,
                 Ports =
                 [
                     Services.Port("redis", ClusterPorts.Data),

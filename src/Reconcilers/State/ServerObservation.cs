@@ -49,7 +49,8 @@ public sealed record ServerObservation(
 
     /// <summary>The port for gossip on which it listens. It may announce a port of its Service instead.</summary>
     public int BusPort =>
-        int.TryParse(Config.GetValueOrDefault(RedisConfig.BusPort), CultureInfo.InvariantCulture, out var port) && port > 0
+        int.TryParse(Config.GetValueOrDefault(RedisConfig.BusPort), CultureInfo.InvariantCulture, out var port)
+        && port > 0
             ? port
             : Myself.BusPort;
 

@@ -15,6 +15,8 @@ static partial class SourceReasons
     public static readonly (string File, string[] Words)[] NoReasons =
     [
         ("AdoptEndingPods.cs", ["StatefulSet"]),
+        ("AnnounceAddresses.cs", ["Service"]),
+        ("PodServices.cs", ["None", "ClusterIP"]),
         ("LabelSelectors.cs", ["In", "NotIn", "Exists"]),
         ("CanonicalTemplate.cs", ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"]),
         ("ClusterInformers.cs", ["True"]),

@@ -147,8 +147,11 @@ public sealed class RedisWorld(Simulator simulator, Network network)
     }
 
     /// <summary>The same for a server, to which a handshake that fails is as good as a refusal.</summary>
-    internal void Dial(string from, string to, int port, Slotwise.Redis.RedisTls? tls, Func<bool> isWanted, Action<ServerProcess?> done) =>
-        Dial(from, to, port, isWanted, process => done(process?.Tls.Admits(port, tls) == true ? process : null));
+    internal void Dial(string from, string to, int port, Slotwise.Redis.RedisTls? tls, Func<bool> isWanted, Action<ServerProcess?> done)
+    {
+        var target = network.Services.GetValueOrDefault(to)?.Ports.GetValueOrDefault(port) ?? port;
+        Dial(from, to, port, isWanted, process => done(process?.Tls.Admits(target, tls) == true ? process : null));
+    }
 
     /// <summary>A packet that is not sent again.</summary>
     internal void Answer(string from, string to, Action arrive)
