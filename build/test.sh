@@ -16,7 +16,7 @@ rest=(    # what takes longer, of Slotwise.EndToEnd
     Exposure.NodePortTests Exposure.LoadBalancerTests Exposure.LostHostTests
     Monitoring.PrometheusTests Monitoring.ExporterTests PlanTests DoctorTests PortForwardTests ToolTests
     Networks.LiveMemberTests Networks.MeshTests Networks.NetworkPolicyTests
-    Images.OpenShiftTests Images.IncompleteImageTests
+    Images.OpenShiftTests Images.IncompleteImageTests Images.ModuleTests
 )
 part() {
     case $1 in

@@ -59,6 +59,9 @@ get_images() {
     for name; do
         if [ "$name" = "$pause" ]; then
             make_pause | import_image "$name"
+        elif [[ $name == localhost/modules/* ]]; then
+            echo "Making $name with the tests' own modules"
+            make_module_image | import_image "$name"
         elif timeout 300 ctr --address "$store/run/containerd.sock" --namespace k8s.io images pull "$(whole_name "$name")" > "$store/pull.log" 2>&1; then
             echo "Pulled $name"
             note_image "$name"
@@ -142,6 +145,36 @@ make_alpine_image() {
     archive "$name" '"Cmd":["redis-server"],"WorkingDir":"/data"' "$directory/layer.tar"
     rm -r "$directory"
 }
+
+# localhost/modules/redis:8.8 and localhost/modules/valkey-bundle:9.1 have modules where the official images have
+# theirs, and like those an entrypoint that loads them. /opt/foreign.so is a module for another server.
+make_module_image() (
+    directory=$(mktemp -d)
+    trap 'rm -r "$directory"' EXIT
+    root=$directory/root
+    mkdir -p "$root/usr/local/bin" "$root/opt"
+    if [[ $name == */redis:* ]]; then
+        server=redis-server modules=/usr/local/lib/redis/modules entrypoint=docker-entrypoint.sh
+        conda redis-8.8 redis-server=8.8 >&2 && cp -a "$cache"/redis-8.8/{bin,lib} "$root/usr/local" || exit 1
+        make_debian_layer bookworm dash "$directory/layer.tar" || exit 1
+    else
+        server=valkey-server modules=/usr/lib/valkey entrypoint=bundle-docker-entrypoint.sh
+        make_debian_layer sid valkey-server "$directory/layer.tar" || exit 1
+    fi
+    compile() { gcc -shared -fPIC "$(dirname "${BASH_SOURCE[0]}")/module.c" -o "$root$1" "${@:2}" || exit 1; }
+    mkdir -p "$root$modules"
+    compile "$modules/tally.so" -DNAME='"tally"' -DTYPE='"tally-cnt"'
+    compile "$modules/search.so" -DNAME='"search"' -DTYPE='"search-ix"'
+    compile /opt/foreign.so -DNAME='"foreign"' -DTYPE='"foreign-t"' -DENTRY=OtherModule_OnLoad
+    cat > "$root/usr/local/bin/$entrypoint" <<T
+#!/bin/sh
+[ "\$1" != $server ] || for module in $modules/*.so; do set -- "\$@" --loadmodule "\$module"; done
+exec "\$@"
+T
+    tar -C "$root" --mode=755 -cf "$directory/modules.tar" opt usr
+    archive "$name" "\"Entrypoint\":[\"$entrypoint\"],\"Cmd\":[\"$server\"],\"WorkingDir\":\"/data\"" \
+        "$directory/layer.tar" "$directory/modules.tar"
+)
 
 # What programs need that were built here: the lowest layer of their images, made once.
 libraries=$cache/layers/libraries.tar

@@ -1,0 +1,112 @@
+/* A module for the tests: a counter with a data type of its own. Compile it with -DNAME='"tally"' and a -DTYPE of nine
+ * characters.
+ *
+ *   NAME.ADD key   counts, from the module's first argument on
+ *   NAME.GET key   reads the counter
+ *   NAME.INDEX n   sets the number of indexes in INFO, where the search modules report theirs
+ *
+ * With the second argument "aux", the module writes data of its own into every dump. */
+#include <stddef.h>
+
+#ifndef ENTRY
+#define ENTRY RedisModule_OnLoad
+#endif
+
+/* What this module needs of the servers' API. */
+#define API(X) \
+    X(void, SetModuleAttribs, void *, const char *, int, int) \
+    X(int, CreateCommand, void *, const char *, void *, const char *, int, int, int) \
+    X(void *, GetCommand, void *, const char *) \
+    X(int, AddACLCategory, void *, const char *) \
+    X(int, SetCommandACLCategories, void *, const char *) \
+    X(void *, CreateDataType, void *, const char *, int, void *) \
+    X(void *, Alloc, size_t) \
+    X(void, Free, void *) \
+    X(void *, OpenKey, void *, void *, int) \
+    X(void, CloseKey, void *) \
+    X(void *, ModuleTypeGetType, void *) \
+    X(void *, ModuleTypeGetValue, void *) \
+    X(int, ModuleTypeSetValue, void *, void *, void *) \
+    X(int, StringToLongLong, void *, long long *) \
+    X(int, ReplyWithLongLong, void *, long long) \
+    X(int, WrongArity, void *) \
+    X(int, ReplicateVerbatim, void *) \
+    X(void, SaveSigned, void *, long long) \
+    X(long long, LoadSigned, void *) \
+    X(int, RegisterInfoFunc, void *, void *) \
+    X(int, InfoAddSection, void *, const char *) \
+    X(int, InfoAddFieldLongLong, void *, const char *, long long)
+#define DECLARE(result, name, ...) static result (*name)(__VA_ARGS__);
+#define FIND(result, name, ...) find("RedisModule_" #name, &name);
+API(DECLARE)
+
+enum { OK, FAILED, READ = 1, WRITE = 2, BEFORE_KEYS = 1 };
+
+struct methods {
+    unsigned long long version;
+    void *load, *save, *rewrite, *memory, *digest, *free, *load_aux, *save_aux;
+    int aux_when;
+};
+
+static void *type;
+static long long first = 1, indexes;
+
+static void *new_counter(long long count) {
+    long long *counter = Alloc(sizeof *counter);
+    *counter = count;
+    return counter;
+}
+
+static void *load(void *io, int version) { return new_counter(LoadSigned(io)); }
+static void save(void *io, long long *counter) { SaveSigned(io, *counter); }
+static int load_aux(void *io, int version, int when) { return LoadSigned(io) == 0 ? OK : FAILED; }
+static void save_aux(void *io, int when) { SaveSigned(io, 0); }
+
+static int add(void *context, void **words, int count) {
+    if (count != 2) return WrongArity(context);
+    void *key = OpenKey(context, words[1], READ | WRITE);
+    if (ModuleTypeGetType(key) != type) ModuleTypeSetValue(key, type, new_counter(first - 1));
+    ReplyWithLongLong(context, ++*(long long *)ModuleTypeGetValue(key));
+    CloseKey(key);
+    return ReplicateVerbatim(context);
+}
+
+static int get(void *context, void **words, int count) {
+    if (count != 2) return WrongArity(context);
+    void *key = OpenKey(context, words[1], READ);
+    ReplyWithLongLong(context, ModuleTypeGetType(key) == type ? *(long long *)ModuleTypeGetValue(key) : 0);
+    CloseKey(key);
+    return OK;
+}
+
+static int set_indexes(void *context, void **words, int count) {
+    if (count != 2 || StringToLongLong(words[1], &indexes) != OK) return WrongArity(context);
+    return ReplyWithLongLong(context, indexes);
+}
+
+static void report(void *info, int has_crashed) {
+    InfoAddSection(info, "indexes");
+    InfoAddFieldLongLong(info, "number_of_indexes", indexes);
+}
+
+int ENTRY(void *context, void **arguments, int count) {
+    int (*find)(const char *, void *) = *(void **)context;
+    API(FIND)
+    SetModuleAttribs(context, NAME, 1, 1);
+    if (count > 0 && StringToLongLong(arguments[0], &first) != OK) return FAILED;
+
+    struct methods methods = {.version = 2, .load = load, .save = save, .free = Free, .load_aux = load_aux};
+    if (count > 1) methods.save_aux = save_aux, methods.aux_when = BEFORE_KEYS;
+    type = CreateDataType(context, TYPE, 0, &methods);
+    CreateCommand(context, NAME ".add", add, "write deny-oom", 1, 1, 1);
+    CreateCommand(context, NAME ".get", get, "readonly", 1, 1, 1);
+    CreateCommand(context, NAME ".index", set_indexes, "", 0, 0, 0);
+    RegisterInfoFunc(context, report);
+
+    /* Redis 7.0 has no categories for modules. */
+    if (AddACLCategory) {
+        AddACLCategory(context, NAME);
+        SetCommandACLCategories(GetCommand(context, NAME ".add"), "write " NAME);
+    }
+    return type ? OK : FAILED;
+}
