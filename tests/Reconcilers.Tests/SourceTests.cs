@@ -14,7 +14,7 @@ public sealed partial class SourceTests
     static readonly string[] Order =
     [
         "Objects", "State", "Masters", "Steps", "Planning", "Failover", "Slots",
-        "Forming", "Trials", "Configuration", "Encryption", "Access", "Exposure", "Rollout", "Scaling", "Storage", "Provisioning",
+        "Forming", "Trials", "Configuration", "Encryption", "Access", "Modules", "Exposure", "Rollout", "Scaling", "Storage", "Provisioning",
         "Status", "Metrics", "Forecasting", "Diagnosis",
     ];
 

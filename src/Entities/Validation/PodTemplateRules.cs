@@ -27,7 +27,7 @@ static class PodTemplateRules
     /// <summary>What the container of the server is made with; held in step with the template by a test.</summary>
     static readonly string[] OwnedVolumes = ["data", "config", "credentials", "pod", "run", "tmp", "slotwise-scripts"];
 
-    static readonly string[] OwnedVariables = ["POD_NAME", "POD_UID", "POD_IP", "CLUSTER_UID", "STABLE_HOST", "FIXED_CONFIG", "ONLY_TLS"];
+    static readonly string[] OwnedVariables = ["POD_NAME", "POD_UID", "POD_IP", "CLUSTER_UID", "STABLE_HOST", "FIXED_CONFIG", "ONLY_TLS", "SLOTWISE_MODULES"];
 
     static readonly string[] OwnedPlaces = ["/data", "/etc/slotwise", "/run/slotwise", "/tmp"];
 

@@ -24,6 +24,7 @@ public static class RedisClusterValidation
             .. RedisClusterRules.All.SelectMany(rule => Broken(rule, rule.Check?.Invoke(resource))),
             .. ResourceRules.Check("spec.resources", resource.Spec.Resources),
             .. PodTemplateRules.Check(resource.Spec.PodTemplate),
+            .. ModuleRules.Check(resource.Spec.Modules),
             .. NetworkPolicyRules.Check(resource.Spec.NetworkPolicy),
             .. resource.Spec.Metrics is { Enabled: true } metrics ? CheckExporter(resource.Spec, metrics) : [],
         ];

@@ -5,6 +5,7 @@ using Slotwise.Kubernetes.Models;
 using Slotwise.Operator.CommandLine;
 using Slotwise.Operator.Live;
 using Slotwise.Reconcilers.Forecasting;
+using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
@@ -55,6 +56,13 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
         var observation = WithSecrets(await ObserveAsync(wanted, cancellationToken), secrets);
         var forecast = Rehearse(observation, refuse: _ => null, cancellationToken);
         var refusals = await TryStepsAsync(observation, forecast, cancellationToken);
+        var (inUse, unsearched) = await ModuleOutlook.SearchAsync(observation, ContextFor(observation), cancellationToken);
+        _remarks.AddRange(unsearched is null ? [] : [unsearched]);
+        if (inUse is not null)
+        {
+            refusals[typeof(SearchForUse)] = inUse;
+        }
+
         var (successor, added) = await TryPodsAsync(observation, forecast, cancellationToken);
         if (refusals.Count > 0 || successor is not null)
         {

@@ -82,7 +82,7 @@ public sealed class AccessState
     public IReadOnlyList<ServerReference> Lacking(AclUser user) =>
     [
         .. from member in _view.Members
-           where member.Server.Users is { } users && !Has(users, user)
+           where member.Server.Users is { } users && !Has(users, user, ClosedModules.On(_view, member))
            select member.Reference,
     ];
 
@@ -118,9 +118,10 @@ public sealed class AccessState
 
     TimeSpan GracePeriod => (_view.Spec.Auth ?? new RedisClusterAuth()).EffectiveGracePeriod;
 
-    bool Has(IReadOnlyList<AclUser> users, AclUser wanted) =>
+    bool Has(IReadOnlyList<AclUser> users, AclUser wanted, IReadOnlyList<string> closedModules) =>
         users.FirstOrDefault(user => user.Name == wanted.Name) is { } reported
         && wanted.IsLoginOf(reported)
+        && ClosedModules.Fit(reported, closedModules)
         && Readings.AreSame(wanted, reported);
 
     /// <summary>
@@ -160,7 +161,8 @@ public sealed class AccessState
         rules.IsProven(_view)
         && rules.Lacking.Count == 0
         && rules.Servers.Count == _view.Members.Count
-        && _view.Unreachable.Count == 0;
+        && _view.Unreachable.Count == 0
+        && !ModuleWords.MayOutliveModule(_view);
 
     /// <summary>
     /// Users that the operator made and that the spec has no more. They are remembered for a while, as a container that

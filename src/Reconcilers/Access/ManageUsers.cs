@@ -51,7 +51,10 @@ public static class ManageUsers
         ];
         if (changes.Count > 0 || surplus.Count > 0)
         {
-            steps.Add(new SetUsers(changes, access.Surplus, surplus, ObjectReference.Of(secret), access.Readings));
+            steps.Add(new SetUsers(changes, access.Surplus, surplus, ObjectReference.Of(secret), access.Readings)
+            {
+                Closed = ClosedModules.Of(view),
+            });
         }
 
         return new RuleResult(steps, [], access.Problems);

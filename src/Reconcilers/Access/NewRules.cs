@@ -35,11 +35,15 @@ public static class NewRules
             user.RulesHash,
             isNoted ? servers : [],
             servers.FindAll(server => !readings.AreAmong(user, server.Server.Users!)),
-            first => new SetUsers([new(user, [first.Reference])], [], [], SecretOf(view), readings))
+            first => new SetUsers([new(user, [first.Reference])], [], [], SecretOf(view), readings)
+            {
+                Closed = ClosedModules.Of(view),
+            })
         {
             // No periodic job reads rules. A server reads them when it lists its users, which every pass asks for.
             Watch = TimeSpan.Zero,
             Objection = RefuseFatal(user),
+            IsDue = !ModuleWords.AwaitModules(view, user),
         };
     }
 

@@ -16,6 +16,9 @@ public sealed record SetUsers(
     ObjectReference Secret,
     RuleReadings Readings) : IStep
 {
+    /// <summary>The modules whose commands the users of clients do not get.</summary>
+    public IReadOnlyList<(ServerReference Server, string File)> Closed { get; init; } = [];
+
     /// <summary>None, so that a rule that is refused in every pass keeps no other step from its servers.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
@@ -30,7 +33,7 @@ public sealed record SetUsers(
         var run = new Run(context, Readings, cancellationToken);
         foreach (var change in Changes)
         {
-            await run.SetAsync(change.User, change.Servers);
+            await run.SetAsync(change.User, change.Servers, Closed.ToLookup(on => on.Server, on => on.File));
         }
 
         if (run.Readings.ToString() != Readings.ToString())
@@ -68,11 +71,14 @@ public sealed record SetUsers(
             }
         }
 
-        public async Task SetAsync(AclUser user, IEnumerable<ServerReference> servers)
+        public async Task SetAsync(
+            AclUser user, IEnumerable<ServerReference> servers, ILookup<ServerReference, string> closed)
         {
             var asked = servers.Except(_silent).ToList();
-            var set = ServerCommands.AclSetUser(user.Name, user.Words);
-            var replies = await Task.WhenAll(asked.Select(server => AskAsync(server, set, ServerCommands.AclList)));
+            var replies = await Task.WhenAll(asked.Select(async server =>
+                await CloseAsync(server, user, [.. closed[server]]) is { } given
+                    ? await AskAsync(server, ServerCommands.AclSetUser(user.Name, given.Words), ServerCommands.AclList)
+                    : null));
             foreach (var (server, reply) in asked.Zip(replies))
             {
                 switch (reply)
@@ -92,6 +98,35 @@ public sealed record SetUsers(
                         break;
                 }
             }
+        }
+
+        /// <summary>The user without the commands of these modules; null where the server does not list them.</summary>
+        async Task<AclUser?> CloseAsync(ServerReference server, AclUser user, IReadOnlyList<string> files)
+        {
+            if (files.Count == 0 || Credentials.IsOwn(user))
+            {
+                return user;
+            }
+
+            try
+            {
+                var (opened, doubt) = await context.OpenAsync(server, cancellationToken);
+                await using var session = opened;
+                if (session is not null)
+                {
+                    var (_, commands) = await ClosedModules.DescribeAsync(session, files, cancellationToken);
+                    return ClosedModules.Close(user, files, commands);
+                }
+
+                Failures.Add(doubt);
+            }
+            catch (RedisException e)
+            {
+                _silent.Add(server);
+                Failures.Add(e.Message);
+            }
+
+            return null;
         }
 
         void Learn(ServerReference server, AclUser user, RespValue list)

@@ -9,7 +9,7 @@ static class AgreementCheck
     const string Name = "agreement";
 
     public static string CheckTheBus(Examination exam) =>
-        $"check that the pods reach each other on port {ClusterPorts.Bus(exam.View.Observation.Key)}";
+        $"check that the pods reach each other on port {ClusterPorts.Bus(exam.View.Observation.Cluster)}";
 
     public static IEnumerable<Finding> Find(Examination exam)
     {

@@ -27,6 +27,7 @@ public static class Checks
         (PlacementCheck.FindUneven, true),
         (BudgetCheck.Find, false),
         (DriftCheck.Find, true),
+        (ModuleCheck.Find, true),
         (VersionCheck.Find, true),
     ];
 

@@ -16,12 +16,15 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     /// <summary>Everybody may do everything, as in every cluster whose spec never said anything else.</summary>
     public static readonly ClientUsers Open = new([new(AclUser.Default, AclUser.NoPassword, AclUser.AllRules)], []);
 
+    /// <summary>Which modules these users may call.</summary>
+    public ModuleStages Modules { get; init; } = ModuleStages.None;
+
     /// <summary>The text under <see cref="OldLoginsKey"/>.</summary>
     public string OldLoginsText => string.Concat(OldLogins.Select(old =>
         string.Create(CultureInfo.InvariantCulture, $"{old.User} {old.Word} {old.Since.ToUnixTimeSeconds()}\n")));
 
     /// <summary>Changes with any of it.</summary>
-    public string Fingerprint => string.Concat(Users.Select(user => user.Line).Append(OldLoginsText));
+    public string Fingerprint => string.Concat(Users.Select(user => user.Line).Append(OldLoginsText)) + Modules.Text;
 
     /// <summary>What the Secret says; null if there is none yet.</summary>
     public static ClientUsers? Read(V1Secret? secret)
@@ -33,18 +36,19 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
 
         var users = file.Split('\n').Select(AclUser.Parse).OfType<AclUser>().Where(user => !Credentials.IsOwn(user));
         var old = (Credentials.Read(secret, OldLoginsKey) ?? "").Split('\n').Select(OldLogin.Parse).OfType<OldLogin>();
-        return new ClientUsers([.. users], [.. old]);
+        return new ClientUsers([.. users], [.. old]) { Modules = ModuleStages.Read(secret) };
     }
 
     /// <summary>
-    /// Whether the operator looks after the users at all. Clusters without passwords are left as they are, so that
-    /// users that somebody made by hand go on working.
+    /// Whether the operator looks after the users at all. Clusters without passwords and modules are left as they are,
+    /// so that users that somebody made by hand go on working.
     /// </summary>
     /// <param name="spec">What is asked for.</param>
     /// <param name="before">What the Secret says.</param>
     public static bool AreManaged(RedisClusterSpec spec, ClientUsers? before) =>
         spec.Auth is not null
         || spec.Users.Count > 0
+        || before is { Modules.Text.Length: > 0 }
         || (before is not null && (before.OldLogins.Count > 0 || !before.Users.SequenceEqual(Open.Users)));
 
     /// <summary>The same with a password for a new cluster, whose clients have none yet.</summary>

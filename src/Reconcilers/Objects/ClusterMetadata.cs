@@ -105,6 +105,9 @@ public static class ClusterMetadata
     /// <summary>On the Secret with the credentials: how servers report the rules of users.</summary>
     public const string UserRulesAnnotation = "slotwise.dev/user-rules";
 
+    /// <summary>On the Secret with the credentials: how far the last search for keys of modules has come.</summary>
+    public const string ModuleSearchAnnotation = "slotwise.dev/module-search";
+
     /// <summary>On a pod template and every pod made from it: a stamp of its content.</summary>
     public const string TemplateAnnotation = "slotwise.dev/template";
 

@@ -21,13 +21,50 @@ public static class ClusterPorts
     const int FirstBusPort = 20000;
     const int BusPorts = 10000;
 
+    /// <summary>Marks a resource in memory, see <see cref="WithBusInUse"/>.</summary>
+    const string KeepsBus = $"{ClusterMetadata.AnnotationPrefix}keeps-bus";
+
+    /// <summary>Where the servers' Valkey Search modules call each other: a port of clients plus 20294.</summary>
+    public static IReadOnlyList<int> Search { get; } = [26673, 26675];
+
     /// <summary>
     /// The port for gossip, 20000 to 29999, derived from the cluster's namespace and name. Gossip accepts any node that
     /// greets it (redis #6174). Two clusters rarely share a port, so a server that finds another cluster's server at a
     /// re-used address mostly finds no listener there. The range lies below Linux's ephemeral ports and the NodePorts,
-    /// so no other socket takes it.
+    /// so no other socket takes it. The ports of <see cref="Search"/> are left out.
     /// </summary>
-    public static int Bus(NamespacedName cluster)
+    public static int Bus(NamespacedName cluster) => Derive(cluster) + (Search.Contains(Derive(cluster)) ? 1 : 0);
+
+    /// <summary>The same for a cluster that may exist already.</summary>
+    public static int Bus(RedisCluster cluster) => cluster.Metadata.Annotations?.ContainsKey(KeepsBus) == true
+        ? Derive(NamespacedName.Of(cluster))
+        : Bus(NamespacedName.Of(cluster));
+
+    /// <summary>
+    /// Earlier releases left no port out. A cluster whose objects have a port of <see cref="Search"/> keeps that port,
+    /// as another one would restart its pods.
+    /// </summary>
+    public static RedisCluster WithBusInUse(
+        RedisCluster cluster, IEnumerable<V1StatefulSet> sets, IEnumerable<V1ConfigMap> maps)
+    {
+        var port = Derive(NamespacedName.Of(cluster));
+        if (!Search.Contains(port) || !(sets.Any(IsInTemplate) || maps.Any(IsInFile)))
+        {
+            return cluster;
+        }
+
+        var given = cluster.Metadata.Annotations?.ToDictionary() ?? [];
+        var annotations = new SortedDictionary<string, string>(given, StringComparer.Ordinal) { [KeepsBus] = "" };
+        return cluster with { Metadata = cluster.Metadata with { Annotations = annotations } };
+
+        bool IsInTemplate(V1StatefulSet set) => set.Spec is { } spec
+            && PodTemplates.RedisOf(spec.Template)?.Ports?.Any(open => open.ContainerPort == port) == true;
+
+        bool IsInFile(V1ConfigMap map) => map.Data?.GetValueOrDefault(ConfigMaps.RedisConfKey)
+            ?.Contains($"\ncluster-port {port}\n", StringComparison.Ordinal) == true;
+    }
+
+    static int Derive(NamespacedName cluster)
     {
         // FNV-1a: the same for every process and release, unlike string.GetHashCode.
         var hash = 2166136261u;

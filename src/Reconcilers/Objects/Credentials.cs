@@ -45,6 +45,9 @@ public static class Credentials
         + "+function|list +function|dump +function|restore "
         + "+memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange";
 
+    /// <summary>Only in a cluster with modules: for finding their commands and their keys.</summary>
+    const string ModuleRules = "+module|list +command|list +scan";
+
     /// <summary>
     /// What a replica sends to its master and a source sends to the target of its slots. Valkey 9, which migrates slots
     /// on its own, also runs every write that it receives as this user.
@@ -93,12 +96,12 @@ public static class Credentials
         RedisCluster cluster, IReadOnlyList<OwnLogin> logins, ClientUsers clients, TlsFiles? certificates)
     {
         var own = logins.Select(login => new AclUser(login.User, string.Join(' ', login.Accepted), RulesOf(login)));
-        var file = BuildAclFile(own, clients);
+        var file = BuildAclFile(WithModuleRules(own, clients.Modules), clients);
         var inUse = string.Concat(logins.Select(login => ClientUsers.Hash(login.InUse)));
         var data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
         {
             [AclFileKey] = Encoding.UTF8.GetBytes(file),
-            [StampKey] = Encoding.UTF8.GetBytes(ContentHash.Of(file + inUse)),
+            [StampKey] = Encoding.UTF8.GetBytes(ContentHash.Of(file + inUse + clients.Modules.Text)),
         };
         foreach (var login in logins)
         {
@@ -117,6 +120,11 @@ public static class Credentials
         if (clients.OldLogins.Count > 0)
         {
             data[ClientUsers.OldLoginsKey] = Encoding.UTF8.GetBytes(clients.OldLoginsText);
+        }
+
+        if (clients.Modules != ModuleStages.None)
+        {
+            data[ModuleStages.Key] = Encoding.UTF8.GetBytes(clients.Modules.Text);
         }
 
         foreach (var (name, text) in certificates?.ByName.AsEnumerable() ?? [])
@@ -162,7 +170,7 @@ public static class Credentials
     public static IReadOnlyList<AclUser> OwnUsers(V1Secret? secret) =>
         InUse(secret, OperatorUser) is { } operatorPassword
         && InUse(secret, ReplicationUser) is { } replicationPassword
-            ? OwnUsers(operatorPassword, replicationPassword)
+            ? [.. WithModuleRules(OwnUsers(operatorPassword, replicationPassword), ModuleStages.Read(secret))]
             : [];
 
     /// <summary>The user of the exporters; none without a password.</summary>
@@ -195,6 +203,12 @@ public static class Credentials
         ExporterUser => ExporterRules,
         _ => GatewayRules,
     };
+
+    static IEnumerable<AclUser> WithModuleRules(IEnumerable<AclUser> own, ModuleStages modules) =>
+        from user in own
+        select user.Name == OperatorUser && modules != ModuleStages.None
+            ? user with { Rules = $"{OperatorRules} {ModuleRules}" }
+            : user;
 
     static string BuildAclFile(IEnumerable<AclUser> own, ClientUsers clients)
     {

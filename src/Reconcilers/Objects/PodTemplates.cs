@@ -121,6 +121,9 @@ public sealed record TemplateExtras(string? Restart, string FixedConfig)
     /// <summary>Whether the server opens no port in the clear.</summary>
     public bool IsOnlyTls { get; init; }
 
+    /// <summary>The <see cref="ModuleLines"/>; null for those of the spec.</summary>
+    public string? Modules { get; init; }
+
     /// <summary>Whether the pod names no user, as OpenShift gives it one.</summary>
     public bool LeavesUserOpen { get; init; }
 

@@ -15,8 +15,11 @@ public static class Policies
     /// </summary>
     /// <param name="cluster">The cluster.</param>
     /// <param name="operatorNamespace">Where the operator runs; null for the cluster's namespace.</param>
-    public static V1NetworkPolicy BuildNetworkPolicy(RedisCluster cluster, string? operatorNamespace = null)
+    /// <param name="hasModules">Whether servers still have modules, whatever the spec says.</param>
+    public static V1NetworkPolicy BuildNetworkPolicy(
+        RedisCluster cluster, string? operatorNamespace = null, bool hasModules = false)
     {
+        var search = hasModules || ModuleLines.Of(cluster.Spec.Modules) != "" ? ClusterPorts.Search : [];
         var given = cluster.Spec.NetworkPolicy;
         var members = PodsWith(ClusterMetadata.Selector(cluster));
         var operators = PodsWith(Label(RedisClusterLabels.Name, OperatorName)) with
@@ -41,7 +44,7 @@ public static class Policies
             {
                 PodSelector = members.PodSelector!,
                 PolicyTypes = ["Ingress"],
-                Ingress = [.. others, .. Admit([members], [ClusterPorts.Bus(NamespacedName.Of(cluster))])],
+                Ingress = [.. others, .. Admit([members], [.. search.Prepend(ClusterPorts.Bus(cluster)).Distinct()])],
             },
         };
     }

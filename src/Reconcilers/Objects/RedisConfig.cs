@@ -174,7 +174,7 @@ public static class RedisConfig
         ("cluster-enabled", "yes"),
 
         // Explicit: with 0 the announced port follows tls-cluster, while the listener stays where it was.
-        ("cluster-port", ClusterPorts.Bus(NamespacedName.Of(cluster)).ToString(CultureInfo.InvariantCulture)),
+        ("cluster-port", ClusterPorts.Bus(cluster).ToString(CultureInfo.InvariantCulture)),
         ("cluster-config-file", "nodes.conf"),
 
         // Replicas stay with their shard, and a master whose last slot leaves must not become a replica on its own.

@@ -89,7 +89,7 @@ static class RedisPod
     static V1Container BuildRedis(RedisCluster cluster, TemplateExtras extras)
     {
         var spec = cluster.Spec;
-        var busPort = ClusterPorts.Bus(NamespacedName.Of(cluster));
+        var busPort = ClusterPorts.Bus(cluster);
         return new V1Container
         {
             Name = ClusterNames.RedisContainer,
@@ -179,6 +179,9 @@ static class RedisPod
         var host = ClusterNames.StableHost(NamespacedName.Of(cluster), "$(POD_NAME)");
         V1EnvVar[] onlyTls =
             extras.IsOnlyTls ? [new V1EnvVar { Name = PodTemplates.OnlyTlsVariable, Value = "yes" }] : [];
+        V1EnvVar[] modules = (extras.Modules ?? ModuleLines.Of(cluster.Spec.Modules)) is { Length: > 0 } loaded
+            ? [new V1EnvVar { Name = ModuleLines.Variable, Value = loaded }]
+            : [];
         V1EnvVar[] environment =
         [
             FromField("POD_NAME", "metadata.name"),
@@ -187,6 +190,7 @@ static class RedisPod
             new V1EnvVar { Name = "CLUSTER_UID", Value = extras.ServersUid ?? cluster.Metadata.Uid },
             new V1EnvVar { Name = "STABLE_HOST", Value = host },
             .. onlyTls,
+            .. modules,
         ];
         var lines = FixedConfig.ForKubelet(extras.FixedConfig);
         return lines.Length == 0

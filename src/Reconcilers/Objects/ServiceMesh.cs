@@ -89,7 +89,7 @@ public sealed record ServiceMesh(
         ClusterPorts.Data,
         ClusterPorts.Gate,
         .. withTls ? [ClusterPorts.Tls] : Array.Empty<int>(),
-        ClusterPorts.Bus(NamespacedName.Of(cluster)),
+        ClusterPorts.Bus(cluster),
     ];
 
     /// <summary>The list has ports and ranges, such as <c>6379-6381,25000</c>.</summary>

@@ -60,6 +60,12 @@ public sealed record ApplyCredentials(
         var clients = live is not null && !live.Metadata.IsControlledBy(Cluster.Metadata.Uid)
             ? ClientUsers.Read(live) ?? Clients
             : Clients;
+        if (live is not null && live.Metadata.ResourceVersion != ObservedVersion)
+        {
+            // A module's next stage follows only from the stage that the plan saw.
+            clients = clients with { Modules = ModuleStages.Read(live) };
+        }
+
         if (NeedsClientPassword)
         {
             var password = context.Passwords.Next();

@@ -1,6 +1,7 @@
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 
@@ -71,7 +72,11 @@ public sealed class RollState
         var wanted = view.Spec.NodesPerShard;
         var pods = view.Observation.Pods.Where(pod => pod.Shard == shard && pod.Ordinal < wanted).ToList();
         var lacksPods = pods.Count < Math.Min(wanted, set.Spec.Replicas ?? 1);
-        return new ShardRoll(shard, set, stamps, pattern, template, isCurrent, pods, lacksPods);
+        return new ShardRoll(shard, set, stamps, pattern, template, isCurrent, pods, lacksPods)
+        {
+            // Without a replica, the next pod would need the module just the same.
+            WithLeftoverModules = wanted > 1 ? ModuleState.Of(view).WithLeftovers : [],
+        };
     }
 
     /// <summary>The template of the first shard, which stands for all wherever their labels do not matter.</summary>
@@ -142,6 +147,7 @@ public sealed class RollState
         new(restart, ConfigState.Of(view).FixedLines)
         {
             IsOnlyTls = TlsState.Of(view).IsOnly,
+            Modules = ModuleState.Of(view).Lines,
             LeavesUserOpen = LeavesUserOpen(view),
             ServersUid = view.Observation.ServersUid,
             ExporterReplacements =

@@ -25,6 +25,9 @@ public sealed record ShardRoll(
     IReadOnlyList<PodObservation> Pods,
     bool LacksPods)
 {
+    /// <summary>Pods whose servers have loaded a removed module to read their volumes. They are outdated too.</summary>
+    public IReadOnlyList<PodObservation> WithLeftoverModules { get; init; } = [];
+
     /// <summary>The pod template that the spec asks for.</summary>
     public V1PodTemplateSpec Template => Own.Value;
 
@@ -54,7 +57,8 @@ public sealed record ShardRoll(
     /// <summary>
     /// By the stamp on the pod itself. The StatefulSet only says what the next pod will be made from.
     /// </summary>
-    public bool IsCurrent(PodObservation pod) => Stamps.Of(pod.Pod.Metadata) == Stamp;
+    public bool IsCurrent(PodObservation pod) =>
+        Stamps.Of(pod.Pod.Metadata) == Stamp && !WithLeftoverModules.Contains(pod);
 
     /// <summary>Why its pods are replaced, for people.</summary>
     public string Reason => IsTemplateCurrent
@@ -82,6 +86,11 @@ public static class RollReason
         if (!IsSame(before?.Resources, after?.Resources, KubernetesJson.Default.V1ResourceRequirements))
         {
             reasons.Add("resources");
+        }
+
+        if (ModuleLines.Of(live.Spec) != ModuleLines.Of(wanted.Spec))
+        {
+            reasons.Add("modules");
         }
 
         var oldLines = FixedConfig.Parse(live);

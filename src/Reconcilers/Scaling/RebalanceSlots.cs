@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
@@ -41,7 +42,8 @@ public static class RebalanceSlots
         var (refused, refusals) = MemoryCheck.Refuse(view, plan);
         var transfers = RoundRobin.Order(view.Observation.At, [.. plan.Transfers.Except(refused)]);
         var moves = transfers.Select(transfer => Move(view, plan, transfer));
-        return RuleResult.Join([new RuleResult(steps, waits, refusals), .. moves]);
+        var result = RuleResult.Join([new RuleResult(steps, waits, refusals), .. moves]);
+        return result with { Refusals = [.. result.Refusals.Distinct()] };
     }
 
     /// <summary>
@@ -80,9 +82,18 @@ public static class RebalanceSlots
             return RuleResult.Of(obstacle);
         }
 
+        // Servers refuse every job while any of their slots is open.
+        var method = open.IsEmpty && ModuleMoves.MethodOf(source) == ModuleMoves.MethodOf(target)
+            ? ModuleMoves.MethodOf(source)
+            : SlotMoveMethod.SetSlot;
+        if (ModuleMoves.Refuse(source, target, method) is { } refusal)
+        {
+            return RuleResult.Of([refusal]);
+        }
+
         return FindMissingFunctions(view, target) is { } functions
             ? RuleResult.Of([functions])
-            : RuleResult.Of([NewMove(view, source, target, slots, open)]);
+            : RuleResult.Of([NewMove(view, source, target, slots, method)]);
     }
 
     static Wait? FindUnstable(ClusterView view, Member source, Member target)
@@ -126,12 +137,8 @@ public static class RebalanceSlots
             ? new CopyFunctions(model.Node, target.Node)
             : null;
 
-    static MoveSlots NewMove(ClusterView view, Member source, Member target, SlotSet slots, SlotSet open)
+    static MoveSlots NewMove(ClusterView view, Member source, Member target, SlotSet slots, SlotMoveMethod method)
     {
-        // Servers refuse every job while any of their slots is open.
-        var method = open.IsEmpty && source.Server.MoveMethod == target.Server.MoveMethod
-            ? source.Server.MoveMethod
-            : SlotMoveMethod.SetSlot;
         var others = view.Members.Where(member => member.Id != source.Id && member.Id != target.Id);
         return new MoveSlots(
             source.Node,

@@ -191,8 +191,8 @@ public sealed class ClusterInformers
         : set;
 
     /// <summary>
-    /// Keeps where a pod runs, its origin, and what its server may use. With a thousand clusters, the rest of the pod
-    /// specs would take most of the operator's memory.
+    /// Keeps where a pod runs, its origin, its modules, and what its server may use. With a thousand clusters, the rest
+    /// of the pod specs would take most of the operator's memory.
     /// </summary>
     static V1Pod Trim(V1Pod pod) => pod with
     {
@@ -208,7 +208,8 @@ public sealed class ClusterInformers
                    select new V1Container
                    {
                        Name = container.Name,
-                       Env = container.Env?.Where(PodOrigin.Needs).ToArray(),
+                       Env = container.Env?.Where(one => PodOrigin.Needs(one) || one.Name == ModuleLines.Variable)
+                           .ToArray(),
                        Resources = new V1ResourceRequirements { Limits = limits },
                    },
             ],

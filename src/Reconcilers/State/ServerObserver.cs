@@ -28,7 +28,7 @@ sealed class ServerObserver(
     const string CrashLoop = "CrashLoopBackOff";
 
     static readonly RedisCommand<RedisInfo> Info =
-        ServerCommands.Info("server", "clients", "memory", "persistence", "replication", "keyspace");
+        ServerCommands.Info("server", "clients", "memory", "persistence", "replication", "keyspace", "modules");
 
     /// <summary>The gate answers these two itself (gate.sh).</summary>
     static readonly RedisCommand WaitsFor = new("GET", "waits");

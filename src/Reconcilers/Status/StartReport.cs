@@ -1,4 +1,5 @@
 using Slotwise.Kubernetes.Events;
+using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Status;
@@ -11,7 +12,13 @@ public static class StartReport
 
     public static IEnumerable<(EventType Type, string Reason, string Note)> Of(ClusterObservation observation)
     {
-        foreach (var pod in observation.Members.Where(pod => pod.Server!.Info.Uptime < Young))
+        var young = observation.Members.Where(pod => pod.Server!.Info.Uptime < Young).ToList();
+        if (observation.Cluster.Spec is { Modules: null } spec && UnloadedModules.Describe(spec, young) is { } unloaded)
+        {
+            yield return (EventType.Normal, "ModulesNotLoaded", $"{unloaded}: {UnloadedModules.Remedy}");
+        }
+
+        foreach (var pod in young)
         {
             var lost = $"{pod.Name} (node {pod.Server!.Id}) lost what it had in memory and started";
             switch (pod.Server.Start)

@@ -90,6 +90,9 @@ public sealed class RedisInfo
     /// <summary>Since Redis 7.0.</summary>
     public int FunctionLibraries => (int)Number("number_of_libraries");
 
+    /// <summary>The indexes of Redis Search or Valkey Search, from the section modules.</summary>
+    public long SearchIndexes => Number("search_number_of_indexes");
+
     /// <summary>In bytes; 0 is no limit.</summary>
     public long MaxMemory => Number("maxmemory");
 

@@ -120,7 +120,8 @@ has_joined() {
         problem="it owns no slots, and has heard from no other node"
         [ "${messages_received:-0}" -gt 0 ] || return 1
     fi
-    rm -f "$run/joining"
+    # ACL LOAD must not bring back the passwords in the copy of the ACL file that the server started with (dataset.sh).
+    rm -f "$run/joining" "$run/closed.acl"
 }
 
 # Whether the liveness probe and the preStop hook work; once for each pod. A rolling update waits only for readiness. It

@@ -1,0 +1,51 @@
+using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Modules;
+
+/// <summary>
+/// Says why clients cannot use a wanted module yet. The rolling update brings the module, <see cref="ModuleState"/>
+/// declares it open, and <see cref="ManageUsers"/> gives clients its commands.
+/// </summary>
+public static class AddModules
+{
+    /// <summary>start.sh ends with such a line if the modules are wrong.</summary>
+    const string Complaint = "start: spec.modules: ";
+
+    public static RuleResult Plan(ClusterView view)
+    {
+        var modules = ModuleState.Of(view);
+        var closed = from file in modules.Files
+                     where modules.IsWanted(file) && modules.Having(file).Count == view.Members.Count
+                     where view.Members.Any(member => IsClosed(view, member, file))
+                     select file;
+        if (string.Join(", ", closed) is not { Length: > 0 } files)
+        {
+            return RuleResult.Of(FindComplaints(view));
+        }
+
+        // A container that restarted with the old file would close the commands again.
+        var isOpening = modules.Files.All(file => modules.Stages[file] == ModuleStage.Open);
+        var message = $"clients get the commands of {files} as soon as every pod has answered with the module";
+        return new RuleResult(
+            [.. CredentialFiles.Refresh(view, isOpening ? view.Observation.Pods : [])],
+            [new Wait("AddingModule", message, TimeSpan.FromSeconds(1)) { IsLocal = true, HoldsReady = true }],
+            FindComplaints(view));
+    }
+
+    static bool IsClosed(ClusterView view, Member member, string file) =>
+        ClosedModules.On(view, member).Contains(file)
+        || member.Server.Users?.Any(user => user.Name == AclUser.Default && ClosedModules.For(user).Contains(file))
+            == true;
+
+    static List<Refusal> FindComplaints(ClusterView view)
+    {
+        var complaints = from pod in view.Observation.Pods
+                         where pod is { Server: null, IsTerminating: false, IsAtGate: false, IsLoading: false }
+                         let words = pod.LastEnd?.Message?.Split(Complaint)
+                         where words is [_, _, ..]
+                         select $"spec.modules: {pod.Name} does not start: {words[^1].Trim()}";
+        return [.. complaints.Take(1).Select(message => new Refusal("BadModule", message))];
+    }
+}

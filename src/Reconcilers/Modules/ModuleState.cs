@@ -1,0 +1,121 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Modules;
+
+/// <summary>
+/// The stage of each module, and the stage that comes next. Steps and templates follow only the stages that the Secret
+/// has already, so each stage is noted before it is acted on.
+/// </summary>
+public sealed class ModuleState
+{
+    readonly ClusterView _view;
+    readonly string _wanted;
+
+    ModuleState(ClusterView view)
+    {
+        _view = view;
+        _wanted = ModuleLines.Of(view.Spec.Modules);
+        Stages = ModuleStages.Read(view.Observation.CredentialsSecret);
+        var loaded = view.Members.SelectMany(member => PodModules.Of(member).Loaded);
+        Files = [.. Stages.Files.Union(loaded).Order(StringComparer.Ordinal)];
+        Held = [.. Files.Where(file => Stages[file] != ModuleStage.Leaving && !IsWanted(file))];
+        Searched = [.. Held.Where(MayHaveKeys)];
+        Search = Searched.Count == 0 ? null : SearchNote.Read(view.Observation.CredentialsSecret, SubjectOfSearch());
+    }
+
+    /// <summary>What the Secret says.</summary>
+    public ModuleStages Stages { get; }
+
+    /// <summary>The modules that the Secret names or a server has.</summary>
+    public IReadOnlyList<string> Files { get; }
+
+    /// <summary>The modules that have left the spec, and may not leave the servers yet.</summary>
+    public IReadOnlyList<string> Held { get; }
+
+    /// <summary>The held modules that may have keys.</summary>
+    public IReadOnlyList<string> Searched { get; }
+
+    /// <summary>How far the search for those keys has come; null where there is nothing to search for.</summary>
+    public SearchNote? Search { get; }
+
+    /// <summary>
+    /// Whether clients can make no more keys, so that the search is a proof. An earlier search, with open modules, only
+    /// spares the applications that still use them.
+    /// </summary>
+    public bool IsLastSearch => Searched.All(file => Stages[file] != ModuleStage.Open);
+
+    /// <summary>What the Secret should say.</summary>
+    public ModuleStages Next => InvalidSpec.Of(_view).Count > 0
+        ? Stages
+        : ModuleStages.Of(Files.Where(file => !IsGone(file)).Select(file => (file, Advance(file))));
+
+    /// <summary>The lines for the pod template: those of the spec, or today's while a module is held.</summary>
+    public string Lines => Held.Count == 0 ? _wanted : FindLinesWithHeld() ?? _wanted;
+
+    /// <summary>The pods that are to be replaced although their template may be the wanted one.</summary>
+    public IReadOnlyList<PodObservation> WithLeftovers => field ??=
+    [
+        .. from member in _view.Members
+           where PodModules.LeftOverOn(member).Any(file => Stages[file] == ModuleStage.Leaving)
+           select member.Pod,
+    ];
+
+    IEnumerable<V1PodSpec?> Templates =>
+        _view.Observation.Objects.StatefulSets.Where(_view.IsOurs).Select(set => set.Spec?.Template.Spec);
+
+    public static ModuleState Of(ClusterView view) =>
+        view.GetOrDerive(nameof(ModuleState), view => new ModuleState(view));
+
+    /// <summary>Only a running server tells what its image brings. Without one, the image may bring any file.</summary>
+    public bool IsWanted(string file) => Having(file) is [_, ..] members
+        ? members.Exists(member => Loads(_wanted, PodModules.Of(member).Brought, file))
+        : Loads(_wanted, [file], file);
+
+    public List<Member> Having(string file) =>
+        [.. _view.Members.Where(member => PodModules.Of(member).Loaded.Contains(file))];
+
+    ModuleStage Advance(string file) => (Stages[file], IsWanted(file)) switch
+    {
+        (ModuleStage.Open or ModuleStage.Closing, true) => ModuleStage.Open,
+        (_, true) => IsEverywhere(file) ? ModuleStage.Open : ModuleStage.Arriving,
+        _ when !Searched.Contains(file) => ModuleStage.Leaving,
+        (ModuleStage.Closing, _) when Search!.HasFound || _view.Spec.ReplicasPerShard == 0 => ModuleStage.Open,
+        (ModuleStage.Open, _) when Search!.IsDone => ModuleStage.Closing,
+        (var stage, _) => Search!.IsDone && IsLastSearch ? ModuleStage.Leaving : stage,
+    };
+
+    /// <summary>A module that was never open has no keys, unless they came with a volume.</summary>
+    bool MayHaveKeys(string file) => Stages[file] != ModuleStage.Arriving
+        || _view.Masters.Any(master => master.Server.HoldsKeys && PodModules.LeftOverOn(master).Contains(file));
+
+    /// <summary>Whether every server has the module, and so will every pod that a StatefulSet makes.</summary>
+    bool IsEverywhere(string file) =>
+        _view is { Unreachable: [], Members: [var first, ..] }
+        && Having(file).Count == _view.Members.Count
+        && Templates.Concat(_view.Observation.Pods.Select(pod => pod.Pod.Spec))
+            .All(pod => Loads(ModuleLines.Of(pod), PodModules.Of(first).Brought, file));
+
+    bool IsGone(string file) => Stages[file] is ModuleStage.Arriving or ModuleStage.Leaving
+        && _view.Unreachable.Count == 0
+        && Having(file).Count == 0;
+
+    /// <summary>The lines of masters come first, as they are known to work.</summary>
+    string? FindLinesWithHeld() => _view.Masters.Concat(_view.Members).Select(member => member.Pod.Pod.Spec)
+        .Concat(Templates)
+        .Select(ModuleLines.Of)
+        .FirstOrDefault(lines => Held.All(file => Loads(lines, Held, file)));
+
+    /// <summary>A cursor is valid in one process, and a slot that moves takes its keys past the cursor.</summary>
+    string SubjectOfSearch()
+    {
+        var masters = from master in IsLastSearch ? _view.Masters : []
+                      select $"{master.Server.Info.RunId} {master.Server.Myself.ConfigEpoch} {master.Server.Slots}";
+        var request = $"{_view.Observation.Cluster.Metadata.Generation} {Stages.Text}";
+        return ContentHash.Of(string.Join('\n', [request, .. Searched, .. masters]));
+    }
+
+    static bool Loads(string lines, IEnumerable<string> brought, string file) =>
+        ModuleLines.Files(lines, brought).Contains(file);
+}

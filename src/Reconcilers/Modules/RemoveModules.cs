@@ -1,0 +1,90 @@
+using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Modules;
+
+/// <summary>
+/// Proves that nothing needs the modules that have left the spec. Until then <see cref="ModuleState"/> keeps them in
+/// the pod template. No pod is replaced and no slot moves during a search, unless the search has found something.
+/// </summary>
+public static class RemoveModules
+{
+    static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
+
+    public static RuleResult Plan(ClusterView view)
+    {
+        var modules = ModuleState.Of(view);
+        if (InvalidSpec.Of(view).Count > 0 || view.Observation.CredentialsSecret is null)
+        {
+            return RuleResult.Nothing;
+        }
+
+        if (view.Spec.ReplicasPerShard == 0 && modules.Searched.Count + modules.WithLeftovers.Count > 0)
+        {
+            return RuleResult.Refuse(
+                "ModuleNeedsReplica",
+                $"spec.modules: servers keep {string.Join(", ", modules.Files.Where(f => !modules.IsWanted(f)))}, "
+                + "because only a replica can show that the data loads without a module. "
+                + "Set spec.replicasPerShard to 1, which can be undone afterwards, or revert the change");
+        }
+
+        if (modules.Search is not { IsDone: false } search)
+        {
+            return modules.Held.Count == 0 ? RuleResult.Nothing : RuleResult.Of(WaitFor(view, "a note is written"));
+        }
+
+        if (WhyNotYet(view) is { } reason)
+        {
+            var refresh = CredentialFiles.Refresh(view, modules.IsLastSearch ? view.Observation.Pods : []);
+            return new RuleResult([.. refresh], [WaitFor(view, reason) with { IsLocal = search.HasFound }], []);
+        }
+
+        var progress = $"{search.Master} of {view.Masters.Count} masters have been searched for keys";
+        return new RuleResult([NewSearch(view, search)], search.HasFound ? [] : [WaitFor(view, progress)], []);
+    }
+
+    static string? WhyNotYet(ClusterView view) =>
+        !view.MastersAgree ? "the search for keys needs a master for every slot"
+        : view.Masters.FirstOrDefault(master => master.Server.IsMovingSlots) is { } moving ? $"{moving} moves slots"
+        : ModuleState.Of(view).IsLastSearch
+            ? view.Observation.Pods.Select(pod => WhyStillOpen(view, pod)).FirstOrDefault(why => why is not null)
+        : null;
+
+    /// <summary>Why a client could still make a key on this pod, now or after a restart of its container.</summary>
+    static string? WhyStillOpen(ClusterView view, PodObservation pod)
+    {
+        if (!CredentialFiles.HaveArrived(view, pod))
+        {
+            return $"{pod.Name} has not got the file that closes the commands";
+        }
+
+        if (view.Members.FirstOrDefault(member => member.Pod == pod) is not { Server.Users: { } users } member)
+        {
+            return pod.IsRunning ? $"{pod.Name} does not list its users" : null;
+        }
+
+        return users.FirstOrDefault(user => !ClosedModules.Fit(user, ClosedModules.On(view, member))) is { } open
+            ? $"user {open} of {member} may still call the commands; delete that user if the spec does not have it"
+            : null;
+    }
+
+    /// <summary>The first search skips the ACL file, which follows the spec in a moment.</summary>
+    static SearchForUse NewSearch(ClusterView view, SearchNote from)
+    {
+        var (modules, secret) = (ModuleState.Of(view), view.Observation.CredentialsSecret!);
+        var isRefused = NewRules.Of(view).Any(rules => rules.Refuse(view) is not null);
+        var inFile = modules.IsLastSearch || isRefused ? ClientUsers.Read(secret)?.Users : null;
+        var masters = view.Masters.Select(master => (master.Reference, master.Server.Info.RunId));
+        return new SearchForUse(modules.Searched, [.. masters], from, ObjectReference.Of(secret))
+        {
+            Users = [.. view.Spec.Users.Select(user => new AclUser(user.Name, "", user.Rules)), .. inFile ?? []],
+            Directives = [.. view.Spec.Config.Keys],
+            StayingTypes = [.. view.Spec.Modules?.Load.SelectMany(module => module.DataTypes) ?? []],
+        };
+    }
+
+    static Wait WaitFor(ClusterView view, string reason) =>
+        new("RemovingModule", $"servers still keep {string.Join(", ", ModuleState.Of(view).Held)}: {reason}", Soon);
+}

@@ -1,0 +1,159 @@
+using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Modules;
+
+/// <summary>
+/// Searches the masters for anything that needs modules which are to go: rules, directives, search indexes and keys. A
+/// pass searches for a moment, and notes where the next pass goes on. It changes no server.
+/// </summary>
+/// <param name="Files">The modules that are to go.</param>
+/// <param name="Masters">All masters, with the run_id of each.</param>
+/// <param name="From">Where the search goes on.</param>
+/// <param name="Secret">The Secret with the note.</param>
+public sealed record SearchForUse(
+    IReadOnlyList<string> Files,
+    IReadOnlyList<(ServerReference Server, string Process)> Masters,
+    SearchNote From,
+    ObjectReference Secret) : IStep
+{
+    const int KeysAtOnce = 1000;
+
+    /// <summary>A failover may be waiting for the end of this pass.</summary>
+    static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(500);
+
+    static readonly TimeSpan SearchAgainAfter = TimeSpan.FromSeconds(10);
+    static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "modules");
+
+    /// <summary>The users that servers start with, or are to have.</summary>
+    public required IReadOnlyList<AclUser> Users { get; init; }
+
+    /// <summary>The names of the directives that servers are to have.</summary>
+    public required IReadOnlyList<string> Directives { get; init; }
+
+    /// <summary>The types that the spec names for the modules that stay.</summary>
+    public required IReadOnlyList<string> StayingTypes { get; init; }
+
+    public int Stage => Stages.Redis;
+
+    public string Description => $"search the masters for keys of {string.Join(", ", Files)}";
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var (note, outcome) = await SearchAsync(context, From, cancellationToken);
+        if (note != From)
+        {
+            var name = ClusterMetadata.ModuleSearchAnnotation;
+            await Secret.NoteAsync<V1Secret>(context, name, note.ToString(), cancellationToken);
+        }
+
+        return outcome;
+    }
+
+    /// <summary>Searches on for a moment, on one master, and writes nothing.</summary>
+    public async Task<(SearchNote Note, StepOutcome Outcome)> SearchAsync(
+        StepContext context, SearchNote note, CancellationToken cancellationToken)
+    {
+        var progress = new StepOutcome(StepResult.Done, Description);
+        if (note.Master >= Masters.Count)
+        {
+            return (note with { Result = SearchNote.Done }, progress);
+        }
+
+        var (server, process) = Masters[note.Master];
+        var (opened, doubt) = await context.OpenAsync(server, cancellationToken);
+        await using var session = opened;
+        if (session is null)
+        {
+            return (note, StepOutcome.Skipped(doubt));
+        }
+
+        var master = new Master(server, session, cancellationToken);
+        var info = await master.AskAsync(Info);
+        if (info.RunId != process)
+        {
+            return (note, StepOutcome.Skipped($"{server} has restarted"));
+        }
+
+        var (names, commands) = await ClosedModules.DescribeAsync(session, Files, cancellationToken);
+        var (cursor, use) = (FindSetting(server, info, names) ?? await FindRuleAsync(master, commands)) is { } setting
+            ? (note.Cursor, setting)
+            : await FindKeyAsync(master, names, note.Cursor, context.Time);
+        return use is null
+            ? (new SearchNote(note.Subject, cursor == "0" ? note.Master + 1 : note.Master, cursor), progress)
+            : (note with { Cursor = cursor, Result = SearchNote.Found }, Refuse(use));
+    }
+
+    StepOutcome Refuse(string use)
+    {
+        var message = $"spec.modules: servers keep {string.Join(", ", Files)}, because {use}, or revert the change";
+        return StepOutcome.Refused(message, "ModuleInUse") with { StandsFor = SearchAgainAfter };
+    }
+
+    string? FindSetting(ServerReference server, RedisInfo info, string[] names) =>
+        names.Contains(ModuleTypes.Search) && info.SearchIndexes > 0
+            ? $"{server} has search indexes: drop them with FT.DROPINDEX"
+            : Directives.Where(name => names.Contains(name.Split('.', '-')[0], StringComparer.OrdinalIgnoreCase))
+                .Select(name => $"no server would start with spec.config.{name}: remove that directive")
+                .FirstOrDefault();
+
+    async Task<string?> FindRuleAsync(Master master, string[] commands)
+    {
+        foreach (var user in Users)
+        {
+            var words = ModuleWords.Commands(user).Intersect(commands, StringComparer.OrdinalIgnoreCase).ToList();
+            foreach (var category in ModuleWords.Categories(user))
+            {
+                if (!(await master.AskAsync(ModuleCommands.CommandsIn(category))).Except(commands).Any())
+                {
+                    words.Add($"@{category}");
+                }
+            }
+
+            if (words is [var word, ..])
+            {
+                return $"no server would start with {word} in spec.users[{user.Name}].rules: remove that word";
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The cursor stays before a key that was found, so the next search finds the key at once.</summary>
+    async Task<(string Cursor, string? Use)> FindKeyAsync(
+        Master master, string[] leaving, string cursor, TimeProvider time)
+    {
+        var staying = (await master.AskAsync(ModuleCommands.List)).Select(module => module.Name).Except(leaving);
+        string[] readable = [.. ModuleTypes.Of(staying), .. StayingTypes];
+        var start = time.GetTimestamp();
+        do
+        {
+            var (next, keys) = await master.AskAsync(ModuleCommands.Scan(cursor, KeysAtOnce));
+            var types = await master.AskTypesAsync(keys);
+            if (types.FirstOrDefault(type => !ModuleTypes.IsReadable(type, readable)) is { } found)
+            {
+                return (cursor, $"{master.Server} has keys of the type {found}. If a module that stays has that type, "
+                    + $"name the type in its dataTypes. Otherwise delete the keys (SCAN 0 TYPE {found} lists them)");
+            }
+
+            cursor = next;
+        }
+        while (cursor != "0" && time.GetElapsedTime(start) < Slice);
+
+        return (cursor, null);
+    }
+
+    sealed record Master(ServerReference Server, IRedisSession Session, CancellationToken Cancellation)
+    {
+        public async Task<T> AskAsync<T>(RedisCommand<T> command) =>
+            command.Read((await Session.ExecuteAsync([command], StepContext.AnswerTimeout, Cancellation))[0]);
+
+        public async Task<IEnumerable<string>> AskTypesAsync(RespValue[] keys)
+        {
+            RedisCommand[] asked = [.. keys.Select(key => new RedisCommand("TYPE", key.AsMemory()))];
+            var replies = asked is [] ? [] : await Session.ExecuteAsync(asked, StepContext.AnswerTimeout, Cancellation);
+            return replies.Select(reply => reply.ThrowIfError().AsText() ?? "");
+        }
+    }
+}

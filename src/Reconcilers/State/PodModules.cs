@@ -1,0 +1,30 @@
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>
+/// The modules of a running server, by the names of their files. start.sh reports them as directories in the path of
+/// <see cref="LackingPrograms.Directive"/>, which every pass reads anyway.
+/// </summary>
+/// <param name="Loaded">The modules that the server has loaded.</param>
+/// <param name="Brought">The modules that its image brings, loaded or not.</param>
+public sealed record PodModules(IReadOnlyList<string> Loaded, IReadOnlyList<string> Brought)
+{
+    const string Loads = "/loads,";
+    const string Brings = "/brings,";
+
+    /// <summary>The directories, as start.sh writes them.</summary>
+    public string Report => string.Concat(Loaded.Select(file => Loads + file).Concat(Brought.Select(f => Brings + f)));
+
+    public static PodModules Of(Member member) => Read(member.Server.Config);
+
+    public static PodModules Read(IReadOnlyDictionary<string, string> config)
+    {
+        var path = config.GetValueOrDefault(LackingPrograms.Directive) ?? "";
+        return new PodModules(After(Loads), After(Brings));
+
+        string[] After(string mark) => [.. path.Split(mark).Skip(1).Select(rest => rest.Split('/')[0])];
+    }
+
+    /// <summary>The modules that the pod does not ask for. The server has them only to read its volume.</summary>
+    public static IEnumerable<string> LeftOverOn(Member member) =>
+        Of(member).Loaded.Except(ModuleLines.Files(ModuleLines.Of(member.Pod.Pod.Spec), Of(member).Brought));
+}

@@ -1,0 +1,184 @@
+using Slotwise.EndToEnd.Clusters;
+
+namespace Slotwise.EndToEnd.Images;
+
+/// <summary>Images laid out as redis:8 and valkey-bundle, with the modules of build/cluster/module.c.</summary>
+public sealed class ModuleTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
+{
+    const string Redis = "localhost/modules/redis:8.8";
+    const string Bundle = "localhost/modules/valkey-bundle:9.1";
+    const string Tally = "/usr/local/lib/redis/modules/tally.so";
+    const string FromImage = "modules: {fromImage: true}";
+    const string Storage = "storage: {size: 1Gi}";
+    const int Counters = 200;
+
+    [Fact]
+    public async Task Modules_come_and_go_and_no_master_takes_a_value_that_another_server_cannot_load()
+    {
+        const string User =
+            "users: [{name: app, rules: '~* +@tally +tally.get', passwordSecrets: [{name: app, key: password}]}]";
+        var cluster = await StartAsync(Redis, 2, 1, Storage);
+        await Kubernetes.KubectlAsync(
+            "create", "secret", "generic", "app", "-n", cluster.Namespace, "--from-literal=password=secret");
+        await cluster.WriteKeysAsync(100);
+        Assert.Contains(await cluster.EventsAsync(), line => line.Contains("search.so, tally.so): set spec.modules"));
+        var doctor = await Kubernetes.SlotwiseAsync("doctor", cluster.Name, "-n", cluster.Namespace);
+        Assert.Contains("spec.modules.fromImage", doctor.Output);
+
+        Assert.Equal(4, CountReplaced(await PlanAsync(cluster, 2, 1, Storage, FromImage, User)));
+        await cluster.ApplyAsync(2, 1, Storage, FromImage, User);
+        await EventuallyAsync("a master takes a value", async () => await TryAddAsync(cluster) ? null : "none does");
+        Assert.Equal(4, await CountServersWithAsync(cluster, "tally"));
+        await SettleAsync(cluster, 2, 1);
+        Assert.Equal(["OK", "1", "1"], await SendAsync(cluster, ["AUTH app secret", "TALLY.ADD a", "TALLY.GET a"]));
+        Assert.DoesNotContain(await cluster.EventsAsync(), line => line.Contains("BadUser"));
+
+        var processes = await cluster.ProcessesAsync();
+        await cluster.ApplyAsync(2, 1, Storage, User);
+        await cluster.WaitForConditionAsync("Stalled", "ModuleInUse", "spec.users[app].rules");
+        Assert.Contains("tally-cnt", await PlanAsync(cluster, 2, 1, Storage));
+        await cluster.ApplyAsync(2, 1, Storage);
+        await cluster.WaitForConditionAsync("Stalled", "ModuleInUse", "tally-cnt");
+        Assert.Equal(["2"], await SendAsync(cluster, ["TALLY.ADD a"]));
+        Assert.Equal(processes, await cluster.ProcessesAsync());
+
+        await cluster.ApplyAsync(2, 1, Storage, FromImage);
+        await SendAsync(cluster, ["DEL a", "DEL {a}tried", "DEL {b}tried"]);
+        await SettleAsync(cluster, 2, 1);
+        Assert.Equal(4, CountReplaced(await PlanAsync(cluster, 2, 1, Storage)));
+        await cluster.ApplyAsync(2, 1, Storage);
+        await EventuallyAsync("a pod ends", async () => await cluster.ProcessesAsync() != processes ? null : "none");
+        Assert.False(await TryAddAsync(cluster));
+
+        // The master of shard 0 comes back from the new template, with the module's commands in its file.
+        await Kubernetes.KubectlAsync(
+            "delete", "pods", "-n", cluster.Namespace, "-l", cluster.Selector, "--grace-period=1");
+        await EventuallyAsync("pods are back", async () =>
+            await CountServersWithAsync(cluster, "vectorset") == 4 ? null : "not all");
+        Assert.False(await TryAddAsync(cluster));
+        await SettleAsync(cluster, 2, 1);
+        Assert.Equal((0, 100), (await CountServersWithAsync(cluster, "tally"), await cluster.CountKeysAsync()));
+    }
+
+    [Fact]
+    public async Task Wrong_modules_cost_one_replica_and_a_correction_gets_through()
+    {
+        var cluster = await StartAsync(Redis, 1, 1);
+        await cluster.WriteKeysAsync(100);
+        (string Entry, string Reason, string Words)[] mistakes =
+        [
+            ($"path: {Tally}, args: ['$(POD_IP)']", "InvalidSpec", "spec.modules.load[0].args[0]"),
+            ("path: /opt/absent.so", "BadModule", "/opt/absent.so does not exist"),
+            ("path: /opt/foreign.so", "BadModule", "/opt/foreign.so does not export"),
+            ($"path: {Tally}, args: [many]", "BadModule", "initialization failed"),
+        ];
+        foreach (var (entry, reason, words) in mistakes)
+        {
+            await cluster.ApplyAsync(1, 1, Load(entry));
+            await cluster.WaitForConditionAsync("Stalled", reason, words);
+            Assert.Equal("value:7", (await cluster.AskAsync(cluster.Host, "-c", "GET", "key:7")).Trim());
+        }
+
+        await cluster.ApplyAsync(1, 1, Load($"path: {Tally}, args: ['40', aux]"));
+        await SettleAsync(cluster, 1, 1);
+
+        // With "aux" no dump loads without the module, which only the first replica can find out.
+        await cluster.ApplyAsync(1, 1);
+        await EventuallyAsync("the replica ends", async () =>
+            $"{(await cluster.ConditionsAsync())["Stalled"]}" is var said && said.Contains("AUX") ? null : said);
+        await cluster.ApplyAsync(1, 1, Load($"path: {Tally}, args: ['40', aux]"));
+        await SettleAsync(cluster, 1, 1);
+        Assert.Equal(["40"], await SendAsync(cluster, ["TALLY.ADD a"]));
+        Assert.Equal(101, await cluster.CountKeysAsync());
+    }
+
+    [Theory]
+    [InlineData(Redis)]
+    [InlineData(Bundle)]
+    public async Task Slots_move_with_the_keys_of_modules_unless_indexes_would_stay_behind(string image)
+    {
+        var cluster = await StartAsync(image, 1, 0, FromImage);
+        var keys = Enumerable.Range(0, Counters).ToList();
+        await SendAsync(cluster, ["SEARCH.INDEX 1", .. keys.Select(key => $"TALLY.ADD {key}")]);
+
+        Assert.Equal(image == Bundle, (await PlanAsync(cluster, 2, 0, FromImage)).Contains("WouldLoseIndexes"));
+        await cluster.ApplyAsync(2, 0, FromImage);
+        if (image == Bundle)
+        {
+            await cluster.WaitForConditionAsync("Stalled", "WouldLoseIndexes", "--use-coordinator");
+            Assert.Contains("0\n", await cluster.AskAllAsync("DBSIZE"));
+            await cluster.AskAllAsync("SEARCH.INDEX", "1");
+        }
+
+        await SettleAsync(cluster, 2, 0);
+        await cluster.ApplyAsync(2, 0);
+        await cluster.WaitForConditionAsync("Stalled", "ModuleNeedsReplica");
+        Assert.DoesNotContain("0\n", await cluster.AskAllAsync("DBSIZE"));
+        Assert.Equal(keys.Select(_ => "1"), await SendAsync(cluster, keys.Select(key => $"TALLY.GET {key}")));
+        Assert.Contains("26673", await Kubernetes.KubectlAsync("get", "netpol", "-n", cluster.Namespace, "-o", "yaml"));
+    }
+
+    [Fact]
+    public async Task One_module_goes_while_another_keeps_its_keys()
+    {
+        const string Path = "path: /usr/lib/valkey/tally.so";
+        var cluster = await StartAsync(Bundle, 1, 1, FromImage);
+        await cluster.WriteKeysAsync(5000);
+        await SendAsync(cluster, ["TALLY.ADD a"]);
+        await cluster.AskAllAsync("SEARCH.INDEX", "1");
+
+        await cluster.ApplyAsync(1, 1, Load(Path));
+        await cluster.WaitForConditionAsync("Stalled", "ModuleInUse", "FT.DROPINDEX");
+        await cluster.AskAllAsync("SEARCH.INDEX", "0");
+        await cluster.WaitForConditionAsync("Stalled", "ModuleInUse", "dataTypes");
+        await cluster.ApplyAsync(1, 1, Load($"{Path}, dataTypes: [tally-cnt]"));
+        await SettleAsync(cluster, 1, 1);
+
+        Assert.Equal(0, await CountServersWithAsync(cluster, "search"));
+        Assert.Equal(["2"], await SendAsync(cluster, ["TALLY.ADD a"]));
+    }
+
+    static string Load(string entry) => $"modules: {{load: [{{{entry}}}]}}";
+
+    static int CountReplaced(string plan) => plan.Split("replace pod ").Length - 1;
+
+    /// <summary>Whether the master of one of two shards takes a value of the module.</summary>
+    static async Task<bool> TryAddAsync(TestCluster cluster) =>
+        (await AskEachAsync(cluster, "TALLY.ADD {a}tried\nTALLY.ADD {b}tried\n"))
+        .Any(replies => replies.Split('\n').Any(reply => int.TryParse(reply, out _)));
+
+    static async Task<int> CountServersWithAsync(TestCluster cluster, string module) =>
+        (await AskEachAsync(cluster, "MODULE LIST\n")).Count(list => list.Split('\n').Contains(module));
+
+    static async Task<string[]> AskEachAsync(TestCluster cluster, string commands) =>
+        await Task.WhenAll((await cluster.AddressesAsync()).Where(address => !string.IsNullOrEmpty(address))
+            .Select(async address => (await cluster.CliAsync(["-h", address], commands, seconds: 2)).Output));
+
+    /// <summary>Sends commands as a client that follows redirections, beginning at the master of the key a.</summary>
+    static async Task<string[]> SendAsync(TestCluster cluster, IEnumerable<string> commands)
+    {
+        var input = string.Concat(commands.Prepend("EXISTS a").Select(command => $"{command}\n"));
+        var result = await cluster.CliAsync(["-c", "-h", (await cluster.AddressesAsync())[0]], input);
+        return [.. result.Output.Split('\n').Where(line => line is not ("" or ['-', '>', ..])).Skip(1)];
+    }
+
+    static Task SettleAsync(TestCluster cluster, int shards, int replicas) =>
+        cluster.WaitUntilShapedAsync(shards, replicas, Patience * 2);
+
+    async Task<string> PlanAsync(TestCluster cluster, int shards, int replicas, params string[] spec)
+    {
+        var file = Path.Combine(Kubernetes.Directory, $"{cluster.Namespace}.yaml");
+        await File.WriteAllTextAsync(file, cluster.Manifest(shards, replicas, spec));
+        var plan = $"{await Kubernetes.SlotwiseAsync("plan", "-n", cluster.Namespace, "-f", file)}";
+        TestContext.Current.TestOutputHelper!.WriteLine(plan);
+        return plan;
+    }
+
+    async Task<TestCluster> StartAsync(string image, int shards, int replicas, params string[] spec)
+    {
+        var cluster = (await CreateNamespaceAsync("modules")).Cluster("orders") with { Image = image };
+        await cluster.ApplyAsync(shards, replicas, spec);
+        await cluster.WaitUntilReadyAsync();
+        return cluster;
+    }
+}
