@@ -4,6 +4,7 @@ using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Exposure;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Forming;
+using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
 using Slotwise.Reconcilers.Rollout;
@@ -93,6 +94,10 @@ public static class Rules
         ReportIncompleteImage.ForStart,
         RefuseLessMemory.Plan,
         ReportExporters.Plan,
+
+        // Before pods are replaced: a pod that does not start for its modules is reported as that.
+        AddModules.Plan,
+        RemoveModules.Plan,
 
         // Pods that do not run are replaced at once, as nobody is disturbed. All other replacements wait for a healthy
         // cluster.

@@ -65,6 +65,12 @@ public sealed record RedisClusterSpec
     public IReadOnlyDictionary<string, IntOrString> Config { get; init => field = value ?? EmptyConfig; } = EmptyConfig;
 
     /// <summary>
+    /// Modules, such as JSON and search; without this field servers load none. A change replaces the pods. Clients get
+    /// a module's commands once all servers have the module. A module that still has keys is not removed.
+    /// </summary>
+    public RedisClusterModules? Modules { get; init; }
+
+    /// <summary>
     /// maxmemory as a share of the memory limit, in percent, 1 to 95. Default 75, or 60 with storage, because a fork that writes to disk
     /// copies the pages that change meanwhile. Without effect where there is no memory limit.
     /// </summary>

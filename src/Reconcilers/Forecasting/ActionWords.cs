@@ -3,6 +3,7 @@ using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Exposure;
 using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Provisioning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
@@ -63,6 +64,9 @@ sealed class ActionWords(ClusterView view)
         ChangeOwners<V1PersistentVolumeClaim> change =>
             [Change<V1PersistentVolumeClaim>(step, change.Observed.Name!, "the owner", "spec.storage.whenDeleted")],
         ConfigureServers configure => Configure(configure),
+        SearchForUse => [new(step, ActionKind.Configure, step.Description, "a module with keys is not removed")],
+        SetUsers when ModuleState.Of(view).Files.Count > 0 =>
+            [new(step, ActionKind.Configure, step.Description, "spec.modules, spec.auth or spec.users")],
         SetUsers or AllowManagingUsers =>
             [new(step, ActionKind.Configure, step.Description, "spec.auth, spec.users, spec.metrics or spec.access")],
         SetOwnPasswords => [new(step, ActionKind.Configure, "set the operator's passwords", "their Secret was edited")],

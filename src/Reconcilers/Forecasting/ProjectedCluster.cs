@@ -128,7 +128,7 @@ sealed class ProjectedCluster
         {
             IsMaster = leader?.Id == member.Id,
             Slots = server.IsMaster ? server.Slots : SlotSet.Empty,
-            Data = (info.KeyCount, info.DatasetMemory, info.FunctionLibraries),
+            Data = (info.KeyCount, info.DatasetMemory, info.FunctionLibraries, info.SearchIndexes),
             Overhead = Math.Max(0, info.UsedMemory - data.DatasetMemory),
             Process = info.RunId,
             Version = ServerVersion.Of(info),
@@ -186,6 +186,7 @@ sealed class ProjectedCluster
 
         var isOnlyTls = container?.Env?.Any(variable => variable.Name == PodTemplates.OnlyTlsVariable) == true;
         config["port"] = isOnlyTls ? "0" : $"{ClusterPorts.Data}";
+        config[LackingPrograms.Directive] = ModuleOutlook.ReportOf(pod, model);
         var id = NodeId.Parse($"{++_births:x40}");
         return new ProjectedNode(shard, ordinal, pod, id, Seen.At)
         {

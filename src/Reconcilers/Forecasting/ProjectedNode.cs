@@ -16,7 +16,7 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
     public SlotSet Slots { get; set; } = SlotSet.Empty;
 
     /// <summary>Of a master; its replicas have the same.</summary>
-    public (long Keys, long Bytes, int Functions) Data { get; set; }
+    public (long Keys, long Bytes, int Functions, long Indexes) Data { get; set; }
 
     /// <summary>Bytes that it uses besides the data.</summary>
     public long Overhead { get; init; }
@@ -74,7 +74,7 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
             cluster_stats_messages_sent:1
             cluster_stats_messages_auth-req_sent:{VoteRequests}
             """));
-        var server = new ServerObservation(identity, Info(seen.At, master, replicas), cluster, nodes)
+        var server = new ServerObservation(identity, Info(seen, master, replicas), cluster, nodes)
         {
             Config = Config,
             Users = Users,
@@ -84,11 +84,11 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
         return new PodObservation(pod, Shard, Ordinal, server, WhyNoAnswer: null);
     }
 
-    RedisInfo Info(DateTimeOffset now, ProjectedNode master, int replicas) =>
+    RedisInfo Info(ClusterObservation seen, ProjectedNode master, int replicas) =>
         RedisInfo.Parse(string.Create(CultureInfo.InvariantCulture, $"""
             {(Version is { IsValkey: true } ? "valkey" : "redis")}_version:{Version?.Major}.{Version?.Minor}
             run_id:{Process}
-            uptime_in_seconds:{(long)(now - StartedAt).TotalSeconds}
+            uptime_in_seconds:{(long)(seen.At - StartedAt).TotalSeconds}
             role:{(IsMaster ? "master" : "slave")}
             master_link_status:up
             connected_slaves:{(IsMaster ? replicas : 0)}
@@ -96,6 +96,7 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
             used_memory_dataset:{master.Data.Bytes}
             maxmemory:{DirectiveText.Amount(Config.GetValueOrDefault(MemoryLimit.Directive, "0"))}
             number_of_libraries:{master.Data.Functions}
+            search_number_of_indexes:{(ModuleOutlook.DoIndexesTravel(this, seen.Cluster.Spec) ? 0 : Data.Indexes)}
             aof_enabled:{(Config.GetValueOrDefault("appendonly") == "yes" ? 1 : 0)}
             db0:keys={master.Data.Keys}
             """));

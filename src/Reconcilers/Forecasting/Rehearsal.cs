@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Configuration;
+using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
@@ -129,6 +130,12 @@ public sealed class Rehearsal
 
         var effects = steps.Count(step =>
             ObjectEffects.TryApply(cluster, step) || ServerEffects.TryApply(cluster, step));
+        if (plan.Steps.Except(steps).OfType<SearchForUse>().FirstOrDefault() is { From.HasFound: false } refused)
+        {
+            ModuleOutlook.EndSearch(cluster, refused, SearchNote.Found);
+            effects++;
+        }
+
         if (!cluster.RunStatefulSets(_podPace) && replaced.Count > 0)
         {
             // A master without a replica is back already.

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
@@ -54,6 +55,13 @@ static class Remarks
         if (replaced.Count > 0 && spec.ReplicasPerShard == 0)
         {
             yield return "No shard has a replica: its keys cannot be reached while its pod is replaced.";
+        }
+
+        if (replaced.Count > 0 && spec.Modules is not null
+            && first.Members.Any(member => ModuleLines.Of(member.Pod.Pod.Spec) != ModuleState.Of(last).Lines))
+        {
+            yield return "The operator stops after the first pod if the modules do not load. "
+                + "Clients get the commands of a new module after the last pod.";
         }
 
         if (replaced.Exists(action => first.Observation.Pods.All(pod => pod.Name != action.Pods[0])))

@@ -2,6 +2,7 @@ using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.Slots;
@@ -27,6 +28,7 @@ static class ServerEffects
             SetTls set => () => Set(cluster, [set.Server], set.Directives),
             SwitchLinks links => () => Set(cluster, links.Servers, links.To.Directives),
             SetUsers set => () => SetUsers(cluster, set),
+            SearchForUse search => () => ModuleOutlook.EndSearch(cluster, search, SearchNote.Done),
             SetOwnPasswords set when cluster.Find(set.Server.Pod) is { } node => () => SetPasswords(node, set.Logins),
             AnnotatePod { Name: ClusterMetadata.CredentialsAnnotation } refresh
                 when cluster.Find(refresh.Pod.Name) is { } node => () => ReportFiles(node, refresh.Value.Split(' ')[0]),
@@ -91,12 +93,14 @@ static class ServerEffects
     {
         var users = step.Changes.Select(change => change.User).ToList();
         var gone = users.Select(user => user.Name).Concat(step.Surplus).ToList();
+        var readings = step.Readings;
         foreach (var node in cluster.Nodes)
         {
-            node.Users = node.Users is null ? null : [.. node.Users.Where(user => !gone.Contains(user.Name)), .. users];
+            var given = ModuleOutlook.UsersFor(node, step);
+            node.Users = node.Users is null ? null : [.. node.Users.Where(user => !gone.Contains(user.Name)), .. given];
+            readings = users.Zip(given).Aggregate(readings, (known, user) => known.With(user.First, user.Second));
         }
 
-        var readings = users.Aggregate(step.Readings, (known, user) => known.With(user, user));
         cluster.Objects.Note<V1Secret>(step.Secret.Name, [new(ClusterMetadata.UserRulesAnnotation, $"{readings}")]);
     }
 

@@ -23,7 +23,7 @@ public static class Services
             Ports =
             [
                 Port("redis", ClusterPorts.Data),
-                Port("tcp-bus", ClusterPorts.Bus(NamespacedName.Of(cluster))),
+                Port("tcp-bus", ClusterPorts.Bus(cluster)),
                 Port("tcp-gate", ClusterPorts.Gate),
                 .. TlsPorts(cluster),
             ],

@@ -3,6 +3,7 @@ using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
+using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
@@ -80,17 +81,18 @@ public static class EnsureObjects
         var access = AccessState.Of(view);
         var certificates = TlsState.Of(view).Files;
         var hasServers = view.Observation.Pods.Any(pod => !pod.NeverStarted);
-        var step = new ApplyCredentials(cluster, hasServers, access.File, access.NeedsPassword, certificates)
+        var clients = access.File with { Modules = ModuleState.Of(view).Next };
+        var step = new ApplyCredentials(cluster, hasServers, clients, access.NeedsPassword, certificates)
         {
             HasExporter = access.Exporter.NeedsPassword,
             HasGateway = access.Gateway.NeedsPassword,
             Due = ReplacePasswords.Due(view),
             ObservedVersion = live?.Metadata.ResourceVersion,
         };
-        var details = $"{access.File.Fingerprint}{certificates}{step.HasExporter}{step.HasGateway}";
+        var details = $"{clients.Fingerprint}{certificates}{step.HasExporter}{step.HasGateway}";
         if (access.NeedsPassword
             || step.Due.Count > 0
-            || !IsApplied(view, () => step.Build(live, access.File, generate: () => "missing"), live, details))
+            || !IsApplied(view, () => step.Build(live, clients, generate: () => "missing"), live, details))
         {
             steps.Add(step);
         }
@@ -101,8 +103,9 @@ public static class EnsureObjects
         var (seen, live) = (view.Observation, view.Observation.Objects.NetworkPolicies);
         var operatorNamespace = seen.Place?.Namespace
             ?? Policies.OperatorNamespaceOf(Find(live, ClusterNames.NetworkPolicy(seen.Key.Name)));
-        var policy = Policies.BuildNetworkPolicy(seen.Cluster, operatorNamespace);
-        AddIfDifferent(steps, view, policy, live, operatorNamespace ?? "");
+        var hasModules = ModuleState.Of(view).Files.Count > 0;
+        var policy = Policies.BuildNetworkPolicy(seen.Cluster, operatorNamespace, hasModules);
+        AddIfDifferent(steps, view, policy, live, $"{operatorNamespace} {hasModules}");
     }
 
     static void AddDisruptionBudget(List<IStep> steps, ClusterView view, int shard)

@@ -33,6 +33,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var watchedSince = WatchedSince;
         var key = NamespacedName.Of(cluster);
         var objects = caches.Read(key);
+        cluster = ClusterPorts.WithBusInUse(cluster, objects.StatefulSets, objects.ConfigMaps);
         var secret = ClusterObservation.FindCredentials(cluster, objects);
         var credentials = Credentials.ForOperator(secret);
         var labelled = caches.Pods.OwnedBy(key);

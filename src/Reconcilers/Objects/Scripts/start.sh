@@ -135,6 +135,7 @@ printf '%s\n' 'cluster-enabled yes' 'port 0' 'cluster-config-file /dev/null/node
 "$server" "$run/bus.conf" 2>&1 | grep -q "$bus_directive" || bus_directive=
 
 pass_gate
+prepare_modules
 
 file="$run/redis${decision:+-$decision}.conf"
 {
@@ -152,7 +153,8 @@ file="$run/redis${decision:+-$decision}.conf"
     ! needs_hostname || echo "cluster-announce-hostname $STABLE_HOST"
     # A server runs without these, but its volume is not guarded. The operator reads this path, and says so.
     find_lacking flock stat df dd ln cp "${server%-server}-check-aof" "${server%-server}-check-rdb"
-    [ -z "$lacking" ] || echo "pidfile $run/lacks$lacking"
+    [ -z "$module_report$lacking" ] || echo "pidfile $run$module_report/lacks$lacking"
+    [ ! -s "$modules" ] || echo "include $run/modules.conf"
     read_password replication
     printf 'masterauth %s\n' "$password"
 } > "$file"
