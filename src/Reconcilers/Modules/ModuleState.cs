@@ -1,4 +1,5 @@
 using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 
@@ -46,6 +47,9 @@ public sealed class ModuleState
     /// </summary>
     public bool IsLastSearch => Searched.All(file => Stages[file] != ModuleStage.Open);
 
+    /// <summary>Whether rules are on their way into the ACL file, which takes none once a module is closed.</summary>
+    public bool AreRulesChanging => NewRules.Of(_view).Any(rules => rules.IsDue && rules.Refuse(_view) is null);
+
     /// <summary>What the Secret should say.</summary>
     public ModuleStages Next => InvalidSpec.Of(_view).Count > 0
         ? Stages
@@ -82,7 +86,7 @@ public sealed class ModuleState
         (_, true) => IsEverywhere(file) ? ModuleStage.Open : ModuleStage.Arriving,
         _ when !Searched.Contains(file) => ModuleStage.Leaving,
         (ModuleStage.Closing, _) when Search!.HasFound || _view.Spec.ReplicasPerShard == 0 => ModuleStage.Open,
-        (ModuleStage.Open, _) when Search!.IsDone => ModuleStage.Closing,
+        (ModuleStage.Open, _) when Search!.IsDone && !AreRulesChanging => ModuleStage.Closing,
         (var stage, _) => Search!.IsDone && IsLastSearch ? ModuleStage.Leaving : stage,
     };
 

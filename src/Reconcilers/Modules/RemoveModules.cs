@@ -32,7 +32,8 @@ public static class RemoveModules
 
         if (modules.Search is not { IsDone: false } search)
         {
-            return modules.Held.Count == 0 ? RuleResult.Nothing : RuleResult.Of(WaitFor(view, "a note is written"));
+            var awaited = modules.AreRulesChanging ? "new rules of users come first" : "the next stage is being noted";
+            return modules.Held.Count == 0 ? RuleResult.Nothing : RuleResult.Of(WaitFor(view, awaited));
         }
 
         if (WhyNotYet(view) is { } reason)
@@ -74,8 +75,8 @@ public static class RemoveModules
     static SearchForUse NewSearch(ClusterView view, SearchNote from)
     {
         var (modules, secret) = (ModuleState.Of(view), view.Observation.CredentialsSecret!);
-        var isRefused = NewRules.Of(view).Any(rules => rules.Refuse(view) is not null);
-        var inFile = modules.IsLastSearch || isRefused ? ClientUsers.Read(secret)?.Users : null;
+        var isFileStuck = NewRules.Of(view).Any(rules => !rules.IsDue || rules.Refuse(view) is not null);
+        var inFile = modules.IsLastSearch || isFileStuck ? ClientUsers.Read(secret)?.Users : null;
         var masters = view.Masters.Select(master => (master.Reference, master.Server.Info.RunId));
         return new SearchForUse(modules.Searched, [.. masters], from, ObjectReference.Of(secret))
         {
@@ -86,5 +87,8 @@ public static class RemoveModules
     }
 
     static Wait WaitFor(ClusterView view, string reason) =>
-        new("RemovingModule", $"servers still keep {string.Join(", ", ModuleState.Of(view).Held)}: {reason}", Soon);
+        new("RemovingModule", $"servers still keep {string.Join(", ", ModuleState.Of(view).Held)}: {reason}", Soon)
+        {
+            HoldsReady = true,
+        };
 }

@@ -47,7 +47,8 @@ public sealed class ModuleTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         await SettleAsync(cluster, 2, 1);
         Assert.Equal(4, CountReplaced(await PlanAsync(cluster, 2, 1, Storage)));
         await cluster.ApplyAsync(2, 1, Storage);
-        await EventuallyAsync("a pod ends", async () => await cluster.ProcessesAsync() != processes ? null : "none");
+        await EventuallyAsync("a pod ends", async () =>
+            await CountServersWithAsync(cluster, "tally") < 4 ? null : "none does");
         Assert.False(await TryAddAsync(cluster));
 
         // The master of shard 0 comes back from the new template, with the module's commands in its file.
@@ -76,7 +77,7 @@ public sealed class ModuleTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         {
             await cluster.ApplyAsync(1, 1, Load(entry));
             await cluster.WaitForConditionAsync("Stalled", reason, words);
-            Assert.Equal("value:7", (await cluster.AskAsync(cluster.Host, "-c", "GET", "key:7")).Trim());
+            Assert.Contains("value:7\n", await AskEachAsync(cluster, "GET key:7\n"));
         }
 
         await cluster.ApplyAsync(1, 1, Load($"path: {Tally}, args: ['40', aux]"));

@@ -37,6 +37,9 @@ sealed class ScriptedPod : IAsyncDisposable
 
     public string Name { get; }
 
+    /// <summary>The modules of its template, from the next start on.</summary>
+    public string Modules { get; set; } = "";
+
     public string Address { get; private set; }
 
     public string Uid { get; private set; }
@@ -263,5 +266,6 @@ sealed class ScriptedPod : IAsyncDisposable
         ("POD_IP", Address),
         ("CLUSTER_UID", _cluster.Resource.Metadata.Uid!),
         ("STABLE_HOST", _cluster.HostOf(Name)),
+        (ModuleLines.Variable, Modules),
     ];
 }
