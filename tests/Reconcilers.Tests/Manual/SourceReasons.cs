@@ -14,7 +14,7 @@ static partial class SourceReasons
     /// <summary>The CamelCase strings that are no reasons, by file. Most are words of Kubernetes.</summary>
     public static readonly (string File, string[] Words)[] NoReasons =
     [
-        ("AdoptEndingPods.cs", ["StatefulSet"]),
+        "ReJSON", ("AdoptEndingPods.cs", ["StatefulSet"]),
         ("LabelSelectors.cs", ["In", "NotIn", "Exists"]),
         ("CanonicalTemplate.cs", ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"]),
         ("ClusterInformers.cs", ["True"]),

@@ -34,7 +34,7 @@ public sealed class ModuleStartTests
 
     static async Task WalkThroughStagesAsync(string shell, string product, string version)
     {
-        await using var cluster = await ScriptedCluster.StartAsync(
+        await using var cluster = await ScriptedCluster.FormAsync(
             shell, product, version, shards: 1, replicas: 0, ("appendonly", "yes"), ("appendfsync", "always"));
         var pod = cluster[0, 0];
         await CompileAsync(Path.Combine(pod.Data, Tally));
