@@ -35,7 +35,7 @@ public static class ModuleOutlook
             return (null, $"The search for keys of modules failed ({e.Message}). The plan assumes that none exist.");
         }
 
-        return outcome.Result == StepResult.Refused ? (new Refusal(outcome.Event!, outcome.Message), null)
+        return outcome.Result == StepResult.Refused ? (new Refusal("ModuleInUse", outcome.Message), null)
             : note.IsDone ? default
             : (null, "Not all keys were searched for those of modules. The plan assumes that none exist.");
 
