@@ -21,6 +21,7 @@ public static class ProvideServices
     static IEnumerable<IStep> Apply(ClusterView view)
     {
         var (cluster, state) = (view.Observation.Cluster, AddressState.Of(view));
+        var hasModules = HasModules(view);
         var wanted = from shard in Enumerable.Range(0, view.Spec.Shards)
                      from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
                      select ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal);
@@ -28,13 +29,16 @@ public static class ProvideServices
                let live = state.Services.GetValueOrDefault(pod)
                where live is null || !view.Lasting.GetOrDerive(
                    PodServices.NameOf(pod),
-                   (live.Metadata.Uid, live.Metadata.ResourceVersion),
-                   () => ObjectApplier.IsApplied(PodServices.Build(cluster, pod), live))
-               select new ApplyPodService(PodServices.Build(cluster, pod), cluster.Metadata.Uid!)
+                   (live.Metadata.Uid, live.Metadata.ResourceVersion, hasModules),
+                   () => ObjectApplier.IsApplied(PodServices.Build(cluster, pod, hasModules), live))
+               select new ApplyPodService(PodServices.Build(cluster, pod, hasModules), cluster.Metadata.Uid!)
                {
                    FormerAddress = live is null ? state.File.ByPod.GetValueOrDefault(pod) : null,
                };
     }
+
+    static bool HasModules(ClusterView view) =>
+        view.Spec.Modules is not null || ModuleStages.Read(view.Observation.CredentialsSecret) != ModuleStages.None;
 
     /// <summary>Clients need time to learn the pods' addresses, and a restarting server may have an old file.</summary>
     static IEnumerable<IStep> Remove(ClusterView view)
@@ -50,7 +54,7 @@ public static class ProvideServices
             var note = service.Metadata.Annotations?.GetValueOrDefault(PodServices.UnusedAnnotation);
             if (!DateTimeOffset.TryParse(note, CultureInfo.InvariantCulture, out var since))
             {
-                var unused = PodServices.Build(seen.Cluster, pod, seen.At);
+                var unused = PodServices.Build(seen.Cluster, pod, HasModules(view), seen.At);
                 yield return new ApplyPodService(unused, seen.Cluster.Metadata.Uid!);
             }
             else if (seen.At - since > ConfigMaps.FilesAreUpdatedWithin)

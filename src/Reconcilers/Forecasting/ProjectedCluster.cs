@@ -98,7 +98,7 @@ sealed class ProjectedCluster
     {
         var shards = Nodes.ToLookup(node => node.Shard);
         var masters = shards.SelectMany(FollowLeader).ToList();
-        var lines = Nodes.Zip(masters, (node, master) => node.Line(Seen.Key, master)).ToList();
+        var lines = Nodes.Zip(masters, (node, master) => node.Line(Seen.Cluster, master)).ToList();
         var pods = Nodes.Select((node, index) =>
         {
             ClusterNode[] table = [.. lines];
@@ -136,7 +136,7 @@ sealed class ProjectedCluster
             IsMaster = leader?.Id == member.Id,
             Service = member.AnnouncedAddress == member.Address ? null : member.AnnouncedAddress,
             Slots = server.IsMaster ? server.Slots : SlotSet.Empty,
-            Data = (info.KeyCount, info.DatasetMemory, info.FunctionLibraries),
+            Data = (info.KeyCount, info.DatasetMemory, info.FunctionLibraries, info.SearchIndexes),
             Overhead = Math.Max(0, info.UsedMemory - data.DatasetMemory),
             Process = info.RunId,
             Version = ServerVersion.Of(info),
@@ -194,6 +194,7 @@ sealed class ProjectedCluster
 
         var isOnlyTls = container?.Env?.Any(variable => variable.Name == PodTemplates.OnlyTlsVariable) == true;
         config["port"] = isOnlyTls ? "0" : $"{ClusterPorts.Data}";
+        config[LackingPrograms.Directive] = ModuleOutlook.ReportOf(pod, model);
         var id = NodeId.Parse($"{++_births:x40}");
         return new ProjectedNode(shard, ordinal, pod, id, Seen.At)
         {

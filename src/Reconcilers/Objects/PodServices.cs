@@ -36,9 +36,9 @@ public static class PodServices
     /// The Service leads to its pod from the start to the end: a server needs gossip to become ready, and to hand over.
     /// The port of TLS is always there, as servers switch to it without waiting for Services.
     /// </summary>
-    public static V1Service Build(RedisCluster cluster, string pod, DateTimeOffset? unusedSince = null)
+    public static V1Service Build(RedisCluster cluster, string pod, bool hasModules, DateTimeOffset? unusedSince = null)
     {
-        var bus = Services.Port("tcp-bus", ClusterPorts.Bus(NamespacedName.Of(cluster)));
+        var bus = Services.Port("tcp-bus", ClusterPorts.Bus(cluster));
         var selector = ClusterMetadata.Selector(cluster);
         selector[PodNameLabel] = pod;
         return new V1Service
@@ -63,6 +63,9 @@ public static class PodServices
                     Services.Port("redis-tls", ClusterPorts.Tls),
                     bus,
                     bus with { Name = "tcp-service-bus", Port = ClusterPorts.ServiceBus(bus.Port) },
+                    .. from port in hasModules ? ClusterPorts.Search : []
+                       where port != bus.Port
+                       select Services.Port($"tcp-search-{port}", port),
                 ],
             },
         };

@@ -90,9 +90,9 @@ public sealed record ServiceMesh(
         ClusterPorts.Gate,
         .. withTls ? [ClusterPorts.Tls] : Array.Empty<int>(),
         .. cluster.Spec.AnnouncesServices
-            ? [ClusterPorts.ServiceBus(ClusterPorts.Bus(NamespacedName.Of(cluster)))]
+            ? [ClusterPorts.ServiceBus(ClusterPorts.Bus(cluster))]
             : Array.Empty<int>(),
-        ClusterPorts.Bus(NamespacedName.Of(cluster)),
+        ClusterPorts.Bus(cluster),
     ];
 
     /// <summary>The list has ports and ranges, such as <c>6379-6381,25000</c>.</summary>
