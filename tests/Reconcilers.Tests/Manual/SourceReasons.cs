@@ -14,7 +14,8 @@ static partial class SourceReasons
     /// <summary>The CamelCase strings that are no reasons, by file. Most are words of Kubernetes.</summary>
     public static readonly (string File, string[] Words)[] NoReasons =
     [
-        "ReJSON", ("AdoptEndingPods.cs", ["StatefulSet"]),
+        ("AdoptEndingPods.cs", ["StatefulSet"]),
+        ("ModuleTypes.cs", ["ReJSON"]),
         ("LabelSelectors.cs", ["In", "NotIn", "Exists"]),
         ("CanonicalTemplate.cs", ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"]),
         ("ClusterInformers.cs", ["True"]),
