@@ -96,6 +96,7 @@ public static class Rules
 
         // These only say what will not be done. They are reported whatever else is wrong.
         RefuseImage.Plan,
+        RefuseUpdate.Plan,
         ReportStrayKeys.Plan,
         ReportIncompleteImage.ForStart,
         RefuseLessMemory.Plan,

@@ -112,6 +112,12 @@ public sealed record SetUsers(
             {
                 var (opened, doubt) = await context.OpenAsync(server, cancellationToken);
                 await using var session = opened;
+                if (session is not null && await IsLoadingAsync(session))
+                {
+                    Failures.Add($"{server} is loading its data");
+                    return null;
+                }
+
                 if (session is not null)
                 {
                     var (_, commands) = await ClosedModules.DescribeAsync(session, files, cancellationToken);
@@ -127,6 +133,14 @@ public sealed record SetUsers(
             }
 
             return null;
+        }
+
+        /// <summary>A loading server skips the commands that the user default may not call (redis #14545).</summary>
+        async Task<bool> IsLoadingAsync(IRedisSession server)
+        {
+            var info = ServerCommands.Info("persistence");
+            return info.Read((await server.ExecuteAsync([info], StepContext.AnswerTimeout, cancellationToken))[0])
+                .IsLoading;
         }
 
         void Learn(ServerReference server, AclUser user, RespValue list)

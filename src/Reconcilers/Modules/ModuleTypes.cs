@@ -15,6 +15,7 @@ public static class ModuleTypes
         ("ReJSON", ["ReJSON-RL"]),
         ("json", ["ReJSON-RL"]),
         ("bf", ["MBbloom--", "MBbloomCF", "CMSk-TYPE", "TopK-TYPE", "TDIS-TYPE", "bloomfltr"]),
+        (Search, ["trietype0"]),
         ("timeseries", ["TSDB-TYPE"]),
         ("vectorset", ["vectorset"]),
     ];
@@ -22,6 +23,14 @@ public static class ModuleTypes
     /// <summary>The types of the official modules among these.</summary>
     public static IEnumerable<string> Of(IEnumerable<string> modules) =>
         Known.Where(known => modules.Contains(known.Module)).SelectMany(known => known.Types);
+
+    /// <summary>The module that a directive would belong to. Most begin with the name of their module.</summary>
+    public static string ModuleOf(string directive) => directive.ToLowerInvariant().Split('.', '-')[0] switch
+    {
+        "ts" => "timeseries",
+        "cf" => "bf",
+        var prefix => prefix,
+    };
 
     /// <summary>Whether a server can load a key of this type with modules that have the given types.</summary>
     public static bool IsReadable(string type, IEnumerable<string> types) =>

@@ -94,7 +94,7 @@ public sealed record SearchForUse(
     string? FindSetting(ServerReference server, RedisInfo info, string[] names) =>
         names.Contains(ModuleTypes.Search) && info.SearchIndexes > 0
             ? $"{server} has search indexes: drop them with FT.DROPINDEX"
-            : Directives.Where(name => names.Contains(name.Split('.', '-')[0], StringComparer.OrdinalIgnoreCase))
+            : Directives.Where(name => names.Contains(ModuleTypes.ModuleOf(name), StringComparer.OrdinalIgnoreCase))
                 .Select(name => $"no server would start with spec.config.{name}: remove that directive")
                 .FirstOrDefault();
 

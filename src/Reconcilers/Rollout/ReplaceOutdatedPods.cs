@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 
@@ -34,6 +35,7 @@ public static class ReplaceOutdatedPods
         if (view.Spec.Update.Paused
             || !RollState.Of(view).Shards.Any(shard => shard.IsDue)
             || RefuseImage.Refuse(view) is not null
+            || RefuseUpdate.Refuse(view) is not null
             || RefuseLessMemory.RefusePods(view) is not null)
         {
             return RuleResult.Nothing;

@@ -112,8 +112,10 @@ public sealed class ModuleTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         }
 
         await SettleAsync(cluster, 2, 0);
+        await cluster.ApplyAsync(2, 0, "modules: {fromImage: true, load: [{path: /opt/absent.so}]}");
+        await cluster.WaitForConditionAsync("Stalled", "ModuleNeedsReplica", "first to try");
         await cluster.ApplyAsync(2, 0);
-        await cluster.WaitForConditionAsync("Stalled", "ModuleNeedsReplica");
+        await cluster.WaitForConditionAsync("Stalled", "ModuleNeedsReplica", "servers keep");
         Assert.DoesNotContain("0\n", await cluster.AskAllAsync("DBSIZE"));
         Assert.Equal(keys.Select(_ => "1"), await SendAsync(cluster, keys.Select(key => $"TALLY.GET {key}")));
         Assert.Contains("26673", await Kubernetes.KubectlAsync("get", "netpol", "-n", cluster.Namespace, "-o", "yaml"));

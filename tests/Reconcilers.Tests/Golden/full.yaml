@@ -49,7 +49,7 @@ metadata:
 data:
   dataset.sh: |
     # Sourced by start.sh: what is on the volume. The gate needs to know whether it holds everything that the server knew,
-    # and whether a server could start from it at all.
+    # and whether a server could start from it at all. The second part chooses the modules with which it can.
 
     # Whether the server will read everything that it knew from its append-only file. Two files do not count: one that is
     # older than the mark of a life in memory, from before appendonly was switched off; and one beside an unfinished new
@@ -200,6 +200,152 @@ data:
         done
         rm -rf "$answers"
         [ "$left" = yes ]
+    }
+
+    # --- modules (docs/modules.md): which ones the data needs, and which ones clients may use ---
+
+    # The operator repeats this line in a condition.
+    refuse_modules() {
+        echo "start: spec.modules: $*" >&2
+        exit 1
+    }
+
+    # Whether a module with this file name is in $modules, a file with a path and its arguments in each line.
+    has_module() {
+        while read -r listed _; do
+            [ "${listed##*/}" != "$1" ] || return 0
+        done < "$modules"
+        return 1
+    }
+
+    # Writes $modules. Sets $module_report to what the operator learns: the modules that are loaded, and those of the image.
+    choose_modules() {
+        modules=$run/modules module_report= of_image= from_image=
+        case ${SLOTWISE_MODULES:-} in image*) from_image=yes ;; esac
+        printf '%s\n' "${SLOTWISE_MODULES:-}" > "$modules"
+        for path in /usr/local/lib/redis/modules/*.so /usr/lib/valkey/*.so; do
+            case $path in *[!A-Za-z0-9/._+-]*) continue ;; esac
+            [ -f "$path" ] && [ -s "$path" ] && [ -x "$path" ] || continue
+            module_report="$module_report/brings,${path##*/}"
+            [ -z "$from_image" ] || has_module "${path##*/}" || of_image="$of_image $path"
+        done
+        [ -z "$from_image" ] || [ -n "$module_report" ] \
+            || refuse_modules "the image brings no modules: choose redis:8 or valkey/valkey-bundle, or remove fromImage"
+        : > "$modules"
+        [ -z "${SLOTWISE_MODULES:-}" ] || printf '%s\n' $of_image "$SLOTWISE_MODULES" | grep '^/' > "$modules"
+
+        open_modules=
+        [ ! -e "$credentials/modules" ] || while read -r name stage; do
+            case $stage in Open) open_modules="$open_modules/$name/" ;; Closing) ;; *) continue ;; esac
+            has_module "$name" || refuse_modules "the cluster may have keys of $name, which this pod lacks:" \
+                "revert the change, and remove the module from spec.modules before it leaves spec.image"
+        done < "$credentials/modules"
+
+        keep_modules_of_volume
+        while read -r path _; do
+            [ -f "$path" ] || refuse_modules "$path does not exist: correct the path, or choose an image that has the file"
+            module_report="$module_report/loads,${path##*/}"
+        done < "$modules"
+    }
+
+    # Files that were written with a module may hold its commands or its own data, also when no key of it is left. A server
+    # without the module would not start from them. So it either gives the files up, or loads the module once more.
+    keep_modules_of_volume() {
+        [ -s "$data/modules" ] && has_dump || return 0
+        while read -r path arguments <&3; do
+            ! has_module "${path##*/}" || continue
+            ! give_up_files "${path##*/}" || return 0
+            [ ! -f "$path" ] || printf '%s\n' "$path $arguments" >> "$modules"
+        done 3< "$data/modules"
+    }
+
+    give_up_files() {
+        written=$dump
+        [ "$(directive appendonly)" != yes ] || ! aof_is_whole || written=$folder
+        followed=$(sed -n 's/.* myself,slave[^ ]* \([0-9a-f]*\) .*/\1/p' "$data/nodes.conf")
+        if grep -q -e ' myself,master.*connected$' -e "^$followed [^ ]* master.*connected\$" "$data/nodes.conf"; then
+            echo "start: $written may need $1, and is kept as $written-set-aside-TIME, because the shard has no slots"
+            mv "$written" "$written-set-aside-$(date +%s)"
+        else
+            leave_it_to_the_master "$written may need $1"
+        fi
+    }
+
+    # Loads the modules into a server that nobody else reaches. Sets $closed_commands and $closed_marks to the rules that
+    # keep clients from the modules that are not open. Access/ClosedModules.cs does the same on running servers.
+    try_modules() {
+        trial=/run/slotwise/trial closed_commands='-restore -restore-asking'
+        rm -rf "$trial" && mkdir "$trial"
+        {
+            printf '%s\n' 'port 0' 'bind 127.0.0.1' 'cluster-enabled yes' "cluster-port $gate_port" 'save ""' \
+                'loglevel warning' "dir $trial" "unixsocket $trial/socket" "${bus_directive:+$bus_directive no}"
+            sed 's/^/loadmodule /' "$modules"
+        } > "$trial/redis.conf"
+        "$server" "$trial/redis.conf" > "$trial/log" 2>&1 &
+        trying=$! deadline=$(($(uptime_seconds) + 60))
+        until [ -e "$trial/socket" ] && timeout 60 "$client" -s "$trial/socket" MODULE LIST > "$trial/list" 2>&1; do
+            kill -0 "$trying" 2> /dev/null && [ "$(uptime_seconds)" -lt "$deadline" ] || refuse_modules \
+                "the server does not load them ($(grep -i module "$trial/log" | tail -n 3 | sed 's/^[^#]*# //' \
+                    | tr '\n' ' ' | head -c 600)): choose a build for this server, or correct the arguments"
+            sleep 0.1
+        done
+
+        # MODULE LIST has a line for each word: name NAME ver VERSION path PATH.
+        while read -r path _; do
+            case $open_modules in *"/${path##*/}/"*) continue ;; esac
+            name=$(grep -Fx -B 4 "$path" "$trial/list" | sed -n '/^ver$/{x;p;q;};h')
+            [ -n "$name" ] || refuse_modules "the server does not list $path: remove that module"
+            commands=$("$client" -s "$trial/socket" COMMAND LIST FILTERBY MODULE "$name" < /dev/null)
+            for name in $commands; do closed_commands="$closed_commands -$name"; done
+            closed_marks="$closed_marks (~slotwise-closed:${path##*/})"
+        done < "$modules"
+        kill -KILL "$trying"
+        wait "$trying" 2> /dev/null || true
+    }
+
+    # Prints the ACL file without the closed commands for the users of spec.users, also in each of their selectors.
+    close_modules() (
+        set -f
+        while read -r line; do
+            case $line in 'user slotwise-'* | 'user default '*) printf '%s\n' "$line" && continue ;; esac
+            selector=
+            for word in $line; do
+                case $word in '('*) selector=yes ;; esac
+                case $selector,$word in yes,*')') word="${word%?} $closed_commands)" selector= ;; esac
+                printf '%s ' "$word"
+            done
+            printf '%s\n' "$closed_commands$closed_marks"
+        done < "$credentials/users.acl"
+    )
+
+    # Closes the modules for the user default once the server has read its files. A server replays transactions as that
+    # user, and skips the commands that it may not call (redis #14545). A master takes no write in its first two seconds.
+    close_default_user() {
+        until echo 'INFO persistence' | query "$POD_IP" "$data_port" | grep -q '^loading:0' \
+            && [ "$(echo "ACL SETUSER default $closed_commands$closed_marks" | query "$POD_IP" "$data_port")" = OK ]; do
+            kill -0 $$ || return 0
+            sleep 0.2
+        done
+    }
+
+    # Writes the directives for the modules to $run/modules.conf, and notes the modules on the volume.
+    prepare_modules() {
+        closed_marks=
+        choose_modules
+        [ -z "$module_report" ] || mkdir -p "$run$module_report"
+        if [ ! -s "$modules" ]; then
+            [ ! -e "$data/modules" ] || rm -f "$data/modules"
+            return 0
+        fi
+
+        try_modules
+        sed 's/^/loadmodule /' "$modules" > "$run/modules.conf"
+        if [ -n "$closed_marks" ]; then
+            close_modules > "$run/closed.acl"
+            echo "aclfile $run/closed.acl" >> "$run/modules.conf"
+            (exec 9<&- > /dev/null 2>&1 && close_default_user) &
+        fi
+        { cat "$modules" > "$data/modules.new" && mv "$data/modules.new" "$data/modules"; } 2> /dev/null || true
     }
   gate.sh: |
     # The gate of law 5, sourced by start.sh. A server that had its data in memory and lost it must not answer while another
@@ -1386,7 +1532,8 @@ data:
             problem="it owns no slots, and has heard from no other node"
             [ "${messages_received:-0}" -gt 0 ] || return 1
         fi
-        rm -f "$run/joining"
+        # ACL LOAD must not bring back the passwords in the copy of the ACL file that the server started with (dataset.sh).
+        rm -f "$run/joining" "$run/closed.acl"
     }
 
     # Whether the liveness probe and the preStop hook work; once for each pod. A rolling update waits only for readiness. It
@@ -1881,6 +2028,7 @@ data:
     "$server" "$run/bus.conf" 2>&1 | grep -q "$bus_directive" || bus_directive=
 
     pass_gate
+    prepare_modules
 
     file="$run/redis${decision:+-$decision}.conf"
     {
@@ -1898,7 +2046,8 @@ data:
         ! needs_hostname || echo "cluster-announce-hostname $STABLE_HOST"
         # A server runs without these, but its volume is not guarded. The operator reads this path, and says so.
         find_lacking flock stat df dd ln cp "${server%-server}-check-aof" "${server%-server}-check-rdb"
-        [ -z "$lacking" ] || echo "pidfile $run/lacks$lacking"
+        [ -z "$module_report$lacking" ] || echo "pidfile $run$module_report/lacks$lacking"
+        [ ! -s "$modules" ] || echo "include $run/modules.conf"
         read_password replication
         printf 'masterauth %s\n' "$password"
     } > "$file"

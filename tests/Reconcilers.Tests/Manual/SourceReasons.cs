@@ -16,6 +16,7 @@ static partial class SourceReasons
     [
         ("AdoptEndingPods.cs", ["StatefulSet"]),
         ("AnnounceAddresses.cs", ["Service"]),
+        ("ModuleTypes.cs", ["ReJSON"]),
         ("PodServices.cs", ["None", "ClusterIP"]),
         ("LabelSelectors.cs", ["In", "NotIn", "Exists"]),
         ("CanonicalTemplate.cs", ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"]),

@@ -47,15 +47,17 @@ public sealed class ModuleStartTests
         await RestartAsync($"/data/{Tally} 40", ModuleStage.Open);
         await ServesAsync(pod);
         Assert.Equal(RespValue.Integer(40), await pod.AskAsync("TALLY.ADD", "a"));
+        await pod.AskAsync("EVAL", "redis.call('TALLY.ADD', KEYS[1]) redis.call('TALLY.ADD', KEYS[1])", 1, "kept");
         await pod.AskAsync("DEL", "a");
 
         await RestartAsync("", ModuleStage.Closing);
         await pod.EndedAsync();
         Assert.Contains("may have keys of tally.so, which this pod lacks", pod.ReadLog());
 
-        // The append-only file still has the module's command.
+        // The append-only file still has the module's commands, some of them in a transaction.
         await RestartAsync("", ModuleStage.Leaving);
         await AssertClosedAsync(pod);
+        Assert.Equal(RespValue.Integer(1), await pod.AskAsync("EXISTS", "kept"));
 
         async Task RestartAsync(string modules, ModuleStage stage)
         {
@@ -70,6 +72,9 @@ public sealed class ModuleStartTests
     static async Task AssertClosedAsync(ScriptedPod pod)
     {
         await ServesAsync(pod);
+        await Eventually.HoldsAsync("the script has closed the module", async () =>
+            (await pod.AskAsync(ServerCommands.AclList)).FirstOrDefault(line =>
+                !ClosedModules.Fit(AclUser.Parse(line)!, [Tally])));
         var report = await pod.AskAsync(ServerCommands.ConfigGet(LackingPrograms.Directive));
         Assert.Equal([Tally], PodModules.Read(report).Loaded);
         var live = ClosedModules.Close(App, [Tally], await pod.AskAsync(ModuleCommands.CommandsOf("tally")));

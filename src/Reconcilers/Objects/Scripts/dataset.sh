@@ -253,11 +253,11 @@ try_modules() {
     wait "$trying" 2> /dev/null || true
 }
 
-# Prints the ACL file without the closed commands for the users of clients, also in each of their selectors.
+# Prints the ACL file without the closed commands for the users of spec.users, also in each of their selectors.
 close_modules() (
     set -f
     while read -r line; do
-        case $line in 'user slotwise-'*) printf '%s\n' "$line" && continue ;; esac
+        case $line in 'user slotwise-'* | 'user default '*) printf '%s\n' "$line" && continue ;; esac
         selector=
         for word in $line; do
             case $word in '('*) selector=yes ;; esac
@@ -267,6 +267,16 @@ close_modules() (
         printf '%s\n' "$closed_commands$closed_marks"
     done < "$credentials/users.acl"
 )
+
+# Closes the modules for the user default once the server has read its files. A server replays transactions as that
+# user, and skips the commands that it may not call (redis #14545). A master takes no write in its first two seconds.
+close_default_user() {
+    until echo 'INFO persistence' | query "$POD_IP" "$data_port" | grep -q '^loading:0' \
+        && [ "$(echo "ACL SETUSER default $closed_commands$closed_marks" | query "$POD_IP" "$data_port")" = OK ]; do
+        kill -0 $$ || return 0
+        sleep 0.2
+    done
+}
 
 # Writes the directives for the modules to $run/modules.conf, and notes the modules on the volume.
 prepare_modules() {
@@ -283,6 +293,7 @@ prepare_modules() {
     if [ -n "$closed_marks" ]; then
         close_modules > "$run/closed.acl"
         echo "aclfile $run/closed.acl" >> "$run/modules.conf"
+        (exec 9<&- > /dev/null 2>&1 && close_default_user) &
     fi
     { cat "$modules" > "$data/modules.new" && mv "$data/modules.new" "$data/modules"; } 2> /dev/null || true
 }
