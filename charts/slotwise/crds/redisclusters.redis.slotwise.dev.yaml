@@ -874,6 +874,44 @@ spec:
                     - type: string
                     maximum: 9007199254740991
                     maxLength: 1024
+              modules:
+                description: Modules, such as JSON and search; without this field servers load none. A change replaces the pods. Clients get a module's commands once all servers have the module. A module that still has keys is not removed.
+                type: object
+                properties:
+                  fromImage:
+                    description: 'Loads the modules that the image brings, as its entrypoint would: those in /usr/local/lib/redis/modules (redis:8) and /usr/lib/valkey (valkey-bundle).'
+                    type: boolean
+                    default: false
+                  load:
+                    description: Modules to load, in this order and after those of the image. An entry replaces the image's module with the same file name, and so gives that module arguments.
+                    type: array
+                    items:
+                      description: A module with its arguments.
+                      type: object
+                      properties:
+                        path:
+                          description: The absolute path of the module's file, in the image or on a volume of podTemplate.
+                          type: string
+                          minLength: 1
+                          maxLength: 200
+                        args:
+                          description: "The module's arguments, one word each: without spaces, quotes, backslashes and $. Everybody who may read pods can read them."
+                          type: array
+                          items:
+                            type: string
+                          maxItems: 32
+                          x-kubernetes-list-type: atomic
+                        dataTypes:
+                          description: What TYPE answers for the module's keys. Such keys then do not keep another module from being removed. The modules of the official images need no entry.
+                          type: array
+                          items:
+                            type: string
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                      required:
+                      - path
+                    maxItems: 16
+                    x-kubernetes-list-type: atomic
               maxMemoryPercent:
                 description: maxmemory as a share of the memory limit, in percent, 1 to 95. Default 75, or 60 with storage, because a fork that writes to disk copies the pages that change meanwhile. Without effect where there is no memory limit.
                 type: integer

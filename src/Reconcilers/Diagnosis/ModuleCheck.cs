@@ -8,7 +8,7 @@ static class ModuleCheck
     const string Name = "modules";
 
     public static IEnumerable<Finding> Find(Examination exam) =>
-        UnloadedModules.Describe(exam.View.Spec, exam.View.Observation.Pods) is { } problem
+        UnloadedModules.Describe(exam.View.Observation, exam.View.Observation.Pods) is { } problem
             ? [new Finding(Urgency.Note, Name, problem, UnloadedModules.Remedy)]
             : [];
 }

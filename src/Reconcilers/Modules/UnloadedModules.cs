@@ -9,13 +9,33 @@ public static class UnloadedModules
         "set spec.modules.fromImage to true to load them, or name single ones in spec.modules.load";
 
     /// <summary>Null if the spec asks for all modules that the images of these pods bring.</summary>
-    public static string? Describe(RedisClusterSpec spec, IEnumerable<PodObservation> pods)
+    public static string? Describe(ClusterObservation seen, IReadOnlyList<PodObservation> pods)
     {
+        var spec = seen.Cluster.Spec;
         var modules = Member.Of(pods).ConvertAll(PodModules.Of);
         var unloaded = modules.SelectMany(pod => pod.Brought.Except(pod.Loaded)).ToList();
         var unwanted = unloaded.Except(ModuleLines.Files(ModuleLines.Of(spec.Modules), unloaded));
         return string.Join(", ", unwanted) is { Length: > 0 } files
             ? $"the image brings modules that servers do not load ({files})"
+            : spec.Modules is null && pods.Any(pod => IsKnownToBring(spec.Image, pod) && !Reports(seen, pod))
+            ? $"the official image {spec.Image} brings modules that servers do not load (JSON, search and others)"
             : null;
+    }
+
+    static bool IsKnownToBring(string image, PodObservation pod) =>
+        pod.Server is { } server && image.Split('@')[0].Split('/') switch
+        {
+            [.., var name] when name.Split(':')[0] == "valkey-bundle" => true,
+            [_] or [.., "library" or "docker.io", _] =>
+                ServerVersion.Of(server.Info) is { IsValkey: false, Major: >= 8 },
+            _ => false,
+        };
+
+    /// <summary>The scripts of earlier releases do not look into the image, so only its name tells.</summary>
+    static bool Reports(ClusterObservation seen, PodObservation pod)
+    {
+        var script = ScriptSet.KeyOf(PodTemplates.ScriptSetOf(pod.Pod.Metadata), ConfigMaps.StartScript);
+        return seen.Objects.ConfigMaps.All(map =>
+            map.Data?.GetValueOrDefault(script)?.Contains("prepare_modules", StringComparison.Ordinal) != false);
     }
 }

@@ -13,7 +13,7 @@ public static class StartReport
     public static IEnumerable<(EventType Type, string Reason, string Note)> Of(ClusterObservation observation)
     {
         var young = observation.Members.Where(pod => pod.Server!.Info.Uptime < Young).ToList();
-        if (observation.Cluster.Spec is { Modules: null } spec && UnloadedModules.Describe(spec, young) is { } unloaded)
+        if (observation.Cluster.Spec.Modules is null && UnloadedModules.Describe(observation, young) is { } unloaded)
         {
             yield return (EventType.Normal, "ModulesNotLoaded", $"{unloaded}: {UnloadedModules.Remedy}");
         }
