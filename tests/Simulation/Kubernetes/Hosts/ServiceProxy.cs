@@ -26,7 +26,7 @@ public sealed class ServiceProxy
     /// <summary>The ports of Services that lead nowhere, from their next change on.</summary>
     public Func<int, bool> IsClosed { get; set; } = _ => false;
 
-    internal static string? PodOf(V1Service? service) =>
+    static string? PodOf(V1Service? service) =>
         service?.Spec?.Selector?.GetValueOrDefault(PodServices.PodNameLabel);
 
     void Tell(V1Service service)

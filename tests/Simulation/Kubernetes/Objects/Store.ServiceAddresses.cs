@@ -1,6 +1,6 @@
 using System.Net;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Simulation.Kubernetes.Hosts;
+using Slotwise.Reconcilers.Objects;
 
 namespace Slotwise.Simulation.Kubernetes.Objects;
 
@@ -15,7 +15,8 @@ sealed partial class Store
 
     IKubernetesObject WithAddress(IKubernetesObject? before, IKubernetesObject after)
     {
-        if (after is not V1Service { Spec: { } spec } service || ServiceProxy.PodOf(service) is null)
+        if (after is not V1Service { Spec: { } spec } service
+            || spec.Selector?.ContainsKey(PodServices.PodNameLabel) != true)
         {
             return WithNodePort(before, after);
         }
