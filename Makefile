@@ -63,7 +63,7 @@ families: setup ## forming, failover, restarts, scaling, TLS and the commands on
 	@for family in $(or $(FAMILY),ipv6 dual); do FAMILY=$$family NODES=2 IMAGES="redis:7.0 valkey/valkey:9.1" \
 		build/end-to-end.sh 1800 tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -explicit on -class "*.FamilyTests" || exit; done
 
-clients: setup ## five client libraries, inside and outside, through a rolling restart, a failover and reshards (SERVER=IMAGE; BY_NAME=1: with spec.access.hostname); a report in dist/clients.md
+clients: setup ## six client libraries, inside and outside, through a rolling restart, a failover and reshards (SERVER=IMAGE; BY_NAME=1: with spec.access.hostname); a report in dist/clients.md
 	@build/clients.sh
 	@$(DOTNET_BUILD) tests/EndToEnd
 	@IMAGES=$(or $(SERVER),redis:7.0) build/end-to-end.sh 2400 tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -explicit only -class "*.ClientEventTests" -class "*.DefaultClientTests"
