@@ -355,9 +355,10 @@ data:
     # to them a closed port is a dead master. Then the server starts under its old id, as a replica of the new master.
     #
     # This cannot deadlock. Replicas never wait. A server that waits answers on the gate's port and says what data it has,
-    # so two that would wait for each other notice it, and both start. All other waits have a time limit, with one
-    # exception: an empty master waits for a replica in its nodes.conf that does not answer, because that replica may have
-    # the last copy. Only a person, or the operator by recovery.lostSlots, may give that copy up.
+    # so two that would wait for each other notice it, and both start. A sibling that loads its data is waited for.
+    # All other waits have a time limit, with one exception: an empty master waits for a replica in its nodes.conf that does
+    # not answer, because that replica may have the last copy. Only a person, or the operator by recovery.lostSlots, may
+    # give that copy up.
     #
     # An append-only file that is written every second lacks the last writes of a killed process, up to two seconds of them
     # when the disk is busy. A replica has these writes. So such a file counts only if no replica lived on, or if none
@@ -865,11 +866,12 @@ data:
         fi
         ask_all
         find_lodgers
-        heirs= missing= unheard= replaced=no informed=no owner= owner_epoch=0
+        heirs= missing= unheard= loading= replaced=no informed=no owner= owner_epoch=0
         for host in $siblings $others; do
             read_answer "$host"
             # Masters of other shards only tell who owns the slots.
             case " $others " in *" $host "*) [ "$answer" != server ] || informed=yes; continue ;; esac
+            [ "$origin $is_loading" != 'server yes' ] || loading="$loading ${host%%.*}"
             # A node that says it is a replica has not taken over. It says so while it loads, too.
             case "$answer $is_replica $reached " in
                 server* | gate* | *' yes '*) ;;
@@ -922,6 +924,10 @@ data:
             return 0
         elif [ "$waited" -lt $((2 * timeout)) ]; then
             say "the keys in memory are lost: waiting for these, which may still have them:$missing"
+        elif has_dump && [ -n "$loading" ]; then
+            say "the dump here may be outdated, and$loading is loading its own: waiting until it has finished"
+        elif has_dump && [ -n "$unheard" ] && [ "$waited" -lt "$hung" ]; then
+            say "the dump here may be outdated, and$unheard does not answer: waiting for at most $hung s"
         else
             # By now, hosts that nodes.conf does not know count as not existing.
             known=

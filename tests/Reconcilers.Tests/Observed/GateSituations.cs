@@ -13,13 +13,14 @@ static class GateSituations
     const string ForHeir = "still has them";
     const string ForAnswers = "waiting for these";
     const string ForLastCopy = "may have them";
+    const string ForNewerCopy = "the dump here may be outdated";
     const string ForLastWrites = "the last writes may be missing";
     const string ForTakeover = "a replica may have taken over";
     const string ForFollower = "was at this address";
     const string ForNewOwner = "does not follow it yet";
 
     static readonly string[] Waits =
-        [ForHeir, ForAnswers, ForLastCopy, ForLastWrites, ForTakeover, ForFollower, ForNewOwner];
+        [ForHeir, ForAnswers, ForLastCopy, ForNewerCopy, ForLastWrites, ForTakeover, ForFollower, ForNewOwner];
 
     static readonly GateSituation InMemory = new(AppendFsync: null);
     static readonly GateSituation EverySecond = new("everysec");
@@ -57,6 +58,10 @@ static class GateSituations
                 (Always with { Sibling = Sibling.Hangs, Shards = 2 }, new(null, "redis.conf with keys")),
             ["outdated file: the replica has the keys"] =
                 (Always with { Volume = VolumeState.Outdated }, new(ForHeir, null)),
+            ["outdated file: the replica hangs"] =
+                (Always with { Volume = VolumeState.Outdated, Sibling = Sibling.Hangs }, new(ForNewerCopy, null)),
+            ["outdated file: the replica is gone"] =
+                (Always with { Volume = VolumeState.Outdated, Sibling = Sibling.Gone }, new(ForNewerCopy, null)),
             ["outdated file: there is no replica"] = (
                 Always with { Volume = VolumeState.Outdated, Sibling = Sibling.None },
                 new(null, "redis-restored.conf with keys")),

@@ -280,20 +280,28 @@ public sealed class DiskGateTests
     [Fact]
     public async Task Of_two_dumps_the_older_one_waits()
     {
-        await using var cluster = await ScriptedCluster.FormAsync("dash", "redis", "7.0", shards: 1, replicas: 1, ("save", "3600 1"));
+        (string, string)[] config =
+            [("save", "3600 1"), ("key-load-delay", "2000"), ("loading-process-events-interval-bytes", "1024")];
+        await using var cluster = await ScriptedCluster.FormAsync("dash", "redis", "7.0", 1, 1, config);
         var (master, replica) = (cluster[0, 0], cluster[0, 1]);
         await cluster.WriteAsync(master, 10);
         await master.AskAsync("SAVE");
-        var keys = await cluster.WriteAsync(master, 1000);
+        var keys = await cluster.WriteAsync(master, 20_000);
         await replica.SignalAsync("TERM");
         await replica.EndedAsync();
         await replica.KillAsync();
         await master.KillAsync();
 
-        await Task.WhenAll(master.StartAsync(), replica.StartAsync());
+        await master.StartAsync();
+        await SaysAsync("orders-0-1 does not answer");
+        await replica.StartAsync();
 
-        await Eventually.HoldsAsync("it says what it waits for", async () =>
-            (await master.AskGateAsync())?.Contains("orders-0-1 still has them", StringComparison.Ordinal) == true ? null : master.ReadLog());
+        await SaysAsync("orders-0-1 is loading");
+        await replica.AskAsync("CONFIG", "SET", "key-load-delay", "0");
+        await SaysAsync("orders-0-1 still has them");
         Assert.Equal(keys, await replica.KeysAsync());
+
+        Task SaysAsync(string words) => Eventually.HoldsAsync($"the gate says that {words}", async () =>
+            (await master.AskGateAsync())?.Contains(words, StringComparison.Ordinal) == true ? null : master.ReadLog());
     }
 }

@@ -76,6 +76,12 @@ sealed class GateInquiry
     /// <summary>Whether a host was a replica of this node.</summary>
     public bool Follows(string host) => _followers.Contains(host);
 
+    public bool IsLoading(string host) => Ask(host).IsLoading;
+
+    /// <summary>Whether a replica that had not failed when this node ended gives no answer.</summary>
+    public bool IsUnheard(string host) =>
+        Ask(host).Kind is AnswerKind.Nobody or AnswerKind.Silence && _reached.Contains(host);
+
     /// <summary>Whether the node of a table is a replica, and a sibling says that it is a master with slots.</summary>
     public bool HasMaster(NodesFile? table) => table is { IsMaster: false }
         && _siblings.Exists(host => FindServer(host)?.View is { IsMaster: true, IsLoading: false, Slots.IsEmpty: false });
@@ -120,7 +126,7 @@ sealed class GateInquiry
                 continue; // of the masters of other shards it matters only whom they take for the owner
             }
 
-            unheard.AddRange(answer.Kind is AnswerKind.Nobody or AnswerKind.Silence && _reached.Contains(host) ? [host] : Array.Empty<string>());
+            unheard.AddRange(IsUnheard(host) ? [host] : Array.Empty<string>());
             if (answer is { Kind: AnswerKind.Server, IsLoading: false, HasKeys: true, IsHeir: true })
             {
                 heirs.Add(host);

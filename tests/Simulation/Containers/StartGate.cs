@@ -223,6 +223,11 @@ public sealed class StartGate
             return Say($"the keys in memory are lost: waiting for these, which may still have them: {string.Join(' ', missing)}");
         }
 
+        if (HasDump && (missing.Exists(_inquiry.IsLoading) || (waited < Hung && missing.Exists(_inquiry.IsUnheard))))
+        {
+            return Say($"the dump here may be outdated, and {string.Join(' ', missing)} may have more");
+        }
+
         var known = missing.Where(_inquiry.Follows).ToList();
         if (HasDump || known.Count == 0)
         {
