@@ -24,6 +24,7 @@ sealed class ProjectedCluster
             UnknownNodes = [],
             EarlierPods = [],
             EndedPods = [],
+            UnsearchedMasters = [],
             UnreachedServices = new SortedDictionary<NodeId, string>(),
         };
         Objects = new ProjectedObjects(Seen.Objects);

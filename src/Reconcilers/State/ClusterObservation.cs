@@ -86,6 +86,9 @@ public sealed record ClusterObservation
     /// <summary>The slots of other masters in which a promoted master holds keys, by its node id.</summary>
     public IReadOnlyDictionary<NodeId, SlotSet> StrayKeys { get; init; } = new SortedDictionary<NodeId, SlotSet>();
 
+    /// <summary>Promoted masters that could not be searched for such keys yet.</summary>
+    public IReadOnlyList<NodeId> UnsearchedMasters { get; init; } = [];
+
     /// <summary>Why the Service of a member's pod does not lead to that member, by its node id.</summary>
     public IReadOnlyDictionary<NodeId, string> UnreachedServices { get; init; } =
         new SortedDictionary<NodeId, string>();

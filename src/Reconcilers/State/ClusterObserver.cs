@@ -98,14 +98,14 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var unknownNodes = details.AskUnknownNodesAsync(key, doors);
         var missingBytes = details.MeasureMissingBytesAsync();
         var unreachedServices = details.TryServicesAsync(cluster, TriesServices ? objects.Services : []);
-        return observation with
+        observation = observation with
         {
             Keys = await keys,
             UnknownNodes = await unknownNodes,
             MissingBytes = await missingBytes,
             UnreachedServices = await unreachedServices,
-            StrayKeys = isComplete ? await _strayKeys.SearchAsync(observation, details) : observation.StrayKeys,
         };
+        return await _strayKeys.AddToAsync(observation, isComplete, details);
     }
 
     /// <summary>Forgets a cluster that was deleted.</summary>

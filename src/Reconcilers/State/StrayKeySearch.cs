@@ -12,40 +12,33 @@ sealed class StrayKeySearch
     /// <summary>By cluster and by the replication id that a master got when it was promoted.</summary>
     readonly SortedDictionary<NamespacedName, SortedDictionary<string, SlotSet>> _found = [];
 
-    /// <returns>The slots of such keys, by the node id of their master. Masters without any are left out.</returns>
-    public async Task<IReadOnlyDictionary<NodeId, SlotSet>> SearchAsync(ClusterObservation seen, DetailObserver details)
+    /// <summary>Adds the findings to an observation.</summary>
+    public async Task<ClusterObservation> AddToAsync(ClusterObservation seen, bool isComplete, DetailObserver details)
     {
-        var strays = new SortedDictionary<NodeId, SlotSet>();
         var masters = Member.Of(seen.Pods).FindAll(member => member.Server.IsMaster);
-        if (masters.Exists(master => master.Server.IsMovingSlots)
-            || new SlotClaims(masters) is not { Claimed.IsFull: true, Contested.IsEmpty: true })
+
+        // While owners are in doubt, the last finding stands.
+        if (isComplete
+            && !masters.Exists(master => master.Server.IsMovingSlots)
+            && new SlotClaims(masters) is { Claimed.IsFull: true, Contested.IsEmpty: true })
         {
-            return strays;
+            await SearchAsync(seen.Key, masters, details);
         }
 
-        var (before, found) = (Recall(seen.Key), new SortedDictionary<string, SlotSet>(StringComparer.Ordinal));
-        var promoted = masters.FindAll(master => master.Server.Info["master_replid2"]?.Trim('0').Length > 0);
-        var answers = await Task.WhenAll(promoted.Select(master =>
-            SearchAsync(master, before?.GetValueOrDefault(PromotionOf(master)), details)));
-        foreach (var (master, held) in promoted.Zip(answers))
+        var (found, strays) = (Recall(seen.Key), new SortedDictionary<NodeId, SlotSet>());
+        foreach (var master in masters)
         {
-            if (held is not null)
-            {
-                found[PromotionOf(master)] = held;
-            }
-
-            if (held is { IsEmpty: false })
+            if (found?.GetValueOrDefault(PromotionOf(master))?.Except(master.Server.Slots) is { IsEmpty: false } held)
             {
                 strays[master.Id] = held;
             }
         }
 
-        lock (_lock)
-        {
-            _found[seen.Key] = found;
-        }
-
-        return strays;
+        var unsearched = from master in masters
+                         where WasPromoted(master) && master.Server.HoldsKeys
+                         where found?.ContainsKey(PromotionOf(master)) != true
+                         select master.Id;
+        return seen with { StrayKeys = strays, UnsearchedMasters = [.. unsearched] };
     }
 
     /// <summary>Forgets a cluster that was deleted.</summary>
@@ -54,6 +47,26 @@ sealed class StrayKeySearch
         lock (_lock)
         {
             _found.Remove(cluster);
+        }
+    }
+
+    async Task SearchAsync(NamespacedName cluster, List<Member> masters, DetailObserver details)
+    {
+        var (before, found) = (Recall(cluster), new SortedDictionary<string, SlotSet>(StringComparer.Ordinal));
+        var promoted = masters.FindAll(WasPromoted);
+        var answers = await Task.WhenAll(promoted.Select(master =>
+            SearchAsync(master, before?.GetValueOrDefault(PromotionOf(master)), details)));
+        foreach (var (master, held) in promoted.Zip(answers))
+        {
+            if (held is not null)
+            {
+                found[PromotionOf(master)] = held;
+            }
+        }
+
+        lock (_lock)
+        {
+            _found[cluster] = found;
         }
     }
 
@@ -73,6 +86,8 @@ sealed class StrayKeySearch
             ? await details.HoldsForeignKeysAsync(master) switch { true => foreign, false => SlotSet.Empty, _ => known }
             : (await details.FindHeldSlotsAsync(master, suspects))?.Held ?? known;
     }
+
+    static bool WasPromoted(Member master) => master.Server.Info["master_replid2"]?.Trim('0').Length > 0;
 
     static string PromotionOf(Member master) => $"{master.Server.Info.ReplicationId}";
 

@@ -100,6 +100,28 @@ public sealed class TwoImportersTests
         world.AssertWhole(3, 1);
     }
 
+    [Fact]
+    public void No_slot_moves_while_a_conflict_elsewhere_hides_stray_keys()
+    {
+        var world = Importing();
+        world.Write(world.Master(1), world.NewKey(Slot));
+        Replace(world, world.Master(1));
+        Replace(world, world.Master(2));
+        world.Run(200);
+        var key = world.NewKey(Slot + 1);
+        foreach (var shard in new[] { 1, 2 })
+        {
+            world.Tell(world.Master(shard), "CLUSTER", "SETSLOT", Slot + 1, "IMPORTING", world.Master(0).View.Id);
+            world.Ask(world.Master(shard), new("ASKING"), new("SET", key, $"of shard {shard}"));
+        }
+
+        world.Change(spec => spec with { Shards = 4 });
+        world.Run(120);
+
+        Assert.Equal("SlotConflict", world.Condition("Stalled").Reason);
+        Assert.Equal(3, world.Servers.Count(server => server.View is { IsMaster: true, Slots.IsEmpty: false }));
+    }
+
     static ClusterCase Importing()
     {
         var world = ClusterCase.Formed();
