@@ -55,6 +55,14 @@ public static class ConfigureRunningServers
             yield break;
         }
 
+        if (view.Spec.AnnouncesServices && RollbackDirectives.Defaults.Except(config.Notes.Defaults).Any())
+        {
+            var notes = RollbackDirectives.Defaults.Aggregate(
+                config.Notes, (noted, entry) => noted.WithDefault(entry.Key, entry.Value));
+            yield return new ChangeDirectiveNotes(map, notes, "note how an earlier operator ends Service addresses");
+            yield break;
+        }
+
         var changes = NewDirectives.Of(view).Changes();
         if (changes.Count > 0)
         {

@@ -78,9 +78,10 @@ public static class ConfigMaps
         directives ??= RedisConfig.Directives(cluster, RedisConfig.MemoryLimit(cluster.Spec.Resources));
         var hostnames = wantsHostnames || tls is not null || RedisConfig.RedirectsToHostnames(directives);
         var files = scripts.SelectMany(set => set.Entries).ToDictionary();
+        var lines = addresses?.ByPod.Count > 0 ? directives.Concat(RollbackDirectives.Defaults) : directives;
         var data = new SortedDictionary<string, string>(files, StringComparer.Ordinal)
         {
-            [RedisConfKey] = RedisConfig.Render(cluster, directives),
+            [RedisConfKey] = RedisConfig.Render(cluster, lines),
             [ShardScript] = RenderShardScript(cluster, hostnames) + addresses?.Script,
         };
         if (tls is not null)

@@ -45,7 +45,7 @@ public static class RedisConfig
     /// <summary>
     /// The text of the file. The directives that the operator owns come last, because the last one of a name wins.
     /// </summary>
-    public static string Render(RedisCluster cluster, IReadOnlyDictionary<string, string> directives)
+    public static string Render(RedisCluster cluster, IEnumerable<KeyValuePair<string, string>> directives)
     {
         var text = new StringBuilder();
         text.Append("# Written by Slotwise from the RedisCluster; a change made here is overwritten.\n");
@@ -74,7 +74,10 @@ public static class RedisConfig
         foreach (var line in lines.Where(line => line.Length > 0 && line[0] != '#'))
         {
             var parts = line.Split(' ', 2);
-            directives[parts[0]] = ConfigSyntax.Read(parts[0], parts.Length > 1 ? parts[1] : "");
+            if (!RollbackDirectives.Defaults.ContainsKey(parts[0]))
+            {
+                directives[parts[0]] = ConfigSyntax.Read(parts[0], parts.Length > 1 ? parts[1] : "");
+            }
         }
 
         return directives;

@@ -313,6 +313,7 @@ public sealed class RedisContainer : IContainer
 
     void AnnounceAddress(SortedDictionary<string, string> directives)
     {
+        directives.Remove("cluster-announce-ip");
         if (StartFiles.ServiceOf(_start) is not { } service)
         {
             return;

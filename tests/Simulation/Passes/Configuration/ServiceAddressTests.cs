@@ -1,5 +1,6 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Simulation.Kubernetes.Objects;
@@ -32,6 +33,13 @@ public sealed class ServiceAddressTests
 
         world.Settle();
         AssertAllAtServices(world);
+
+        // An operator of commit 6c6a79b reads these as directives that go back to their defaults.
+        var map = Assert.Single(world.Caches.ConfigMaps.List());
+        var usersPart = map.Data![ConfigMaps.RedisConfKey].Split("\n\n")[0];
+        var defaults = DirectiveNotes.Of(map).Defaults;
+        Assert.Contains("\ncluster-announce-bus-port 0\ncluster-announce-ip \"\"\n", usersPart);
+        Assert.Equal(("0", ""), (defaults["cluster-announce-bus-port"], defaults["cluster-announce-ip"]));
 
         world.Change(spec => spec with { Announce = null });
         world.Settle();
