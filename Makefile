@@ -13,7 +13,7 @@ SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/
 
 DOTNET_BUILD = dotnet build --no-restore --nologo -v quiet -c $(CONFIGURATION)
 
-.PHONY: help setup restore build lint test end-to-end smoke conformance availability secured families clients scenarios simulate mutants walks soak demo cluster cluster-down bench-ready bench-scale bench-outage bench-forward bench-form bench-idle bench-footprint bench-moves bench-growth bench-gateway bench-local downloads manifests clean
+.PHONY: help setup restore build lint test end-to-end smoke conformance availability secured families clients scenarios simulate mutants walks soak demo cluster cluster-down bench-ready bench-scale bench-outage bench-addresses bench-forward bench-form bench-idle bench-footprint bench-moves bench-growth bench-gateway bench-local downloads manifests clean
 
 help: ## this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## (.*)/  make \1|\2/' | column -t -s '|'
@@ -109,6 +109,10 @@ bench-scale: restore ## time from 3 to 5 shards and back on a Kubernetes, beside
 bench-outage: restore ## for how long a client cannot write when a master goes on a Kubernetes, beside Redis Cluster alone (RUNS=20)
 	@$(DOTNET_BUILD) bench/Bench
 	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench outage $(RUNS)
+
+bench-addresses: restore ## failovers with Service addresses, beside pod addresses
+	@$(DOTNET_BUILD) bench/Bench
+	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench addresses
 
 bench-forward: restore ## latency, throughput and time to connect through slotwise port-forward on a Kubernetes, beside kubectl port-forward
 	@$(DOTNET_BUILD) bench/Bench

@@ -47,6 +47,8 @@ switch (args)
         return await OnClusterAsync(token => OutageBenchmark.RunAsync(20, token));
     case ["outage", var count] when int.TryParse(count, CultureInfo.InvariantCulture, out var runs) && runs > 0:
         return await OnClusterAsync(token => OutageBenchmark.RunAsync(runs, token));
+    case ["addresses"]:
+        return await OnClusterAsync(token => OutageBenchmark.CompareAddressesAsync(12, token));
     case ["forward"]:
         return await OnClusterAsync(ForwardBenchmark.RunAsync);
     case ["growth"]:
@@ -60,7 +62,7 @@ switch (args)
         await LocalBenchmark.RunAsync(stop.Token);
         return 0;
     default:
-        Console.Error.WriteLine("usage: Bench form|ready|scale|idle [pod]|footprint [one]|moves [empty|keys|big|atomic]|forward|growth|gateway|outage [RUNS]|local");
+        Console.Error.WriteLine("usage: Bench form|ready|scale|idle [pod]|footprint [one]|moves [empty|keys|big|atomic]|forward|growth|gateway|outage [RUNS]|addresses|local");
         return 2;
 }
 

@@ -18,6 +18,8 @@ sealed class OperatedCluster(BenchNamespace home, string name) : IMeasuredCluste
 
     public ClusterPods Pods { get; } = new(home, $"{RedisClusterLabels.Cluster}={name}");
 
+    public string? Announce { get; init; } = Environment.GetEnvironmentVariable("ANNOUNCE");
+
     /// <summary>Applies it and waits until it is Ready.</summary>
     /// <param name="shards">How many.</param>
     /// <param name="onVolumes">Whether the keys are on volumes.</param>
@@ -40,7 +42,7 @@ sealed class OperatedCluster(BenchNamespace home, string name) : IMeasuredCluste
             spec["config"] = new JsonObject { ["cluster-preferred-endpoint-type"] = "ip" };
         }
 
-        spec["announce"] = Environment.GetEnvironmentVariable("ANNOUNCE");
+        spec["announce"] = Announce;
         var cluster = new JsonObject
         {
             ["apiVersion"] = $"{Group}/{Version}",

@@ -47,10 +47,33 @@ static class OutageBenchmark
         await RollAsync(home, cancellationToken);
     }
 
-    /// <summary>A restart of everything hands over once in each shard; without an operator somebody asks each replica.</summary>
-    static async Task CompareHandoversAsync(OperatedCluster ours, PlainCluster plain, int runs, CancellationToken cancellationToken)
+    /// <summary>The same failovers with Service addresses, beside pod addresses as the peer.</summary>
+    public static async Task CompareAddressesAsync(int runs, CancellationToken stop)
     {
-        var (waits, peer) = (new List<TimeSpan>(), new List<TimeSpan>());
+        Report.Header();
+        await using var home = await BenchNamespace.CreateAsync(stop);
+        await using var ours = new OperatedCluster(home, "services") { Announce = "ServiceAddresses" };
+        await using var peer = new OperatedCluster(home, "pods") { Announce = "PodAddresses" };
+        foreach (var side in new[] { ours, peer })
+        {
+            await side.CreateAsync(Shards, onVolumes: true, stop);
+            await FillAsync(side.Pods, Keys, KeyBytes, stop);
+        }
+
+        await CompareAsync("process killed", ours, peer, runs, KillAsync, stop);
+        await CompareAsync("pod deleted", ours, peer, runs, DeleteAsync, stop);
+        Tell("planned handover", await RestartAsync(ours, runs, stop), await RestartAsync(peer, runs, stop));
+        await Task.WhenAll(ours.DeleteAsync(stop), peer.DeleteAsync(stop));
+
+        Task KillAsync(IMeasuredCluster side, int shard) => KillMasterAsync(side, shard, stop);
+
+        Task DeleteAsync(IMeasuredCluster side, int shard) => DeleteMasterAsync(side, shard, stop);
+    }
+
+    /// <summary>A rolling restart hands over once in each shard.</summary>
+    static async Task<List<TimeSpan>> RestartAsync(OperatedCluster ours, int runs, CancellationToken cancellationToken)
+    {
+        var waits = new List<TimeSpan>();
         while (waits.Count < runs)
         {
             var endpoints = await ours.Pods.EndpointsAsync(cancellationToken);
@@ -63,6 +86,13 @@ static class OutageBenchmark
             }
         }
 
+        return waits;
+    }
+
+    /// <summary>Without an operator, somebody asks each replica to take over.</summary>
+    static async Task CompareHandoversAsync(OperatedCluster ours, PlainCluster plain, int runs, CancellationToken cancellationToken)
+    {
+        var (waits, peer) = (await RestartAsync(ours, runs, cancellationToken), new List<TimeSpan>());
         var turns = new ShardTurns(Shards);
         for (var run = 0; run < runs; run++)
         {
@@ -79,7 +109,7 @@ static class OutageBenchmark
     }
 
     /// <summary>The same happens to both, by turns; a line with the reason where it cannot be made to happen.</summary>
-    static async Task CompareAsync(string name, OperatedCluster ours, PlainCluster plain, int runs, Func<IMeasuredCluster, int, Task> hitAsync, CancellationToken cancellationToken)
+    static async Task CompareAsync(string name, OperatedCluster ours, IMeasuredCluster other, int runs, Func<IMeasuredCluster, int, Task> hitAsync, CancellationToken cancellationToken)
     {
         var (waits, peer) = (new List<TimeSpan>(), new List<TimeSpan>());
         var (ourTurns, peerTurns) = (new ShardTurns(Shards), new ShardTurns(Shards));
@@ -88,7 +118,7 @@ static class OutageBenchmark
             for (var run = 0; run < runs; run++)
             {
                 waits.Add(await MeasureAsync(ours, ourTurns, run % Shards, hitAsync, cancellationToken));
-                peer.Add(await MeasureAsync(plain, peerTurns, run % Shards, hitAsync, cancellationToken));
+                peer.Add(await MeasureAsync(other, peerTurns, run % Shards, hitAsync, cancellationToken));
             }
 
             Tell(name, waits, peer);
