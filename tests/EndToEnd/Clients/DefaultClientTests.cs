@@ -51,15 +51,22 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
     public Task Most_work_again_by_themselves_with_pod_addresses(bool hasTls) => RunAsync(
         announce: null,
         hasTls,
-        (library, happened) =>
-            (library, hasTls, happened) is not (("stackexchange", true, _) or ("go-redis", false, Deletion)));
+        (library, happened) => (library, hasTls, happened)
+            is not (("stackexchange", true, _) or ("lettuce", false, _) or ("go-redis", false, Deletion)));
 
-    async Task RunAsync(string? announce, bool hasTls, Func<string, string, bool> isPromised)
+    [Fact(Explicit = true)]
+    public Task Lettuce_and_go_redis_follow_pod_addresses_by_their_hostnames() => RunAsync(
+        announce: null,
+        hasTls: false,
+        (library, _) => library is "lettuce" or "go-redis",
+        "config: {cluster-preferred-endpoint-type: hostname}");
+
+    async Task RunAsync(string? announce, bool hasTls, Func<string, string, bool> isPromised, string config = "")
     {
         var ns = await CreateNamespaceAsync("defaults");
         var cluster = new ClientCluster(ns).Cluster with { IsSecured = false, Announce = announce };
         var shop = new ClientCluster(ns) { Cluster = cluster };
-        var binding = await CreateAsync(cluster, hasTls);
+        var binding = await CreateAsync(cluster, hasTls, config);
         var clients = Commands.Keys.Where(library => isPromised(library, "start"))
             .Where(library => Commands[library][0] != "java" || File.Exists($"{Built}/{library}/arguments"))
             .Select(library => new Client(library, binding))
@@ -92,12 +99,12 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
     }
 
     /// <returns>A folder with the Secret that the status names.</returns>
-    async Task<string> CreateAsync(TestCluster cluster, bool hasTls)
+    async Task<string> CreateAsync(TestCluster cluster, bool hasTls, string config)
     {
         await cluster.SetPasswordAsync("p@ss/wörd: 100%41 #?+");
         var tls = hasTls ? $"tls: {{secretName: {cluster.TlsSecret}}}" : "";
         var auth = "auth: {enabled: true, passwordSecret: {name: clients}}";
-        await cluster.ApplyAsync(3, 1, ClientCluster.Resources, auth, tls);
+        await cluster.ApplyAsync(3, 1, ClientCluster.Resources, auth, tls, config);
 
         // ioredis checks the address of the Service. The operator asks cert-manager for that address too.
         await Kubernetes.KubectlAsync("wait", "--for=create", $"service/{cluster.Name}", "-n", cluster.Namespace);
