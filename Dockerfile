@@ -13,6 +13,8 @@ COPY src/Kubernetes/ src/Kubernetes/
 COPY src/Redis/ src/Redis/
 COPY src/Entities/ src/Entities/
 COPY src/Reconcilers/ src/Reconcilers/
+COPY src/Gateway/ src/Gateway/
+COPY src/Tools/ src/Tools/
 COPY src/Operator/ src/Operator/
 RUN build/program.sh /program $TARGETARCH
 

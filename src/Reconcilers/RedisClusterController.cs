@@ -1,12 +1,12 @@
 using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
-using Slotwise.Reconcilers.Metrics;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Telemetry;
 
 namespace Slotwise.Reconcilers;
 

@@ -2,7 +2,6 @@ using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Addresses;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
-using Slotwise.Reconcilers.Exposure;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Forming;
 using Slotwise.Reconcilers.Modules;
@@ -14,6 +13,7 @@ using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Storage;
 using Slotwise.Reconcilers.Trials;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers;
 

@@ -4,8 +4,8 @@ using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Machine;
 using Slotwise.Kubernetes.Configuration;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Operator.Live;
 using Slotwise.Redis;
+using Slotwise.Tools.Live;
 
 namespace Slotwise.EndToEnd;
 

@@ -14,9 +14,9 @@ public sealed partial class SourceTests
     static readonly string[] Order =
     [
         "Objects", "State", "Masters", "Steps", "Planning", "Failover", "Slots",
-        "Forming", "Trials", "Configuration", "Addresses", "Encryption", "Access", "Modules", "Exposure",
+        "Forming", "Trials", "Configuration", "Addresses", "Encryption", "Users", "Modules", "Access",
         "Rollout", "Scaling", "Storage", "Provisioning",
-        "Status", "Metrics", "Forecasting", "Diagnosis",
+        "Status", "Telemetry", "Forecasting",
     ];
 
     [Fact]
@@ -30,10 +30,31 @@ public sealed partial class SourceTests
         var circles =
             from folder in folders
             from file in Directory.GetFiles(Path.Combine(Source, folder), "*.cs")
-            from Match use in Use().Matches(File.ReadAllText(file))
-            where Array.IndexOf(Order, use.Groups[1].Value) > Array.IndexOf(Order, folder)
-            select $"{folder}/{Path.GetFileName(file)} uses {use.Groups[1].Value}";
+            from used in FoldersUsedBy(File.ReadAllText(file))
+            where Array.IndexOf(Order, used) > Array.IndexOf(Order, folder)
+            select $"{folder}/{Path.GetFileName(file)} uses {used}";
         Assert.Empty(circles);
+    }
+
+    [Theory]
+    [InlineData("using Slotwise.Reconcilers.Status;", "Status")]
+    [InlineData("using static Slotwise.Reconcilers.Status.Conditions;", "Status")]
+    [InlineData("var type = Reconcilers.Status.Conditions.Ready;", "Status")]
+    [InlineData("condition is { Type: Status.Conditions.Ready }", "Status")]
+    [InlineData("cluster.Status.Conditions.Count + Slots.Count", "")]
+    public void Qualified_names_count_as_uses(string code, string folders) =>
+        Assert.Equal(folders, string.Concat(FoldersUsedBy(code)));
+
+    [Fact]
+    public void No_two_types_of_the_product_have_one_name()
+    {
+        var twins =
+            from file in Directory.GetFiles(Path.GetDirectoryName(Source)!, "*.cs", SearchOption.AllDirectories)
+            from Match type in Declaration().Matches(File.ReadAllText(file))
+            group Path.GetDirectoryName(file) by type.Groups[1].Value into places
+            where places.Distinct().Count() > 1
+            select places.Key;
+        Assert.Empty(twins);
     }
 
     [Fact]
@@ -48,6 +69,14 @@ public sealed partial class SourceTests
         Assert.Empty(tooLong);
     }
 
-    [GeneratedRegex(@"^using Slotwise\.Reconcilers\.(\w+);", RegexOptions.Multiline)]
+    static IEnumerable<string> FoldersUsedBy(string code) =>
+        from Match use in Use().Matches(code)
+        where use.Groups["root"].Success || typeof(Rules).Assembly.GetType($"Slotwise.Reconcilers.{use}") is not null
+        select use.Groups["folder"].Value;
+
+    [GeneratedRegex(@"(?<root>Slotwise\.)?(?<root>Reconcilers\.)(?<folder>\w+)|(?<![.\w])(?<folder>[A-Z]\w+)\.\w+")]
     private static partial Regex Use();
+
+    [GeneratedRegex(@"^(?:[a-z]+ )*(?:class|record|struct|enum|interface) ([A-Z]\w+)", RegexOptions.Multiline)]
+    private static partial Regex Declaration();
 }

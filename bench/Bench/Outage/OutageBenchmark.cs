@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Slotwise.Bench.Moves;
 using Slotwise.Bench.OnCluster;
-using Slotwise.Operator.Load;
+using Slotwise.Tools.Load;
 
 namespace Slotwise.Bench.Outage;
 

@@ -2,14 +2,14 @@ namespace Slotwise.Kubernetes.Client;
 
 /// <summary>What only the client writes and reads. The nulls of a merge patch stay: they remove fields.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(ServerVersion))]
+[JsonSerializable(typeof(KubernetesVersion))]
 [JsonSerializable(typeof(DeleteBody))]
 [JsonSerializable(typeof(EvictionBody))]
 [JsonSerializable(typeof(JsonObject))]
 sealed partial class ClientJson : JsonSerializerContext;
 
 /// <summary>What the API server says it is, such as <c>v1.34.1</c>.</summary>
-public sealed record ServerVersion { public string? GitVersion { get; init; } }
+public sealed record KubernetesVersion { public string? GitVersion { get; init; } }
 
 /// <summary><c>DeleteOptions</c> as the API reads them.</summary>
 sealed record DeleteBody(string ApiVersion, string Kind, DeletePreconditions? Preconditions, long? GracePeriodSeconds, string? PropagationPolicy)

@@ -36,8 +36,8 @@ public sealed class KubernetesClient(
     public bool IsDryRun { get; init; }
 
     /// <summary>The cheapest way to see whether the server can be reached.</summary>
-    public Task<ServerVersion> GetVersionAsync(CancellationToken cancellationToken) =>
-        ReadOneAsync(new Call(HttpMethod.Get, "/version", Repeatable: true), ClientJson.Default.ServerVersion, cancellationToken);
+    public Task<KubernetesVersion> GetVersionAsync(CancellationToken cancellationToken) =>
+        ReadOneAsync(new Call(HttpMethod.Get, "/version", Repeatable: true), ClientJson.Default.KubernetesVersion, cancellationToken);
 
     /// <summary>Whether the server has an API group. False also where discovery is closed to this user.</summary>
     public async Task<bool> HasGroupAsync(string group, CancellationToken cancellationToken)

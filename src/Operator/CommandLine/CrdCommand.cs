@@ -7,6 +7,7 @@ using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Client;
 using Slotwise.Kubernetes.Json;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Operator.CommandLine;
 

@@ -1,5 +1,7 @@
-using Slotwise.Operator.Gateway;
+using Slotwise.Gateway;
+using Slotwise.Operator.Hosting;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Operator.CommandLine;
 

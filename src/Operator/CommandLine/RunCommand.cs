@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Slotwise.Operator.Hosting;
+using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Operator.CommandLine;
 

@@ -1,3 +1,11 @@
+using Slotwise.Tools.Check;
+using Slotwise.Tools.CommandLine;
+using Slotwise.Tools.Doctor;
+using Slotwise.Tools.Load;
+using Slotwise.Tools.Plan;
+using Slotwise.Tools.PortForward;
+using Slotwise.Tools.Status;
+
 namespace Slotwise.Operator.CommandLine;
 
 /// <summary>The program: its commands, and what becomes of an error that none of them expected.</summary>

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Slotwise.Operator.CommandLine;
+using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Operator.Hosting;
 

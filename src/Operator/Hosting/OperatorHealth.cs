@@ -9,7 +9,7 @@ sealed class OperatorHealth
     volatile Func<string?>? _findFault;
 
     /// <summary>Says what is being waited for before any cache can be complete.</summary>
-    public void WaitingFor(string what) => _notReady = what;
+    public void WaitingFor(string? what) => _notReady = what;
 
     /// <summary>From now on the caches decide about readiness, and <paramref name="findFault"/> about health.</summary>
     public void Running(IReadOnlyList<IInformer> informers, Func<string?> findFault)

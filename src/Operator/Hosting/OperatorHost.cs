@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Client;
-using Slotwise.Operator.CommandLine;
 using Slotwise.Operator.Telemetry;
+using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Operator.Hosting;
 
@@ -32,7 +32,7 @@ static partial class OperatorHost
         await using var metrics = options.MetricsPort > 0 ? await MetricsServer.StartAsync(telemetry!.Metrics, options.MetricsPort, scrapers) : null;
         await using var trimming = IdleHeap.StartTrimming(TimeProvider.System);
         var logger = loggers.CreateLogger("Slotwise.Operator");
-        LogStarting(logger, VersionCommand.Version, options.Scope, options.Kubernetes.Server);
+        LogStarting(logger, ProgramVersion.Text, options.Scope, options.Kubernetes.Server);
         try
         {
             await new OperatorLoops(options, kubernetes, elections, health, telemetry, loggers, TimeProvider.System).RunAsync(cancellationToken);

@@ -8,11 +8,11 @@ using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
 using Slotwise.Kubernetes.LeaderElection;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Operator.CommandLine;
 using Slotwise.Operator.Telemetry;
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
+using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Operator.Hosting;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Metrics;
+using Slotwise.Reconcilers.Telemetry;
 
 namespace Slotwise.Operator.Telemetry;
 

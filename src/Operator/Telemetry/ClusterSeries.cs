@@ -1,5 +1,5 @@
 using System.Globalization;
-using Slotwise.Reconcilers.Metrics;
+using Slotwise.Reconcilers.Telemetry;
 
 namespace Slotwise.Operator.Telemetry;
 

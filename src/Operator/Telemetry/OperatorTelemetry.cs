@@ -5,7 +5,7 @@ using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Kubernetes.Queues;
-using Slotwise.Operator.CommandLine;
+using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Operator.Telemetry;
 
@@ -29,7 +29,7 @@ sealed class OperatorTelemetry : IDisposable
     OperatorTelemetry(bool isScraped, bool sendsMetrics, bool sendsTraces, TimeProvider time)
     {
         Clusters = new ClusterMetrics(time);
-        _meter.CreateObservableGauge("slotwise.build.info", () => new Measurement<int>(1, new KeyValuePair<string, object?>("version", VersionCommand.Version)), null, "Always 1.");
+        _meter.CreateObservableGauge("slotwise.build.info", () => new Measurement<int>(1, new KeyValuePair<string, object?>("version", ProgramVersion.Text)), null, "Always 1.");
         _meter.CreateObservableGauge("slotwise.leader", () => Queue is null ? 0 : 1, null, "1 while this process looks after the clusters.");
         _meter.CreateObservableGauge("slotwise.workqueue.depth", () => Queue?.Depth ?? 0, null, "Clusters that wait for a worker.");
         _meter.CreateObservableGauge("slotwise.workqueue.longest_running", () => Queue?.LongestRunning.TotalSeconds ?? 0, "s", "Age of the oldest pass that still runs.");
@@ -89,5 +89,5 @@ sealed class OperatorTelemetry : IDisposable
 
     /// <summary>OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES have the last word.</summary>
     static void Describe(ResourceBuilder resource) =>
-        resource.AddService("slotwise", serviceVersion: VersionCommand.Version, serviceInstanceId: Environment.MachineName).AddEnvironmentVariableDetector();
+        resource.AddService("slotwise", serviceVersion: ProgramVersion.Text, serviceInstanceId: Environment.MachineName).AddEnvironmentVariableDetector();
 }

@@ -13,7 +13,7 @@ public static class GuestMasters
     public static RuleResult Plan(ClusterView view)
     {
         // The conditions of a handover are those of a whole cluster. Other rules say what is missing.
-        if (!view.IsFormed || !view.AllAgreeOnRoles || !view.Claims.Contested.IsEmpty)
+        if (!view.IsFormed || !view.AllAgreeOnRoles || !view.Owners.Contested.IsEmpty)
         {
             return RuleResult.Nothing;
         }

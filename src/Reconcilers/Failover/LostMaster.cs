@@ -112,7 +112,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     /// Whether any server believes that it owns slots that no master claims. Otherwise it is replaced already.
     /// </summary>
     static bool OwnsUnservedSlots(ClusterView view, NodeId id) => view.Members.Any(member =>
-        member.Server.Nodes.Find(id) is { } entry && !entry.Slots.Except(view.Claims.Claimed).IsEmpty);
+        member.Server.Nodes.Find(id) is { } entry && !entry.Slots.Except(view.Owners.Claimed).IsEmpty);
 
     static bool HoldsKeysOf(ClusterView view, Member master, Member replica) =>
         replica.Server.Myself.MasterId == master.Id

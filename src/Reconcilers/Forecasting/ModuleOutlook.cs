@@ -1,8 +1,8 @@
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Forecasting;
 

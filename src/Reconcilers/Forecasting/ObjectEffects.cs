@@ -1,13 +1,13 @@
 using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Addresses;
 using Slotwise.Reconcilers.Configuration;
-using Slotwise.Reconcilers.Exposure;
 using Slotwise.Reconcilers.Provisioning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Storage;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Forecasting;
 

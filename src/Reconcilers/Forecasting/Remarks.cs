@@ -1,4 +1,3 @@
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
@@ -6,6 +5,7 @@ using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Forecasting;
 
@@ -81,7 +81,7 @@ static class Remarks
             yield return "Servers get the certificate when cert-manager has issued it. That is not in this plan.";
         }
 
-        if (actions.Any(action => action.Step is SetUsers) && AccessState.Of(last) is var access
+        if (actions.Any(action => action.Step is SetUsers) && UserState.Of(last) is var access
             && access.OldLoginOf(AclUser.Default) is { } old)
         {
             var minutes = Math.Ceiling((access.EndOf(old) - old.Since).TotalMinutes);

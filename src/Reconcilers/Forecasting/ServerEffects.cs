@@ -1,4 +1,3 @@
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Addresses;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
@@ -10,6 +9,7 @@ using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Trials;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Forecasting;
 

@@ -1,6 +1,6 @@
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Modules;
 

@@ -1,7 +1,7 @@
 using Slotwise.Kubernetes.Apply;
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Modules;
 

@@ -41,7 +41,7 @@ public static class ExternalServices
 
         return new V1Service
         {
-            Metadata = Gateway.Owned(cluster, NameOf(name, route)) with { Annotations = annotations },
+            Metadata = GatewayObjects.Owned(cluster, NameOf(name, route)) with { Annotations = annotations },
             Spec = new V1ServiceSpec
             {
                 Type = access.Type.ToString(),
@@ -53,7 +53,7 @@ public static class ExternalServices
                 LoadBalancerClass = isBalanced ? access.LoadBalancerClass : null,
                 AllocateLoadBalancerNodePorts = isBalanced ? access.AllocateLoadBalancerNodePorts : null,
                 LoadBalancerSourceRanges = isBalanced ? access.LoadBalancerSourceRanges : null,
-                Selector = Gateway.Selector(cluster),
+                Selector = GatewayObjects.Selector(cluster),
                 Ports =
                 [
                     new V1ServicePort

@@ -62,8 +62,8 @@ public static class Placement
         {
             PreferredDuringSchedulingIgnoredDuringExecution =
             [
-                Weighted(Gateway.Selector(cluster), HostTopology, weight: 100),
-                Weighted(Gateway.Selector(cluster), ZoneTopology, weight: 50),
+                Weighted(GatewayObjects.Selector(cluster), HostTopology, weight: 100),
+                Weighted(GatewayObjects.Selector(cluster), ZoneTopology, weight: 50),
             ],
         },
     };

@@ -30,7 +30,7 @@ public static class Policies
             },
         };
         IReadOnlyList<V1NetworkPolicyPeer>? clients = given?.Clients is { } named
-            ? [operators, members, PodsWith(Gateway.Selector(cluster)), .. named]
+            ? [operators, members, PodsWith(GatewayObjects.Selector(cluster)), .. named]
             : null;
         int[] servers = [ClusterPorts.Data, ClusterPorts.Gate, ClusterPorts.Tls];
         int[] exporter = cluster.Spec.Metrics is { Enabled: true } metrics ? [metrics.Port] : [];

@@ -1,6 +1,5 @@
 using Slotwise.Entities.Validation;
 using Slotwise.Kubernetes.Apply;
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Addresses;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
@@ -10,6 +9,7 @@ using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Storage;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Provisioning;
 
@@ -79,7 +79,7 @@ public static class EnsureObjects
     {
         var cluster = view.Observation.Cluster;
         var live = Find(view.Observation.Objects.Secrets, ClusterNames.CredentialsSecret(cluster.Metadata.Name!));
-        var access = AccessState.Of(view);
+        var access = UserState.Of(view);
         var certificates = TlsState.Of(view).Files;
         var hasServers = view.Observation.Pods.Any(pod => !pod.NeverStarted);
         var clients = access.File with { Modules = ModuleState.Of(view).Next };

@@ -109,7 +109,7 @@ public static class OpenSlots
         from mark in view.Masters.SelectMany(MarksOf)
         group mark by mark.Slot into marks
         orderby marks.Key
-        let owner = view.Claims.OwnerOf(marks.Key)
+        let owner = view.Owners.OwnerOf(marks.Key)
         where owner is not null
         select (marks.Key, Decide(view, marks.Key, owner, [.. marks]));
 
@@ -157,7 +157,7 @@ public static class OpenSlots
         }
 
         // A master with contested slots may be about to follow another one. What moves to or from it then is lost.
-        if (owner.Server.Slots.Overlaps(view.Claims.Contested) || target.Server.Slots.Overlaps(view.Claims.Contested))
+        if (owner.Server.Slots.Overlaps(view.Owners.Contested) || target.Server.Slots.Overlaps(view.Owners.Contested))
         {
             return new Decision(owner);
         }

@@ -19,7 +19,7 @@ public static class RecoverUnclaimedSlots
     public static RuleResult Plan(ClusterView view)
     {
         // A pod that does not answer may own the slots or hold their keys.
-        var unclaimed = view.Claims.Claimed.Complement();
+        var unclaimed = view.Owners.Claimed.Complement();
         if (!view.HadAllSlotsAssigned || unclaimed.IsEmpty || view.Unreachable.Count > 0)
         {
             return RuleResult.Nothing;

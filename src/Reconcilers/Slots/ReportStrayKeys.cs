@@ -15,7 +15,7 @@ public static class ReportStrayKeys
     [
         .. from stray in view.Observation.StrayKeys
            let holder = view.Find(stray.Key)
-           let owner = view.Claims.OwnerOf(stray.Value.First())
+           let owner = view.Owners.OwnerOf(stray.Value.First())
            where holder is not null && owner is not null
            select Refuse(holder, stray.Value, owner),
     ]);

@@ -64,8 +64,8 @@ public static class SettleContestedSlots
 
     /// <summary>Slots with the same claimants belong together: keys of one slot show who owned the others.</summary>
     static IEnumerable<Dispute> FindDisputes(ClusterView view) =>
-        from slot in view.Claims.Contested
-        let claimants = view.Claims.ClaimantsOf(slot).ToList()
+        from slot in view.Owners.Contested
+        let claimants = view.Owners.ClaimantsOf(slot).ToList()
         let holders = KeyHolders.Of(view, slot)
         group (claimants, slot, holders) by string.Join(' ', claimants.Select(claimant => claimant.Id)) into slots
         select new Dispute(slots.First().claimants, [.. slots.Select(item => (item.slot, item.holders))]);

@@ -78,7 +78,7 @@ public static class SettleEpochs
     /// </summary>
     static bool CanBeRaised(ClusterView view, List<ClusterNode> absent, Member master) =>
         master.Server is { Slots.IsEmpty: false, Info.IsLoading: false }
-        && !master.Server.Slots.Overlaps(view.Claims.Contested)
+        && !master.Server.Slots.Overlaps(view.Owners.Contested)
         && !absent.Exists(node => node.Slots.Overlaps(master.Server.Slots)
             && NodeTrace.Of(view, node.Id)?.Pod is { } pod
             && !ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod));

@@ -156,7 +156,7 @@ public sealed class ClusterInformers
 
     /// <summary>New clusters and clusters in trouble go before those that only get their regular look.</summary>
     static bool IsUrgent(RedisCluster cluster) => cluster.Status?.Conditions
-        .Any(condition => condition is { Type: Status.Conditions.Ready, Status: "True" }) != true;
+        .Any(condition => condition is { Type: "Ready", Status: "True" }) != true;
 
     /// <summary>
     /// Of a StatefulSet's status, only the observed generation is read. The pods themselves tell earlier how many of

@@ -25,7 +25,7 @@ public sealed class ClusterView
         Unreachable = UnreachablePods.Find(observation);
         ShortestUptime = Members.Count == 0 ? null : Members.Min(member => member.Server.Info.Uptime);
 
-        Claims = new SlotClaims(Masters);
+        Owners = new SlotOwners(Masters);
         OwnedSlots = observation.OwnedSlots;
         HadAllSlotsAssigned = observation.HadAllSlotsAssigned;
 
@@ -69,10 +69,10 @@ public sealed class ClusterView
     // ---- slots
 
     /// <summary>Which masters say that they own which slots. What a server says about others does not count.</summary>
-    public SlotClaims Claims { get; }
+    public SlotOwners Owners { get; }
 
     /// <summary>Slots that a reachable master says it owns.</summary>
-    public SlotSet ServedSlots => Claims.Claimed;
+    public SlotSet ServedSlots => Owners.Claimed;
 
     /// <summary>Slots that have an owner in the view of any member, even if that owner does not answer.</summary>
     public SlotSet OwnedSlots { get; }
@@ -178,7 +178,7 @@ public sealed class ClusterView
             : owners.OrderByDescending(Stays).ThenByDescending(master => master.Server.Myself.ConfigEpoch).First();
 
         bool Stays(Member master) =>
-            Notes.Any(note => note.IsMaster && note.Id == master.Id) && !master.Server.Slots.Overlaps(Claims.Contested);
+            Notes.Any(note => note.IsMaster && note.Id == master.Id) && !master.Server.Slots.Overlaps(Owners.Contested);
     }
 
     /// <summary>

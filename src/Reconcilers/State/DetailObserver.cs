@@ -53,7 +53,7 @@ sealed class DetailObserver(
     /// </summary>
     static SlotSet FindSlotsInQuestion(List<Member> masters, bool isComplete)
     {
-        var claims = new SlotClaims(masters);
+        var claims = new SlotOwners(masters);
         var open = masters.SelectMany(master => master.Server.Myself.Migrating.Concat(master.Server.Myself.Importing));
         var inQuestion = claims.Contested.Union(SlotSet.Of([.. open.Select(slot => slot.Slot)]));
 

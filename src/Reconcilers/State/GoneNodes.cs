@@ -1,7 +1,7 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>What is still known of nodes that do not answer, and what depends on them.</summary>
-static class GoneNodes
+public static class GoneNodes
 {
     /// <summary>
     /// Whether a replica follows the node. If a failed master is forgotten, its replica is never elected

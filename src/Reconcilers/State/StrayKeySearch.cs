@@ -20,7 +20,7 @@ sealed class StrayKeySearch
         // While owners are in doubt, the last finding stands.
         if (isComplete
             && !masters.Exists(master => master.Server.IsMovingSlots)
-            && new SlotClaims(masters) is { Claimed.IsFull: true, Contested.IsEmpty: true })
+            && new SlotOwners(masters) is { Claimed.IsFull: true, Contested.IsEmpty: true })
         {
             await SearchAsync(seen.Key, masters, details);
         }

@@ -1,4 +1,3 @@
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
@@ -6,6 +5,7 @@ using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Status;
 
@@ -49,8 +49,8 @@ public static class Conditions
         ];
 
         // kstatus goes by the first of these two that is True, and what only the user can end must count as failed.
-        IEnumerable<Verdict> work = [JudgeReconciling(view, plan, outcomes), JudgeStalled(refusals)];
-        List<Verdict> verdicts =
+        IEnumerable<Condition> work = [JudgeReconciling(view, plan, outcomes), JudgeStalled(refusals)];
+        List<Condition> verdicts =
         [
             JudgeReady(view, plan.Waits, refusals, readyNodes, wantedNodes),
             .. refusals.Count > 0 ? work.Reverse() : work,
@@ -68,7 +68,7 @@ public static class Conditions
         return [.. verdicts.Select(verdict => Stamp(view, verdict))];
     }
 
-    static Verdict JudgeReady(
+    static Condition JudgeReady(
         ClusterView view,
         IReadOnlyList<Wait> waits,
         List<Refusal> refusals,
@@ -114,7 +114,7 @@ public static class Conditions
             : new(Ready, false, view.Observation.WasFormed ? "NotReady" : "Forming", counts);
     }
 
-    static Verdict JudgeReconciling(
+    static Condition JudgeReconciling(
         ClusterView view,
         Plan plan,
         IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes)
@@ -152,11 +152,11 @@ public static class Conditions
             : new(Reconciling, false, "Settled", "nothing is left to do");
     }
 
-    static Verdict JudgeStalled(List<Refusal> refusals) => refusals.Count == 0
+    static Condition JudgeStalled(List<Refusal> refusals) => refusals.Count == 0
         ? new(Stalled, false, "NotStalled", "nothing waits for a decision")
         : new(Stalled, true, refusals[0].Reason, Join(refusals.Select(refusal => refusal.Message)));
 
-    static Verdict JudgeSlots(ClusterView view)
+    static Condition JudgeSlots(ClusterView view)
     {
         if (view.IsFormed)
         {
@@ -169,7 +169,7 @@ public static class Conditions
             : new(SlotsCovered, false, "Uncovered", $"no reachable master serves slots {missing}");
     }
 
-    static Verdict JudgeReplicas(ClusterView view)
+    static Condition JudgeReplicas(ClusterView view)
     {
         var wanted = view.Spec.Shards * view.Spec.ReplicasPerShard;
         var inSync = view.Members.Count(member =>
@@ -183,7 +183,7 @@ public static class Conditions
             : new(ReplicasInSync, true, wanted == 0 ? "NoReplicas" : "InSync", counts);
     }
 
-    static Verdict JudgeBalance(ClusterView view)
+    static Condition JudgeBalance(ClusterView view)
     {
         if (SlotPlan.Of(view) is { Proposal: { } proposal } plan)
         {
@@ -216,7 +216,7 @@ public static class Conditions
         return new(Balanced, true, "Balanced", "all shards own their share of the slots");
     }
 
-    static Verdict JudgeQuorum(ClusterView view)
+    static Condition JudgeQuorum(ClusterView view)
     {
         if (view.Spec.Shards < 3)
         {
@@ -259,7 +259,7 @@ public static class Conditions
     /// <summary>
     /// Only thresholds, which a server leaves well below where it reached them: a status must not change with traffic.
     /// </summary>
-    static IEnumerable<Verdict> JudgeVolumes(ClusterView view)
+    static IEnumerable<Condition> JudgeVolumes(ClusterView view)
     {
         if (view.Spec.Storage is not { } storage)
         {
@@ -294,14 +294,14 @@ public static class Conditions
     }
 
     /// <summary>Whether clients need a password, and until when they can do without the new one.</summary>
-    static IEnumerable<Verdict> JudgePassword(ClusterView view)
+    static IEnumerable<Condition> JudgePassword(ClusterView view)
     {
         if (view.Spec.Auth is not { } auth)
         {
             yield break;
         }
 
-        var access = AccessState.Of(view);
+        var access = UserState.Of(view);
         var wanted = access.Users.FirstOrDefault(user => user.Name == AclUser.Default);
         var old = access.OldLoginOf(AclUser.Default);
         var end = old is null ? "" : $"{access.EndOf(old):yyyy-MM-dd HH:mm} UTC (spec.auth.gracePeriod)";
@@ -319,7 +319,7 @@ public static class Conditions
     }
 
     /// <summary>Whether connections are encrypted, and whether the certificate has to be renewed.</summary>
-    static IEnumerable<Verdict> JudgeTls(ClusterView view)
+    static IEnumerable<Condition> JudgeTls(ClusterView view)
     {
         if (view.Spec.Tls is not { } spec)
         {
@@ -356,7 +356,7 @@ public static class Conditions
     }
 
     /// <summary>Keeps the time of the last transition while the condition's status stays the same.</summary>
-    static V1Condition Stamp(ClusterView view, Verdict verdict)
+    static V1Condition Stamp(ClusterView view, Condition verdict)
     {
         var status = verdict.IsTrue ? "True" : "False";
         var before = Find(view, verdict.Type);

@@ -1,4 +1,4 @@
-using Slotwise.Reconcilers.Exposure;
+using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
@@ -12,7 +12,7 @@ static class ExposedCondition
     /// <param name="view">The cluster.</param>
     /// <param name="outcomes">How the steps of this pass ended.</param>
     /// <param name="before">The condition as it was last reported.</param>
-    public static IEnumerable<Verdict> Judge(
+    public static IEnumerable<Condition> Judge(
         ClusterView view, IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes, V1Condition? before)
     {
         if (!view.Spec.IsExposed || InvalidSpec.Of(view).Count > 0)
@@ -21,14 +21,14 @@ static class ExposedCondition
         }
 
         // What checks have shown stands while they are repeated: by a new operator, or as a pod is on another host.
-        Verdict? former = before is { Reason: "Exposed" or "Unconfirmed" or "WrongPod" or "HostnameNotResolved" }
+        Condition? former = before is { Reason: "Exposed" or "Unconfirmed" or "WrongPod" or "HostnameNotResolved" }
             && before.ObservedGeneration == view.Observation.Cluster.Metadata.Generation
-                ? new Verdict(Exposed, before.Status == "True", before.Reason, before.Message ?? "")
+                ? new Condition(Exposed, before.Status == "True", before.Reason, before.Message ?? "")
                 : null;
         return [FindProblem(view, outcomes) ?? FindUndecided(view, former) ?? JudgeChecks(view)];
     }
 
-    static Verdict? FindProblem(ClusterView view, IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes)
+    static Condition? FindProblem(ClusterView view, IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes)
     {
         var found = ExposureProblems.Find(view);
         List<(string Reason, string Message)> problems =
@@ -42,11 +42,11 @@ static class ExposedCondition
             .. AddressDoubts.Find(view),
         ];
         return problems.GroupBy(problem => problem.Reason, problem => problem.Message).FirstOrDefault() is { } first
-            ? new Verdict(Exposed, false, first.Key, Join(first))
+            ? new Condition(Exposed, false, first.Key, Join(first))
             : null;
     }
 
-    static Verdict? FindUndecided(ClusterView view, Verdict? former)
+    static Condition? FindUndecided(ClusterView view, Condition? former)
     {
         var (seen, ways) = (view.Observation, Routes.Of(view).Select(route => route.Way).ToList());
         if (!seen.Gateway.IsRead)
@@ -73,7 +73,7 @@ static class ExposedCondition
             : null;
     }
 
-    static Verdict JudgeChecks(ClusterView view)
+    static Condition JudgeChecks(ClusterView view)
     {
         var (published, gateway, routes) = (view.Observation.Published!, view.Observation.Gateway, Routes.Of(view));
         var warning = Protection.IsMissing(view.Spec)

@@ -7,9 +7,9 @@ namespace Slotwise.Reconcilers.Status;
 /// Names a service mesh that takes over the servers' traffic. It only tells: a cluster may work in a mesh, and then
 /// stays Ready.
 /// </summary>
-static class MeshedCondition
+public static class MeshedCondition
 {
-    public static IEnumerable<Verdict> Judge(ClusterView view)
+    public static IEnumerable<Condition> Judge(ClusterView view)
     {
         var found = Find(view).Select(mesh => $"{mesh.Problem}; {mesh.Remedy}").ToList();
         return found.Count == 0 ? [] : [new(Meshed, true, "Intercepted", string.Join("; ", found))];

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Status;
 /// <summary>What in a spec is accepted, as earlier releases accepted it, and is most likely a mistake.</summary>
 static class SpecWarnings
 {
-    public static IEnumerable<Verdict> Find(ClusterView view)
+    public static IEnumerable<Condition> Find(ClusterView view)
     {
         if (MemoryLimit.WarnAboveLimit(view) is { } warning)
         {
@@ -27,7 +27,7 @@ static class SpecWarnings
     }
 
     /// <summary>The condition, which is present only while there is a warning.</summary>
-    public static IEnumerable<Verdict> Judge(ClusterView view) => Find(view).ToList() is [var first, ..] all
+    public static IEnumerable<Condition> Judge(ClusterView view) => Find(view).ToList() is [var first, ..] all
         ? [first with { Message = Join(all.Select(warning => warning.Message)) }]
         : [];
 

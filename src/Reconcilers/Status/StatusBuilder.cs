@@ -1,10 +1,10 @@
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Status;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Slotwise.Entities.Json;
 using Slotwise.Kubernetes.Events;
-using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Status;
 

@@ -8,7 +8,7 @@ sealed class ClientConnectionPool : IAsyncDisposable
     readonly RedisClusterClientOptions _options;
     readonly RedisCredentials? _credentials;
     readonly Lock _lock = new();
-    readonly Dictionary<RedisEndpoint, List<ClientConnection>> _idle = [];
+    readonly Dictionary<RedisEndpoint, List<PooledConnection>> _idle = [];
     readonly ITimer _sweeper;
     bool _isDisposed;
 
@@ -22,7 +22,7 @@ sealed class ClientConnectionPool : IAsyncDisposable
     TimeProvider Time => _options.Connection.TimeProvider;
 
     /// <summary>A connection for the caller alone, to be given back to <see cref="Return"/>.</summary>
-    public async Task<ClientConnection> RentAsync(RedisEndpoint endpoint, CancellationToken cancellationToken)
+    public async Task<PooledConnection> RentAsync(RedisEndpoint endpoint, CancellationToken cancellationToken)
     {
         while (TakeIdle(endpoint) is { } idle)
         {
@@ -34,14 +34,14 @@ sealed class ClientConnectionPool : IAsyncDisposable
             idle.Close();
         }
 
-        return new ClientConnection(endpoint, await OpenAsync(endpoint, cancellationToken));
+        return new PooledConnection(endpoint, await OpenAsync(endpoint, cancellationToken));
     }
 
     /// <summary>A connection that the caller closes.</summary>
     public Task<RedisConnection> OpenAsync(RedisEndpoint endpoint, CancellationToken cancellationToken) =>
         RedisConnection.ConnectAsync(_options.Remap(endpoint), _credentials, _options.Connection, cancellationToken);
 
-    public void Return(ClientConnection connection)
+    public void Return(PooledConnection connection)
     {
         lock (_lock)
         {
@@ -74,7 +74,7 @@ sealed class ClientConnectionPool : IAsyncDisposable
     }
 
     // The one used last is the one most likely to be alive, and those that are not needed grow old.
-    ClientConnection? TakeIdle(RedisEndpoint endpoint)
+    PooledConnection? TakeIdle(RedisEndpoint endpoint)
     {
         lock (_lock)
         {
@@ -98,7 +98,7 @@ sealed class ClientConnectionPool : IAsyncDisposable
         }
     }
 
-    void CloseIdle(Predicate<ClientConnection> isOver)
+    void CloseIdle(Predicate<PooledConnection> isOver)
     {
         foreach (var connections in _idle.Values)
         {

@@ -12,7 +12,7 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
 
     /// <summary>Without empty slots and those that a large key blocks.</summary>
-    public async Task<IReadOnlyList<SlotKeys>> ReadAsync(SlotSet slots, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<ListedSlot>> ReadAsync(SlotSet slots, CancellationToken cancellationToken)
     {
         if (slots.IsEmpty)
         {
@@ -31,7 +31,7 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
             }
         }
 
-        var listed = new List<SlotKeys>(names.Count);
+        var listed = new List<ListedSlot>(names.Count);
         foreach (var (slot, keys) in names)
         {
             var sized = new List<SizedKey>(keys.Count);
@@ -44,7 +44,7 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
 
             if (!IsTooLarge(slot, sized))
             {
-                listed.Add(new SlotKeys(slot, sized));
+                listed.Add(new ListedSlot(slot, sized));
             }
         }
 
@@ -71,7 +71,7 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
     }
 }
 
-sealed record SlotKeys(int Slot, IReadOnlyList<SizedKey> Keys)
+sealed record ListedSlot(int Slot, IReadOnlyList<SizedKey> Keys)
 {
     /// <summary>In the source's memory.</summary>
     public long Bytes => Keys.Sum(key => key.Bytes);

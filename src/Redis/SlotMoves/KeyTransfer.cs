@@ -33,7 +33,7 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
     public SlotSet TargetWasEmpty { get; set; } = SlotSet.Empty;
 
     /// <summary>Sends the keys of open slots, the listed ones first, until none is left or it is late.</summary>
-    public async Task SendAsync(SlotSet slots, IReadOnlyList<SlotKeys> listed, Func<bool> isLate, CancellationToken cancellationToken)
+    public async Task SendAsync(SlotSet slots, IReadOnlyList<ListedSlot> listed, Func<bool> isLate, CancellationToken cancellationToken)
     {
         Unfinished = slots;
         do
@@ -55,9 +55,9 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
     }
 
     // Batches of one slot each, together as much as may be under way at a time.
-    IEnumerable<List<SlotKeys>> Writes(IReadOnlyList<SlotKeys> listed)
+    IEnumerable<List<ListedSlot>> Writes(IReadOnlyList<ListedSlot> listed)
     {
-        var write = new List<SlotKeys>();
+        var write = new List<ListedSlot>();
         var weight = 0L;
         foreach (var slot in listed)
         {
@@ -88,13 +88,13 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
         {
             if (batch.Count > 0)
             {
-                write.Add(new SlotKeys(slot, batch));
+                write.Add(new ListedSlot(slot, batch));
                 batch = [];
             }
         }
     }
 
-    async Task MigrateAsync(List<SlotKeys> batches, CancellationToken cancellationToken)
+    async Task MigrateAsync(List<ListedSlot> batches, CancellationToken cancellationToken)
     {
         var timeout = Timeout(batches);
         var started = time.GetTimestamp();
@@ -115,7 +115,7 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
 
     // The target has copies, which a broken transfer left behind. Equal ones are replaced. Others only if the target
     // was empty when this call opened the slot and a transfer broke since: then the source has the true values.
-    async Task ReplaceAsync(SlotKeys batch, CancellationToken cancellationToken)
+    async Task ReplaceAsync(ListedSlot batch, CancellationToken cancellationToken)
     {
         if (!TargetWasEmpty.Intersect(_broken).Contains(batch.Slot))
         {
@@ -138,19 +138,19 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
         }
     }
 
-    RedisCommand Migrate(SlotKeys batch, TimeSpan timeout, bool isReplacing) =>
+    RedisCommand Migrate(ListedSlot batch, TimeSpan timeout, bool isReplacing) =>
         ServerCommands.Migrate(move.Target.Session.Endpoint, timeout, isReplacing, move.Credentials, batch.Keys.Select(key => key.Name));
 
     // The limit for each answer of the target. While it hangs, the source stands still that long for each command under
     // way; together that must stay below what makes other nodes suspect it.
-    TimeSpan Timeout(List<SlotKeys> batches)
+    TimeSpan Timeout(List<ListedSlot> batches)
     {
         var share = move.MaxStall / batches.Count;
         var patience = share < LeastTimeout ? LeastTimeout : share > MostTimeout ? MostTimeout : share;
         return patience + (batches.Max(batch => batch.Keys.Max(key => MigratePace.ExpectedStall(key.Bytes))) * 4);
     }
 
-    void Note(SlotKeys batch, RespValue reply)
+    void Note(ListedSlot batch, RespValue reply)
     {
         if (!reply.IsError)
         {

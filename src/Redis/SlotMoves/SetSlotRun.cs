@@ -140,7 +140,7 @@ sealed class SetSlotRun
     }
 
     // The group must fit into one pipeline; listed are the keys known before it was opened.
-    async Task MoveGroupAsync(SlotSet group, IReadOnlyList<SlotKeys> listed, CancellationToken cancellationToken)
+    async Task MoveGroupAsync(SlotSet group, IReadOnlyList<ListedSlot> listed, CancellationToken cancellationToken)
     {
         var open = await ImportAsync(group, cancellationToken);
         var (opened, keyed) = await MigrateAsync(open, cancellationToken);

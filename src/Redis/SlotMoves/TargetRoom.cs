@@ -7,7 +7,7 @@ sealed class TargetRoom(SlotMove move, SlotMoveObstacles obstacles)
     static readonly RedisCommand<RedisInfo> Memory = ServerCommands.Info("memory");
 
     /// <summary>Asked before each batch, since clients write meanwhile; stops the move if there is no room.</summary>
-    public async Task<bool> HoldsAsync(IReadOnlyList<SlotKeys> listed, CancellationToken cancellationToken)
+    public async Task<bool> HoldsAsync(IReadOnlyList<ListedSlot> listed, CancellationToken cancellationToken)
     {
         if (listed.Count == 0 || move.AllowEviction)
         {

@@ -4,9 +4,9 @@ using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Machine;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Operator.Status;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Testing;
+using Slotwise.Tools.Status;
 
 namespace Slotwise.EndToEnd.Access;
 

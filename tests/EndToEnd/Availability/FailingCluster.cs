@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Machine;
-using Slotwise.Operator.Load;
+using Slotwise.Tools.Load;
 using Xunit.Sdk;
 
 namespace Slotwise.EndToEnd.Availability;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Machine;
-using Slotwise.Operator.Load;
+using Slotwise.Tools.Load;
 using StackExchange.Redis;
 
 namespace Slotwise.EndToEnd.Ledger;
@@ -24,7 +24,7 @@ sealed class FullLoad : IAsyncDisposable
     readonly TestCluster _cluster;
     readonly RunningProgram _ours;
     readonly ConnectionMultiplexer _redis;
-    readonly Slotwise.Operator.Load.Ledger _theirs;
+    readonly Slotwise.Tools.Load.Ledger _theirs;
     readonly CancellationTokenSource _stop = new();
     readonly Task _writing;
 
@@ -34,7 +34,7 @@ sealed class FullLoad : IAsyncDisposable
         _ours = ours;
         _redis = redis;
         var options = new LedgerOptions { Prefix = "stackexchange", Keys = TheirKeys, Writers = TheirWriters, Rate = TheirRate };
-        _theirs = new Slotwise.Operator.Load.Ledger(new StackExchangeClient(redis), options, TimeProvider.System);
+        _theirs = new Slotwise.Tools.Load.Ledger(new StackExchangeClient(redis), options, TimeProvider.System);
         _writing = _theirs.WriteAsync(_stop.Token);
     }
 

@@ -1,5 +1,5 @@
-using Slotwise.Operator.Load;
 using Slotwise.Redis;
+using Slotwise.Tools.Load;
 using StackExchange.Redis;
 using StackExchange.Redis.Availability;
 using Theirs = StackExchange.Redis;

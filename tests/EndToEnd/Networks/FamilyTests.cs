@@ -7,7 +7,7 @@ using Slotwise.EndToEnd.Exposure;
 using Slotwise.EndToEnd.Machine;
 using Slotwise.EndToEnd.Scaling;
 using Slotwise.Entities;
-using Slotwise.Operator.Load;
+using Slotwise.Tools.Load;
 
 namespace Slotwise.EndToEnd.Networks;
 

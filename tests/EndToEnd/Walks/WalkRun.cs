@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Machine;
 using Slotwise.Kubernetes.Client;
-using Slotwise.Operator.Load;
+using Slotwise.Tools.Load;
 using Xunit.Sdk;
 
 namespace Slotwise.EndToEnd.Walks;

@@ -1,5 +1,6 @@
-using Slotwise.Operator.CommandLine;
 using Slotwise.Redis;
+using Slotwise.Tools.CommandLine;
+using Slotwise.Tools.Load;
 
 namespace Slotwise.Operator.Tests.CommandLine;
 

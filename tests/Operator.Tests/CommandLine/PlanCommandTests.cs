@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using Slotwise.Operator.Live;
+using Slotwise.Tools.Live;
 
 namespace Slotwise.Operator.Tests.CommandLine;
 

@@ -1,5 +1,5 @@
 using Slotwise.Kubernetes.Models;
-using Slotwise.Operator.Doctor;
+using Slotwise.Tools.Doctor;
 
 namespace Slotwise.Operator.Tests.Doctor;
 

@@ -4,7 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Text;
-using Slotwise.Operator.Forwarding;
+using Slotwise.Tools.Live;
 
 namespace Slotwise.Operator.Tests.Forwarding;
 

@@ -1,4 +1,4 @@
-using Slotwise.Operator.Gateway;
+using Slotwise.Gateway;
 using Slotwise.Reconcilers.Objects;
 
 namespace Slotwise.Operator.Tests.Gateway;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using Slotwise.Operator.Gateway;
+using Slotwise.Gateway;
 using Slotwise.Operator.Hosting;
 using Slotwise.Reconcilers.Objects;
 
@@ -18,7 +18,7 @@ sealed class RunningGateway : ILogger, IAsyncDisposable
     /// <summary>Has no settings yet.</summary>
     public RunningGateway(GatewayOptions options)
     {
-        _server = new GatewayServer(options with { SettingsFile = _secret.SettingsFile }, Health, new GatewayLog(this));
+        _server = new GatewayServer(options with { SettingsFile = _secret.SettingsFile }, Health.WaitingFor, new GatewayLog(this));
         _running = Task.Run(() => _server.RunAsync(_ending.Token));
     }
 

@@ -1,4 +1,4 @@
-using Slotwise.Operator.Gateway;
+using Slotwise.Gateway;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
 

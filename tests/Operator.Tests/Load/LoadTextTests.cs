@@ -1,4 +1,4 @@
-using Slotwise.Operator.Load;
+using Slotwise.Tools.Load;
 using Spectre.Console;
 
 namespace Slotwise.Operator.Tests.Load;

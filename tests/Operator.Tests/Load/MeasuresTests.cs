@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Slotwise.Operator.Load;
 using Slotwise.Testing;
+using Slotwise.Tools.Load;
 
 namespace Slotwise.Operator.Tests.Load;
 

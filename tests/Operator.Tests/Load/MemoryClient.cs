@@ -1,7 +1,7 @@
 using System.Globalization;
-using Slotwise.Operator.Load;
 using Slotwise.Redis;
 using Slotwise.Testing;
+using Slotwise.Tools.Load;
 
 namespace Slotwise.Operator.Tests.Load;
 

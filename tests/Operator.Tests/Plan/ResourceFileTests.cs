@@ -1,6 +1,6 @@
 using System.Text;
-using Slotwise.Operator.CommandLine;
-using Slotwise.Operator.Plan;
+using Slotwise.Tools.CommandLine;
+using Slotwise.Tools.Plan;
 
 namespace Slotwise.Operator.Tests.Plan;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Operator.CommandLine;
-using Slotwise.Operator.Plan;
+using Slotwise.Tools.CommandLine;
+using Slotwise.Tools.Plan;
 
 namespace Slotwise.Operator.Tests.Plan;
 

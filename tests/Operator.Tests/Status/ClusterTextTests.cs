@@ -1,4 +1,4 @@
-using Slotwise.Operator.Status;
+using Slotwise.Tools.Status;
 
 namespace Slotwise.Operator.Tests.Status;
 

@@ -1,7 +1,7 @@
 using Slotwise.Kubernetes.Api;
-using Slotwise.Operator.CommandLine;
-using Slotwise.Operator.Status;
 using Slotwise.Testing;
+using Slotwise.Tools.CommandLine;
+using Slotwise.Tools.Status;
 
 namespace Slotwise.Operator.Tests.Status;
 

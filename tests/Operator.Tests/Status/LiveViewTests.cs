@@ -1,4 +1,4 @@
-using Slotwise.Operator.Status;
+using Slotwise.Tools.Status;
 using Spectre.Console;
 
 namespace Slotwise.Operator.Tests.Status;

@@ -1,6 +1,6 @@
 using Slotwise.Entities;
-using Slotwise.Operator.Status;
 using Slotwise.Testing;
+using Slotwise.Tools.Status;
 
 namespace Slotwise.Operator.Tests.Status;
 

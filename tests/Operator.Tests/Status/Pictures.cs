@@ -1,7 +1,7 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Operator.Status;
 using Slotwise.Redis;
+using Slotwise.Tools.Status;
 
 namespace Slotwise.Operator.Tests.Status;
 

@@ -3,7 +3,7 @@ using Slotwise.Entities.Tests;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Operator.Hosting;
 using Slotwise.Operator.Telemetry;
-using Slotwise.Reconcilers.Metrics;
+using Slotwise.Reconcilers.Telemetry;
 using Slotwise.Testing;
 
 namespace Slotwise.Operator.Tests.Telemetry;

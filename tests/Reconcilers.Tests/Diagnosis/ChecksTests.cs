@@ -1,12 +1,12 @@
 using Slotwise.Entities;
 using Slotwise.Entities.Tests;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Diagnosis;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Tests.Access;
 using Slotwise.Reconcilers.Tests.Encryption;
-using Slotwise.Reconcilers.Tests.Exposure;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Redis;
+using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Reconcilers.Tests.Diagnosis;
 

@@ -1,8 +1,8 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Diagnosis;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Redis;
+using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Reconcilers.Tests.Diagnosis;
 

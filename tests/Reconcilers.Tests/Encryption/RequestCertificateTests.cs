@@ -5,7 +5,7 @@ using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Steps;
-using Slotwise.Reconcilers.Tests.Exposure;
+using Slotwise.Reconcilers.Tests.Access;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Testing;
 using static Slotwise.Reconcilers.Tests.Encryption.GivenTls;

@@ -1,10 +1,10 @@
 using Slotwise.Entities;
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Tests.Access;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Tests.Users;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Tests.Modules;
 

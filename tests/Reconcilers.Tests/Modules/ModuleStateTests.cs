@@ -1,7 +1,7 @@
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Users;
 using Slotwise.Redis;
 using static Slotwise.Reconcilers.Modules.SearchNote;
 using static Slotwise.Reconcilers.Objects.ModuleStage;

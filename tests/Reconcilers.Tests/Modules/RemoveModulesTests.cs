@@ -1,6 +1,6 @@
 using Slotwise.Reconcilers.Modules;
-using Slotwise.Reconcilers.Tests.Access;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Tests.Users;
 using static Slotwise.Reconcilers.Objects.ModuleStage;
 using static Slotwise.Reconcilers.Tests.Modules.GivenModules;
 

@@ -2,9 +2,9 @@ using System.Text.Json;
 using Slotwise.Entities;
 using Slotwise.Entities.Validation;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Diagnosis;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Reconcilers.Tests.Objects;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Slotwise.Entities.Tests;
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Users;
 using Slotwise.Redis;
 
 namespace Slotwise.Reconcilers.Tests.Scripts;

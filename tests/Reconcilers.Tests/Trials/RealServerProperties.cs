@@ -1,9 +1,9 @@
 using Slotwise.Entities;
 using Slotwise.Entities.Validation;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.Users;
 using Slotwise.Redis;
 using Slotwise.Redis.Tests;
 using Slotwise.Testing;

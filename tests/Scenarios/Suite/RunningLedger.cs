@@ -1,6 +1,6 @@
 using System.Globalization;
-using Slotwise.Operator.Load;
 using Slotwise.Redis;
+using Slotwise.Tools.Load;
 
 namespace Slotwise.Scenarios.Suite;
 

@@ -4,8 +4,8 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Client;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Operator.Load;
 using Slotwise.Redis;
+using Slotwise.Tools.Load;
 using Xunit.Sdk;
 
 namespace Slotwise.Scenarios.Suite;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Slotwise.Operator.Load;
+using Slotwise.Tools.Load;
 
 namespace Slotwise.Scenarios.Suite;
 

@@ -1,11 +1,11 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Forming;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Simulation.Mutants;
 

@@ -1,0 +1,51 @@
+using Slotwise.Redis.Relays;
+
+namespace Slotwise.Gateway;
+
+/// <summary>From a node's hostname or address to its pod, and from there to the address of the pod's route.</summary>
+sealed class AddressBook(SettingsFile settings, ServerFinder finder) : IAddressBook
+{
+    /// <summary>For so long an address that a refresh did not explain delays no other reply.</summary>
+    static readonly TimeSpan UnknownFor = TimeSpan.FromSeconds(10);
+
+    readonly Dictionary<string, long> _unknownSince = [];
+
+    public async ValueTask<RedisEndpoint?> FindAsync(string ip, string hostname, CancellationToken cancellationToken)
+    {
+        var pod = hostname.Length > 0 ? settings.Current.PodOf(hostname) : finder.Map.PodAt(ip);
+        if (pod is null && hostname.Length == 0 && ip.Length > 0 && !IsKnownAsUnknown(ip))
+        {
+            await finder.RefreshAsync(cancellationToken);
+            pod = finder.Map.PodAt(ip);
+            if (pod is null)
+            {
+                NoteAsUnknown(ip);
+            }
+        }
+
+        return pod is not null && settings.Current.RouteTo(pod) is { Host: { } host } route ? new RedisEndpoint(host, route.Port) : null;
+    }
+
+    static bool IsRecent(long timestamp) => TimeProvider.System.GetElapsedTime(timestamp) < UnknownFor;
+
+    bool IsKnownAsUnknown(string ip)
+    {
+        lock (_unknownSince)
+        {
+            return _unknownSince.TryGetValue(ip, out var since) && IsRecent(since);
+        }
+    }
+
+    void NoteAsUnknown(string ip)
+    {
+        lock (_unknownSince)
+        {
+            foreach (var (old, _) in _unknownSince.Where(entry => !IsRecent(entry.Value)))
+            {
+                _unknownSince.Remove(old);
+            }
+
+            _unknownSince[ip] = TimeProvider.System.GetTimestamp();
+        }
+    }
+}

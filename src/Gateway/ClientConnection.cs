@@ -1,0 +1,39 @@
+using System.Diagnostics.CodeAnalysis;
+using Slotwise.Reconcilers.Objects;
+
+namespace Slotwise.Gateway;
+
+/// <summary>What the gateway knows of one client's connection, and the two ways to end it.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "others may end a connection that has just ended, and Cut releases the only timer")]
+sealed class ClientConnection(GatewayRoute route)
+{
+    readonly CancellationTokenSource _drain = new();
+    readonly CancellationTokenSource _cut = new();
+    volatile bool _isPlain;
+    int _isDraining;
+
+    /// <summary>As it was when the client came.</summary>
+    public GatewayRoute Route => route;
+
+    public CancellationToken Draining => _drain.Token;
+
+    public CancellationToken Ending => _cut.Token;
+
+    public void NoteAsPlain() => _isPlain = true;
+
+    /// <summary>Whether these settings would let the client in, and lead it to the same pod.</summary>
+    public bool Fits(LoadedSettings settings) => settings.RouteAt(route.ListenPort) is { } now && now.Pod == route.Pod && !(_isPlain && settings.RequiresTls);
+
+    /// <summary>Ends it between two commands, or else when the time is up.</summary>
+    public void Drain(TimeSpan timeout)
+    {
+        if (Interlocked.Exchange(ref _isDraining, 1) == 0)
+        {
+            _cut.CancelAfter(timeout);
+            _ = _drain.CancelAsync();
+        }
+    }
+
+    /// <summary>Ends it now.</summary>
+    public void Cut() => _ = _cut.CancelAsync();
+}

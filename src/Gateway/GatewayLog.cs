@@ -1,0 +1,75 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+
+namespace Slotwise.Gateway;
+
+/// <summary>All that a gateway logs. What clients can cause, or what repeats itself, is said once a minute at most.</summary>
+sealed partial class GatewayLog(ILogger logger)
+{
+    const string MoreRoom = "raise spec.access.gateway.replicas, or the memory limit in spec.access.gateway.resources";
+
+    static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
+
+    readonly ILogger _logger = logger;
+    readonly Dictionary<string, long> _saidAt = [];
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "slotwise {Version} is a gateway with the settings in {Path}")]
+    public partial void Starting(string version, string path);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Settings {Stamp}: {Settings}")]
+    public partial void SettingsRead(string stamp, LoadedSettings settings);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Path} cannot be used, so nothing changes: {Reason}")]
+    public partial void SettingsUnusable(string path, string reason);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Ready")]
+    public partial void Ready();
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Closing the connections to pod {Pod} at {Ip}: {Reason}")]
+    public partial void ServerLost(string pod, string ip, string reason);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Draining {Count} connections")]
+    public partial void Draining(int count);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Ended as asked")]
+    public partial void Ended();
+
+    [LoggerMessage(Level = LogLevel.Critical, Message = "Ending after an unexpected error")]
+    public partial void Failed(Exception error);
+
+    public void CannotListen(int port, string reason) => Warn(nameof(CannotListen), $"Port {port} accepts no clients: {reason}");
+
+    public void NoServer(string reason) => Warn(nameof(NoServer), $"No server of the cluster was found: {reason}");
+
+    public void Unreachable(string? pod, string reason) =>
+        Warn($"{nameof(Unreachable)} {pod}", $"Clients of {(pod is null ? "the first connection" : $"pod {pod}")} are turned away: {reason}");
+
+    public void Full(int limit) => Warn(nameof(Full), $"Clients are turned away: the gateway is at its limit of {limit} connections: {MoreRoom}");
+
+    public void TooSlow(int limit) => Warn(nameof(TooSlow), $"Clients are cut off: more than {limit} are slow to read their replies: {MoreRoom}");
+
+    public void HandshakeFailed(EndPoint? client, string reason) => Warn(nameof(HandshakeFailed), $"The TLS handshake with {client} failed: {reason}");
+
+    public void Refused(EndPoint? client, string reason) => Warn(nameof(Refused), $"The client at {client} was refused: {reason}");
+
+    /// <summary>Without the error's message, which could quote what was relayed.</summary>
+    public void Broke(Exception error) => Warn(nameof(Broke), $"A connection ended with {error.GetType().Name} {error.StackTrace}");
+
+    void Warn(string kind, string text)
+    {
+        lock (_saidAt)
+        {
+            if (_saidAt.TryGetValue(kind, out var then) && TimeProvider.System.GetElapsedTime(then) < Pause)
+            {
+                return;
+            }
+
+            _saidAt[kind] = TimeProvider.System.GetTimestamp();
+        }
+
+        Warning(text);
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Text}")]
+    partial void Warning(string text);
+}

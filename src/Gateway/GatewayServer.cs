@@ -1,0 +1,210 @@
+using System.Net.Sockets;
+using Slotwise.Redis.Relays;
+
+namespace Slotwise.Gateway;
+
+/// <summary>The gateway: it follows its settings, and leads each client of a route to that route's server.</summary>
+sealed class GatewayServer : IDisposable
+{
+    /// <summary>In the words of Redis, which clients know.</summary>
+    const string IsFull = "-ERR max number of clients reached\r\n";
+
+    static readonly TimeSpan DrainInterval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>A gateway that ends and reaches no server serves nobody, as when its cluster is deleted.</summary>
+    static readonly TimeSpan StaysWithoutServers = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan UnreadyFor = TimeSpan.FromSeconds(3);
+
+    readonly GatewayOptions _options;
+    readonly Action<string?> _waitFor;
+    readonly GatewayLog _log;
+    readonly CancellationTokenSource _stopped = new();
+    readonly SettingsFile _settings;
+    readonly ServerFinder _finder;
+    readonly ServerDialer _dialer;
+    readonly AddressBook _addresses;
+    readonly Reception _reception;
+    readonly ClientList _clients;
+    readonly Listeners _listeners;
+
+    /// <param name="waitFor">Is told why the gateway is not ready, and null once it is.</param>
+    public GatewayServer(GatewayOptions options, Action<string?> waitFor, GatewayLog log)
+    {
+        (_options, _waitFor, _log) = (options, waitFor, log);
+        _settings = new SettingsFile(options.SettingsFile, log);
+        _finder = new ServerFinder(_settings, options.Seeds, log, _stopped.Token);
+        _dialer = new ServerDialer(_settings, _finder, log, _stopped.Token);
+        _addresses = new AddressBook(_settings, _finder);
+        _clients = new ClientList(options, _settings);
+        _reception = new Reception(options, _settings, new SlowClients(_clients, log), log);
+        _listeners = new Listeners(Accept, log);
+    }
+
+    /// <summary>Serves until it is asked to end, and then until its clients are drained.</summary>
+    public async Task RunAsync(CancellationToken ending)
+    {
+        _waitFor($"{_options.SettingsFile} has not been read");
+        while (!_settings.Reload())
+        {
+            await Task.Delay(SettingsFile.Interval, ending);
+        }
+
+        var finding = _finder.RunAsync();
+        await FollowSettingsAsync(finding, ending);
+        _listeners.Dispose();
+        await DrainAsync();
+        await _stopped.CancelAsync();
+        await finding.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public void Dispose()
+    {
+        _listeners.Dispose();
+        _stopped.Cancel();
+    }
+
+    async Task FollowSettingsAsync(Task finding, CancellationToken ending)
+    {
+        var (areOpen, isReady) = (false, false);
+        Task? shutdownDelay = null;
+        Task? withoutServers = null;
+        while (shutdownDelay is not { IsCompleted: true } && withoutServers is not { IsCompleted: true })
+        {
+            if (_settings.Reload() || !areOpen)
+            {
+                areOpen = _listeners.Open(_settings.Current.ListenPorts);
+                foreach (var client in _clients.ToArray().Where(client => !client.Fits(_settings.Current)))
+                {
+                    client.Drain(_options.DrainTimeout);
+                }
+            }
+
+            if (ending.IsCancellationRequested)
+            {
+                shutdownDelay ??= StayAsync();
+                withoutServers = _finder.IsCutOff
+                    ? withoutServers ?? Task.Delay(StaysWithoutServers, CancellationToken.None)
+                    : null;
+            }
+            else if (!isReady)
+            {
+                isReady = ReportReadiness(areOpen);
+            }
+
+            // The finder ends only with an error, which ends the gateway.
+            await await Task.WhenAny(finding, Task.Delay(SettingsFile.Interval, CancellationToken.None));
+        }
+    }
+
+    /// <summary>A host that has no other pod of the gateway passes connections on to one that ends, but only while that is ready.</summary>
+    async Task StayAsync()
+    {
+        var unready = _options.ShutdownDelay < UnreadyFor ? _options.ShutdownDelay : UnreadyFor;
+        await Task.Delay(_options.ShutdownDelay - unready);
+        _waitFor("shutting down");
+        await Task.Delay(unready);
+    }
+
+    bool ReportReadiness(bool areOpen)
+    {
+        if (!areOpen || !_finder.HasReachedServer)
+        {
+            _waitFor(areOpen ? "no server of the cluster has answered yet" : "the port of a route cannot be opened");
+            return false;
+        }
+
+        _waitFor(null);
+        _log.Ready();
+        return true;
+    }
+
+    async Task DrainAsync()
+    {
+        var count = _clients.ToArray().Length;
+        _log.Draining(count);
+        while (_clients.ToArray() is { Length: > 0 } clients)
+        {
+            Array.ForEach(clients, client => client.Drain(_options.DrainTimeout));
+            await Task.Delay(DrainInterval);
+        }
+    }
+
+    void Accept(Socket socket, int port)
+    {
+        if (_settings.Current.RouteAt(port) is not { } route)
+        {
+            socket.Dispose();
+            return;
+        }
+
+        var client = _clients.Add(route);
+        _ = Task.Run(() => ServeAsync(socket, client));
+    }
+
+    async Task ServeAsync(Socket socket, ClientConnection client)
+    {
+        try
+        {
+            TcpSockets.Tune(socket);
+            await using var network = new NetworkStream(socket);
+            await using var commands = await _reception.ReceiveAsync(network, client);
+            if (commands is null || !client.Fits(_settings.Current))
+            {
+                return;
+            }
+
+            if (_clients.TryAdmit(client))
+            {
+                await RelayAsync(commands, client);
+                await commands.EndAsync("", client.Ending);
+            }
+            else
+            {
+                _log.Full(_clients.Limit);
+                await commands.EndAsync(IsFull, client.Ending);
+            }
+        }
+        catch (Exception error) when (error is IOException or SocketException or OperationCanceledException)
+        {
+            // One side has gone, or its time was up.
+        }
+#pragma warning disable CA1031 // one connection ends no other
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            _log.Broke(error);
+        }
+        finally
+        {
+            socket.Dispose();
+            _clients.Remove(client);
+        }
+    }
+
+    async Task RelayAsync(Stream commands, ClientConnection client)
+    {
+        if (await _dialer.ConnectAsync(client.Route.Pod, client.Ending) is not var (link, server))
+        {
+            return;
+        }
+
+        link.Add(client);
+        try
+        {
+            var relay = new Relay(commands, server, _addresses);
+            var running = relay.RunAsync(client.Draining, client.Ending);
+            await running.WaitAsync(_options.LoginTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!running.IsCompleted && !relay.HasServed && _settings.Current.RequiresLogin)
+            {
+                client.Cut();
+            }
+
+            await running;
+        }
+        finally
+        {
+            link.Remove(client);
+            await server.DisposeAsync();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Slotwise.Entities;
+using Slotwise.Reconcilers.Objects;
+
+namespace Slotwise.Gateway;
+
+/// <summary>The certificates of the settings, read once for all handshakes with clients and servers.</summary>
+sealed class LoadedTls
+{
+    readonly GatewayTls _texts;
+    readonly X509Certificate2Collection _pinned = [];
+    readonly string _pinnedText;
+    readonly Identity _current;
+    readonly Identity? _former;
+
+    /// <exception cref="CryptographicException">A text cannot be read.</exception>
+    public LoadedTls(GatewayTls texts, LoadedTls? former)
+    {
+        _texts = texts;
+        _ = Policy(); // roots that cannot be read fail here, and not in every handshake
+        var identity = new ClientCertificate(texts.Certificate, texts.Key);
+        _current = new Identity(identity, identity.Load());
+        _former = former?._current.Texts == _current.Texts ? former._former : former?._current;
+        _pinnedText = $"{texts.Certificate}\n{_former?.Texts.Certificate}";
+        _pinned.ImportFromPem(_pinnedText);
+        Identities = _former is null ? [_current, null] : [_current, _former, null];
+    }
+
+    /// <summary>
+    /// What a server is shown, in the order in which it is tried; null is nothing. Servers get new files at another moment than the gateway,
+    /// and one that asks for a certificate refuses one that has expired, or whose root it does not know yet.
+    /// </summary>
+    public IReadOnlyList<Identity?> Identities { get; }
+
+    /// <summary>For the handshake with a client.</summary>
+    public SslServerAuthenticationOptions ForClient() => new()
+    {
+        ServerCertificateContext = _current.Context,
+        ClientCertificateRequired = _texts.ClientCertificates != ClientCertificates.None,
+        RemoteCertificateValidationCallback = IsTrustedClient,
+        CertificateChainPolicy = Policy(),
+        AllowRenegotiation = false,
+
+        // A resumed session has lost the intermediates that the client sent.
+        AllowTlsResume = _texts.ClientCertificates == ClientCertificates.None,
+    };
+
+    /// <summary>For a client's connection to a server.</summary>
+    public SslClientAuthenticationOptions ForServer(string hostname, Identity? identity) => new()
+    {
+        TargetHost = hostname,
+        ClientCertificateContext = identity?.Context,
+        CertificateChainPolicy = Policy(),
+        RemoteCertificateValidationCallback = IsTrustedServer,
+    };
+
+    /// <summary>The same for the gateway's own connection.</summary>
+    public RedisTls ForLogin(string hostname, Identity? identity) =>
+        new(_texts.Authorities) { ServerName = hostname, Certificate = identity?.Texts, Pinned = _pinnedText };
+
+    X509ChainPolicy Policy() => TrustedRoots.PolicyOf(_texts.Authorities);
+
+    bool IsTrustedClient(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) =>
+        TrustedRoots.Accepts(shown, chain, errors)
+        || (shown is null && _texts.ClientCertificates != ClientCertificates.Required);
+
+    /// <summary>The cluster's own certificate is trusted also when it has expired.</summary>
+    bool IsTrustedServer(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) =>
+        TrustedRoots.Accepts(shown, chain, errors)
+        || (errors == SslPolicyErrors.RemoteCertificateChainErrors && _pinned.Any(known => known.RawDataMemory.Span.SequenceEqual(shown!.GetRawCertData())));
+
+    /// <summary>A certificate with its key, as text and as read.</summary>
+    public sealed record Identity(ClientCertificate Texts, SslStreamCertificateContext Context);
+}

@@ -1,0 +1,100 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Text;
+using Slotwise.Reconcilers.Objects;
+
+namespace Slotwise.Gateway;
+
+/// <summary>Tells by a connection's first bytes what it is: TLS, plain, the operator's question, or a health check. No server hears of it yet.</summary>
+sealed class Reception(GatewayOptions options, SettingsFile settings, SlowClients slow, GatewayLog log)
+{
+    const byte TlsHandshake = 0x16;
+
+    /// <summary>Most first commands fit.</summary>
+    const int FirstBytes = 256;
+
+    const string TlsIsRequired = "-ERR this cluster requires TLS: connect to the same port with TLS, as redis-cli --tls does\r\n";
+
+    static readonly byte[] Question = Encoding.ASCII.GetBytes(GatewaySettings.Question);
+
+    /// <summary>The client's commands, once the first has begun. Null for a connection that needs no server, or gets none.</summary>
+    public async Task<ClientStream?> ReceiveAsync(NetworkStream network, ClientConnection client)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(client.Draining, client.Ending);
+        deadline.CancelAfter(options.SilenceTimeout);
+        var first = new byte[FirstBytes];
+        if (await network.Socket.ReceiveAsync(first.AsMemory(0, 1), SocketFlags.Peek, deadline.Token) == 0)
+        {
+            return null;
+        }
+
+        deadline.CancelAfter(options.HandshakeTimeout);
+        return first[0] == TlsHandshake ? await ReceiveTlsAsync(network, first, client, deadline) : await ReceivePlainAsync(network, first, client, deadline.Token);
+    }
+
+    async Task<ClientStream?> ReceivePlainAsync(NetworkStream network, byte[] first, ClientConnection client, CancellationToken cancellationToken)
+    {
+        var count = 0;
+        while (count < Question.Length && Question.AsSpan().StartsWith(first.AsSpan(0, count)))
+        {
+            count += await network.ReadAtLeastAsync(first.AsMemory(count), 1, cancellationToken: cancellationToken);
+        }
+
+        var plain = new ClientStream(first.AsMemory(0, count), network, encrypted: null, write => slow.WaitAsync(write, client));
+        if (first.AsSpan(0, count).StartsWith(Question))
+        {
+            var now = settings.Current;
+            if (now.RouteAt(client.Route.ListenPort) is { } route)
+            {
+                await plain.EndAsync(now.AnswerOf(route), cancellationToken);
+            }
+
+            return null;
+        }
+
+        // Noted first: settings that come after the check must find it.
+        client.NoteAsPlain();
+        if (settings.Current.RequiresTls)
+        {
+            log.Refused(network.Socket.RemoteEndPoint, "it came without TLS, but spec.tls.mode is Required");
+            await plain.EndAsync(TlsIsRequired, cancellationToken);
+            return null;
+        }
+
+        return plain;
+    }
+
+    async Task<ClientStream?> ReceiveTlsAsync(NetworkStream network, byte[] first, ClientConnection client, CancellationTokenSource deadline)
+    {
+        var peer = network.Socket.RemoteEndPoint;
+        if (settings.Current.Tls is not { } tls)
+        {
+            log.Refused(peer, "it came with TLS, but the cluster has no spec.tls");
+            return null;
+        }
+
+        var encrypted = new SslStream(network);
+        ClientStream? commands = null;
+        try
+        {
+            await encrypted.AuthenticateAsServerAsync(tls.ForClient(), deadline.Token);
+            deadline.CancelAfter(options.SilenceTimeout);
+            var count = await encrypted.ReadAsync(first, deadline.Token);
+            commands = count == 0 ? null : new ClientStream(first.AsMemory(0, count), network, encrypted, write => slow.WaitAsync(write, client));
+        }
+        catch (AuthenticationException error)
+        {
+            log.HandshakeFailed(peer, error.GetBaseException().Message);
+        }
+        finally
+        {
+            if (commands is null)
+            {
+                await encrypted.DisposeAsync();
+            }
+        }
+
+        return commands;
+    }
+}

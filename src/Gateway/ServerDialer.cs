@@ -1,0 +1,96 @@
+namespace Slotwise.Gateway;
+
+/// <summary>Chooses the server for a route, and connects to it.</summary>
+sealed class ServerDialer(SettingsFile settings, ServerFinder finder, GatewayLog log, CancellationToken stopping)
+{
+    /// <summary>So many members are tried for one client, before and again after a refresh.</summary>
+    const int MaxMembers = 5;
+
+    readonly Dictionary<(string Pod, string Ip), ServerLink> _links = [];
+    int _turn = Random.Shared.Next();
+
+    /// <param name="pod">Null for any live member.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>Null if the server is down.</returns>
+    public async Task<(ServerLink Link, Stream Stream)?> ConnectAsync(string? pod, CancellationToken cancellationToken)
+    {
+        var trouble = pod is null ? "no server has joined and serves slots" : "no server knows its address";
+        var tried = new HashSet<(string, string)>();
+        for (var round = 0; round < 2; round++)
+        {
+            if (round > 0)
+            {
+                await finder.RefreshAsync(cancellationToken);
+            }
+
+            foreach (var place in Choose(pod).Where(place => tried.Add((place.Pod, place.Ip))).Take(MaxMembers))
+            {
+                var link = LinkTo(place);
+                try
+                {
+                    return (link, await link.ConnectAsync(pod is null ? place.Member : null, cancellationToken));
+                }
+                catch (RedisException error)
+                {
+                    trouble = error.Message;
+                }
+            }
+        }
+
+        log.Unreachable(pod, trouble);
+        return null;
+    }
+
+    IEnumerable<ServerPlace> Choose(string? pod)
+    {
+        if (pod is not null)
+        {
+            return finder.Map.Find(pod) is { } place ? [place] : [];
+        }
+
+        var members = finder.Map.Members;
+        var first = (int)((uint)Interlocked.Increment(ref _turn) % Math.Max(members.Count, 1));
+        return members.Skip(first).Concat(members.Take(first)).OrderBy(HasJustFailed);
+    }
+
+    bool HasJustFailed(ServerPlace place)
+    {
+        lock (_links)
+        {
+            return _links.GetValueOrDefault((place.Pod, place.Ip))?.HasJustFailed == true;
+        }
+    }
+
+    ServerLink LinkTo(ServerPlace place)
+    {
+        var key = (place.Pod, place.Ip);
+        lock (_links)
+        {
+            if (!_links.TryGetValue(key, out var link))
+            {
+                _links[key] = link = new ServerLink(place.Pod, place.Ip, settings, finder, log);
+                _ = KeepAsync(key, link);
+            }
+
+            link.NoteUse();
+            return link;
+        }
+    }
+
+    async Task KeepAsync((string, string) key, ServerLink link)
+    {
+        await using var witness = link.Witness;
+        while (!stopping.IsCancellationRequested)
+        {
+            await link.WatchAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            lock (_links)
+            {
+                if (link.IsIdle)
+                {
+                    _links.Remove(key);
+                    return;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,204 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Slotwise.Gateway;
+
+/// <summary>Keeps the map of the servers current. It asks those that it knows, and searches the Services for those that are missing.</summary>
+sealed class ServerFinder
+{
+    /// <summary>So many servers are tried in one round.</summary>
+    const int MaxAsked = 4;
+
+    static readonly TimeSpan FollowInterval = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan RefreshPause = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan LookUpTimeout = TimeSpan.FromSeconds(6);
+
+    readonly SettingsFile _settings;
+    readonly IReadOnlyList<string> _seeds;
+    readonly GatewayLog _log;
+    readonly CancellationToken _stopping;
+    readonly SharedCall<bool> _round;
+    readonly Lock _lock = new();
+    volatile ServerMap _map = ServerMap.Empty;
+    volatile bool _asksAnother;
+    volatile bool _missesServer;
+    volatile bool _isCutOff = true;
+    RedisConnection? _source;
+
+    public ServerFinder(SettingsFile settings, IReadOnlyList<string> seeds, GatewayLog log, CancellationToken stopping)
+    {
+        (_settings, _seeds, _log, _stopping) = (settings, seeds, log, stopping);
+        _round = new SharedCall<bool>(AskKnownAsync, RefreshPause);
+    }
+
+    public ServerMap Map => _map;
+
+    public bool HasReachedServer => _map != ServerMap.Empty;
+
+    /// <summary>Whether no server of the cluster answered when the last ones were asked.</summary>
+    public bool IsCutOff => _isCutOff;
+
+    /// <summary>Runs until the gateway stops.</summary>
+    public async Task RunAsync()
+    {
+        try
+        {
+            await await Task.WhenAny(FollowAsync(), SearchAsync());
+        }
+        finally
+        {
+            await DropSourceAsync();
+        }
+    }
+
+    /// <summary>Asks a server now, as the map seems to be stale. The wait is short, also if none answers.</summary>
+    public async Task RefreshAsync(CancellationToken cancellationToken)
+    {
+        _asksAnother = _missesServer = true;
+        await ((Task)_round.NextAsync()).WaitAsync(RefreshTimeout, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>Asks for CLUSTER NODES, and takes the answer into the map.</summary>
+    public async Task<ClusterNodesTable> AskAsync(RedisConnection connection)
+    {
+        var table = await connection.ExecuteAsync(ClusterCommands.Nodes, _stopping);
+        var settings = _settings.Current;
+        if (table.Myself is null || settings.PodOf(table.Myself) is null)
+        {
+            throw new RedisConnectionException(connection.Endpoint, "the server names no pod of this cluster");
+        }
+
+        lock (_lock)
+        {
+            _map = _map.With(table, settings);
+        }
+
+        return table;
+    }
+
+    async Task FollowAsync()
+    {
+        while (true)
+        {
+            await Task.Delay(FollowInterval, _stopping);
+            await _round.NextAsync();
+        }
+    }
+
+    /// <summary>Stays with one server while that sees nothing wrong. One that does may be cut off itself, and have old news.</summary>
+    async Task<bool> AskKnownAsync()
+    {
+        var stays = !_asksAnother && _source?.Endpoint.Port == _settings.Current.ServerPort;
+        _asksAnother = false;
+        if (stays && await AskSourceAsync())
+        {
+            return true;
+        }
+
+        foreach (var place in _map.Places.Shuffle().OrderBy(place => place.Member is null).Take(MaxAsked))
+        {
+            await DropSourceAsync();
+            try
+            {
+                _source = (await ServerLogin.OpenAsync(_settings.Current, place.Pod, place.Ip, _stopping)).Connection;
+            }
+            catch (RedisException)
+            {
+                continue;
+            }
+
+            if (await AskSourceAsync())
+            {
+                return true;
+            }
+        }
+
+        _isCutOff = true;
+        return false;
+    }
+
+    async Task<bool> AskSourceAsync()
+    {
+        try
+        {
+            if (_source is null || await AskAsync(_source) is var table && !ServerMap.HasJoined(table))
+            {
+                return false;
+            }
+
+            _isCutOff = false;
+            if (table.Nodes.Any(node => !node.IsLinkUp || node.HasFailed || node.IsPossiblyFailing))
+            {
+                await DropSourceAsync();
+            }
+
+            return true;
+        }
+        catch (RedisException)
+        {
+            return false;
+        }
+    }
+
+    ValueTask DropSourceAsync() => Interlocked.Exchange(ref _source, null)?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    /// <summary>Gossip does not tell of a server that has not joined, nor of any when all have restarted at once.</summary>
+    async Task SearchAsync()
+    {
+        while (true)
+        {
+            var settings = _settings.Current;
+            if (_isCutOff || _missesServer || settings.Pods.Any(pod => _map.Find(pod) is null))
+            {
+                _missesServer = false;
+                var troubles = await Task.WhenAll((_seeds.Count > 0 ? _seeds : settings.Services).Select(SearchAtAsync));
+                if (_isCutOff && troubles.All(trouble => trouble is not null))
+                {
+                    _log.NoServer(string.Join("; ", troubles));
+                }
+            }
+
+            await Task.Delay(_isCutOff ? SearchInterval : FollowInterval, _stopping);
+        }
+    }
+
+    /// <returns>Why no server answered there; null if one did, or if all are known.</returns>
+    async Task<string?> SearchAtAsync(string name)
+    {
+        IPAddress[] addresses;
+        try
+        {
+            addresses = await Dns.GetHostAddressesAsync(name, _stopping).WaitAsync(LookUpTimeout, _stopping);
+        }
+        catch (Exception error) when (error is SocketException or TimeoutException or ArgumentException)
+        {
+            return $"{name}: {error.Message}";
+        }
+
+        var strangers = addresses.Select(address => address.ToString()).Where(ip => _isCutOff || !_map.HasPlaceAt(ip));
+        var troubles = await Task.WhenAll(strangers.Shuffle().Take(MaxAsked).Select(AskStrangerAsync));
+        return troubles.Contains(null) ? null : troubles.FirstOrDefault();
+    }
+
+    async Task<string?> AskStrangerAsync(string ip)
+    {
+        try
+        {
+            var settings = _settings.Current;
+            await using var connection = (await ServerLogin.OpenAsync(settings, settings.FirstPod, ip, _stopping)).Connection;
+            if (ServerMap.HasJoined(await AskAsync(connection)))
+            {
+                _isCutOff = false;
+            }
+
+            return null;
+        }
+        catch (RedisException error)
+        {
+            return error.Message;
+        }
+    }
+}

@@ -1,0 +1,140 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Net.Sockets;
+
+namespace Slotwise.Gateway;
+
+/// <summary>The clients of one pod at one address. While there are any, it watches that the server is still there.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "a semaphore without a wait handle holds nothing")]
+sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFinder finder, GatewayLog log)
+{
+    /// <summary>Hundreds of handshakes at once would all be late, and so would the witness.</summary>
+    const int MaxDials = 8;
+
+    static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan Late = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan HostTimeout = TimeSpan.FromSeconds(2.5);
+
+    /// <summary>A server whose host answers may be busy with one command for so long, unless the cluster gives up on it first.</summary>
+    static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(30);
+
+    static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan AvoidedFor = TimeSpan.FromSeconds(5);
+
+    readonly HashSet<ClientConnection> _clients = [];
+    readonly SemaphoreSlim _turns = new(MaxDials);
+    long _usedAt = TimeProvider.System.GetTimestamp();
+    long _failedAt;
+    long _timedOutAt;
+
+    public ServerWitness Witness { get; } = new(pod, ip, settings, finder);
+
+    public bool HasJustFailed => _failedAt != 0 && TimeProvider.System.GetElapsedTime(_failedAt) < AvoidedFor;
+
+    public bool IsIdle => Clients().Length == 0 && TimeProvider.System.GetElapsedTime(_usedAt) > IdleTimeout;
+
+    public void NoteUse() => _usedAt = TimeProvider.System.GetTimestamp();
+
+    /// <summary>Clients take turns. Those who wait behind a dial that timed out fail with it, so nobody waits long for a server that is lost.</summary>
+    /// <exception cref="RedisException">The pod's server is not there, or is not that member.</exception>
+    public async Task<Stream> ConnectAsync(NodeId? member, CancellationToken cancellationToken)
+    {
+        var cameAt = TimeProvider.System.GetTimestamp();
+        await _turns.WaitAsync(cancellationToken);
+        var startedAt = TimeProvider.System.GetTimestamp();
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(DialTimeout);
+        try
+        {
+            return _timedOutAt > cameAt ? throw NoAnswer() : await Witness.ConnectAsync(member, deadline.Token);
+        }
+        catch (Exception error) when (error is RedisException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            NoteFailure();
+            _timedOutAt = TimeProvider.System.GetElapsedTime(startedAt) > Late ? _failedAt : _timedOutAt;
+            throw error as RedisException ?? NoAnswer();
+        }
+        finally
+        {
+            _turns.Release();
+        }
+    }
+
+    public void Add(ClientConnection client)
+    {
+        lock (_clients)
+        {
+            _clients.Add(client);
+        }
+    }
+
+    public void Remove(ClientConnection client)
+    {
+        NoteUse();
+        lock (_clients)
+        {
+            _clients.Remove(client);
+        }
+    }
+
+    /// <summary>Ends when no client has come for a while.</summary>
+    public async Task WatchAsync(CancellationToken cancellationToken)
+    {
+        var heardAt = TimeProvider.System.GetTimestamp();
+        while (!IsIdle)
+        {
+            await Task.Delay(WatchInterval, cancellationToken);
+            var (isSilent, hasHost) = Clients().Length == 0 ? (false, true) : await ProbeAsync(cancellationToken);
+            heardAt = isSilent ? heardAt : TimeProvider.System.GetTimestamp();
+            var loss = !hasHost ? "its host does not answer"
+                : isSilent && finder.Map.Find(pod) is { HasFailed: true } ? "it does not answer, and the cluster has declared it failed"
+                : TimeProvider.System.GetElapsedTime(heardAt) > MaxSilence ? $"it has not answered for {MaxSilence.TotalSeconds} s"
+                : null;
+            if (loss is not null && Clients() is { Length: > 0 } clients)
+            {
+                log.ServerLost(pod, ip, loss);
+                NoteFailure();
+                Array.ForEach(clients, client => client.Cut());
+            }
+        }
+    }
+
+    /// <summary>A host that answers ends the connections of a server that has ended. One that is lost ends none.</summary>
+    async Task<(bool IsSilent, bool HasHost)> ProbeAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Witness.CheckAsync().WaitAsync(cancellationToken);
+            return (false, true);
+        }
+        catch (RedisException error)
+        {
+            return (error is RedisTimeoutException, await HasHostAsync(cancellationToken));
+        }
+    }
+
+    async Task<bool> HasHostAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var socket = await TcpSockets.ConnectAsync(ip, settings.Current.ServerPort, HostTimeout, cancellationToken);
+            return true;
+        }
+        catch (SocketException error)
+        {
+            return error.SocketErrorCode is not (SocketError.TimedOut or SocketError.HostUnreachable or SocketError.NetworkUnreachable or SocketError.HostDown);
+        }
+    }
+
+    void NoteFailure() => _failedAt = TimeProvider.System.GetTimestamp();
+
+    RedisTimeoutException NoAnswer() => new(new RedisEndpoint(ip, settings.Current.ServerPort), "no answer in time");
+
+    ClientConnection[] Clients()
+    {
+        lock (_clients)
+        {
+            return [.. _clients];
+        }
+    }
+}

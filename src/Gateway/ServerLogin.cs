@@ -1,0 +1,34 @@
+namespace Slotwise.Gateway;
+
+/// <summary>A connection as the gateway's own user. The password proves that the server belongs to the cluster.</summary>
+/// <param name="Connection">The connection.</param>
+/// <param name="Identity">The certificate that the server has accepted; null for none.</param>
+sealed record ServerLogin(RedisConnection Connection, LoadedTls.Identity? Identity)
+{
+    public static readonly RedisConnectionOptions Timeouts = new()
+    {
+        // Long enough for one lost packet.
+        ConnectTimeout = TimeSpan.FromSeconds(1.5),
+        CommandTimeout = TimeSpan.FromSeconds(3),
+    };
+
+    /// <exception cref="RedisConnectionException">Why the first certificate did not do, if none did.</exception>
+    public static async Task<ServerLogin> OpenAsync(LoadedSettings settings, string pod, string ip, CancellationToken cancellationToken)
+    {
+        RedisConnectionException? first = null;
+        foreach (var identity in settings.Tls?.Identities ?? [null])
+        {
+            var endpoint = new RedisEndpoint(ip, settings.ServerPort) { Tls = settings.Tls?.ForLogin(settings.HostOf(pod), identity) };
+            try
+            {
+                return new ServerLogin(await RedisConnection.ConnectAsync(endpoint, settings.Credentials, Timeouts, cancellationToken), identity);
+            }
+            catch (RedisConnectionException error) when (error is not (RedisTimeoutException or RedisAuthenticationException or { IsRefused: true }))
+            {
+                first ??= error;
+            }
+        }
+
+        throw first!;
+    }
+}

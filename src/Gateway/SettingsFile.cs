@@ -1,0 +1,69 @@
+using System.Buffers;
+
+namespace Slotwise.Gateway;
+
+/// <summary>The settings as last read. The file is polled by its path, as a kubelet swaps a link above it.</summary>
+sealed class SettingsFile(string path, GatewayLog log)
+{
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(150);
+
+    /// <summary>The most that a Secret holds.</summary>
+    const int MaxLength = 1 << 20;
+
+    volatile LoadedSettings? _current;
+    byte[]? _content;
+    string? _trouble;
+
+    public bool IsLoaded => _current is not null;
+
+    public LoadedSettings Current => _current ?? throw new InvalidOperationException("no settings were read yet");
+
+    /// <summary>Whether there are new settings. A file that cannot be used leaves the former ones.</summary>
+    public bool Reload()
+    {
+        try
+        {
+            if (!ReadChange())
+            {
+                return false;
+            }
+
+            _trouble = null;
+            _current = new LoadedSettings(_content, _current);
+            log.SettingsRead(_current.Stamp, _current);
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException)
+        {
+            if (_trouble != error.Message)
+            {
+                _trouble = error.Message;
+                log.SettingsUnusable(path, error.Message);
+            }
+
+            return false;
+        }
+    }
+
+    bool ReadChange()
+    {
+        using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
+        var length = RandomAccess.GetLength(file);
+        var buffer = ArrayPool<byte>.Shared.Rent(length <= MaxLength ? (int)length : throw new FormatException("it is larger than 1 MiB"));
+        try
+        {
+            var content = buffer.AsSpan(0, RandomAccess.Read(file, buffer, fileOffset: 0));
+            if (_content is not null && content.SequenceEqual(_content))
+            {
+                return false;
+            }
+
+            _content = content.ToArray();
+            return true;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer, clearArray: true);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Access;
+
+/// <summary>Applies the Service of one route. A refusal names the pod and the remedy.</summary>
+/// <param name="Desired">The Service.</param>
+/// <param name="Target">Whom it leads to.</param>
+/// <param name="ClusterUid">The cluster that must control the Service if it exists.</param>
+public sealed record ApplyExternalService(V1Service Desired, string Target, string ClusterUid) : IStep
+{
+    /// <summary>No repair of a server waits for it.</summary>
+    public int Stage => Stages.Last;
+
+    public string Description => $"apply Service {Desired.Metadata.Name}";
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await new ApplyObject<V1Service>(Desired, ClusterUid).ExecuteAsync(context, cancellationToken);
+        }
+        catch (KubernetesApiException e) when (e.IsInvalid || ServiceRefusals.RemedyFor(e) is not null)
+        {
+            var port = Desired.Spec!.Ports![0].NodePort;
+            var outcome = port is not null && e.Message.Contains("already allocated", StringComparison.Ordinal)
+                ? StepOutcome.Refused(
+                    $"node port {port} for {Target} is taken: delete the Service that has it "
+                    + $"(kubectl get services -A | grep :{port}/), or change spec.access.firstNodePort",
+                    "NodePortTaken")
+                : StepOutcome.Refused(
+                    $"the Service for {Target} was refused ({e.Message}): {Remedy(e)}", "ServiceRefused");
+            return outcome with { MayChange = true };
+        }
+    }
+
+    string Remedy(KubernetesApiException e) =>
+        ServiceRefusals.RemedyFor(e) is { } remedy ? remedy
+        : e.Message.Contains("nodePort", StringComparison.Ordinal) ? "correct spec.access.firstNodePort"
+        : e.Message.Contains("may not change", StringComparison.Ordinal)
+            ? $"delete Service {Desired.Metadata.Name} to get a new one, with a new address"
+            : "correct that field in spec.access";
+}

@@ -1,0 +1,162 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Encryption;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Slots;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Access;
+
+/// <summary>
+/// Carries out <c>spec.access</c>: a Service for each pod, the gateway behind them, and its settings. No step here
+/// touches a server or its pod.
+/// </summary>
+public static class ExposeServers
+{
+    /// <summary>A thousand Services are written over several passes, so that none of them takes long.</summary>
+    const int MaxServiceSteps = 50;
+
+    public static RuleResult Plan(ClusterView view)
+    {
+        if (!view.Spec.IsExposed)
+        {
+            return RuleResult.Of([.. Remove(view)]);
+        }
+
+        IReadOnlyList<IStep> steps =
+        [
+            .. Limit(view, [.. DeleteSurplusServices(view), .. ApplyServices(view)]),
+            .. ApplyGateway(view),
+            .. RefreshGateways.Plan(view.Observation),
+        ];
+        return ExposureProblems.Find(view) with { Steps = steps };
+    }
+
+    /// <summary>What the gateway should know; null until the cluster is protected and its password is stored.</summary>
+    static GatewaySettings? Settings(ClusterView view)
+    {
+        var (seen, tls) = (view.Observation, TlsState.Of(view));
+        var password = Credentials.InUse(seen.CredentialsSecret, GatewaySettings.User);
+        if (password is null || Protection.FindPending(view) is not null)
+        {
+            return null;
+        }
+
+        IReadOnlyList<GatewayRoute> ways = [.. Routes.Of(view).Select(route => route.Way)];
+        var (name, uid, needsLogin) = (seen.Key, seen.Cluster.Metadata.Uid!, view.Spec.Auth is { Enabled: true });
+        var settings = new GatewaySettings(name.Namespace, name.Name, uid, password, ways, RequiresLogin: needsLogin);
+
+        // The gateway follows the servers' file, which has TLS once every server does.
+        if (tls.NextConfig()?.Settings is not { } shown)
+        {
+            return settings;
+        }
+
+        // It shows servers a certificate of its own, so it must check those of clients as soon as the spec says so.
+        var mode = view.Spec.Tls?.Mode ?? TlsMode.Optional;
+        var clients = view.Spec.Tls?.ClientCertificates ?? shown.ClientCertificates;
+        var roots = clients == ClientCertificates.None ? tls.Stored.AllRoots : tls.Stored.RootsOfClients;
+        return tls.Stored.Find(shown.Certificate) is var (certificate, key)
+            ? settings with { Tls = new(certificate, key, roots, mode, clients) }
+            : null;
+    }
+
+    /// <summary>Null where neither the spec nor the operator's own pod tells it, and no gateway runs yet.</summary>
+    public static string? Image(ClusterView view) => view.Spec.Access!.Gateway?.Image
+        ?? view.Observation.Gateway.OperatorImage
+        ?? GatewayObjects.ImageOf(view.Observation.Gateway.Deployment);
+
+    /// <summary>Others get their turn if these are refused, as they may hold the ports that these need.</summary>
+    static IEnumerable<IStep> Limit(ClusterView view, List<IStep> steps) =>
+        steps.Count <= MaxServiceSteps ? steps : RoundRobin.Order(view.Observation.At, steps).Take(MaxServiceSteps);
+
+    static IEnumerable<IStep> ApplyServices(ClusterView view)
+    {
+        var cluster = view.Observation.Cluster;
+        foreach (var route in Routes.Of(view).Where(route => route.Service?.Metadata.DeletionTimestamp is null))
+        {
+            if (route.Service is { } live && view.Lasting.GetOrDerive(
+                $"Service {route.ServiceName}",
+                (live.Metadata.Uid, live.Metadata.ResourceVersion),
+                () => ObjectApplier.IsApplied(ExternalServices.Build(cluster, route.Way), live)))
+            {
+                continue;
+            }
+
+            var desired = ExternalServices.Build(cluster, route.Way);
+            yield return route.Service is { } other && NeedsOtherClass(desired, other)
+                ? Delete(other)
+                : new ApplyExternalService(desired, route.Target, cluster.Metadata.Uid!);
+        }
+    }
+
+    /// <summary>
+    /// The class of a load balancer cannot change. One that a webhook chose is left alone, or the Service would be
+    /// replaced for ever.
+    /// </summary>
+    static bool NeedsOtherClass(V1Service desired, V1Service live) =>
+        desired.Spec!.LoadBalancerClass is { } wanted
+        && live.Spec?.Type == desired.Spec.Type
+        && live.Spec?.LoadBalancerClass != wanted
+        && !ObjectApplier.IsMadeFrom(desired, live);
+
+    static IEnumerable<IStep> DeleteSurplusServices(ClusterView view)
+    {
+        var wanted = new SortedSet<string>(Routes.Of(view).Select(route => route.ServiceName), StringComparer.Ordinal);
+        return from service in view.Observation.Objects.Services
+               where ExternalServices.IsOne(service) && view.IsOurs(service)
+               where service.Metadata.DeletionTimestamp is null && !wanted.Contains(service.Metadata.Name!)
+               select Delete(service);
+    }
+
+    static IEnumerable<IStep> ApplyGateway(ClusterView view)
+    {
+        var (seen, uid) = (view.Observation, view.Observation.Cluster.Metadata.Uid!);
+        if (Settings(view) is not { } settings)
+        {
+            yield break;
+        }
+
+        var secret = GatewayObjects.BuildSecret(seen.Cluster, settings);
+        if (seen.Published?.Stamp != GatewaySettings.StampOf(secret.Data![GatewaySettings.Key]))
+        {
+            yield return new ApplyObject<V1Secret>(secret, uid);
+        }
+
+        var budget = GatewayObjects.BuildDisruptionBudget(seen.Cluster);
+        if (!ObjectApplier.IsApplied(budget, Find(view, seen.Objects.DisruptionBudgets)))
+        {
+            yield return new ApplyObject<V1PodDisruptionBudget>(budget, uid);
+        }
+
+        if (seen.Gateway.IsRead && Image(view) is { } image)
+        {
+            // Admission may raise its resources or rewrite its image, and no apply would undo that.
+            var (deployment, live) = (GatewayObjects.BuildDeployment(seen.Cluster, image), seen.Gateway.Deployment);
+            if (live is null
+                || !ObjectApplier.IsMadeFrom(deployment, live)
+                || live.Spec?.Replicas != deployment.Spec!.Replicas)
+            {
+                yield return new ApplyObject<V1Deployment>(deployment, uid);
+            }
+        }
+    }
+
+    /// <summary>The Deployment is not watched without access, so it goes before the objects that tell of it.</summary>
+    static IEnumerable<IStep> Remove(ClusterView view)
+    {
+        var objects = view.Observation.Objects;
+        var (secret, budget) = (Find(view, objects.Secrets), Find(view, objects.DisruptionBudgets));
+        var services = Limit(view, [.. DeleteSurplusServices(view)]);
+        return secret is null && budget is null
+            ? services
+            : services.Append(new RemoveGateway(view.Observation.Cluster));
+    }
+
+    static T? Find<T>(ClusterView view, IReadOnlyList<T> objects)
+        where T : class, IKubernetesObject<T> => objects.FirstOrDefault(one =>
+            one.Metadata.Name == ClusterNames.Gateway(view.Observation.Key.Name) && view.IsOurs(one));
+
+    static DeleteObject<V1Service> Delete(V1Service service) =>
+        new(service.Metadata.NamespaceProperty!, service.Metadata.Name!, service.Metadata.Uid!) { IsLast = true };
+}

@@ -1,0 +1,157 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Access;
+
+/// <summary>
+/// What keeps clients outside from the servers, as far as Kubernetes' objects show it. Each wait is local: inside, the
+/// cluster serves and changes on.
+/// </summary>
+public static class ExposureProblems
+{
+    /// <summary>Clouds take up to three minutes for a load balancer.</summary>
+    static readonly TimeSpan BalancedWithin = TimeSpan.FromMinutes(5);
+
+    /// <summary>Long enough for a new host and for pulling the image.</summary>
+    static readonly TimeSpan StartedWithin = TimeSpan.FromMinutes(5);
+
+    /// <summary>Watches tell of every change; this only notices that the time is up.</summary>
+    static readonly TimeSpan Slow = TimeSpan.FromSeconds(15);
+
+    /// <summary>Waits and refusals, and no steps.</summary>
+    public static RuleResult Find(ClusterView view) => view.GetOrDerive(
+        nameof(ExposureProblems),
+        view => RuleResult.Join(
+        [
+            FindSharedAddresses(view),
+            Protection.FindPending(view) is { } pending
+                ? Local(new Wait("AwaitingProtection", $"the cluster stays closed to the outside: {pending}", Slow))
+                : FindStoppedGateway(view),
+            .. Routes.Of(view).Select(route => FindMissingAddress(view, route)),
+            FindOutdatedGateway(view),
+        ]));
+
+    static RuleResult FindSharedAddresses(ClusterView view)
+    {
+        var name = view.Spec.Access!.Hostname;
+        var remedy = name is not null
+            ? $"put {RedisClusterAccess.PodPlaceholder} into spec.access.hostname, which is {name}"
+            : "remove what makes their load balancers share an address from spec.access.serviceAnnotations";
+        return RuleResult.Of(
+        [
+            .. from route in Routes.Of(view)
+               where route.Way.Host is not null
+               orderby route.Way.Pod is null
+               let wanted = name is null ? null : ExternalServices.Fill(name, view.Observation.Key.Name, route.Way)
+               group route.Target by new RedisEndpoint(wanted ?? route.Way.Host!, route.Way.Port) into sharing
+               where sharing.Count() > 1
+               let more = sharing.Count() > 2 ? $" and {sharing.Count() - 2} more" : ""
+               let who = string.Join(more.Length == 0 ? " and " : ", ", sharing.Take(2))
+               select new Refusal("SharedAddress", $"{who}{more} share the address {sharing.Key}: {remedy}"),
+        ]);
+    }
+
+    static RuleResult FindMissingAddress(ClusterView view, Route route)
+    {
+        var subject = $"Service {route.ServiceName} for {route.Target}";
+        if (route.Service is not { Metadata.DeletionTimestamp: null } service)
+        {
+            var state = route.Service is null ? "does not exist yet" : "is being deleted, and is then created again";
+            return Local(new Wait("AddressPending", $"{subject} {state}", Slow));
+        }
+
+        if (view.Spec.Access!.Type != AccessType.LoadBalancer)
+        {
+            return route.Way.Host is null
+                ? Local(new Wait("AddressPending", $"{subject} has no ready host to lead through yet", Slow))
+                : RuleResult.Nothing;
+        }
+
+        var message = $"{subject} has no address from a load balancer yet; kubectl describe service "
+            + $"{route.ServiceName} -n {view.Observation.Key.Namespace} tells why. "
+            + "Check spec.access.loadBalancerClass and the cloud's quota, or set spec.access.type to NodePort. "
+            + "On k3s and k3d, set spec.access.firstLoadBalancerPort";
+        return Routes.BalancerOf(service) is not null ? RuleResult.Nothing
+            : PendingSince(view, service) + BalancedWithin > view.Observation.At
+                ? Local(new Wait("LoadBalancerPending", message, Slow))
+                : RuleResult.Refuse("LoadBalancerPending", message);
+    }
+
+    /// <summary>
+    /// An old Service may have changed its type just now, and only the status knows when. No step depends on it.
+    /// </summary>
+    static DateTimeOffset? PendingSince(ClusterView view, V1Service service)
+    {
+        var exposed = view.Observation.Cluster.Status?.Conditions.FirstOrDefault(one => one.Type == "Exposed");
+        var reported = exposed?.Status == "True" ? view.Observation.At : exposed?.LastTransitionTime;
+        return new[] { service.Metadata.CreationTimestamp, reported }.Max();
+    }
+
+    /// <summary>Also tells of new pods that do not start while the former ones serve.</summary>
+    static RuleResult FindStoppedGateway(ClusterView view)
+    {
+        var (seen, gateway) = (view.Observation, view.Observation.Gateway);
+        var name = ClusterNames.Gateway(seen.Key.Name);
+        if (!gateway.IsRead)
+        {
+            return RuleResult.Nothing;
+        }
+
+        if (ExposeServers.Image(view) is not { } image)
+        {
+            return RuleResult.Refuse(
+                "GatewayFailing",
+                "the operator cannot read its own pod, and so does not know the gateway's image: "
+                + "set spec.access.gateway.image to the operator's image");
+        }
+
+        var refused = gateway.Deployment?.Status?.Conditions?
+            .FirstOrDefault(condition => condition is { Type: "ReplicaFailure", Status: "True" });
+        if (refused is not null)
+        {
+            return RuleResult.Refuse(
+                "GatewayFailing", $"Deployment {name} gets no pods ({refused.Message}): correct spec.access.gateway");
+        }
+
+        var failures = gateway.Pods.Except(gateway.ReadyPods).Select(pod => Explain(seen, pod, image)).OfType<string>();
+        return failures.FirstOrDefault() is { } failure ? RuleResult.Refuse("GatewayFailing", failure)
+            : gateway.ReadyPods.Any() ? RuleResult.Nothing
+            : Local(new Wait("GatewayStarting", $"no pod of Deployment {name} is ready yet", Slow));
+    }
+
+    /// <summary>Null for a pod that is on its way. One that has reached no server yet is not at fault.</summary>
+    static string? Explain(ClusterObservation seen, V1Pod pod, string image)
+    {
+        var (name, status) = (pod.Metadata.Name, pod.Status);
+        var waiting = status?.ContainerStatuses?.Select(container => container.State?.Waiting?.Reason)
+            .FirstOrDefault(reason => reason is not (null or "" or "ContainerCreating" or "PodInitializing"));
+        if (waiting is not null && waiting.Contains("Image", StringComparison.Ordinal))
+        {
+            return $"the image {image} of gateway pod {name} cannot be pulled: "
+                + "correct spec.access.gateway.image, or add its Secret to spec.imagePullSecrets";
+        }
+
+        var isLate = pod.Metadata.CreationTimestamp + StartedWithin <= seen.At;
+        var isStuck = status?.Phase == "Pending" || (status?.Phase == "Running" && seen.Members.Any());
+        return waiting is not null || (isLate && isStuck)
+            ? $"gateway pod {name} is not ready ({waiting ?? status?.Phase}): see why with kubectl describe pod {name} "
+                + $"-n {seen.Key.Namespace} and in its log, and correct spec.access.gateway or spec.scheduling"
+            : null;
+    }
+
+    static RuleResult FindOutdatedGateway(ClusterView view)
+    {
+        var (published, gateway) = (view.Observation.Published, view.Observation.Gateway);
+        var behind =
+            from pod in gateway.ReadyPods
+            let check = published is null ? null : gateway.CheckOf(published.Ask(pod))
+            where check?.Result == RouteResult.OtherAnswer
+            let message = $"gateway pod {pod.Metadata.Name} has not read its new settings"
+            select check.IsLasting
+                ? new Wait("Publishing", $"{message}: if that lasts for two minutes, its log tells why", Slow)
+                : new Wait("Publishing", $"{message} yet", TimeSpan.FromSeconds(1));
+        return behind.FirstOrDefault() is { } wait ? Local(wait) : RuleResult.Nothing;
+    }
+
+    static RuleResult Local(Wait wait) => RuleResult.Of(wait with { IsLocal = true });
+}

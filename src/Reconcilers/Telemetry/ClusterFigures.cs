@@ -1,0 +1,85 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Telemetry;
+
+/// <summary>
+/// The metrics of one cluster as of its last pass. The counts begin when this process first sees the cluster. No
+/// decision depends on them.
+/// </summary>
+public sealed record ClusterFigures
+{
+    /// <summary>Tells the cluster from an earlier one of its name.</summary>
+    public required string? Uid { get; init; }
+
+    public required IReadOnlyList<(string Type, bool IsTrue)> Conditions { get; init; }
+
+    public required bool IsPaused { get; init; }
+
+    public required int ShardCount { get; init; }
+
+    public required int DesiredShards { get; init; }
+
+    public required int ReadyNodes { get; init; }
+
+    public required int DesiredNodes { get; init; }
+
+    public required int OwnedSlots { get; init; }
+
+    /// <summary>Slots that still have to move.</summary>
+    public required int MovingSlots { get; init; }
+
+    /// <summary>Since when slots or nodes are missing; null while none are.</summary>
+    public required DateTimeOffset? NotWholeSince { get; init; }
+
+    public required IReadOnlyList<ShardFigures> Shards { get; init; }
+
+    public required MoveCounts Moved { get; init; }
+
+    /// <summary>How often masters changed, indexed by <see cref="MasterChange"/>.</summary>
+    public required IReadOnlyList<int> MasterChanges { get; init; }
+
+    /// <param name="before">The figures of the pass before; null if this process made none.</param>
+    /// <param name="view">What this pass observed.</param>
+    /// <param name="status">What it reports.</param>
+    /// <param name="outcomes">How its steps ended.</param>
+    public static ClusterFigures After(
+        ClusterFigures? before, ClusterView view, RedisClusterStatus status, IEnumerable<StepOutcome> outcomes)
+    {
+        var cluster = view.Observation.Cluster;
+        before = before?.Uid == cluster.Metadata.Uid ? before : null;
+        var earlier = before?.Shards ?? [];
+        var desiredNodes = view.Spec.Shards * view.Spec.NodesPerShard;
+        var isWhole = view.ServedSlots.IsFull && status.ReadyNodes == desiredNodes;
+        var changes = earlier.Select(shard => shard.Master?.ChangeIn(view, shard.Index)).ToList();
+        return new ClusterFigures
+        {
+            Uid = cluster.Metadata.Uid,
+            Conditions = [.. status.Conditions.Select(condition => (condition.Type!, IsTrue(condition)))],
+            IsPaused = view.Spec.Paused,
+            ShardCount = status.ShardCount,
+            DesiredShards = view.Spec.Shards,
+            ReadyNodes = status.ReadyNodes,
+            DesiredNodes = desiredNodes,
+            OwnedSlots = status.SlotsAssigned,
+            MovingSlots = status.Operation?.SlotsRemaining ?? 0,
+            NotWholeSince = isWhole ? null
+                : before is null ? NotReadySince(status) ?? view.Observation.At
+                : before.NotWholeSince ?? view.Observation.At,
+            Shards = ShardFigures.After(earlier, view),
+            Moved = (before?.Moved ?? MoveCounts.None).After(earlier, view, outcomes),
+            MasterChanges =
+            [
+                .. from kind in Enum.GetValues<MasterChange>()
+                   select (before?.MasterChanges[(int)kind] ?? 0) + changes.Count(change => change == kind),
+            ],
+        };
+    }
+
+    /// <summary>A new leader does not start the clock again.</summary>
+    static DateTimeOffset? NotReadySince(RedisClusterStatus status) => status.Conditions
+        .FirstOrDefault(condition => condition.Type == Status.Conditions.Ready && !IsTrue(condition))
+        ?.LastTransitionTime;
+
+    static bool IsTrue(V1Condition condition) => condition.Status == bool.TrueString;
+}

@@ -1,0 +1,43 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Telemetry;
+
+/// <summary>
+/// What has moved between shards. Slots count when a pass sees their new owner. Keys and bytes are exact where a step
+/// sent them. A server's own job tells neither, so its slots count with their share of what the source held.
+/// </summary>
+public sealed record MoveCounts(long Slots, long Keys, long Bytes)
+{
+    internal static readonly MoveCounts None = new(0, 0, 0);
+
+    /// <summary>Slots whose keys a step has counted, and whose new owner no pass has seen yet.</summary>
+    SlotSet Counted { get; init; } = SlotSet.Empty;
+
+    internal MoveCounts After(IReadOnlyList<ShardFigures> before, ClusterView view, IEnumerable<StepOutcome> outcomes)
+    {
+        var observed = before.Aggregate(this, (counts, shard) => counts.Add(shard, shard.SlotsGoneIn(view)));
+        return outcomes.Select(outcome => outcome.Moved).OfType<MovedData>().Aggregate(observed, Add);
+    }
+
+    static MoveCounts Add(MoveCounts counts, MovedData moved) =>
+        new(counts.Slots, counts.Keys + moved.Keys, counts.Bytes + moved.Bytes)
+        {
+            Counted = counts.Counted.Union(moved.Slots),
+        };
+
+    MoveCounts Add(ShardFigures source, SlotSet gone)
+    {
+        if (gone.IsEmpty)
+        {
+            return this;
+        }
+
+        var share = (double)gone.Except(Counted).Count / source.Slots.Count;
+        var (keys, bytes) = source.Data.Keys == 0 ? (0, 0) : source.Data;
+        return new MoveCounts(Slots + gone.Count, Keys + (long)(keys * share), Bytes + (long)(bytes * share))
+        {
+            Counted = Counted.Except(gone),
+        };
+    }
+}

@@ -1,0 +1,78 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Users;
+
+/// <summary>
+/// Keeps clients from the commands of modules that some server lacks or soon will lack. So no master gets a value that
+/// another server cannot load. start.sh does the same for a server that starts.
+/// </summary>
+public static class ClosedModules
+{
+    /// <summary>A selector that allows no command marks a user for whom a module is closed.</summary>
+    const string Mark = "(~slotwise-closed:";
+
+    /// <summary>These commands can make a value of any type.</summary>
+    static readonly string[] Restoring = ["restore", "restore-asking"];
+
+    /// <summary>The files of the modules that the server has, and that clients may not use.</summary>
+    public static IReadOnlyList<string> On(ClusterView view, Member member) =>
+    [
+        .. from file in PodModules.Of(member).Loaded
+           where ModuleStages.Read(view.Observation.CredentialsSecret)[file] != ModuleStage.Open
+           select file,
+    ];
+
+    /// <summary>The same for all servers.</summary>
+    public static IReadOnlyList<(ServerReference Server, string File)> Of(ClusterView view) =>
+        [.. from member in view.Members from file in On(view, member) select (member.Reference, file)];
+
+    /// <summary>The files of the modules that are closed for a user, as a server reports the user.</summary>
+    public static IEnumerable<string> For(AclUser reported) =>
+        from word in reported.RuleWords
+        where word.StartsWith(Mark, StringComparison.Ordinal)
+        select word[Mark.Length..].TrimEnd(')');
+
+    /// <summary>Whether exactly these modules are closed for the user. The operator's users call no module.</summary>
+    public static bool Fit(AclUser reported, IReadOnlyList<string> files) => Credentials.IsOwn(reported)
+        || For(reported).Order(StringComparer.Ordinal).SequenceEqual(files.Order(StringComparer.Ordinal));
+
+    /// <summary>The user without the commands of these modules, also in each of its selectors.</summary>
+    public static AclUser Close(AclUser user, IReadOnlyList<string> files, IEnumerable<string> commands)
+    {
+        if (files.Count == 0 || Credentials.IsOwn(user))
+        {
+            return user;
+        }
+
+        var denied = string.Join(' ', commands.Concat(Restoring).Order(StringComparer.Ordinal).Select(c => $"-{c}"));
+        var words = new List<string>();
+        var isInSelector = false;
+        foreach (var word in user.RuleWords)
+        {
+            isInSelector |= word[0] == '(';
+            words.Add(isInSelector && word[^1] == ')' ? $"{word[..^1]} {denied})" : word);
+            isInSelector &= word[^1] != ')';
+        }
+
+        return user with { Rules = string.Join(' ', [.. words, denied, .. files.Select(file => $"{Mark}{file})")]) };
+    }
+
+    /// <summary>Asks a server for the names and the commands of the modules in these files.</summary>
+    public static async Task<(string[] Names, string[] Commands)> DescribeAsync(
+        IRedisSession server, IReadOnlyList<string> files, CancellationToken cancellationToken)
+    {
+        var modules = (await AskAsync(ModuleCommands.List)).Where(one => files.Contains(Path.GetFileName(one.Path)));
+        string[] names = [.. modules.Select(module => module.Name)];
+        var commands = new List<string>();
+        foreach (var name in names)
+        {
+            commands.AddRange(await AskAsync(ModuleCommands.CommandsOf(name)));
+        }
+
+        return (names, [.. commands]);
+
+        async Task<T> AskAsync<T>(RedisCommand<T> command) =>
+            command.Read((await server.ExecuteAsync([command], StepContext.AnswerTimeout, cancellationToken))[0]);
+    }
+}

@@ -1,0 +1,57 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Users;
+
+/// <summary>
+/// Whether a pod has the present files of the Secret with the credentials, from which its container would restart. A
+/// kubelet replaces all files of a Secret at once. One of them is a stamp, which the readiness probe reports in the
+/// title of the server's process (volume.sh).
+/// </summary>
+public static class CredentialFiles
+{
+    /// <summary>
+    /// For pods whose scripts report nothing. A kubelet updates the files at once when the pod changes, and in any case
+    /// when it next looks at the pod, after at most 90 s.
+    /// </summary>
+    static readonly TimeSpan UnreportedWithin = TimeSpan.FromSeconds(100);
+
+    public static bool HaveArrived(ClusterView view, PodObservation pod)
+    {
+        var isTrusted = ReportOf(pod) is null && view.Observation.Host(pod.Host) is not { IsReady: false };
+        var patience = isTrusted ? UnreportedWithin : ConfigMaps.FilesAreUpdatedWithin;
+        return StampOf(view) is { } stamp
+            && (ReportOf(pod) == stamp || AskedAt(view, pod) + patience <= view.Observation.At);
+    }
+
+    /// <summary>Asks for the files of those pods that lack them, once for each content.</summary>
+    public static IEnumerable<IStep> Refresh(ClusterView view, IEnumerable<PodObservation> pods) =>
+        from pod in pods
+        let stamp = StampOf(view)
+        where stamp is not null && ReportOf(pod) != stamp && AskedAt(view, pod) is null
+        let what = $"refresh the files of {pod.Name}"
+        select new AnnotatePod(
+            ObjectReference.Of(pod.Pod),
+            ClusterMetadata.CredentialsAnnotation,
+            $"{stamp} {view.Observation.At:O}",
+            what,
+            new(StepResult.Done, what));
+
+    /// <summary>The stamp that the pod's probe reports; null for none.</summary>
+    public static string? ReportOf(PodObservation pod) =>
+        pod.Server?.Config.GetValueOrDefault(VolumeReport.Directive)?.Split(' ') is [_, _, _, "files", var stamp, ..]
+            ? stamp
+            : null;
+
+    /// <summary>When the pod's kubelet was asked for the present files; null if it was not.</summary>
+    public static DateTimeOffset? AskedAt(ClusterView view, PodObservation pod) =>
+        pod.Pod.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.CredentialsAnnotation)?.Split(' ')
+            is [var stamp, var time]
+        && stamp == StampOf(view)
+        && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var at)
+            ? at
+            : null;
+
+    static string? StampOf(ClusterView view) =>
+        Credentials.Read(view.Observation.CredentialsSecret, Credentials.StampKey);
+}

@@ -1,0 +1,68 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Users;
+
+/// <summary>
+/// A server begins to demand a password only when the ACL file in its pod does. In the other order, a container that
+/// restarts in place would admit everybody again. All servers begin together, so that clients see one change.
+/// </summary>
+public static class FirstPassword
+{
+    static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
+
+    public static RuleResult Plan(ClusterView view)
+    {
+        if (Held(view) is not [_, ..] held)
+        {
+            return RuleResult.Nothing;
+        }
+
+        var late = held.FirstOrDefault(pod => !CredentialFiles.HaveArrived(view, pod)) ?? held[0];
+        var message = $"servers demand the password once all pods have it in their files, and {late.Name} has not "
+            + "yet: that takes seconds, and two minutes for a silent server or with the scripts of earlier releases";
+        var wait = new Wait("AwaitingFiles", message, Soon) { IsLocal = true };
+        return new([.. IsInSecret(view) ? CredentialFiles.Refresh(view, held) : []], [wait], []);
+    }
+
+    /// <summary>Whether the server must not get the user yet.</summary>
+    public static bool Holds(ClusterView view, AclUser user, ServerReference server) =>
+        user.Name == AclUser.Default && Held(view).Any(pod => pod.Uid == server.PodUid);
+
+    static IReadOnlyList<PodObservation> Held(ClusterView view) => view.GetOrDerive(nameof(FirstPassword), FindHeld);
+
+    static IReadOnlyList<PodObservation> FindHeld(ClusterView view)
+    {
+        if (InvalidSpec.Of(view).Count > 0 || IsOpen(UserState.Of(view).Users) != false)
+        {
+            return [];
+        }
+
+        var open = view.Observation.Pods.Where(pod => IsOpen(pod.Server?.Users) == true).ToList();
+        if (view.Members.Any(member => IsOpen(member.Server.Users) == false))
+        {
+            // Beside servers that demand the password, this one was opened by hand. No proof of its files would come.
+            open.RemoveAll(pod => CredentialFiles.ReportOf(pod) is null && CredentialFiles.AskedAt(view, pod) is null);
+        }
+        else if (open.Count > 0)
+        {
+            open.AddRange(view.Observation.Pods.Where(pod => MayStartOpen(view, pod)));
+        }
+
+        return IsInSecret(view) && open.TrueForAll(pod => CredentialFiles.HaveArrived(view, pod)) ? [] : open;
+    }
+
+    /// <summary>A server that is about to restart, or that loads its data. A lost host is not waited for.</summary>
+    static bool MayStartOpen(ClusterView view, PodObservation pod) =>
+        pod is { Server: null, IsTerminating: false, NeverStarted: false }
+        && view.Observation.Host(pod.Host) is { IsReady: true };
+
+    static bool IsInSecret(ClusterView view) =>
+        IsOpen(ClientUsers.Read(view.Observation.CredentialsSecret)?.Users) == false;
+
+    /// <summary>Whether clients need no password; null where that is unknown.</summary>
+    static bool? IsOpen(IReadOnlyList<AclUser>? users) =>
+        users?.FirstOrDefault(user => user.Name == AclUser.Default) is { } user
+            ? user.Login == AclUser.NoPassword
+            : null;
+}

@@ -1,0 +1,62 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Users;
+
+/// <summary>
+/// Gives every running server the users of the spec with their passwords and rules, and takes away those that the spec
+/// has no more. No connection ends for it, except those of a deleted user.
+/// </summary>
+public static class ManageUsers
+{
+    public static RuleResult Plan(ClusterView view)
+    {
+        if (InvalidSpec.Of(view).Count > 0)
+        {
+            return RuleResult.Nothing;
+        }
+
+        // What is learnt from servers is noted on the Secret. Where it is missing, this very pass creates it.
+        var access = UserState.Of(view);
+        if (view.Observation.CredentialsSecret is not { } secret)
+        {
+            return RuleResult.Of(access.Problems);
+        }
+
+        // A server that refuses has no exporter, so only the users of clients and of the gateway need this.
+        var steps = new List<IStep>();
+        var needsUsers = access.IsManaged || view.Spec.IsExposed;
+        foreach (var member in view.Members.Where(member => needsUsers && member.Server.RefusesUsers))
+        {
+            steps.Add(new AllowManagingUsers(member.Reference, Credentials.OwnUsers(secret)[0]));
+        }
+
+        List<UserChange> changes =
+        [
+            .. from wanted in access.Users
+               let user = access.Admit(wanted)
+               where user is not null && access.IsNoted(user)
+               let lacking = access.Lacking(user, wanted)
+                   .Where(server => !FirstPassword.Holds(view, user, server))
+                   .ToList()
+               where lacking.Count > 0
+               select new UserChange(user, lacking),
+        ];
+        IReadOnlyList<ServerReference> surplus =
+        [
+            .. from member in view.Members
+               where member.Server.Users?.Any(user => access.Surplus.Contains(user.Name)) == true
+               select member.Reference,
+        ];
+        if (changes.Count > 0 || surplus.Count > 0)
+        {
+            steps.Add(new SetUsers(changes, access.Surplus, surplus, ObjectReference.Of(secret), access.Readings)
+            {
+                Closed = ClosedModules.Of(view),
+            });
+        }
+
+        return new RuleResult(steps, [], access.Problems);
+    }
+}

@@ -1,0 +1,56 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Trials;
+
+namespace Slotwise.Reconcilers.Users;
+
+/// <summary>
+/// The rules of users that are not in the ACL file yet. Passwords need no trial, as servers get only their hashes.
+/// </summary>
+public static class NewRules
+{
+    /// <summary>The values for <see cref="TryNewValues"/>.</summary>
+    public static IEnumerable<NewValue> Of(ClusterView view) =>
+        UserState.Of(view).Users.Select(UserState.Of(view).FindNewRules).OfType<NewValue>();
+
+    /// <summary>Why rules would end a server; null for rules that a server may try.</summary>
+    /// <remarks>
+    /// From Redis 7.2 on, a server keeps the words about commands as text, and splits that text like a line of
+    /// redis.conf whenever it lists its users. With a quote that is not closed, it aborts.
+    /// </remarks>
+    public static Refusal? RefuseFatal(AclUser user) =>
+        user.RuleWords.FirstOrDefault(IsCommandWithQuote) is { } quoted
+            ? new Refusal(
+                "BadUser",
+                $"{FieldOf(user)}: {quoted} has a quote in the name of a command, which ends Redis from 7.2 on and "
+                + "Valkey; the user keeps the rules that it had: remove the quote")
+            : null;
+
+    internal static NewValue Describe(ClusterView view, AclUser user, RuleReadings readings, bool isNoted)
+    {
+        List<Member> servers = [.. view.Members.Where(member => member.Server.Users is not null)];
+        return new NewValue(
+            FieldOf(user),
+            user.RulesHash,
+            isNoted ? servers : [],
+            servers.FindAll(server => !readings.AreAmong(user, server.Server.Users!)),
+            first => new SetUsers([new(user, [first.Reference])], [], [], SecretOf(view), readings)
+            {
+                Closed = ClosedModules.Of(view),
+            })
+        {
+            // No periodic job reads rules. A server reads them when it lists its users, which every pass asks for.
+            Watch = TimeSpan.Zero,
+            Objection = RefuseFatal(user),
+            IsDue = !ModuleWords.AwaitModules(view, user),
+        };
+    }
+
+    static ObjectReference SecretOf(ClusterView view) => ObjectReference.Of(view.Observation.CredentialsSecret!);
+
+    static bool IsCommandWithQuote(string word) =>
+        word.TrimStart('(') is ['+' or '-', ..] && word.AsSpan().ContainsAny('"', '\'');
+
+    static string FieldOf(AclUser user) => $"spec.users[{user.Name}].rules";
+}

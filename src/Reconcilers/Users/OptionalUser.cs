@@ -1,0 +1,58 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Users;
+
+/// <summary>
+/// A user of the operator's own that only some clusters have. It does not depend on whether the operator looks after
+/// the users of clients.
+/// </summary>
+/// <param name="Users">The user, where servers should have it and its password was generated.</param>
+/// <param name="Surplus">Its name, where servers should not have it any more.</param>
+/// <param name="NeedsPassword">Whether the Secret should have its password.</param>
+public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<string> Surplus, bool NeedsPassword)
+{
+    /// <summary>It goes after the last exporter, which could not start again without its password.</summary>
+    public static OptionalUser OfExporters(ClusterView view)
+    {
+        var password = Credentials.InUse(view.Observation.CredentialsSecret, Credentials.ExporterUser);
+        return HasExporters(view)
+            ? new([.. Credentials.ExporterUsers(password).Select(WithCommandLog)], [], NeedsPassword: true)
+            : Leaving(view, Credentials.ExporterUser, password);
+
+        // Only on running servers: a server that does not know the command would not start with it in the ACL file.
+        AclUser WithCommandLog(AclUser user) =>
+            view.Members.All(HasCommandLog) ? user with { Rules = $"{user.Rules} +commandlog|len" } : user;
+    }
+
+    public static OptionalUser OfGateway(ClusterView view)
+    {
+        var password = Credentials.InUse(view.Observation.CredentialsSecret, GatewaySettings.User);
+        return view.Spec.IsExposed
+            ? new(Credentials.GatewayUsers(password), [], NeedsPassword: true)
+            : Leaving(view, GatewaySettings.User, password);
+    }
+
+    /// <summary>
+    /// Servers are asked for their users while the password is there, so it stays until all have lost the user. A pod
+    /// that is still starting has a file with it. So has, for a minute, a container that restarts in place: it loses
+    /// the user wherever servers are asked for their users anyway.
+    /// </summary>
+    static OptionalUser Leaving(ClusterView view, string name, string? password)
+    {
+        var isLeft = password is not null && (view.Unreachable.Count > 0 || view.Observation.Pods.Any(MayHaveUser));
+        return new([], isLeft || view.Observation.Pods.Any(HasUser) ? [name] : [], isLeft);
+
+        bool MayHaveUser(PodObservation pod) => pod.Server is null || HasUser(pod);
+
+        bool HasUser(PodObservation pod) => pod.Server?.Users?.Any(user => user.Name == name) == true;
+    }
+
+    static bool HasCommandLog(Member member) =>
+        ServerVersion.Of(member.Server.Info) is (true, > 8, _) or (true, 8, >= 1);
+
+    static bool HasExporters(ClusterView view) =>
+        view.Spec.Metrics is { Enabled: true }
+        || view.Observation.Pods.Any(pod => ExporterSidecar.IsIn(pod.Pod.Metadata))
+        || view.Observation.Objects.StatefulSets.Any(set =>
+            view.IsOurs(set) && ExporterSidecar.IsIn(set.Spec?.Template.Metadata));
+}

@@ -1,0 +1,163 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Users;
+
+/// <summary>
+/// Carries out an edit of the passwords in the Secret with the credentials. Each stage is written to the Secret before
+/// it is acted on, and the password in use is valid on every server and in every pod's files at any moment.
+/// <list type="number">
+/// <item>Servers and ACL files accept the new password beside the old one.</item>
+/// <item>When all of them do, everybody begins to log in with the new password.</item>
+/// <item>When nobody has the old password any more, it is dropped.</item>
+/// </list>
+/// </summary>
+public static class ReplacePasswords
+{
+    static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
+
+    /// <summary>For a gateway that the operator cannot ask which settings it has.</summary>
+    static readonly TimeSpan GatewayFollowsWithin = TimeSpan.FromMinutes(3);
+
+    public static RuleResult Plan(ClusterView view)
+    {
+        var edited = Edited(view);
+        if (edited.Count == 0 || InvalidSpec.Of(view).Count > 0)
+        {
+            return RuleResult.Nothing;
+        }
+
+        // ManageUsers gives these rights only where the spec needs them.
+        var own = Credentials.OwnUsers(view.Observation.CredentialsSecret);
+        var rights = from member in view.Members
+                     where member.Server.RefusesUsers && !UserState.Of(view).IsManaged && !view.Spec.IsExposed
+                     from user in own.Take(1)
+                     select new AllowManagingUsers(member.Reference, user);
+        var changes = from member in view.Members
+                      let lacking = edited.FindAll(login => Lacks(member, login))
+                      where lacking.Count > 0
+                      select new SetOwnPasswords(member.Reference, lacking);
+        var waits = from login in edited
+                    where login.IsBeingReplaced
+                    let stage = login.Wanted == login.InUse ? "the old one is accepted" : "the old one is in use"
+                    let why = WhyNotYet(view, login) ?? "the Secret is updated"
+                    select new Wait("ReplacingPasswords", $"{login.PasswordKey} is replaced; {stage} until {why}", Soon)
+                    {
+                        IsLocal = true,
+                    };
+        var isAwaited = edited.Exists(login => login.IsBeingReplaced) && IsWritten(view);
+        var refreshes = isAwaited ? CredentialFiles.Refresh(view, view.Members.Select(member => member.Pod)) : [];
+        return new([.. rights, .. changes, .. refreshes], [.. waits], []);
+    }
+
+    /// <summary>The users whose replacement goes to its next stage now.</summary>
+    public static IReadOnlyList<string> Due(ClusterView view) =>
+    [
+        .. from login in Edited(view)
+           where login.IsBeingReplaced && WhyNotYet(view, login) is null
+           select login.User,
+    ];
+
+    static List<OwnLogin> Edited(ClusterView view) => view.GetOrDerive(nameof(ReplacePasswords), view =>
+        OwnLogin.ReadAll(view.Observation.CredentialsSecret).Where(login => login.Replacements is not null).ToList());
+
+    /// <summary>Whether the ACL file in the Secret has caught up with the edit.</summary>
+    static bool IsWritten(ClusterView view) =>
+        Edited(view).TrueForAll(login => login.Accepted.All(login.InFile.Contains));
+
+    /// <summary>What has to happen before the next stage, in words that follow "until"; null for nothing.</summary>
+    static string? WhyNotYet(ClusterView view, OwnLogin login)
+    {
+        // An exporter reads its password from the edited key whenever it starts.
+        var isUnused = login.Wanted != login.InUse;
+        if (isUnused && (login.User == Credentials.ExporterUser || IsLockedOut(view, login)))
+        {
+            return null;
+        }
+
+        // A hook, or a script at its gate, may have read its password long ago.
+        if (view.Observation.Pods.FirstOrDefault(IsUnsettled) is { } pod)
+        {
+            return $"{pod.Name} runs and answers";
+        }
+
+        return !IsWritten(view) ? "the ACL file has the new one"
+            : view.Members.FirstOrDefault(member => member.Server.Users is null || Lacks(member, login)) is { } server
+                ? $"{server} has the new one"
+            : view.Members.FirstOrDefault(member => !CredentialFiles.HaveArrived(view, member.Pod)) is { } late
+                ? $"the kubelet has updated the files of {late}"
+            : isUnused ? null
+            : login.User == Credentials.ExporterUser ? FindOldExporter(view, login)
+            : login.User == GatewaySettings.User ? FindOldGateway(view, login)
+            : null;
+    }
+
+    static bool IsUnsettled(PodObservation pod) => pod.Host.Length > 0 && (pod.Server is null || pod.IsTerminating);
+
+    /// <summary>Whether no server takes the password in use. The user may have put the right one back.</summary>
+    static bool IsLockedOut(ClusterView view, OwnLogin login) =>
+        login.User == Credentials.OperatorUser
+        && view.Members.Count == 0
+        && view.Observation.Pods.Any(IsRefusing)
+        && view.Observation.Pods.All(pod => IsRefusing(pod) || !pod.IsRunning);
+
+    static bool IsRefusing(PodObservation pod) =>
+        pod.WhyNoAnswer?.Contains("WRONGPASS", StringComparison.Ordinal) == true;
+
+    /// <summary>A server that lacks the whole user gets it from <see cref="ManageUsers"/>.</summary>
+    static bool Lacks(Member member, OwnLogin login) =>
+        member.Server.Users?.FirstOrDefault(user => user.Name == login.User) is { } user
+        && (!user.LoginWords.SequenceEqual(login.Accepted.Order(StringComparer.Ordinal))
+            || (login.User == Credentials.ReplicationUser
+                && member.Server.MasterLogin is { } used
+                && used != ClientUsers.Hash(login.InUse)));
+
+    static string? FindOldExporter(ClusterView view, OwnLogin login) => (
+        from pod in view.Observation.Pods
+        where ExporterSidecar.IsIn(pod.Pod.Metadata)
+        where ExporterSidecar.ReplacementsOf(pod.Pod.Metadata) != login.Replacements
+        select $"the rolling update has replaced {pod.Name}, whose exporter has it").FirstOrDefault();
+
+    static string? FindOldGateway(ClusterView view, OwnLogin login)
+    {
+        var seen = view.Observation;
+        return !view.Spec.IsExposed || seen.Published is not { } published ? null
+            : published.Settings.Password != login.InUse || !seen.Gateway.IsRead ? "the gateway has the new one"
+            : seen.Gateway.Pods.FirstOrDefault(pod => pod.Status?.Phase == "Running" && !HasSettings(pod)) is { } late
+                ? $"{late.Metadata.Name} has the new one"
+            : null;
+
+        bool HasSettings(V1Pod pod) =>
+            (seen.Gateway.ReadyPods.Contains(pod)
+                && seen.Gateway.CheckOf(seen.Published!.Ask(pod)) is { Result: RouteResult.Confirmed })
+            || seen.Published!.ToldAt(pod) + GatewayFollowsWithin <= seen.At;
+    }
+}
+
+/// <summary>
+/// Has a server accept exactly the passwords of these logins, and log in to its master with the one in use. No
+/// connection ends for it.
+/// </summary>
+public sealed record SetOwnPasswords(ServerReference Server, IReadOnlyList<OwnLogin> Logins) : IStep
+{
+    /// <summary>It names no server, so that it keeps no other step from this one.</summary>
+    public int Stage => Stages.Redis;
+
+    public string Description => $"set the passwords of {string.Join(", ", Logins)} on {Server}";
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        RedisCommand[] commands =
+        [
+            .. Logins.Select(login => ServerCommands.AclSetUser(login.User, ["resetpass", .. login.Accepted])),
+            .. from login in Logins
+               where login.User == Credentials.ReplicationUser
+               select ServerCommands.ConfigSet(Credentials.MasterLoginDirective, login.InUse),
+        ];
+        return StepOutcome.Of(
+            await context.ExecuteAsync(Server, _ => null, commands, cancellationToken),
+            $"could not {Description}",
+            new StepOutcome(StepResult.Done, Description));
+    }
+}

@@ -1,0 +1,185 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Users;
+
+/// <summary>Sets users on running servers and reads them back. A user that is refused holds no other back.</summary>
+/// <param name="Changes">The users that servers lack.</param>
+/// <param name="Surplus">The users to delete.</param>
+/// <param name="WithSurplus">The servers that have any of these.</param>
+/// <param name="Secret">The Secret, on which is noted how servers report rules.</param>
+/// <param name="Readings">What is known of that so far.</param>
+public sealed record SetUsers(
+    IReadOnlyList<UserChange> Changes,
+    IReadOnlyList<string> Surplus,
+    IReadOnlyList<ServerReference> WithSurplus,
+    ObjectReference Secret,
+    RuleReadings Readings) : IStep
+{
+    /// <summary>The modules whose commands the users of clients do not get.</summary>
+    public IReadOnlyList<(ServerReference Server, string File)> Closed { get; init; } = [];
+
+    /// <summary>None, so that a rule that is refused in every pass keeps no other step from its servers.</summary>
+    public IReadOnlyList<ServerReference> Servers => [];
+
+    public int Stage => Stages.Redis;
+
+    public string Description => $"set the users {Names} on running servers";
+
+    string Names => string.Join(", ", Changes.Select(change => change.User.Name).Concat(Surplus));
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var run = new Run(context, Readings, cancellationToken);
+        foreach (var change in Changes)
+        {
+            await run.SetAsync(change.User, change.Servers, Closed.ToLookup(on => on.Server, on => on.File));
+        }
+
+        if (run.Readings.ToString() != Readings.ToString())
+        {
+            await Secret.NoteAsync<V1Secret>(
+                context, ClusterMetadata.UserRulesAnnotation, run.Readings.ToString(), cancellationToken);
+        }
+
+        await Task.WhenAll(WithSurplus.Select(server => run.DeleteAsync(server, Surplus)));
+        return run.Refusals.Count > 0 ? StepOutcome.Refused(string.Join("; ", run.Refusals), "BadUser")
+            : run.Failures.Count > 0 ? StepOutcome.Failed(string.Join("; ", run.Failures))
+            : StepOutcome.Done("UsersChanged", $"changed on running servers: {Names}");
+    }
+
+    /// <summary>What one execution found out so far.</summary>
+    sealed class Run(StepContext context, RuleReadings readings, CancellationToken cancellationToken)
+    {
+        /// <summary>
+        /// A server that did not answer once is not asked again: each user would cost a time-out, and a failover may
+        /// be waiting for the end of this pass.
+        /// </summary>
+        readonly List<ServerReference> _silent = [];
+
+        public RuleReadings Readings { get; private set; } = readings;
+
+        public SortedSet<string> Refusals { get; } = new(StringComparer.Ordinal);
+
+        public SortedSet<string> Failures { get; } = new(StringComparer.Ordinal);
+
+        public async Task DeleteAsync(ServerReference server, IReadOnlyList<string> users)
+        {
+            if (await AskAsync(server, ServerCommands.AclDeleteUsers(users)) is [{ IsError: true } error])
+            {
+                Failures.Add(error.ErrorText);
+            }
+        }
+
+        public async Task SetAsync(
+            AclUser user, IEnumerable<ServerReference> servers, ILookup<ServerReference, string> closed)
+        {
+            var asked = servers.Except(_silent).ToList();
+            var replies = await Task.WhenAll(asked.Select(async server =>
+                await CloseAsync(server, user, [.. closed[server]]) is { } given
+                    ? await AskAsync(server, ServerCommands.AclSetUser(user.Name, given.Words), ServerCommands.AclList)
+                    : null));
+            foreach (var (server, reply) in asked.Zip(replies))
+            {
+                switch (reply)
+                {
+                    case null:
+                        break;
+                    case [{ ErrorCode: "ERR" } refusal, ..]:
+                        Refusals.Add(
+                            $"spec.users[{user.Name}].rules: servers refuse them: {refusal.ErrorText}; "
+                            + "the user keeps the rules that it had: correct them");
+                        break;
+                    case [{ IsError: true } error, ..]:
+                        Failures.Add($"{server} does not take user {user.Name}: {error.ErrorText}");
+                        break;
+                    default:
+                        Learn(server, user, reply[1]);
+                        break;
+                }
+            }
+        }
+
+        /// <summary>The user without the commands of these modules; null where the server does not list them.</summary>
+        async Task<AclUser?> CloseAsync(ServerReference server, AclUser user, IReadOnlyList<string> files)
+        {
+            if (files.Count == 0 || Credentials.IsOwn(user))
+            {
+                return user;
+            }
+
+            try
+            {
+                var (opened, doubt) = await context.OpenAsync(server, cancellationToken);
+                await using var session = opened;
+                if (session is not null && await IsLoadingAsync(session))
+                {
+                    Failures.Add($"{server} is loading its data");
+                    return null;
+                }
+
+                if (session is not null)
+                {
+                    var (_, commands) = await ClosedModules.DescribeAsync(session, files, cancellationToken);
+                    return ClosedModules.Close(user, files, commands);
+                }
+
+                Failures.Add(doubt);
+            }
+            catch (RedisException e)
+            {
+                _silent.Add(server);
+                Failures.Add(e.Message);
+            }
+
+            return null;
+        }
+
+        /// <summary>A loading server skips the commands that the user default may not call (redis #14545).</summary>
+        async Task<bool> IsLoadingAsync(IRedisSession server)
+        {
+            var info = ServerCommands.Info("persistence");
+            return info.Read((await server.ExecuteAsync([info], StepContext.AnswerTimeout, cancellationToken))[0])
+                .IsLoading;
+        }
+
+        void Learn(ServerReference server, AclUser user, RespValue list)
+        {
+            var users = ServerCommands.AclList.Read(list).Select(AclUser.Parse);
+            if (users.FirstOrDefault(other => other?.Name == user.Name) is { } reported && user.IsLoginOf(reported))
+            {
+                Readings = Readings.With(user, reported);
+            }
+            else
+            {
+                Failures.Add($"{server} does not report the password that user {user.Name} was given");
+            }
+        }
+
+        /// <summary>Null where no answer came; <see cref="Failures"/> says why.</summary>
+        async Task<IReadOnlyList<RespValue>?> AskAsync(ServerReference server, params RedisCommand[] commands)
+        {
+            try
+            {
+                var (replies, doubt) = await context.ExecuteAsync(server, _ => null, commands, cancellationToken);
+                if (replies is null)
+                {
+                    Failures.Add(doubt);
+                }
+
+                return replies;
+            }
+            catch (RedisException e)
+            {
+                _silent.Add(server);
+                Failures.Add(e.Message);
+                return null;
+            }
+        }
+    }
+}
+
+/// <summary>A user that some servers lack.</summary>
+/// <param name="User">The user as it should be.</param>
+/// <param name="Servers">The servers that lack it.</param>
+public sealed record UserChange(AclUser User, IReadOnlyList<ServerReference> Servers);

@@ -1,0 +1,279 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Trials;
+
+namespace Slotwise.Reconcilers.Users;
+
+/// <summary>
+/// The users that servers should have: those of the spec, with the passwords in its Secrets and for a while with those
+/// that were there before. Nothing here decides anything.
+/// </summary>
+/// <remarks>
+/// A container that restarts in place starts from the ACL file, and no server starts with a rule that it does not know.
+/// So rules get into the file only after their trial, and after every server has taken them.
+/// </remarks>
+public sealed class UserState
+{
+    readonly ClusterView _view;
+    readonly ClientUsers? _before;
+    readonly List<OldLogin> _oldLogins = [];
+    readonly List<Refusal> _problems = [];
+
+    UserState(ClusterView view)
+    {
+        _view = view;
+        var secret = view.Observation.CredentialsSecret;
+        _before = ClientUsers.Read(secret);
+        Readings = RuleReadings.Of(secret);
+        IsManaged = ClientUsers.AreManaged(view.Spec, _before);
+        (Exporter, Gateway) = (OptionalUser.OfExporters(view), OptionalUser.OfGateway(view));
+        if (!IsManaged)
+        {
+            (Users, Surplus) = ([.. Exporter.Users, .. Gateway.Users], [.. Exporter.Surplus, .. Gateway.Surplus]);
+            File = ClientUsers.Open;
+            return;
+        }
+
+        List<AclUser> clients = [WithOldLogins(AclUser.Default, ReadDefaultLogin(), AclUser.AllRules)];
+        foreach (var user in view.Spec.Users)
+        {
+            var login = ReadLogin(user.Name, user.PasswordSecrets, $"spec.users[{user.Name}].passwordSecrets");
+            clients.Add(WithOldLogins(user.Name, login, string.Join(' ', new AclUser("", "", user.Rules).RuleWords)));
+        }
+
+        OldLogin[] deleted = [.. FindDeleted(clients)];
+        Surplus = [.. deleted.Select(user => user.User), .. Exporter.Surplus, .. Gateway.Surplus];
+        File = new ClientUsers(
+            [.. clients.Select(InFile).OfType<AclUser>()], [.. _oldLogins, .. deleted, .. FindNew(clients)]);
+        Users = [.. Credentials.OwnUsers(secret), .. Exporter.Users, .. Gateway.Users, .. clients];
+    }
+
+    /// <summary>Whether the operator looks after the users of clients at all.</summary>
+    public bool IsManaged { get; }
+
+    /// <summary>The user of the exporters.</summary>
+    public OptionalUser Exporter { get; }
+
+    /// <summary>The user of the gateway.</summary>
+    public OptionalUser Gateway { get; }
+
+    /// <summary>All users that every server should have.</summary>
+    public IReadOnlyList<AclUser> Users { get; }
+
+    /// <summary>Users that were taken out of the spec and that servers may still have.</summary>
+    public IReadOnlyList<string> Surplus { get; }
+
+    /// <summary>What the Secret should say.</summary>
+    public ClientUsers File { get; }
+
+    /// <summary>How servers report rules.</summary>
+    public RuleReadings Readings { get; }
+
+    /// <summary>Whether the password of clients has to be generated.</summary>
+    public bool NeedsPassword { get; private set; }
+
+    /// <summary>Secrets that are missing or hold no password.</summary>
+    public IReadOnlyList<Refusal> Problems => _problems;
+
+    public static UserState Of(ClusterView view) =>
+        view.GetOrDerive(nameof(UserState), view => new UserState(view));
+
+    /// <summary>The servers that answer and do not have the user as it should be.</summary>
+    public IReadOnlyList<ServerReference> Lacking(AclUser user) =>
+    [
+        .. from member in _view.Members
+           where member.Server.Users is { } users && !Has(users, user, ClosedModules.On(_view, member))
+           select member.Reference,
+    ];
+
+    /// <summary>
+    /// The servers that lack what <see cref="Admit"/> allows. A server that tries the wanted rules keeps them.
+    /// </summary>
+    public IReadOnlyList<ServerReference> Lacking(AclUser admitted, AclUser wanted) =>
+    [
+        .. from server in Lacking(admitted)
+           where FindNewRules(wanted)?.FindTrial(_view)?.Run?.PodUid != server.PodUid
+           select server,
+    ];
+
+    /// <summary>
+    /// The user as all servers may have it now: with the rules in the file until its new rules have passed their trial.
+    /// Null for a user that is not in the file, until then.
+    /// </summary>
+    public AclUser? Admit(AclUser user) => FindNewRules(user)?.IsProven(_view) == false ? InFile(user) : user;
+
+    /// <summary>The user's rules as a value to try; null where they are the operator's own, or in the file.</summary>
+    public NewValue? FindNewRules(AclUser user) =>
+        user.Name == AclUser.Default
+        || Credentials.IsOwn(user)
+        || _before?.Find(user.Name)?.Rules == AclUser.Parse(user.Line)!.Rules
+            ? null
+            : _view.GetOrDerive($"rules of {user}", view => NewRules.Describe(view, user, Readings, IsNoted(user)));
+
+    /// <summary>The last of the user's old logins that is still accepted; null if there is none.</summary>
+    public OldLogin? OldLoginOf(string user) => _oldLogins.Where(old => old.User == user).MaxBy(old => old.Since);
+
+    /// <summary>Until when an old login is accepted.</summary>
+    public DateTimeOffset EndOf(OldLogin old) => old.Since + GracePeriod;
+
+    TimeSpan GracePeriod => (_view.Spec.Auth ?? new RedisClusterAuth()).EffectiveGracePeriod;
+
+    bool Has(IReadOnlyList<AclUser> users, AclUser wanted, IReadOnlyList<string> closedModules) =>
+        users.FirstOrDefault(user => user.Name == wanted.Name) is { } reported
+        && wanted.IsLoginOf(reported)
+        && ClosedModules.Fit(reported, closedModules)
+        && Readings.AreSame(wanted, reported);
+
+    /// <summary>
+    /// The user with rules that every server has taken; null for a new user as long as one of them has not. All pods
+    /// share the file, and during an upgrade the older servers may not know a rule.
+    /// </summary>
+    AclUser? InFile(AclUser user) =>
+        FindNewRules(user) is not { } rules || AreTakenEverywhere(rules) ? user
+        : _before?.Find(user.Name) is { } before && !MayStopStarts(before) ? user with { Rules = before.Rules }
+        : null;
+
+    /// <summary>
+    /// Whether servers fail to start, and rules that the user has replaced may be why. Such a user leaves the file, so
+    /// that the servers start, and a replica can try the correction. Running servers keep the user meanwhile.
+    /// </summary>
+    bool MayStopStarts(AclUser before) => FailedStarts.Of(_view).Any(end =>
+        _view.Members.Count == 0
+        || NewRules.RefuseFatal(before) is not null
+        || end.Message?.Contains("ACL", StringComparison.Ordinal) == true);
+
+    /// <summary>
+    /// Whether the Secret names the user, as it must before a server gets it: if the operator ends right then, and the
+    /// user is taken out of the spec, nobody else knows that it has to be deleted.
+    /// </summary>
+    public bool IsNoted(AclUser user) =>
+        Credentials.IsOwn(user) || _before?.Find(user.Name) is not null || FindNote(user) is not null;
+
+    OldLogin? FindNote(AclUser user) =>
+        _before?.OldLogins.FirstOrDefault(old => (old.User, old.Word) == (user.Name, OldLogin.New));
+
+    IEnumerable<OldLogin> FindNew(List<AclUser> wanted) =>
+        from user in wanted
+        where InFile(user) is null
+        select FindNote(user) ?? new OldLogin(user.Name, OldLogin.New, _view.Observation.At);
+
+    bool AreTakenEverywhere(NewValue rules) =>
+        rules.IsProven(_view)
+        && rules.Lacking.Count == 0
+        && rules.Servers.Count == _view.Members.Count
+        && _view.Unreachable.Count == 0
+        && !ModuleWords.MayOutliveModule(_view);
+
+    /// <summary>
+    /// Users that the operator made and that the spec has no more. They are remembered for a while, as a container that
+    /// restarts in place brings them back as long as its kubelet has not updated the file.
+    /// </summary>
+    IEnumerable<OldLogin> FindDeleted(List<AclUser> wanted)
+    {
+        var now = _view.Observation.At;
+        var old = _before?.OldLogins ?? [];
+        var made = old.Where(login => login.Word == OldLogin.New).Select(login => login.User);
+        var fresh = (_before?.Users ?? []).Select(user => user.Name).Concat(made)
+            .Select(user => new OldLogin(user, OldLogin.Deleted, now));
+        var known = old.Where(login => login.Word == OldLogin.Deleted
+            && (login.Since + ConfigMaps.FilesAreUpdatedWithin > now || _view.Unreachable.Count > 0));
+        return from login in fresh.Concat(known).DistinctBy(login => login.User)
+               where !wanted.Exists(user => user.Name == login.User)
+               select login;
+    }
+
+    SortedSet<string> ReadDefaultLogin()
+    {
+        const string Field = "spec.auth.passwordSecret";
+        switch (_view.Spec.Auth)
+        {
+            case null:
+                return KnownLogin(AclUser.Default);
+            case { Enabled: false }:
+                return new SortedSet<string>(StringComparer.Ordinal) { AclUser.NoPassword };
+            case { PasswordSecret: { } given }:
+                return ReadLogin(AclUser.Default, [given], Field);
+            default:
+                var name = ClusterNames.AuthSecret(_view.Observation.Key.Name);
+                var secret = _view.Observation.Objects.Secrets
+                    .FirstOrDefault(secret => secret.Metadata.Name == name && _view.IsOurs(secret));
+                NeedsPassword = Credentials.Read(secret, Credentials.ClientPasswordKey) is null;
+                return NeedsPassword
+                    ? KnownLogin(AclUser.Default)
+                    : new(ClientUsers.LoginWords(secret!.Data![Credentials.ClientPasswordKey]), StringComparer.Ordinal);
+        }
+    }
+
+    /// <summary>The passwords in Secrets. While one of them is missing, the passwords from before stay valid.</summary>
+    SortedSet<string> ReadLogin(string user, IReadOnlyList<SecretKeyReference> sources, string field)
+    {
+        var login = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var source in sources)
+        {
+            var words = ReadPassword(source, field);
+            login.UnionWith(words.Length > 0 ? words : KnownLogin(user));
+        }
+
+        return login;
+    }
+
+    string[] ReadPassword(SecretKeyReference source, string field)
+    {
+        // A Secret that was not read yet is no problem: its first reading starts the next pass.
+        if (!_view.Observation.NamedSecrets.TryGetValue(source.Name, out var secret))
+        {
+            return [];
+        }
+
+        var password = secret?.Data?.GetValueOrDefault(source.Key);
+        var isTooLong = password?.Length > Credentials.LongestPassword;
+        string[] words = isTooLong ? [] : [.. ClientUsers.LoginWords(password ?? [])];
+        if (words.Length == 0)
+        {
+            var problem = secret is null ? $"there is no Secret {source.Name} in this namespace"
+                : password is null ? $"Secret {source.Name} has no key {source.Key}"
+                : isTooLong ? $"key {source.Key} of Secret {source.Name} has over 16 KiB, more than a login may have"
+                : $"key {source.Key} of Secret {source.Name} is empty";
+            _problems.Add(new Refusal(
+                "PasswordMissing",
+                $"{field}: {problem}: put the password there; until then nothing changes for clients"));
+        }
+
+        return words;
+    }
+
+    /// <summary>What the user logs in with today, without what was replaced already.</summary>
+    SortedSet<string> KnownLogin(string user)
+    {
+        var old = from login in _before?.OldLogins ?? []
+                  where login.User == user
+                  select login.Word;
+        return new(_before?.Find(user)?.LoginWords.Except(old) ?? [], StringComparer.Ordinal);
+    }
+
+    AclUser WithOldLogins(string name, SortedSet<string> login, string rules)
+    {
+        var now = _view.Observation.At;
+        foreach (var word in _before?.Find(name)?.LoginWords ?? [])
+        {
+            if (login.Contains(word) || login.Contains(AclUser.NoPassword))
+            {
+                continue;
+            }
+
+            var known = _before!.OldLogins.FirstOrDefault(old => (old.User, old.Word) == (name, word));
+            var old = known ?? new OldLogin(name, word, now);
+
+            // While the Secret with the new password cannot be read, the old login is the only one.
+            if (login.Count == 0 || EndOf(old) > now)
+            {
+                _oldLogins.Add(old);
+            }
+        }
+
+        // A user that needs no password can have none.
+        login.UnionWith(_oldLogins.Where(old => old.User == name).Select(old => old.Word));
+        return new AclUser(
+            name, login.Contains(AclUser.NoPassword) ? AclUser.NoPassword : string.Join(' ', login), rules);
+    }
+}

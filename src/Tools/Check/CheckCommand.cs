@@ -1,0 +1,61 @@
+using Slotwise.Tools.Status;
+
+namespace Slotwise.Tools.Check;
+
+/// <summary><c>slotwise check NAME</c>: whether a cluster keeps what an application gives it.</summary>
+static class CheckCommand
+{
+    const int MostKeys = 10_000_000;
+
+    public static Command Build()
+    {
+        var cluster = new ClusterArgument();
+        var keys = new Option<int>("--keys")
+        {
+            Description = "How many keys to write, read back and remove; they have a prefix that nothing else has",
+            HelpName = "N",
+            DefaultValueFactory = _ => 1000,
+        }.Within(1, MostKeys);
+
+        var command = new Command("check", "Writes keys to a RedisCluster, as an application would, and reads every one back") { keys };
+        cluster.AddTo(command);
+        command.SetAction(async (result, cancellationToken) =>
+        {
+            await using var reader = await cluster.OpenAsync(result, cancellationToken);
+            var picture = await reader.ReadAsync(cancellationToken);
+            var credentials = await reader.FindClientLoginAsync(cancellationToken);
+            try
+            {
+                return await CheckAsync(picture, credentials, result.GetValue(keys), result.InvocationConfiguration.Output, cancellationToken);
+            }
+            catch (RedisException error)
+            {
+                throw new UserErrorException($"the check failed: {error.Message}", error);
+            }
+        });
+        return command;
+    }
+
+    static async Task<int> CheckAsync(ClusterPicture picture, RedisCredentials? credentials, int keys, TextWriter output, CancellationToken cancellationToken)
+    {
+        var seeds = picture.Pods.Select(pod => pod.Endpoint).OfType<RedisEndpoint>().ToList();
+        if (seeds.Count == 0)
+        {
+            throw new UserErrorException($"{ClusterText.Headline(picture)}: no pod has an address yet");
+        }
+
+        var start = TimeProvider.System.GetTimestamp();
+        var options = RedisClusterClientOptions.Default with { Remap = picture.Reach };
+        await using var client = await RedisClusterClient.ConnectAsync(seeds, credentials, options, cancellationToken);
+        var returned = await new KeyCheck(client, $"slotwise-check:{Guid.NewGuid():N}:").RunAsync(keys, cancellationToken);
+        var seconds = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
+        var line = $"{returned:N0} of {keys:N0} keys came back as they were written, in {seconds:0.0} s";
+        if (returned < keys)
+        {
+            throw new UserErrorException(line);
+        }
+
+        await output.WriteLineAsync(line);
+        return 0;
+    }
+}

@@ -1,0 +1,23 @@
+namespace Slotwise.Tools.CommandLine;
+
+static class NumberRanges
+{
+    /// <summary>Refuses what is no whole number, for which the parser would name a .NET type, or outside of a range.</summary>
+    public static Option<T> Within<T>(this Option<T> option, int least, int most, string? range = null)
+    {
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens is not [{ Value: var text }])
+            {
+                return;
+            }
+
+            var isNumber = int.TryParse(text, CultureInfo.InvariantCulture, out var value);
+            if (!isNumber || value < least || value > most)
+            {
+                result.AddError($"{option.Name} {text}: must be {(isNumber ? "" : "a whole number, ")}{range ?? $"{least} to {most}"}");
+            }
+        });
+        return option;
+    }
+}

@@ -1,0 +1,212 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Slotwise.Kubernetes.Api;
+using Slotwise.Kubernetes.Client;
+using Slotwise.Kubernetes.Json;
+using Slotwise.Reconcilers.State;
+using Slotwise.Tools.Doctor.Diagnosis;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Doctor;
+
+/// <summary>Collects what a bug report needs. Everything passes <see cref="Redaction"/>, and what cannot be read is listed in missing.txt.</summary>
+sealed class Bundle(LiveApi api, Visit visit)
+{
+    const int ServerLogLines = 2000;
+    const int OperatorLogLines = 10000;
+
+    readonly ClusterObservation _seen = visit.Examination.View.Observation;
+    readonly Redaction _redaction = new(visit.Examination.View.Observation);
+    readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
+    readonly SortedSet<string> _missing = new(StringComparer.Ordinal);
+
+    /// <returns>The text of each file, by its path.</returns>
+    public async Task<IReadOnlyDictionary<string, string>> CollectAsync(string findings, CancellationToken cancellationToken)
+    {
+        Add("findings.txt", visit.Obstacle is null ? findings : $"{findings}\n{visit.Obstacle}\n");
+        AddObjects();
+        AddServers();
+        var operators = FindOperatorsAsync(cancellationToken);
+        await Task.WhenAll(operators, AddEventsAsync(cancellationToken), AddServerLogsAsync(cancellationToken));
+        await Task.WhenAll([AddVersionsAsync(await operators, cancellationToken), .. (await operators).Select(pod => AddOperatorAsync(pod, cancellationToken))]);
+        if (_missing.Count > 0)
+        {
+            Add("missing.txt", Lines(_missing));
+        }
+
+        return _files;
+    }
+
+    static string Lines(IEnumerable<string> lines) => string.Concat(lines.Select(line => $"{line}\n"));
+
+    void AddObjects()
+    {
+        // As the user wrote it: the checks look at a paused cluster as if it were not.
+        AddYaml("rediscluster.yaml", [_seen.Cluster with { Spec = _seen.Cluster.Spec with { Paused = visit.Examination.IsPaused } }]);
+        AddYaml("objects/pods.yaml", _seen.Pods.Select(pod => pod.Pod));
+        AddYaml("objects/statefulsets.yaml", _seen.Objects.StatefulSets);
+        AddYaml("objects/services.yaml", _seen.Objects.Services);
+        AddYaml("objects/configmaps.yaml", _seen.Objects.ConfigMaps);
+        AddYaml("objects/claims.yaml", _seen.Objects.Claims);
+        AddYaml("objects/networkpolicies.yaml", _seen.Objects.NetworkPolicies);
+        AddYaml("objects/budgets.yaml", visit.Examination.Budgets);
+        AddYaml("objects/gateway-deployment.yaml", _seen.Gateway.Deployment is { } deployment ? [deployment] : Array.Empty<V1Deployment>());
+        AddYaml("objects/gateway-pods.yaml", _seen.Gateway.Pods);
+        AddYaml("objects/certificates.yaml", _seen.Certificates.Values.OfType<V1Certificate>());
+        Add("objects/hosts.txt", Lines(_seen.Hosts.Select(host => $"{host.Name}: {(host.IsReady ? "ready" : "not ready")}, zone {host.Zone ?? "unknown"}")));
+        Add("objects/secrets.txt", Lines(Redaction.SecretsOf(_seen).Select(secret => $"{secret.Metadata.Name} has the keys {string.Join(", ", secret.Data?.Keys ?? [])}").Distinct()));
+    }
+
+    void AddServers()
+    {
+        foreach (var pod in _seen.Pods)
+        {
+            if (!visit.Answers.TryGetValue(pod.Name, out var answers))
+            {
+                _missing.Add($"the answers of {pod.Name}: {pod.WhyNoAnswer ?? "it stopped answering"}");
+                continue;
+            }
+
+            Add($"servers/{pod.Name}/info.txt", answers.Info);
+            Add($"servers/{pod.Name}/cluster-info.txt", answers.ClusterInfo);
+            Add($"servers/{pod.Name}/cluster-nodes.txt", answers.ClusterNodes);
+            var directives = answers.Facts.Config.OrderBy(directive => directive.Key, StringComparer.Ordinal);
+            Add($"servers/{pod.Name}/config.txt", Lines(directives.Select(directive => $"{directive.Key} {DirectiveSecrets.Show(directive.Key, directive.Value)}")));
+        }
+    }
+
+    async Task AddEventsAsync(CancellationToken cancellationToken)
+    {
+        var events = await TryAsync("events", (client, token) => client.ListAsync<EventsV1Event>(_seen.Key.Namespace, new ListOptions { Limit = null }, token), cancellationToken);
+        var lines =
+            from one in events?.Items ?? []
+            where IsOfCluster(one.Regarding?.Name ?? "")
+            let time = one.Series?.LastObservedTime ?? one.EventTime ?? one.Metadata.CreationTimestamp
+            orderby time
+            select $"{time?.UtcDateTime:yyyy-MM-ddTHH:mm:ssZ} {one.Type} {one.Reason} {one.Regarding!.Kind}/{one.Regarding.Name}: {one.Note?.ReplaceLineEndings(" ")}";
+        Add("events.txt", Lines(lines));
+    }
+
+    /// <summary>The resource, or a shard, a pod or a claim of it, also one that is gone.</summary>
+    bool IsOfCluster(string name)
+    {
+        var rest = name.StartsWith($"{ClusterNames.DataVolume}-{_seen.Key.Name}-", StringComparison.Ordinal) ? name[(ClusterNames.DataVolume.Length + 1)..] : name;
+        return rest == _seen.Key.Name
+            || (rest.StartsWith($"{_seen.Key.Name}-", StringComparison.Ordinal) && rest[_seen.Key.Name.Length..].All(letter => letter is '-' or (>= '0' and <= '9')));
+    }
+
+    /// <summary>Only those of the server: nothing is known about what other containers print.</summary>
+    Task AddServerLogsAsync(CancellationToken cancellationToken) => Parallel.ForEachAsync(
+        _seen.Pods,
+        new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = cancellationToken },
+        async (pod, token) => await AddLogsAsync($"servers/{pod.Name}", pod.Pod, pod.Container, ServerLogLines, LogFilter.OfServer, token));
+
+    async Task<IReadOnlyList<V1Pod>> FindOperatorsAsync(CancellationToken cancellationToken)
+    {
+        var options = new ListOptions { LabelSelector = $"{RedisClusterLabels.Name}=slotwise" };
+
+        // Who may not list all pods may still see those of the usual places.
+        foreach (var ns in (string?[])[null, _seen.Key.Namespace, "slotwise-system"])
+        {
+            var what = $"the operator's pods in {(ns is null ? "all namespaces" : $"namespace {ns}")}";
+            if (await TryAsync(what, (client, token) => client.ListAsync<V1Pod>(ns, options, token), cancellationToken) is { } pods && (ns is null || pods.Items.Count > 0))
+            {
+                return Report(pods.Items);
+            }
+        }
+
+        return Report([]);
+
+        // One in the cluster's own namespace is the one that looks after it.
+        IReadOnlyList<V1Pod> Report(IReadOnlyList<V1Pod> pods)
+        {
+            if (pods.Count == 0)
+            {
+                NoteMissing($"the operator's log: no pod with the label {options.LabelSelector} was found");
+            }
+
+            return pods.Where(pod => pod.Metadata.NamespaceProperty == _seen.Key.Namespace).ToList() is [_, ..] own ? own : pods;
+        }
+    }
+
+    Task AddOperatorAsync(V1Pod pod, CancellationToken cancellationToken)
+    {
+        var folder = $"operator/{pod.Metadata.NamespaceProperty}/{pod.Metadata.Name}";
+        AddYaml($"{folder}/pod.yaml", [pod]);
+        var container = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == pod.Spec?.Containers[0].Name);
+        return AddLogsAsync(folder, pod, container, OperatorLogLines, log => LogFilter.OfOperator(log, _seen.Key), cancellationToken);
+    }
+
+    async Task AddLogsAsync(string folder, V1Pod pod, V1ContainerStatus? container, int lines, Func<string, string> filter, CancellationToken cancellationToken)
+    {
+        if (container is null)
+        {
+            return;
+        }
+
+        await Task.WhenAll(AddAsync("log.txt", isPrevious: false), container.RestartCount > 0 ? AddAsync("log-previous.txt", isPrevious: true) : Task.CompletedTask);
+
+        async Task AddAsync(string file, bool isPrevious)
+        {
+            var log = await TryAsync($"{folder}/{file}", (client, token) => client.ReadLogAsync(NamespacedName.Of(pod), container.Name, lines, isPrevious, token), cancellationToken);
+            if (log is not null)
+            {
+                Add($"{folder}/{file}", filter(log));
+            }
+        }
+    }
+
+    async Task AddVersionsAsync(IReadOnlyList<V1Pod> operators, CancellationToken cancellationToken)
+    {
+        var kubernetes = await TryAsync("the version of Kubernetes", (client, token) => client.GetVersionAsync(token), cancellationToken);
+        Add("versions.txt", Lines([
+            $"slotwise doctor: {ProgramVersion.Text}",
+            $"Kubernetes: {kubernetes?.GitVersion ?? "unknown"}",
+            .. operators.Select(pod => $"operator {pod.Metadata.Name}: {pod.Spec?.Containers[0].Image}"),
+            .. _seen.Pods.Select(pod => $"{pod.Name}: {pod.Container?.Image}, version {pod.Server?.Info.ValkeyVersion ?? pod.Server?.Info.RedisVersion ?? "unknown"}"),
+        ]));
+    }
+
+    /// <summary>Null for what cannot be read.</summary>
+    async Task<T?> TryAsync<T>(string what, Func<KubernetesClient, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+        where T : class
+    {
+        try
+        {
+            return await api.AskAsync(ask, cancellationToken);
+        }
+        catch (Exception error) when (ErrorText.TryDescribe(error) is { } line)
+        {
+            NoteMissing($"{what}: {line}");
+            return null;
+        }
+    }
+
+    void NoteMissing(string line)
+    {
+        lock (_missing)
+        {
+            _missing.Add(line);
+        }
+    }
+
+    void AddYaml<T>(string path, IEnumerable<T> objects)
+        where T : class, IKubernetesObject<T>
+    {
+        List<JsonNode> documents = [.. objects.Select(one => _redaction.OfObject(JsonSerializer.SerializeToNode(one, T.JsonTypeInfo)!))];
+        Store(path, string.Join("---\n", documents.Select(KubernetesYaml.Write)));
+    }
+
+    void Add(string path, string text) => Store(path, _redaction.OfText(text));
+
+    void Store(string path, string clean)
+    {
+        if (clean.Length > 0)
+        {
+            lock (_files)
+            {
+                _files[path] = clean;
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>The checks of <c>slotwise doctor</c>. They are pure, and no pass of the operator runs them.</summary>
+public static class Checks
+{
+    /// <summary>Among findings of the same urgency, those of an earlier check come first.</summary>
+    static readonly (Func<Examination, IEnumerable<Finding>> Find, bool NeedsServers)[] All =
+    [
+        (CoverageCheck.Find, true),
+        (OperatorCheck.FindStandstill, false),
+        (OperatorCheck.FindWork, true),
+        (MeshCheck.Find, false),
+        (PodCheck.FindAbsent, true),
+        (PodCheck.FindPastTrouble, false),
+        (PersistenceCheck.Find, false),
+        (VolumeCheck.Find, false),
+        (MemoryUseCheck.Find, false),
+        (CredentialCheck.Find, false),
+        (ExposureCheck.Find, false),
+        (NetworkPolicyCheck.Find, false),
+        (AgreementCheck.Find, true),
+        (OpenSlotCheck.Find, true),
+        (LagCheck.Find, true),
+        (ClientCheck.Find, true),
+        (GhostCheck.Find, true),
+        (PlacementCheck.FindTogether, false),
+        (PlacementCheck.FindUneven, true),
+        (BudgetCheck.Find, false),
+        (DriftCheck.Find, true),
+        (ModuleCheck.Find, true),
+        (VersionCheck.Find, true),
+    ];
+
+    /// <summary>All findings, the most urgent first.</summary>
+    public static IReadOnlyList<Finding> Run(Examination examination) =>
+    [
+        .. All.Where(check => !(check.NeedsServers && examination.View.Observation.IsOutOfReach))
+            .SelectMany(check => check.Find(examination))
+            .Distinct()
+            .OrderBy(finding => finding.Urgency),
+    ];
+}

@@ -1,0 +1,46 @@
+using Slotwise.Reconcilers.Encryption;
+using Slotwise.Reconcilers.Status;
+using Slotwise.Reconcilers.Users;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>The certificate, and the passwords that clients use, stay valid.</summary>
+static class CredentialCheck
+{
+    const string Name = "credentials";
+
+    public static IEnumerable<Finding> Find(Examination exam)
+    {
+        var tls = TlsState.Of(exam.View);
+        var renew = exam.View.Spec.Tls?.CertManager is null
+            ? $"put a new certificate into Secret {ClusterNames.TlsSecret(exam.View.Observation.Cluster)}"
+            : $"cert-manager renews it; kubectl describe certificaterequests -n {exam.Namespace} says what holds it up";
+        if (exam.View.Spec.Tls is not null && tls.HasExpired)
+        {
+            yield return new(
+                Urgency.Critical,
+                Name,
+                "the certificate of the servers has expired: new connections of clients and servers fail",
+                $"{renew}; read \"When the certificate has expired\" in docs/security.md before you delete a pod");
+        }
+        else if (exam.Condition(Conditions.CertificateExpiring) is { Reason: "Expiring" }
+            && tls.Certificate is { } used)
+        {
+            yield return new(
+                Urgency.Warning,
+                Name,
+                $"the certificate, or one of its issuers, ends on {used.Until:yyyy-MM-dd HH:mm} UTC",
+                renew);
+        }
+
+        if (OpenAuth.Explain(exam.View.Spec) is { } open)
+        {
+            yield return new(Urgency.Warning, Name, open, OpenAuth.Remedy);
+        }
+
+        if (exam.Condition(Conditions.PasswordRequired) is { Reason: "Replaced" or "GracePeriod", Message: { } until })
+        {
+            yield return new(Urgency.Note, Name, until, "give all clients the new password before then");
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using Slotwise.Reconcilers;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Status;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>Everything that the checks know: what a pass would see and decide, and a few more facts.</summary>
+public sealed class Examination
+{
+    public Examination(ClusterView view)
+    {
+        // The rules say nothing about a paused cluster, so they are asked what they would do after the pause.
+        var cluster = view.Observation.Cluster;
+        IsPaused = view.Spec.Paused;
+        View = IsPaused
+            ? new ClusterView(view.Observation with
+            {
+                Cluster = cluster with { Spec = cluster.Spec with { Paused = false } },
+            })
+            : view;
+        Plan = Rules.Plan(View);
+        Conditions = StatusBuilder.Build(View, Plan, []).Conditions;
+        Change = Progress.Describe(View);
+    }
+
+    public ClusterView View { get; }
+
+    public Reconcilers.Planning.Plan Plan { get; }
+
+    /// <summary>As the operator would report them now.</summary>
+    public IReadOnlyList<V1Condition> Conditions { get; }
+
+    /// <summary>The scaling or the update that is under way; null if there is none.</summary>
+    public Progress? Change { get; }
+
+    public bool IsPaused { get; }
+
+    /// <summary>False if it showed that no operator looks after the cluster.</summary>
+    public bool HasOperator { get; init; } = true;
+
+    /// <summary>By pod. A server that did not answer the further questions is missing.</summary>
+    public IReadOnlyDictionary<string, ServerFacts> Facts { get; init; } =
+        new SortedDictionary<string, ServerFacts>(StringComparer.Ordinal);
+
+    /// <summary>All disruption budgets of the namespace, also those of others.</summary>
+    public IReadOnlyList<V1PodDisruptionBudget> Budgets { get; init; } = [];
+
+    /// <summary>All network policies of the namespace.</summary>
+    public IReadOnlyList<V1NetworkPolicy> Policies { get; init; } = [];
+
+    internal string Namespace => View.Observation.Key.Namespace;
+
+    /// <summary>Whether the operator is changing the cluster, so that slots are open and servers differ.</summary>
+    internal bool IsChanging => Change is not null && HasOperator && !IsPaused;
+
+    /// <summary>The members that answered the further questions.</summary>
+    internal IEnumerable<(Member Member, ServerFacts Facts)> Servers =>
+        from member in View.Members
+        where Facts.ContainsKey(member.Pod.Name)
+        select (member, Facts[member.Pod.Name]);
+
+    /// <summary>A few names, and how many more there are.</summary>
+    internal static string Names<T>(IEnumerable<T> items)
+    {
+        const int Most = 4;
+        var names = items.Select(item => $"{item}").Distinct().ToList();
+        var first = string.Join(", ", names.Take(Most));
+        return names.Count > Most ? $"{first} and {names.Count - Most} more" : first;
+    }
+
+    internal static string Ranges(SlotSet slots) => $"{(slots.Count == 1 ? "slot" : "slots")} {Names(slots.Ranges)}";
+
+    internal V1Condition? Condition(string type) => Conditions.FirstOrDefault(condition => condition.Type == type);
+
+    /// <summary>The remedy for what the operator repairs without help.</summary>
+    /// <param name="repair">What it does, in words that follow "the operator will".</param>
+    /// <param name="ifItLasts">What to do if that does not help.</param>
+    internal string OperatorWill(string repair, string ifItLasts) =>
+        !HasOperator ? $"start the operator, which will {repair}"
+        : IsPaused ? $"set spec.paused to false, and the operator will {repair}"
+        : $"the operator will {repair}; if this lasts, {ifItLasts}";
+}

@@ -1,0 +1,44 @@
+using Slotwise.Reconcilers.Access;
+using Slotwise.Reconcilers.Status;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>Clients outside reach the right pods, and strangers do not.</summary>
+static class ExposureCheck
+{
+    const string Name = "access";
+
+    public static IEnumerable<Finding> Find(Examination exam)
+    {
+        if (!exam.View.Spec.IsExposed)
+        {
+            yield break;
+        }
+
+        if (Protection.IsMissing(exam.View.Spec))
+        {
+            yield return new(
+                Urgency.Warning,
+                Name,
+                "clients outside need no password: whoever reaches an address can read and delete all keys",
+                "set spec.auth.enabled to true");
+        }
+
+        // Only the operator asks the addresses. What it refuses or waits for is told by OperatorCheck.
+        var exposed = exam.View.Observation.Cluster.Status?.Conditions
+            .FirstOrDefault(condition => condition.Type == Conditions.Exposed);
+        if (exposed is { Reason: "WrongPod" or "HostnameNotResolved" or "NotInCertificate" or "Unconfirmed" })
+        {
+            yield return new(
+                exposed.Reason switch
+                {
+                    "WrongPod" => Urgency.Critical,
+                    "Unconfirmed" => Urgency.Note,
+                    _ => Urgency.Warning,
+                },
+                Name,
+                $"{exposed.Reason}: {exposed.Message}",
+                $"do as the message says, or see {exposed.Reason} in docs/conditions.md");
+        }
+    }
+}

@@ -1,0 +1,21 @@
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>Something that is wrong with a cluster, or soon will be.</summary>
+/// <param name="Urgency">How soon somebody should act.</param>
+/// <param name="Check">The check that found it, as docs/doctor.md names it.</param>
+/// <param name="Problem">What is wrong, and what follows from it.</param>
+/// <param name="Remedy">What to do.</param>
+public sealed record Finding(Urgency Urgency, string Check, string Problem, string Remedy);
+
+/// <summary>The most urgent comes first.</summary>
+public enum Urgency
+{
+    /// <summary>Clients fail now, or keys are hidden or about to be lost.</summary>
+    Critical,
+
+    /// <summary>The cluster serves, but something is wrong or soon will be.</summary>
+    Warning,
+
+    /// <summary>Nothing is known to be wrong: a risk that the spec accepts, a past event, or work under way.</summary>
+    Note,
+}

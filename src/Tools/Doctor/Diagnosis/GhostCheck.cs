@@ -1,0 +1,29 @@
+using Slotwise.Reconcilers.State;
+using static Slotwise.Tools.Doctor.Diagnosis.Examination;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>Servers know no node that runs in none of the pods.</summary>
+static class GhostCheck
+{
+    public static IEnumerable<Finding> Find(Examination exam) =>
+        from known in exam.View.NodesWithoutMember()
+        group known by known.Node.Id into ghost
+        where !IsInSilentPod(exam.View, ghost.Key)
+        orderby ghost.Key
+        let node = ghost.MaxBy(known => known.Node.Slots.Count).Node
+        let address = node.Ip.Length > 0 ? node.Ip : "no address"
+        let slots = node.Slots.IsEmpty ? "" : $", with {node.Slots.Count} slots"
+        select new Finding(
+            exam.IsChanging && node.Slots.IsEmpty ? Urgency.Note : Urgency.Warning,
+            "ghosts",
+            $"node {node.Id} ({address}{slots}) runs in none of the pods, but is known to "
+            + $"{Names(ghost.Select(known => known.Witness))}: clients may try to reach it",
+            exam.OperatorWill(
+                "have it forgotten, once all pods answer and no slot or replica depends on it",
+                "see the other findings; do not send CLUSTER FORGET while it has slots or replicas"));
+
+    /// <summary>The check of the pods reports such a node.</summary>
+    static bool IsInSilentPod(ClusterView view, NodeId node) =>
+        GoneNodes.PodOf(view, node) is not null && GoneNodes.MayReturn(view, node);
+}

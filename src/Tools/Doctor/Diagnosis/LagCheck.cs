@@ -1,0 +1,98 @@
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>Every replica has what its master has, so that a failover loses next to nothing.</summary>
+static class LagCheck
+{
+    const string Name = "lag";
+
+    /// <summary>A replica acknowledges once a second.</summary>
+    const int SilentSeconds = 5;
+
+    public static IEnumerable<Finding> Find(Examination exam)
+    {
+        var view = exam.View;
+        foreach (var shard in view.Members.GroupBy(member => member.Shard))
+        {
+            if (shard.Key >= view.Spec.Shards || view.MasterOf(shard.Key) is not { } master)
+            {
+                continue;
+            }
+
+            var others = shard.Where(member => member != master).ToList();
+            foreach (var replica in others.Where(member => member.Ordinal < view.Spec.NodesPerShard))
+            {
+                if (Judge(exam, master, replica) is { } finding)
+                {
+                    yield return finding;
+                }
+            }
+
+            if (view.Spec.ReplicasPerShard > 0 && !others.Exists(other => NodeHealth.IsInSyncWithItsShard(view, other)))
+            {
+                yield return new(
+                    Urgency.Warning,
+                    Name,
+                    $"shard {shard.Key} has no replica in sync: nobody can take over from {master}",
+                    $"do not restart {master} or drain its host until a replica is in sync");
+            }
+        }
+    }
+
+    static Finding? Judge(Examination exam, Member master, Member replica)
+    {
+        var logs = $"read the logs of {replica} and {master}";
+        var info = replica.Server.Info;
+        if (replica.Server.Myself.MasterId != master.Id)
+        {
+            return new(
+                Urgency.Warning,
+                Name,
+                $"{replica} does not follow {master}, the master of its shard",
+                exam.OperatorWill("attach it, unless it holds keys that no other has", logs));
+        }
+
+        if (info.IsMasterSyncInProgress || info.IsLoading)
+        {
+            return new(
+                Urgency.Warning,
+                Name,
+                $"{replica} is copying all keys of {master}",
+                $"wait; if the copy starts again and again, {logs}, and raise client-output-buffer-limit for replicas");
+        }
+
+        if (!NodeHealth.IsInSyncWithItsShard(exam.View, replica))
+        {
+            var since = info.MasterLinkDownFor is { } down ? $" for {down.TotalSeconds:0} s" : "";
+            return new(
+                Urgency.Warning,
+                Name,
+                $"{replica} has had no link to {master}{since}",
+                $"it reconnects by itself; if this lasts, {logs}, and check the network between them");
+        }
+
+        var silent = master.Server.Info.Replicas.FirstOrDefault(known => known.Ip == replica.Address)?.LagSeconds;
+        var problem = BytesBehind(exam, master, replica) is { } bytes
+            ? $"{replica} is more than a second and {ByteText.Of(bytes)} behind {master}"
+            : silent >= SilentSeconds ? $"{replica} has acknowledged nothing to {master} for {silent} s"
+            : null;
+        return problem is null ? null : new(
+            Urgency.Warning,
+            Name,
+            $"{problem}: a failover would lose the writes that it lacks",
+            "check its processor, its disk and the network; if the writes are too many, add shards");
+    }
+
+    /// <summary>
+    /// Null if the replica has what its master had a second before. A number of bytes alone would not tell, as a busy
+    /// replica is always some behind.
+    /// </summary>
+    static long? BytesBehind(Examination exam, Member master, Member replica) =>
+        exam.Facts.GetValueOrDefault(master.Pod.Name) is { Earlier.IsMaster: true } ahead
+        && exam.Facts.GetValueOrDefault(replica.Pod.Name) is { Earlier: not null, Info.IsReplica: true } behind
+        && behind.Info.ReplicaOffset < ahead.Earlier.MasterOffset
+            ? ahead.Info.MasterOffset - behind.Info.ReplicaOffset
+            : null;
+}

@@ -1,0 +1,77 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>Keys fit into maxmemory, and servers into their pods.</summary>
+static class MemoryUseCheck
+{
+    public const string Name = "memory";
+
+    public const string LeaveMoreRoom =
+        "raise spec.resources.limits.memory, or lower spec.maxMemoryPercent to leave more room for buffers and forks";
+
+    const string MakeRoom = "raise spec.resources.limits.memory, or add shards";
+    const int NearlyFullPercent = 80;
+    const int NearLimitPercent = 90;
+
+    public static IEnumerable<Finding> Find(Examination exam)
+    {
+        foreach (var (member, facts) in exam.Servers)
+        {
+            // Replicas ignore maxmemory, and hold what their master does.
+            if (member.Server.IsMaster && facts.Info.MaxMemory > 0 && JudgeKeys(member, facts) is { } finding)
+            {
+                yield return finding;
+            }
+
+            var container = member.Pod.Pod.Spec?.Containers.FirstOrDefault(
+                container => container.Name == ClusterNames.RedisContainer);
+            var resident = facts.Number("used_memory_rss");
+            if (RedisConfig.MemoryLimit(container?.Resources) is > 0 and var limit
+                && resident * 100 >= limit * NearLimitPercent)
+            {
+                yield return new(
+                    Urgency.Warning,
+                    Name,
+                    $"the process of {member} takes {ByteText.Of(resident)}, and the kernel kills it at "
+                    + ByteText.Of((long)limit),
+                    LeaveMoreRoom);
+            }
+        }
+
+        if (exam.View.Members.Count > 0 && exam.View.Members.All(member => member.Server.Info.MaxMemory == 0))
+        {
+            yield return new(
+                Urgency.Note,
+                Name,
+                "the servers have no maxmemory: they grow until the kernel kills them",
+                "set spec.resources.limits.memory, from which maxmemory follows");
+        }
+    }
+
+    static Finding? JudgeKeys(Member master, ServerFacts facts)
+    {
+        var used = facts.Info.UsedMemory - facts.Number("mem_not_counted_for_evict");
+        var percent = used * 100 / facts.Info.MaxMemory;
+        var policy = facts.Info["maxmemory_policy"] ?? "noeviction";
+        var use = $"{master} uses {percent} % of its maxmemory of {ByteText.Of(facts.Info.MaxMemory)}";
+        var canEvict = policy.StartsWith("allkeys", StringComparison.Ordinal)
+            || (policy != "noeviction" && facts.Info["db0"]?.Contains(",expires=0,", StringComparison.Ordinal) != true);
+        if (facts.Rise("errorstat_OOM") > 0 || (percent >= 100 && !canEvict))
+        {
+            return new(Urgency.Critical, Name, $"{use}, and refuses writes with OOM", MakeRoom);
+        }
+
+        return percent < NearlyFullPercent ? null
+            : canEvict ? new(
+                Urgency.Note,
+                Name,
+                $"{use}; at 100 % it evicts keys ({policy}), {facts.Number("evicted_keys")} so far",
+                $"unless this is a cache, {MakeRoom}")
+            : new(
+                Urgency.Warning,
+                Name,
+                $"{use}; at 100 % it refuses writes, as it can evict no key ({policy})",
+                MakeRoom);
+    }
+}

@@ -1,0 +1,96 @@
+using Slotwise.Reconcilers.Provisioning;
+using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.Status;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>Whether the operator is at work, and what it refuses or waits for.</summary>
+static class OperatorCheck
+{
+    const string Name = "operator";
+
+    /// <summary>Refusals that leave keys unavailable or at risk.</summary>
+    static readonly string[] Critical =
+        ["QuorumLost", "StaleReplica", "SlotsLost", "SlotConflict", "KeyConflict", "Intruder", "UnexpectedKeys"];
+
+    /// <summary>Waits during which a shard has no master.</summary>
+    static readonly string[] MasterIsDown = ["Promoting", "AwaitingElection", "AwaitingProof", "AwaitingMaster"];
+
+    /// <summary>Waits for what another check reports in more detail.</summary>
+    static readonly string[] ReportedElsewhere = ["Uncovered", "Agreeing", "Starting", "Synchronizing"];
+
+    public static IEnumerable<Finding> FindStandstill(Examination exam)
+    {
+        if (!exam.HasOperator)
+        {
+            yield return new(
+                Urgency.Warning,
+                Name,
+                "no operator looks after the cluster: nothing is repaired or changed, and its status is stale",
+                $"start it, or have it watch namespace {exam.Namespace} "
+                + "(kubectl get pods -A -l app.kubernetes.io/name=slotwise)");
+        }
+
+        if (exam.IsPaused)
+        {
+            yield return new(
+                Urgency.Warning,
+                Name,
+                "spec.paused is true: the operator repairs nothing and does not fail over",
+                "set spec.paused to false when you are done");
+        }
+
+        // What a server or the API server refuses shows only when a step is tried, so only the status tells of it.
+        var reported = exam.View.Observation.Cluster.Status?.Conditions
+            .FirstOrDefault(condition => condition is { Type: Conditions.Stalled, Status: "True" });
+        if (reported is { Reason: { } reason, Message: { } message }
+            && (exam.View.Observation.IsOutOfReach || !exam.Plan.Refusals.Any(refusal => refusal.Reason == reason)))
+        {
+            yield return Describe(reason, message, hidesKeys: false);
+        }
+    }
+
+    public static IEnumerable<Finding> FindWork(Examination exam)
+    {
+        foreach (var refusal in exam.Plan.Refusals)
+        {
+            yield return Describe(refusal.Reason, refusal.Message, refusal.HidesKeys);
+        }
+
+        var waits = exam.Plan.Waits.Except(WaitForPods.Plan(exam.View).Waits)
+            .Where(wait => !ReportedElsewhere.Contains(wait.Reason));
+        foreach (var same in waits.GroupBy(wait => wait.Reason))
+        {
+            var more = same.Count() > 1 ? $" (and {same.Count() - 1} more)" : "";
+            yield return new(
+                MasterIsDown.Contains(same.Key) ? Urgency.Critical : exam.IsChanging ? Urgency.Note : Urgency.Warning,
+                Name,
+                $"{same.Key}: {same.First().Message}{more}",
+                exam.OperatorWill("go on as soon as it can", $"see {same.Key} in docs/conditions.md"));
+        }
+
+        if (exam.Change is { } change)
+        {
+            yield return new(
+                exam.IsChanging ? Urgency.Note : Urgency.Warning,
+                Name,
+                $"a change is not finished: {change.Message}",
+                exam.OperatorWill("finish it", "slotwise status says what it waits for"));
+        }
+
+        if (exam.View.Spec.Update.Paused && RollState.Of(exam.View) is { Reason: { } due } roll)
+        {
+            yield return new(
+                Urgency.Note,
+                Name,
+                $"{roll.PodsLeft} pods are due for replacement ({due}), and spec.update.paused is true",
+                "set spec.update.paused to false to go on");
+        }
+    }
+
+    static Finding Describe(string reason, string message, bool hidesKeys) => new(
+        hidesKeys || Critical.Contains(reason) ? Urgency.Critical : Urgency.Warning,
+        Name,
+        $"{reason}: {message}",
+        $"the operator needs you for this: do as the message says, or see {reason} in docs/conditions.md");
+}

@@ -1,0 +1,102 @@
+using Slotwise.Reconcilers.State;
+using static Slotwise.Tools.Doctor.Diagnosis.Examination;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>Keys outlive a restart: servers write their files, and the spec asks for a second copy.</summary>
+static class PersistenceCheck
+{
+    const string Name = "persistence";
+
+    public static IEnumerable<Finding> Find(Examination exam) => [.. FindFailures(exam), .. FindRisks(exam.View.Spec)];
+
+    static IEnumerable<Finding> FindFailures(Examination exam)
+    {
+        var view = exam.View;
+        if (view.Members.Where(member => !member.Server.Info.IsAofWriteOk).ToList() is [var first, ..] unwritten)
+        {
+            yield return new(
+                Urgency.Critical,
+                Name,
+                $"{Names(unwritten)} cannot write the append-only file: a master refuses writes with MISCONF then",
+                ReadTheLog(first));
+        }
+
+        if (Failed("rdb_last_bgsave_status") is [var unsaved, ..] all)
+        {
+            var isRefusing = all.Exists(member => member.Server.IsMaster
+                && member.Server.Config.GetValueOrDefault("save") is { Length: > 0 }
+                && member.Server.Config.GetValueOrDefault("stop-writes-on-bgsave-error") != "no");
+            yield return new(
+                isRefusing ? Urgency.Critical : Urgency.Warning,
+                Name,
+                $"the last snapshot failed on {Names(all)}" + (isRefusing ? ": writes are refused with MISCONF" : ""),
+                ReadTheLog(unsaved));
+        }
+
+        if (Failed("aof_last_bgrewrite_status") is [var growing, ..] unrewritten)
+        {
+            yield return new(
+                Urgency.Warning,
+                Name,
+                $"the last rewrite of the append-only file failed on {Names(unrewritten)}: "
+                + "the file grows until one succeeds",
+                ReadTheLog(growing));
+        }
+
+        var slow = exam.Servers.Where(server => server.Facts.Rise("aof_delayed_fsync") > 0).ToList();
+        if (slow.Count > 0)
+        {
+            yield return new(
+                Urgency.Warning,
+                Name,
+                $"the disk takes more than 2 s to sync on {Names(slow.Select(server => server.Member))}: "
+                + "clients wait, and a crash loses more than a second of writes",
+                "use faster volumes, or add shards to spread the writes");
+        }
+
+        List<Member> Failed(string field) => [.. view.Members.Where(member => member.Server.Info[field] == "err")];
+
+        string ReadTheLog(Member member) => $"kubectl logs {member} -n {exam.Namespace} -c redis says why; "
+            + "mostly the volume (spec.storage.size) or the memory (spec.resources.limits.memory) is too small";
+    }
+
+    static IEnumerable<Finding> FindRisks(RedisClusterSpec spec)
+    {
+        if (spec.Storage is null)
+        {
+            yield return spec.ReplicasPerShard == 0
+                ? new(
+                    Urgency.Note,
+                    Name,
+                    "keys are in the memory of one pod only: every restart and every drain loses them",
+                    "unless this is a cache, set spec.replicasPerShard to 1")
+                : new(
+                    Urgency.Note,
+                    Name,
+                    "keys are in memory only: a shard loses them if all its pods end at once",
+                    "unless this is a cache, create a cluster with spec.storage and copy the keys");
+        }
+        else if (!RedisConfig.IsAppendOnly(spec))
+        {
+            var hasSnapshots = spec.Config.TryGetValue("save", out var save)
+                && ConfigSyntax.Read("save", save.ToString()).Length > 0;
+            yield return new(
+                hasSnapshots ? Urgency.Note : Urgency.Warning,
+                Name,
+                hasSnapshots
+                    ? "spec.config.appendonly is no: the volumes lack all writes since the last snapshot"
+                    : "spec.config.appendonly is no and save is not set: the servers write no keys to their volumes",
+                "remove appendonly from spec.config");
+        }
+
+        if (spec is { Storage: not null, ReplicasPerShard: 0 })
+        {
+            yield return new(
+                Urgency.Note,
+                Name,
+                "no shard has a replica: it is down while its pod restarts, and lost with its volume",
+                "set spec.replicasPerShard to 1");
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Status;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>The cluster survives the loss of one host or zone, and its slots are spread evenly.</summary>
+static class PlacementCheck
+{
+    const string Name = "placement";
+
+    /// <summary>Shards whose pods all share a host or a zone.</summary>
+    public static IEnumerable<Finding> FindTogether(Examination exam)
+    {
+        var seen = exam.View.Observation;
+        var scheduling = exam.View.Spec.Scheduling;
+        var hasZones = seen.Hosts.Select(host => host.Zone).OfType<string>().Distinct().Count() > 1;
+        var placed = seen.Pods.Where(pod => pod.Host.Length > 0 && pod.Shard < exam.View.Spec.Shards);
+        foreach (var shard in placed.GroupBy(pod => pod.Shard).Where(shard => shard.Count() > 1))
+        {
+            if (shard.Select(pod => pod.Host).Distinct().ToList() is [var host])
+            {
+                yield return Together(shard, "host", host, scheduling.Hosts);
+            }
+            else if (hasZones && shard.Select(pod => seen.ZoneOf(pod.Host)).Distinct().ToList() is [{ } zone])
+            {
+                yield return Together(shard, "zone", zone, scheduling.Zones);
+            }
+        }
+
+        Finding Together(IGrouping<int, PodObservation> shard, string kind, string place, Spread spread) => new(
+            UrgencyOf(spread),
+            Name,
+            $"all pods of shard {shard.Key} share {kind} {place}: if it fails, no replica is left to take over",
+            $"make room in another {kind}, then delete the pod of a replica"
+            + (exam.View.Spec.Storage is null ? "" : $", with its claim if the volume is bound to the {kind}")
+            + $"; spec.scheduling.{kind}s: Required keeps them apart");
+    }
+
+    /// <summary>Masters that are too few or too close together, and shards with more than their share.</summary>
+    public static IEnumerable<Finding> FindUneven(Examination exam)
+    {
+        var view = exam.View;
+        if (!view.ServedSlots.IsFull || exam.Change is not null)
+        {
+            yield break;
+        }
+
+        switch (exam.Condition(Conditions.QuorumSafe))
+        {
+            case { Reason: "TooFewShards", Message: { } message } when view.Spec.ReplicasPerShard > 0:
+                yield return new(Urgency.Note, Name, message, "set spec.shards to 3 or more");
+                break;
+            case { Reason: ("OneHost" or "OneZone") and var reason, Message: { } message }:
+                var isHost = reason == "OneHost";
+                var spread = $"add {(isHost ? "hosts" : "zones")} and restart the cluster (docs/using.md)";
+                yield return new(
+                    UrgencyOf(isHost ? view.Spec.Scheduling.Hosts : view.Spec.Scheduling.Zones),
+                    Name,
+                    message,
+                    SpreadMasters.CanSpread(view)
+                        ? exam.OperatorWill("hand over to a better placed replica after five calm minutes", spread)
+                        : view.Spec.Scheduling.Respread ? spread : $"set spec.scheduling.respread, or {spread}");
+                break;
+        }
+
+        if (exam.Condition(Conditions.Balanced) is { Reason: "AwaitingApproval", Message: { } moves })
+        {
+            yield return new(
+                Urgency.Warning,
+                Name,
+                $"slots are spread unevenly, and spec.rebalance.mode is Manual; {moves}",
+                "review the moves, and approve them");
+        }
+    }
+
+    /// <summary>Who switched spreading off accepts the risk.</summary>
+    static Urgency UrgencyOf(Spread spread) => spread == Spread.None ? Urgency.Note : Urgency.Warning;
+}

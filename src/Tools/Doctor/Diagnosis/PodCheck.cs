@@ -1,0 +1,58 @@
+using Slotwise.Reconcilers.Provisioning;
+using static Slotwise.Tools.Doctor.Diagnosis.Examination;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>Every pod runs and answers, on a host that reports.</summary>
+static class PodCheck
+{
+    const string Name = "pods";
+
+    static readonly TimeSpan Recent = TimeSpan.FromDays(1);
+
+    public static IEnumerable<Finding> FindAbsent(Examination exam) =>
+        from wait in WaitForPods.Plan(exam.View).Waits
+        let pod = wait.Message.Split(' ', ':')[0]
+        select new Finding(
+            Urgency.Warning,
+            Name,
+            wait.Message,
+            $"if this lasts, see kubectl describe pod {pod} -n {exam.Namespace}, and its log");
+
+    public static IEnumerable<Finding> FindPastTrouble(Examination exam)
+    {
+        var seen = exam.View.Observation;
+        foreach (var pods in seen.Pods.GroupBy(pod => pod.Host))
+        {
+            if (seen.Host(pods.Key) is { IsReady: false })
+            {
+                yield return new(
+                    Urgency.Warning,
+                    Name,
+                    $"host {pods.Key} does not report, so Kubernetes cannot restart or replace "
+                    + Names(pods.Select(pod => pod.Name)),
+                    "bring it back; if it is off for good, delete its Node");
+            }
+        }
+
+        foreach (var pod in seen.Pods)
+        {
+            if (pod.Container?.LastState?.Terminated is { FinishedAt: { } at } end && seen.At - at < Recent)
+            {
+                var when = $"{at.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
+                yield return end.Reason == "OOMKilled"
+                    ? new(
+                        Urgency.Warning,
+                        MemoryUseCheck.Name,
+                        $"the kernel killed the server of {pod.Name} at {when}, as it ran out of memory",
+                        MemoryUseCheck.LeaveMoreRoom)
+                    : new(
+                        Urgency.Note,
+                        Name,
+                        $"the server of {pod.Name} ended at {when} with exit code {end.ExitCode} "
+                        + $"(restarts: {pod.Restarts})",
+                        $"kubectl logs {pod.Name} -n {exam.Namespace} -c redis --previous says why");
+            }
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.State;
+using static Slotwise.Tools.Doctor.Diagnosis.Examination;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>All servers run one release, which is supported and has no known fault.</summary>
+static class VersionCheck
+{
+    const string Name = "versions";
+
+    /// <summary>Such as <c>Valkey 8.1.1</c>.</summary>
+    public static string Describe(Member member) =>
+        $"{(member.Server.Info.IsValkey ? "Valkey" : "Redis")} {NumberOf(member.Server.Info)}";
+
+    public static IEnumerable<Finding> Find(Examination exam)
+    {
+        var releases = exam.View.Members.GroupBy(Describe).ToList();
+        if (releases.Count > 1 && RollState.Of(exam.View).Reason is null)
+        {
+            yield return new(
+                Urgency.Warning,
+                Name,
+                $"the tag of {exam.View.Spec.Image} has moved, and an older server may not read what a newer one "
+                + $"writes: {string.Join("; ", releases.Select(same => $"{same.Key} on {Names(same)}"))}",
+                "set spec.image to the full version or the digest of the newest");
+        }
+
+        foreach (var release in releases)
+        {
+            var info = release.First().Server.Info;
+            if (ServerVersion.Of(info) is { IsSupported: false })
+            {
+                yield return new(
+                    Urgency.Warning,
+                    Name,
+                    $"{release.Key} is not supported by this release of Slotwise",
+                    "use Redis 7.0 to 8.x or Valkey 7.2 to 9, or a newer Slotwise");
+            }
+
+            foreach (var fault in KnownFaults.All.Where(fault => fault.IsValkey == info.IsValkey))
+            {
+                if (Version.TryParse(NumberOf(info), out var version) && fault.FixFor(version) is { } fix)
+                {
+                    yield return new(
+                        fault.IsAdvisory ? Urgency.Note : Urgency.Warning,
+                        Name,
+                        $"{release.Key}: {fault.Effect} ({fault.Source})",
+                        $"set spec.image to {fix} or later"
+                        + (fault.IsAdvisory ? ", unless the maker of your image has mended it" : ""));
+                }
+            }
+        }
+    }
+
+    static string NumberOf(RedisInfo info) => info.ValkeyVersion ?? info.RedisVersion;
+}

@@ -1,0 +1,43 @@
+using Slotwise.Tools.Doctor.Diagnosis;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Doctor;
+
+/// <summary><c>slotwise doctor NAME</c>: what is wrong with a cluster or soon will be, with remedies. It only reads.</summary>
+static class DoctorCommand
+{
+    public static Command Build()
+    {
+        var where = new LiveOptions();
+        var name = new Argument<string>("NAME") { Description = "The name of the RedisCluster" };
+        var bundle = new Option<string?>("--bundle") { Description = "Also pack what a bug report needs into this .tar.gz, without secrets or keys", HelpName = "FILE" };
+        var command = new Command("doctor", "Finds what is wrong with a RedisCluster or soon will be. Exit code 0: nothing, 2: something, 1: could not examine it") { name, bundle };
+        where.AddTo(command);
+        command.SetAction(async (result, cancellationToken) =>
+        {
+            var file = result.GetValue(bundle) is { } path ? new BundleFile(path) : null;
+            await using var live = where.Open(result, result.GetRequiredValue(name));
+            var visit = await Visit.MakeAsync(live, cancellationToken);
+            var findings = Checks.Run(visit.Examination);
+            var text = FindingsText.Write(visit, findings);
+
+            // Whoever is on call needs the findings most when something keeps them from being complete.
+            var (output, errors) = (result.InvocationConfiguration.Output, result.InvocationConfiguration.Error);
+            await output.WriteAsync(text);
+            if (visit.Obstacle is { } obstacle)
+            {
+                await errors.WriteLineAsync($"slotwise: {obstacle}");
+            }
+
+            if (file is not null)
+            {
+                var files = await new Bundle(live.Api, visit).CollectAsync(text, cancellationToken);
+                await file.WriteAsync(visit.Examination.View.Observation, files, cancellationToken);
+                await output.WriteLineAsync($"\nWrote {file.Path} with {files.Count} files. Look through it before you share it.");
+            }
+
+            return visit.Obstacle is not null ? 1 : findings.Any(finding => finding.Urgency != Urgency.Note) ? 2 : 0;
+        });
+        return command;
+    }
+}

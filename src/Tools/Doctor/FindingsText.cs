@@ -1,0 +1,54 @@
+using System.Text;
+using Slotwise.Tools.Doctor.Diagnosis;
+
+namespace Slotwise.Tools.Doctor;
+
+/// <summary>The doctor's report: a verdict, each finding with its remedy, and what could not be checked.</summary>
+static class FindingsText
+{
+    public static string Write(Visit visit, IReadOnlyList<Finding> findings)
+    {
+        var key = visit.Examination.View.Observation.Key;
+        var gaps = FindGaps(visit.Examination).ToList();
+        var counts = string.Join(", ", findings.CountBy(finding => finding.Urgency).Select(count => Count(count.Key, count.Value)));
+        var verdict = findings.Any(finding => finding.Urgency != Urgency.Note)
+            ? counts
+            : (gaps.Count > 0 ? "nothing is wrong in what could be checked" : "nothing is wrong") + (counts.Length > 0 ? $"; {counts}" : "");
+        var text = new StringBuilder($"{key.Namespace}/{key.Name}: {verdict}\n");
+        foreach (var finding in findings)
+        {
+            text.Append($"\n{finding.Urgency.ToString().ToUpperInvariant(),-9}{finding.Check}: {finding.Problem.ReplaceLineEndings(" ")}\n");
+            text.Append($"         Remedy: {finding.Remedy}\n");
+        }
+
+        gaps.ForEach(gap => text.Append($"\nNot checked: {gap}\n"));
+        return text.ToString();
+    }
+
+    static string Count(Urgency urgency, int count) => urgency switch
+    {
+        Urgency.Critical => $"{count} critical",
+        Urgency.Warning => count == 1 ? "1 warning" : $"{count} warnings",
+        _ => count == 1 ? "1 note" : $"{count} notes",
+    };
+
+    static IEnumerable<string> FindGaps(Examination exam)
+    {
+        var seen = exam.View.Observation;
+        var silent = seen.Pods.Where(pod => !exam.Facts.ContainsKey(pod.Name)).Select(pod => pod.Name).ToList();
+        if (silent.Count > 0)
+        {
+            yield return silent.Count == seen.Pods.Count ? "everything that only servers tell, as none answered" : $"the servers of {string.Join(", ", silent)}, which did not answer";
+        }
+
+        if (exam.Facts.Values.Any(facts => facts.Earlier is null))
+        {
+            yield return "whether errors and lag are growing, and whether an operator runs";
+        }
+
+        if (seen.Hosts.Count == 0 && seen.Pods.Any(pod => pod.Host.Length > 0))
+        {
+            yield return "zones and the health of hosts, as no Node could be read";
+        }
+    }
+}

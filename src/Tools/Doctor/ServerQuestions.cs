@@ -1,0 +1,85 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Tools.Doctor.Diagnosis;
+
+namespace Slotwise.Tools.Doctor;
+
+/// <summary>What a server told the doctor: the facts for the checks, and its own words for a bundle.</summary>
+sealed record ServerAnswers(ServerFacts Facts, string Info, string ClusterInfo, string ClusterNodes);
+
+/// <summary>Asks the members what a pass does not. It logs in as the operator, and reads neither a key's name nor its value.</summary>
+sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
+{
+    /// <summary>The server answered a moment ago.</summary>
+    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+
+    static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("all");
+    static readonly RedisCommand<RedisInfo> Keyspace = ServerCommands.Info("keyspace");
+    static readonly RedisCommand<IReadOnlyDictionary<string, string>> Config = ServerCommands.ConfigGet("*");
+
+    /// <summary>By pod; a server that does not answer is missing.</summary>
+    public Task<IReadOnlyDictionary<string, ServerAnswers>> AskAllAsync(CancellationToken cancellationToken) => AskEachAsync(
+        view.Members,
+        async (member, server) =>
+        {
+            var foreign = await CountForeignKeysAsync(member, server, cancellationToken);
+            var replies = await server.ExecuteAsync([Info, Config, ClusterCommands.Info, ClusterCommands.Nodes], AnswerWithin, cancellationToken);
+            var facts = new ServerFacts(Info.Read(replies[0])) { Config = Config.Read(replies[1]), ForeignKeys = foreign };
+            return new ServerAnswers(facts, replies[0].AsText() ?? "", replies[2].AsText() ?? "", replies[3].AsText() ?? "");
+        },
+        cancellationToken);
+
+    /// <summary>Adds a second reading of INFO.</summary>
+    public Task<IReadOnlyDictionary<string, ServerAnswers>> AskAgainAsync(IReadOnlyDictionary<string, ServerAnswers> before, CancellationToken cancellationToken) => AskEachAsync(
+        view.Members.Where(member => before.ContainsKey(member.Pod.Name)),
+        async (member, server) =>
+        {
+            var first = before[member.Pod.Name];
+            return first with { Facts = first.Facts with { Earlier = first.Facts.Info, Info = await server.ExecuteAsync(Info, AnswerWithin, cancellationToken) } };
+        },
+        cancellationToken);
+
+    /// <summary>Counts a master's own slots first, which are few, and the others only if it has more keys than those hold.</summary>
+    static async Task<SortedDictionary<int, long>> CountForeignKeysAsync(Member member, IRedisNode server, CancellationToken cancellationToken)
+    {
+        if (member.Server is not { IsMaster: true, HoldsKeys: true, Slots.IsFull: false })
+        {
+            return [];
+        }
+
+        var (own, total) = await CountAsync(member.Server.Slots);
+        return total > own.Values.Sum() ? (await CountAsync(member.Server.Slots.Complement())).BySlot : [];
+
+        // Clients write meanwhile, so the total is the lower one of before and after.
+        async Task<(SortedDictionary<int, long> BySlot, long Total)> CountAsync(SlotSet slots)
+        {
+            var replies = await server.ExecuteAsync([Keyspace, .. slots.Select(ClusterCommands.CountKeysInSlot), Keyspace], AnswerWithin, cancellationToken);
+            var counts = slots.Select((slot, index) => (Slot: slot, Keys: ClusterCommands.CountKeysInSlot(slot).Read(replies[index + 1])));
+            return (new(counts.Where(count => count.Keys > 0).ToDictionary()), Math.Min(Total(replies[0]), Total(replies[^1])));
+        }
+
+        static long Total(RespValue keyspace) => Keyspace.Read(keyspace).KeyCount;
+    }
+
+    async Task<IReadOnlyDictionary<string, ServerAnswers>> AskEachAsync(
+        IEnumerable<Member> members, Func<Member, IRedisNode, Task<ServerAnswers>> ask, CancellationToken cancellationToken)
+    {
+        var login = Credentials.ForOperator(view.Observation.CredentialsSecret);
+        var answers = new SortedDictionary<string, ServerAnswers>(StringComparer.Ordinal);
+        await Parallel.ForEachAsync(members, new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = cancellationToken }, async (member, _) =>
+        {
+            try
+            {
+                var answer = await ask(member, redis.Get(member.Reference.Endpoint, member.Pod.Uid, login));
+                lock (answers)
+                {
+                    answers[member.Pod.Name] = answer;
+                }
+            }
+            catch (Exception error) when (error is RedisException or FormatException)
+            {
+                // The report names it as not checked.
+            }
+        });
+        return answers;
+    }
+}

@@ -1,0 +1,55 @@
+using Slotwise.Kubernetes.Api;
+using Slotwise.Tools.Doctor.Diagnosis;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Doctor;
+
+/// <summary>Everything that the doctor read of a cluster.</summary>
+/// <param name="Examination">What the checks look at.</param>
+/// <param name="Answers">What the servers said, by pod.</param>
+/// <param name="Obstacle">One line about what keeps the examination from being complete; null if nothing does.</param>
+sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerAnswers> Answers, string? Obstacle)
+{
+    /// <summary>Between two readings of a server's counters.</summary>
+    static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
+
+    public static async Task<Visit> MakeAsync(LiveCluster live, CancellationToken cancellationToken)
+    {
+        var cluster = await live.ReadResourceAsync(cancellationToken);
+        var view = await live.ObserveAnywayAsync(cluster, cancellationToken);
+        var servers = new ServerQuestions(live.Redis, view);
+        var (budgets, policies) = (ListAsync<V1PodDisruptionBudget>(), ListAsync<V1NetworkPolicy>());
+        var answers = await servers.AskAllAsync(cancellationToken);
+
+        // A server that hangs has used up the time that somebody waits for the line about it.
+        var obstacle = live.FindOutOfReach(view) ?? LiveCluster.FindHungServer(view);
+        var hasOperator = true;
+        if (obstacle is null)
+        {
+            var window = Task.Delay(answers.Count > 0 ? Window : TimeSpan.Zero, cancellationToken);
+            obstacle = await live.FindMissingOperatorAsync(view, cancellationToken);
+            hasOperator = obstacle is null;
+            await window;
+            answers = await servers.AskAgainAsync(answers, cancellationToken);
+        }
+
+        if (view.Members.FirstOrDefault(member => !answers.ContainsKey(member.Pod.Name)) is { } late)
+        {
+            obstacle ??= $"the server in pod {late} answered and then stopped answering: try again";
+        }
+
+        var examination = new Examination(view)
+        {
+            HasOperator = hasOperator,
+            Facts = answers.ToDictionary(answer => answer.Key, answer => answer.Value.Facts),
+            Budgets = (await budgets).Items,
+            Policies = (await policies).Items,
+        };
+        return new Visit(examination, answers, obstacle);
+
+        Task<KubernetesList<T>> ListAsync<T>()
+            where T : class, IKubernetesObject<T> => live.Api.AskAsync(
+                (client, token) => client.ListAsync<T>(view.Observation.Key.Namespace, new() { Limit = null }, token),
+                cancellationToken);
+    }
+}

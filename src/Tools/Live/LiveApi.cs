@@ -1,0 +1,95 @@
+using Slotwise.Kubernetes.Api;
+using Slotwise.Kubernetes.Client;
+using Slotwise.Kubernetes.Configuration;
+
+namespace Slotwise.Tools.Live;
+
+/// <summary>The API server for a command that somebody waits for: a request that gets no answer ends early, with one line. It changes nothing.</summary>
+sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
+{
+    /// <summary>With the start of the program, a command has ended after five seconds.</summary>
+    static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
+
+    static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>For requests that may take long.</summary>
+    public KubernetesClient Client { get; } = new(configuration, TimeProvider.System) { IsDryRun = true };
+
+    /// <exception cref="UserErrorException">There is no such cluster.</exception>
+    public async Task<RedisCluster> GetClusterAsync(NamespacedName name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await AskAsync((client, token) => client.GetAsync<RedisCluster>(name.Namespace, name.Name, token), cancellationToken);
+        }
+        catch (KubernetesApiException error) when (error.IsNotFound)
+        {
+            throw ErrorText.NoCluster(name, error);
+        }
+    }
+
+    /// <summary>Null for an object that does not exist.</summary>
+    public async Task<T?> FindAsync<T>(NamespacedName name, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T>
+    {
+        try
+        {
+            return await AskAsync((client, token) => client.GetAsync<T>(name.Namespace, name.Name, token), cancellationToken);
+        }
+        catch (KubernetesApiException error) when (error.IsNotFound)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The objects that carry a cluster's label.</summary>
+    /// <exception cref="UserErrorException">The user may not list them.</exception>
+    public async Task<IReadOnlyList<T>> ListAsync<T>(NamespacedName cluster, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> => await ListAsync<T>(cluster, RedisClusterLabels.Cluster, cancellationToken);
+
+    /// <summary>The same for objects that name their cluster in another label.</summary>
+    public async Task<IReadOnlyList<T>> ListAsync<T>(NamespacedName cluster, string label, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> => [.. (await ListWithVersionAsync<T>(cluster, label, cancellationToken)).Items.OrderBy(item => NamespacedName.Of(item))];
+
+    /// <summary>The same in no order, with the version from which to watch them.</summary>
+    public async Task<KubernetesList<T>> ListWithVersionAsync<T>(NamespacedName cluster, string label, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T>
+    {
+        var options = new ListOptions { LabelSelector = $"{label}={cluster.Name}", Limit = null };
+        try
+        {
+            return await AskAsync((client, token) => client.ListAsync<T>(cluster.Namespace, options, token), cancellationToken);
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            var kind = KubernetesKind.Of<T>().Plural;
+            throw new UserErrorException($"you may not list {kind} in namespace {cluster.Namespace}: ask for a role that allows get and list on {kind}, or use another --context", error);
+        }
+    }
+
+    /// <summary>Any other request.</summary>
+    /// <exception cref="UserErrorException">No answer came in time.</exception>
+    public async Task<T> AskAsync<T>(Func<KubernetesClient, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+    {
+        // A login may need a person at a browser, and is not the server's time.
+        await configuration.Credentials.GetAsync(cancellationToken);
+        using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var answer = ask(Client, abandon.Token);
+        for (var silent = TimeSpan.Zero; silent < Silence;)
+        {
+            var used = Environment.CpuUsage.TotalTime;
+            if (await Task.WhenAny(answer, Task.Delay(Tick, CancellationToken.None)) == answer)
+            {
+                return await answer;
+            }
+
+            // While this process works, it reads a long answer or is slow itself. Neither is the server's silence.
+            silent += Environment.CpuUsage.TotalTime - used < Tick / 25 ? Tick : TimeSpan.Zero;
+        }
+
+        await abandon.CancelAsync();
+        throw new UserErrorException($"the Kubernetes API server at {configuration.Server} does not answer: check that it is up, and that --context names the right one");
+    }
+
+    public void Dispose() => Client.Dispose();
+}

@@ -1,0 +1,83 @@
+using Slotwise.Kubernetes.Api;
+using Slotwise.Kubernetes.Cache;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Tools.Live;
+
+/// <summary>What the operator's informers would hold of one cluster, read once.</summary>
+static class LiveCaches
+{
+    /// <summary>Hosts, and objects that the spec names, are left out for a user who may not read them.</summary>
+    public static async Task<ClusterCaches> ReadAsync(LiveApi api, RedisCluster cluster, CancellationToken cancellationToken)
+    {
+        var name = NamespacedName.Of(cluster);
+
+        // Pods go first and alone, so a user without any rights always hears of the same one.
+        var pods = await api.ListAsync<V1Pod>(name, cancellationToken);
+        var (sets, secrets, maps) = (ListAsync<V1StatefulSet>(), ListAsync<V1Secret>(), ListAsync<V1ConfigMap>());
+        var (services, claims) = (ListAsync<V1Service>(), ListAsync<V1PersistentVolumeClaim>());
+        var (policies, budgets) = (ListAsync<V1NetworkPolicy>(), ListAsync<V1PodDisruptionBudget>());
+        var named = FindAsync<V1Secret>(ClusterCaches.SecretsNamedBy(cluster));
+        var certificates = FindAsync<V1Certificate>(ClusterCaches.CertificatesOf(cluster));
+        var gateways = FindAsync<V1Deployment>(ClusterCaches.GatewaysOf(cluster));
+        var gatewayPods = cluster.Spec.IsExposed ? await api.ListAsync<V1Pod>(name, RedisClusterLabels.Gateway, cancellationToken) : [];
+        await Task.WhenAll(sets, secrets, maps, services, claims, policies, budgets, named, certificates, gateways);
+
+        var noted = (await sets).List().SelectMany(MemberNote.ReadAll).Select(note => note.Host);
+        var hosts = pods.Concat(gatewayPods).Select(pod => pod.Spec?.NodeName).Concat(noted).Where(host => !string.IsNullOrEmpty(host)).Distinct();
+        return new ClusterCaches
+        {
+            Clusters = Snapshot<RedisCluster>.Of([cluster]),
+            Pods = Snapshot<V1Pod>.Of(pods),
+            StatefulSets = await sets,
+            Secrets = await secrets,
+            ConfigMaps = await maps,
+            Services = await services,
+            Claims = await claims,
+            NetworkPolicies = await policies,
+            DisruptionBudgets = await budgets,
+            NamedSecrets = ClusterCaches.SecretsIn(await named),
+            Certificates = await certificates,
+            Gateways = await gateways,
+            GatewayPods = _ => gatewayPods,
+            Hosts = await FindAsync<V1Node>(hosts.Select(host => new NamespacedName("", host!))),
+        };
+
+        async Task<Snapshot<T>> ListAsync<T>()
+            where T : class, IKubernetesObject<T> => Snapshot<T>.Of(await api.ListAsync<T>(name, cancellationToken));
+
+        async Task<Snapshot<T>> FindAsync<T>(IEnumerable<NamespacedName> names)
+            where T : class, IKubernetesObject<T>
+        {
+            var found = new SortedDictionary<NamespacedName, T?>();
+            foreach (var (key, reading) in names.Select(key => (key, api.FindAsync<T>(key, cancellationToken))).ToList())
+            {
+                try
+                {
+                    found[key] = await reading;
+                }
+                catch (KubernetesApiException error) when (error.IsForbidden)
+                {
+                    // It stays unread, which the rules tell from missing.
+                }
+            }
+
+            return new Snapshot<T>(found);
+        }
+    }
+
+    /// <param name="objects">Null for an object that was asked for and does not exist.</param>
+    sealed class Snapshot<T>(SortedDictionary<NamespacedName, T?> objects) : IObjectCache<T>, INamedObjects<T>
+        where T : class, IKubernetesObject<T>
+    {
+        public static Snapshot<T> Of(IEnumerable<T> items) => new(new(items.ToDictionary(item => NamespacedName.Of(item), T? (item) => item)));
+
+        public T? Get(NamespacedName name) => objects.GetValueOrDefault(name);
+
+        public bool TryGet(NamespacedName name, out T? obj) => objects.TryGetValue(name, out obj);
+
+        public IReadOnlyList<T> List() => [.. objects.Values.OfType<T>()];
+
+        public IReadOnlyList<T> OwnedBy(NamespacedName owner) => [.. List().Where(item => ClusterCaches.OwnerOf(item) == owner)];
+    }
+}

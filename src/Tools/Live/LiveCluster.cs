@@ -1,0 +1,95 @@
+using Slotwise.Kubernetes.Configuration;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Tools.Live;
+
+/// <summary>One cluster as a pass of the operator would see it now, for commands. It only reads.</summary>
+sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName name) : IAsyncDisposable
+{
+    readonly RedisConnectionPool _redis = new();
+    ForwardedNodes? _forwarded;
+
+    public LiveApi Api { get; } = new(configuration);
+
+    /// <summary>For further questions to the servers.</summary>
+    public IRedisNodes Redis => (IRedisNodes?)_forwarded ?? _redis;
+
+    /// <summary>One line about a server that runs and does not answer; null if there is none.</summary>
+    public static string? FindHungServer(ClusterView view) => view.Observation.Pods.FirstOrDefault(IsSilent) is { } pod
+        ? $"the server in pod {pod.Name} runs and does not answer ({pod.WhyNoAnswer}): see kubectl logs -n {view.Observation.Key.Namespace} {pod.Name}, and try again when it answers or was replaced"
+        : null;
+
+    /// <exception cref="UserErrorException">There is no such cluster, or the API server does not answer.</exception>
+    public Task<RedisCluster> ReadResourceAsync(CancellationToken cancellationToken) => Api.GetClusterAsync(name, cancellationToken);
+
+    /// <summary>The observation has no hosts for a user who may not read Nodes.</summary>
+    /// <param name="cluster">The resource as it is, or as it would be after a change.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="UserErrorException">A right is missing, the API server does not answer, or no ready pod can be reached.</exception>
+    public async Task<ClusterView> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
+    {
+        var view = await ObserveAnywayAsync(cluster, cancellationToken);
+        return FindOutOfReach(view) is { } line ? throw new UserErrorException(line) : view;
+    }
+
+    /// <summary>One line if pods are ready and no server answers; else null.</summary>
+    public string? FindOutOfReach(ClusterView view) => !view.Observation.IsOutOfReach || view.Observation.Pods.First(pod => pod.IsServerReady) is not { } ready ? null
+        : _forwarded?.Failure is { } failure
+            ? $"the pods of {name.Name} cannot be reached from here, nor through the API server ({failure}): ask for a role that allows get and create on pods/portforward, or run this inside the cluster"
+            : $"no server of {name.Name} answers at its address ({ready.WhyNoAnswer}) or through the API server, though pods are ready: see kubectl logs -n {name.Namespace} {ready.Name}, and try again";
+
+    /// <summary>As <see cref="ObserveAsync"/>, also where no server can be reached.</summary>
+    public async Task<ClusterView> ObserveAnywayAsync(RedisCluster cluster, CancellationToken cancellationToken)
+    {
+        var caches = await LiveCaches.ReadAsync(Api, cluster, cancellationToken);
+        var observation = await AskServersAsync();
+        if (!observation.Members.Any() && observation.Pods.Any(pod => pod.IsRunning) && !observation.Pods.Any(pod => pod.IsAtGate || pod.IsLoading))
+        {
+            // Outside of Kubernetes, the addresses of pods mostly lead nowhere.
+            _forwarded ??= new ForwardedNodes(Api, caches.Pods.List());
+            observation = await _forwarded.TryConnectAsync(observation, cancellationToken) ? await AskServersAsync() : observation;
+        }
+        else if (observation.Pods.Any(IsSilent))
+        {
+            // The first round also opened all connections, which takes a busy machine most of the time that a server has.
+            observation = await AskServersAsync();
+        }
+
+        return new ClusterView(observation);
+
+        // The operator is taken to have seen everything.
+        Task<ClusterObservation> AskServersAsync() =>
+            new ClusterObserver(caches, Redis, TimeProvider.System)
+            {
+                WatchedSince = cluster.Metadata.CreationTimestamp ?? DateTimeOffset.UnixEpoch,
+                TriesServices = false,
+                Gateways = new GatewayObserver(caches, findOperatorImage: FindGatewayImage),
+            }.ObserveAsync(cluster, cancellationToken);
+
+        // Only the operator knows its image. A gateway that runs is taken to have it.
+        bool FindGatewayImage(NamespacedName key, out string? image)
+        {
+            caches.Gateways.TryGet(ClusterCaches.GatewaysOf(cluster).Single(), out var running);
+            image = GatewayObjects.ImageOf(running) ?? "the operator's image";
+            return true;
+        }
+    }
+
+    /// <summary>One line that says how it shows that no operator looks after the cluster; null if one does, or nothing shows.</summary>
+    public Task<string?> FindMissingOperatorAsync(ClusterView view, CancellationToken cancellationToken) =>
+        new OperatorPresence(Api, Redis, view).FindAbsenceAsync(cancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _redis.DisposeAsync();
+        if (_forwarded is not null)
+        {
+            await _forwarded.DisposeAsync();
+        }
+
+        Api.Dispose();
+    }
+
+    static bool IsSilent(PodObservation pod) =>
+        pod is { Server: null, IsStarting: false, IsTerminating: false, IsAtGate: false, IsRunning: true, StartProblem: null };
+}

@@ -1,0 +1,53 @@
+using Slotwise.Kubernetes.Configuration;
+
+namespace Slotwise.Tools.Live;
+
+/// <summary>Where the cluster of <c>plan</c>, <c>doctor</c> or <c>port-forward</c> is. They log in as the operator does or not at all, so they have no options for that.</summary>
+sealed class LiveOptions
+{
+    readonly KubernetesOptions _kubernetes = new();
+
+    readonly Option<string?> _namespace = new("--namespace", "-n")
+    {
+        Description = "Its namespace. Default: that of the kubeconfig's context, or default",
+        HelpName = "NAMESPACE",
+    };
+
+    public void AddTo(Command command)
+    {
+        command.Add(_namespace);
+        _kubernetes.AddTo(command);
+    }
+
+    /// <inheritdoc cref="KubernetesOptions.Given"/>
+    public IEnumerable<string> GivenForKubectl(ParseResult result) => _kubernetes.Given(result);
+
+    /// <inheritdoc cref="Locate"/>
+    public LiveCluster Open(ParseResult result, string name, string? namespaceOfFile = null)
+    {
+        var (configuration, cluster) = Locate(result, name, namespaceOfFile);
+        return new LiveCluster(configuration, cluster);
+    }
+
+    /// <summary>Asks nobody yet.</summary>
+    /// <param name="result">The command line.</param>
+    /// <param name="name">The name of the RedisCluster.</param>
+    /// <param name="namespaceOfFile">The namespace that a file gives it; null for none.</param>
+    /// <exception cref="UserErrorException">The name is empty, or the file and the command line disagree.</exception>
+    public (KubernetesConfiguration Configuration, NamespacedName Cluster) Locate(ParseResult result, string name, string? namespaceOfFile = null)
+    {
+        var given = result.GetValue(_namespace) is { Length: > 0 } ns ? ns : null;
+        if (given is not null && namespaceOfFile is not null && given != namespaceOfFile)
+        {
+            throw new UserErrorException($"--namespace {given}: the file says namespace {namespaceOfFile}: leave out one of them");
+        }
+
+        if (name.Length == 0)
+        {
+            throw new UserErrorException("NAME is empty: give the name of a RedisCluster (slotwise status lists them)");
+        }
+
+        var configuration = _kubernetes.Load(result);
+        return (configuration, new NamespacedName(given ?? namespaceOfFile ?? configuration.Namespace, name));
+    }
+}

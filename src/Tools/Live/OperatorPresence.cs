@@ -1,0 +1,95 @@
+using System.Net;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Tools.Live;
+
+/// <summary>
+/// Tells whether an operator looks after a cluster. Its lease cannot: it may have none, or one that the user may not read. But it keeps a connection
+/// to every server, and it notes each generation of the resource in the status.
+/// </summary>
+sealed class OperatorPresence(LiveApi api, IRedisNodes redis, ClusterView view)
+{
+    const int ServersAsked = 3;
+    const int Looks = 4;
+
+    /// <summary>From loopback come scripts and forwarded ports for a moment, and an operator behind a service mesh for good.</summary>
+    const int ShortLivedSeconds = 10;
+
+    /// <summary>All looks together give an operator that has just started, or just heard of a change, a second and a half.</summary>
+    static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(0.5);
+
+    static readonly RedisCommand ClientList = new("CLIENT", "LIST", "TYPE", "normal");
+
+    /// <summary>Whether an answer to CLIENT LIST has a connection of an operator.</summary>
+    /// <param name="clients">The answer.</param>
+    /// <param name="pods">The addresses of the cluster's pods, whose probes and hooks log in as the operator too.</param>
+    public static bool ListsOperator(string clients, IReadOnlyList<string?> pods) => clients.Split('\n').Select(line => line.Split(' ')).Any(fields =>
+        Field(fields, "user") == Credentials.OperatorUser
+        && IPEndPoint.TryParse(Field(fields, "addr") ?? "", out var peer)
+        && !pods.Contains(peer.Address.ToString())
+        && !(IPAddress.IsLoopback(peer.Address) && int.TryParse(Field(fields, "age"), CultureInfo.InvariantCulture, out var age) && age < ShortLivedSeconds));
+
+    public async Task<string?> FindAbsenceAsync(CancellationToken cancellationToken)
+    {
+        var key = view.Observation.Key;
+        for (var look = 1; ; look++)
+        {
+            var sign = await FindSignAsync(cancellationToken);
+            if (sign is null || look == Looks)
+            {
+                return sign is null
+                    ? null
+                    : $"no operator looks after {key.Name}: {sign}; start it, or have it watch namespace {key.Namespace} (kubectl get pods -A -l app.kubernetes.io/name=slotwise)";
+            }
+
+            await Task.Delay(BetweenLooks, cancellationToken);
+        }
+    }
+
+    static string? Field(string[] fields, string name) =>
+        fields.FirstOrDefault(field => field.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..].TrimEnd('\r');
+
+    async Task<string?> FindSignAsync(CancellationToken cancellationToken)
+    {
+        var oldest = view.Members.OrderByDescending(member => member.Server.Info.Uptime).Take(ServersAsked);
+        var answers = (await Task.WhenAll(oldest.Select(member => IsConnectedAsync(member, cancellationToken)))).OfType<bool>().ToList();
+        if (answers.Count > 0)
+        {
+            return answers.Contains(true) ? null : "none is connected to its servers";
+        }
+
+        var cluster = await api.GetClusterAsync(view.Observation.Key, cancellationToken);
+        return cluster.Status?.ObservedGeneration is { } seen && seen >= cluster.Metadata.Generation
+            ? null
+            : $"its status says nothing of generation {cluster.Metadata.Generation ?? 1}";
+    }
+
+    /// <summary>Null if the server does not tell. The operator's user may not list clients, so this asks as an application.</summary>
+    async Task<bool?> IsConnectedAsync(Member member, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // Our own connection would look like the operator's.
+            redis.Forget(member.Pod.Uid);
+            var server = redis.Get(member.Reference.Endpoint, $"{member.Pod.Uid}/clients", FindClientLogin());
+            var reply = (await server.ExecuteAsync([ClientList], ForwardedNodes.ConnectWithin, cancellationToken))[0];
+            return reply.IsError ? null : ListsOperator(reply.AsText() ?? "", [.. view.Observation.Pods.Select(pod => pod.Address)]);
+        }
+        catch (RedisException)
+        {
+            return null;
+        }
+    }
+
+    RedisCredentials? FindClientLogin()
+    {
+        if (view.Spec.Auth is not { Enabled: true } auth)
+        {
+            return null;
+        }
+
+        var source = auth.PasswordSecret ?? new SecretKeyReference { Name = ClusterNames.AuthSecret(view.Observation.Key.Name), Key = Credentials.ClientPasswordKey };
+        var secret = view.Observation.NamedSecrets.GetValueOrDefault(source.Name) ?? view.Observation.Objects.Secrets.FirstOrDefault(owned => owned.Metadata.Name == source.Name);
+        return Credentials.Read(secret, source.Key) is { } password ? new RedisCredentials(AclUser.Default, password) : null;
+    }
+}

@@ -1,0 +1,223 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Net.WebSockets;
+using System.Text;
+
+namespace Slotwise.Tools.Live;
+
+/// <summary>
+/// The way to one pod that <c>kubectl port-forward</c> takes: SPDY/3.1 within a WebSocket. It carries one connection after
+/// the other, and a new one costs no round trip. It never carries two at once, as container runtimes know no flow control:
+/// a client that does not read would hold up all others.
+/// </summary>
+sealed class Tunnel(WebSocket socket) : IDisposable
+{
+    const int LongestError = 1024;
+
+    static readonly TimeSpan EndWithin = TimeSpan.FromSeconds(2);
+
+    readonly byte[] _header = new byte[SpdyFrames.HeaderLength];
+
+    // A connection is two streams. The one for errors has the odd number before this one.
+    int _dataStream = -1;
+    bool _isSpent;
+
+    // It outlives a connection, as a read that is cancelled ends the WebSocket.
+    Task? _readingHeader;
+
+    // of the frame that is being read
+    int _stream;
+    int _left;
+
+    /// <summary>A closed port shows as an <see cref="IOException"/> of the first read.</summary>
+    /// <param name="port">The pod's.</param>
+    /// <param name="onFree">Gets the tunnel when the connection is disposed of, unless the tunnel is then of no use and closed.</param>
+    /// <param name="cancellationToken">Ends the tunnel.</param>
+    public async Task<Stream> ConnectAsync(int port, Action<Tunnel> onFree, CancellationToken cancellationToken)
+    {
+        var isFirst = _dataStream < 0;
+        _dataStream += 4;
+        await SendAsync(
+            (byte[])[.. SpdyFrames.Open(_dataStream - 2, "error", port, _dataStream, isFirst), .. SpdyFrames.Open(_dataStream, "data", port, _dataStream, isFirst: false)],
+            cancellationToken);
+        return new Connection(this, onFree);
+    }
+
+    public void Dispose() => socket.Dispose();
+
+    // A WebSocket that has failed in one direction cancels the other.
+    static bool IsBreak(Exception error, CancellationToken cancellationToken) =>
+        error is WebSocketException or ObjectDisposedException || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested);
+
+    async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        while (_left == 0 || _stream != _dataStream)
+        {
+            if (_isSpent)
+            {
+                return 0;
+            }
+
+            if (_left > 0)
+            {
+                await ReadAsideAsync(cancellationToken);
+                continue;
+            }
+
+            await (_readingHeader ??= ReadExactlyAsync(_header, CancellationToken.None)).WaitAsync(cancellationToken);
+            _readingHeader = null;
+            (_stream, _left) = (BinaryPrimitives.ReadInt32BigEndian(_header), BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(4)) & 0xFFFFFF);
+
+            // The data ends first, also after an error.
+            _isSpent = (_stream == _dataStream - 2 && (_header[4] & SpdyFrames.Fin) != 0) || _stream == SpdyFrames.GoAway;
+        }
+
+        var length = buffer.IsEmpty ? 0 : await ReceiveAsync(buffer[..Math.Min(buffer.Length, _left)], cancellationToken);
+        _left -= length;
+        return length;
+    }
+
+    // Of all other frames only two matter. The rest are confirmations, or belong to former connections.
+    async Task ReadAsideAsync(CancellationToken cancellationToken)
+    {
+        var content = new byte[Math.Min(_left, LongestError)];
+        await ReadExactlyAsync(content, cancellationToken);
+        _left -= content.Length;
+        var isReset = _stream == SpdyFrames.Reset && BinaryPrimitives.ReadInt32BigEndian(content) == _dataStream;
+        if (isReset || _stream == _dataStream - 2)
+        {
+            _isSpent = true;
+            throw new IOException(isReset ? "the container runtime ended the connection" : Encoding.UTF8.GetString(content));
+        }
+    }
+
+    async Task ReadExactlyAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        while (!buffer.IsEmpty)
+        {
+            buffer = buffer[await ReceiveAsync(buffer, cancellationToken)..];
+        }
+    }
+
+    async ValueTask<int> ReceiveAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            while (await socket.ReceiveAsync(buffer, cancellationToken) is { MessageType: not WebSocketMessageType.Close } part)
+            {
+                if (part.Count > 0)
+                {
+                    return part.Count;
+                }
+            }
+
+            throw new IOException("the API server closed the connection");
+        }
+        catch (Exception error) when (IsBreak(error, cancellationToken))
+        {
+            throw new IOException(error.Message, error);
+        }
+    }
+
+    async ValueTask WriteAsync(ReadOnlyMemory<byte> data, CancellationToken cancellationToken)
+    {
+        var frame = ArrayPool<byte>.Shared.Rent(SpdyFrames.HeaderLength + data.Length);
+        try
+        {
+            SpdyFrames.WriteHeader(frame, _dataStream, flags: 0, data.Length);
+            data.CopyTo(frame.AsMemory(SpdyFrames.HeaderLength));
+            await SendAsync(frame.AsMemory(0, SpdyFrames.HeaderLength + data.Length), cancellationToken);
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(frame);
+        }
+    }
+
+    async ValueTask SendAsync(ReadOnlyMemory<byte> frames, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await socket.SendAsync(frames, WebSocketMessageType.Binary, endOfMessage: true, cancellationToken);
+        }
+        catch (Exception error) when (IsBreak(error, cancellationToken))
+        {
+            throw new IOException(error.Message, error);
+        }
+    }
+
+    // Where the pod's side ended first, the runtime may be stuck on bytes that nobody reads any more.
+    async Task<bool> TryFreeAsync()
+    {
+        if (_isSpent)
+        {
+            return false;
+        }
+
+        using var deadline = new CancellationTokenSource(EndWithin);
+        try
+        {
+            await SendAsync((byte[])[.. SpdyFrames.Close(_dataStream), .. SpdyFrames.Close(_dataStream - 2)], deadline.Token);
+            return true;
+        }
+        catch (Exception error) when (error is IOException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    sealed class Connection(Tunnel tunnel, Action<Tunnel> onFree) : Stream
+    {
+        bool _isDisposed;
+
+        public override bool CanRead => true;
+
+        public override bool CanWrite => true;
+
+        public override bool CanSeek => false;
+
+        public override long Length => throw new NotSupportedException();
+
+        public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => tunnel.ReadAsync(buffer, cancellationToken);
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) => tunnel.WriteAsync(buffer, cancellationToken);
+
+        public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public override void Flush()
+        {
+        }
+
+        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+        public override void SetLength(long value) => throw new NotSupportedException();
+
+        public override async ValueTask DisposeAsync()
+        {
+            if (!_isDisposed && await tunnel.TryFreeAsync())
+            {
+                _isDisposed = true;
+                onFree(tunnel);
+            }
+
+            await base.DisposeAsync();
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            if (!_isDisposed)
+            {
+                _isDisposed = true;
+                tunnel.Dispose();
+            }
+
+            base.Dispose(disposing);
+        }
+    }
+}

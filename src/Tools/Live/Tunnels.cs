@@ -1,0 +1,110 @@
+using System.Net;
+using Slotwise.Kubernetes.Api;
+using Slotwise.Kubernetes.Client;
+
+namespace Slotwise.Tools.Live;
+
+/// <summary>
+/// Connects to ports of pods, and keeps tunnels that have become free. A new one passes the API server, a kubelet and a
+/// container runtime, and <c>redis-cli -c</c> connects anew at every redirection.
+/// </summary>
+sealed class Tunnels(KubernetesClient kubernetes, string ns) : IDisposable
+{
+    const int MostFree = 128;
+
+    static readonly TimeSpan FreeFor = TimeSpan.FromMinutes(2);
+
+    /// <summary>A free tunnel that a change of network has cut may never say so.</summary>
+    static readonly TimeSpan FreeAnswersWithin = TimeSpan.FromSeconds(2);
+
+    readonly List<(string Pod, Tunnel Tunnel, long Since)> _free = [];
+    volatile bool _isApiServerOld;
+
+    /// <param name="pod">Its name.</param>
+    /// <param name="port">Its port.</param>
+    /// <param name="greet">Shows that a connection works, or disposes of it and throws. It may be called for a second one.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task<Stream> ConnectAsync(string pod, int port, Func<Stream, CancellationToken, Task<Stream>> greet, CancellationToken cancellationToken)
+    {
+        if (TakeFree(pod) is { } free)
+        {
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            deadline.CancelAfter(FreeAnswersWithin);
+            try
+            {
+                return await greet(await free.ConnectAsync(port, tunnel => Keep(pod, tunnel), deadline.Token), deadline.Token);
+            }
+            catch (Exception error) when (error is IOException or OperationCanceledException)
+            {
+                // The pod may have been replaced. Its other tunnels are no better then.
+                free.Dispose();
+                Close(kept => kept.Pod == pod);
+            }
+        }
+
+        return await greet(await ConnectAnewAsync(pod, port, cancellationToken), cancellationToken);
+    }
+
+    public void Dispose() => Close(_ => true);
+
+    // Before Kubernetes 1.31 each connection needs a WebSocket of its own.
+    async Task<Stream> ConnectAnewAsync(string pod, int port, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (!_isApiServerOld)
+            {
+                return await new Tunnel(await kubernetes.OpenTunnelAsync(ns, pod, cancellationToken)).ConnectAsync(port, tunnel => Keep(pod, tunnel), cancellationToken);
+            }
+        }
+        catch (KubernetesApiException error) when (error.Code == HttpStatusCode.BadRequest)
+        {
+        }
+
+        var connection = await kubernetes.ForwardAsync(ns, pod, port, cancellationToken);
+        _isApiServerOld = true;
+        return connection;
+    }
+
+    Tunnel? TakeFree(string pod)
+    {
+        lock (_free)
+        {
+            Close(kept => TimeProvider.System.GetElapsedTime(kept.Since) > FreeFor);
+            var index = _free.FindLastIndex(kept => kept.Pod == pod);
+            if (index < 0)
+            {
+                return null;
+            }
+
+            var tunnel = _free[index].Tunnel;
+            _free.RemoveAt(index);
+            return tunnel;
+        }
+    }
+
+    void Keep(string pod, Tunnel tunnel)
+    {
+        lock (_free)
+        {
+            _free.Add((pod, tunnel, TimeProvider.System.GetTimestamp()));
+            if (_free.Count > MostFree)
+            {
+                _free[0].Tunnel.Dispose();
+                _free.RemoveAt(0);
+            }
+        }
+    }
+
+    void Close(Predicate<(string Pod, Tunnel Tunnel, long Since)> which)
+    {
+        lock (_free)
+        {
+            foreach (var kept in _free.FindAll(which))
+            {
+                kept.Tunnel.Dispose();
+                _free.Remove(kept);
+            }
+        }
+    }
+}

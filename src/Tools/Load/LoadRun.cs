@@ -1,0 +1,126 @@
+using Slotwise.Tools.Status;
+
+namespace Slotwise.Tools.Load;
+
+/// <summary>Loads one cluster: a ledger and messages of shards side by side, until the time is up or the user has seen enough; then everything is checked.</summary>
+/// <param name="readAsync">Looks at the cluster.</param>
+/// <param name="credentials">As whom to write; null for a cluster that asks for no password.</param>
+/// <param name="map">Where nodes are reached that announce themselves elsewhere.</param>
+/// <param name="options">How much to write.</param>
+/// <param name="length">How long to write; null until it is interrupted.</param>
+/// <param name="time">The clock.</param>
+sealed class LoadRun(
+    Func<CancellationToken, Task<ClusterPicture>> readAsync,
+    RedisCredentials? credentials,
+    IReadOnlyDictionary<RedisEndpoint, RedisEndpoint> map,
+    LedgerOptions options,
+    TimeSpan? length,
+    TimeProvider time)
+{
+    static readonly TimeSpan ShownEvery = TimeSpan.FromSeconds(1);
+
+    /// <summary>Enough for a failover in between. Whoever interrupts a command waits for no more either.</summary>
+    static readonly TimeSpan CheckedWithin = TimeSpan.FromSeconds(25);
+
+    static readonly TimeSpan RemovedWithin = TimeSpan.FromSeconds(10);
+
+    volatile ClusterPicture? _picture;
+
+    /// <param name="show">Called about once a second, one call at a time.</param>
+    /// <param name="interrupted">Ends the writing; what was acknowledged is checked all the same.</param>
+    /// <returns>The last report.</returns>
+    /// <exception cref="UserErrorException">The cluster cannot be reached.</exception>
+    public async Task<LedgerReport> RunAsync(Action<LoadProgress> show, CancellationToken interrupted)
+    {
+        var picture = await LookAsync(interrupted);
+        await using var client = await ConnectAsync(picture, interrupted);
+        var shards = new PodShards(picture);
+        var ledger = new Ledger(new ClusterLedgerClient(client, shards.ShardAt), options, time);
+        var messages = new PubSubProbe(client, options.Prefix, time);
+        LedgerReport Report() => ledger.Report with { PubSub = messages.Report };
+
+        using var timer = length is { } duration ? new CancellationTokenSource(duration, time) : new CancellationTokenSource();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, interrupted);
+        using var end = new CancellationTokenSource();
+        var following = shards.FollowAsync(client, LookAsync, time, end.Token);
+        await ShowWhileAsync(Task.WhenAll(ledger.WriteAsync(stop.Token), messages.RunAsync(stop.Token)), () => show(new LoadProgress("writing", Report())));
+
+        using var giveUp = new CancellationTokenSource(CheckedWithin, time);
+        await ShowWhileAsync(ledger.CheckAsync(giveUp.Token), () => show(new LoadProgress("reading back", Report())));
+        var report = Report();
+
+        // keys that went wrong are kept for whoever looks into it
+        if (report.IsClean)
+        {
+            using var enough = new CancellationTokenSource(RemovedWithin, time);
+            await ShowWhileAsync(ledger.RemoveAsync(enough.Token), () => show(new LoadProgress("removing the keys", report)));
+        }
+
+        await end.CancelAsync();
+        await following;
+        return report;
+    }
+
+    async Task<RedisClusterClient> ConnectAsync(ClusterPicture picture, CancellationToken cancellationToken)
+    {
+        var seeds = Seeds(picture);
+        if (seeds.Count == 0)
+        {
+            throw new UserErrorException($"{ClusterText.Headline(picture)}: no pod has an address yet");
+        }
+
+        var settings = RedisClusterClientOptions.Default with
+        {
+            Remap = Reach,
+
+            // what the name of a Service is to an application: all pods may get other addresses at once
+            FindSeedsAsync = FindSeedsAsync,
+        };
+        try
+        {
+            return await RedisClusterClient.ConnectAsync(seeds, credentials, settings, cancellationToken);
+        }
+        catch (RedisException error)
+        {
+            throw new UserErrorException(
+                $"no node of {ClusterText.Headline(picture)} answers from here ({error.Message}): run this where the pods' addresses can be reached, or forward ports and say so with --map",
+                error);
+        }
+    }
+
+    /// <summary>The last picture says which address a name has.</summary>
+    async Task<ClusterPicture> LookAsync(CancellationToken cancellationToken) => _picture = await readAsync(cancellationToken);
+
+    static List<RedisEndpoint> Seeds(ClusterPicture picture) => [.. picture.Pods.Select(pod => pod.Endpoint).OfType<RedisEndpoint>()];
+
+    RedisEndpoint Reach(RedisEndpoint announced) =>
+        _picture!.Reach(announced) is var reached && map.TryGetValue(reached with { Tls = null }, out var given)
+            ? given with { Tls = reached.Tls }
+            : reached;
+
+    async Task<IReadOnlyList<RedisEndpoint>> FindSeedsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return Seeds(await LookAsync(cancellationToken));
+        }
+        catch (Exception error) when (error is not OperationCanceledException && ErrorText.TryDescribe(error) is not null)
+        {
+            return []; // the API server cannot be reached either: the next command asks again
+        }
+    }
+
+    async Task ShowWhileAsync(Task work, Action show)
+    {
+        while (!work.IsCompleted)
+        {
+            await Task.WhenAny(work, Task.Delay(ShownEvery, time));
+            show();
+        }
+
+        await work;
+    }
+}
+
+/// <summary>What is being done, and what was seen so far.</summary>
+sealed record LoadProgress(string Doing, LedgerReport Report);

@@ -1,0 +1,56 @@
+using Slotwise.Tools.Status;
+
+namespace Slotwise.Tools.Load;
+
+/// <summary>Which shard the node at an address is of, as the pods' labels say.</summary>
+sealed class PodShards
+{
+    static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    volatile Dictionary<RedisEndpoint, string> _shards;
+
+    public PodShards(ClusterPicture picture) => _shards = Read(picture);
+
+    /// <summary>The name of the shard, or null for an address that no known pod has.</summary>
+    public string? ShardAt(RedisEndpoint endpoint) => _shards.GetValueOrDefault(endpoint with { Tls = null });
+
+    /// <summary>
+    /// Looks at the pods again whenever a master is met whose address no known pod has, until it is told to stop. A name stays the same when its pod is
+    /// replaced, so it looks all the time where masters go by names.
+    /// </summary>
+    public async Task FollowAsync(RedisClusterClient client, Func<CancellationToken, Task<ClusterPicture>> readAsync, TimeProvider time, CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            try
+            {
+                await Task.Delay(Interval, time, stop);
+                if (client.Masters.Any(master => ShardAt(master) is null || Uri.CheckHostName(master.Host) == UriHostNameType.Dns))
+                {
+                    _shards = Read(await readAsync(stop));
+                }
+            }
+            catch (Exception error) when (error is OperationCanceledException || ErrorText.TryDescribe(error) is not null)
+            {
+                // it is tried again in a second
+            }
+        }
+    }
+
+    static Dictionary<RedisEndpoint, string> Read(ClusterPicture picture)
+    {
+        var shards = new Dictionary<RedisEndpoint, string>();
+        foreach (var pod in picture.Pods)
+        {
+            if (pod.Endpoint is { } endpoint)
+            {
+                var shard = pod.Shard.ToString(CultureInfo.InvariantCulture);
+                shards[endpoint with { Tls = null }] = shard;
+                shards[new RedisEndpoint(picture.HostOf(pod), endpoint.Port)] = shard;
+                shards[new RedisEndpoint(pod.Node?.Myself.Ip ?? endpoint.Host, endpoint.Port)] = shard;
+            }
+        }
+
+        return shards;
+    }
+}

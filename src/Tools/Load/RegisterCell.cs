@@ -1,0 +1,119 @@
+namespace Slotwise.Tools.Load;
+
+/// <summary>A string, a field of a hash, or a string that expires: the last number is there.</summary>
+/// <param name="key">The key.</param>
+/// <param name="field">For a hash.</param>
+/// <param name="size">The length of its values, in bytes.</param>
+/// <param name="expiry">After what time it is gone again; null for never.</param>
+sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry) : LedgerCell(key)
+{
+    /// <summary>How much longer than its expiry a value may live: a move carries what is left of it, and takes its time.</summary>
+    static readonly TimeSpan Outlives = TimeSpan.FromSeconds(10);
+
+    const int MostUncertain = 16;
+    const int MostRemembered = 4;
+
+    readonly string _place = field is null ? key : $"{key}/{field}";
+
+    // the last numbers whose writes got no answer: they may take effect now, later, or never
+    readonly Queue<long> _uncertain = new();
+
+    Queue<Acknowledgement> _remembered = new();
+    long _issued;
+
+    // 0 before the first, and after it was found to be lost
+    long _acknowledged;
+    long _sent;
+    long _kept;
+
+    public override bool IsWritten => _acknowledged > 0;
+
+    public override RedisCommand BuildWrite(TimeProvider time)
+    {
+        _sent = time.GetTimestamp();
+        var value = LedgerValue.Build(_place, ++_issued, size);
+        return field is not null ? new RedisCommand("HSET", Key, field, value)
+            : expiry is { } after ? new RedisCommand("SET", Key, value, "PX", (long)after.TotalMilliseconds)
+            : new RedisCommand("SET", Key, value);
+    }
+
+    public override void Acknowledge(DateTimeOffset at, RedisEndpoint? server)
+    {
+        _kept = _sent;
+        _acknowledged = _issued;
+        Keep(_remembered, new Acknowledgement(_issued, at, server), MostRemembered);
+    }
+
+    public override void Doubt() => Keep(_uncertain, _issued, MostUncertain);
+
+    public override async Task<CellResult> CheckAsync(Func<RedisCommand, Task<RespValue>> askAsync, TimeProvider time, bool settles)
+    {
+        var age = time.GetElapsedTime(_kept);
+        var reply = await askAsync(field is null ? new RedisCommand("GET", Key) : new RedisCommand("HGET", Key, field));
+
+        // Writes without an answer may never have been done, however long they were tried: what counts is the last one that was.
+        if (reply.IsNull && time.GetElapsedTime(_kept) >= expiry)
+        {
+            return CellResult.Fine;
+        }
+
+        long? seen = null;
+        if (!reply.IsNull)
+        {
+            if (!LedgerValue.TryRead(_place, reply.Bytes, size, out var number))
+            {
+                return Settle(Verdict.Wrong, null, $"{reply.Bytes.Length} bytes that were never written there");
+            }
+
+            seen = number;
+        }
+
+        // A write without an answer may have been done a moment ago, by a server that stood still.
+        age = seen == _acknowledged ? age : TimeSpan.Zero;
+        var verdict = Judge(seen);
+        if (verdict == Verdict.Fine && seen is not null && expiry is { } after && await FindExpiryTroubleAsync(askAsync, age, after) is { } trouble)
+        {
+            return Settle(Verdict.Wrong, seen, trouble);
+        }
+
+        return verdict == Verdict.Fine ? CellResult.Fine : Settle(verdict, seen, seen is null ? "nothing" : $"number {seen}");
+
+        bool HasExpired(Acknowledgement known) => time.GetUtcNow() - known.At >= expiry && reply.IsNull;
+
+        CellResult Settle(Verdict what, long? found, string text)
+        {
+            var expected = _acknowledged;
+            Acknowledgement[]? broken = what == Verdict.Lost ? [.. _remembered.Where(known => known.Number > (found ?? 0) && !HasExpired(known))] : null;
+            if (settles)
+            {
+                // What is there is taken for what was written, so that one loss is reported once.
+                _acknowledged = found is { } number && number <= _issued ? number : 0;
+                _remembered = new(_remembered.Where(known => known.Number <= _acknowledged));
+            }
+
+            return new CellResult(what, 1, $"{(broken is [.., var last] ? last : $"number {expected} was acknowledged")}, and there was {text}") { Broken = broken };
+        }
+    }
+
+    /// <summary>Judges what was read while no write was on its way; null for nothing.</summary>
+    Verdict Judge(long? seen) => seen switch
+    {
+        null => _acknowledged == 0 ? Verdict.Fine : Verdict.Lost,
+        { } number when number == _acknowledged => Verdict.Fine,
+        { } number when _uncertain.Contains(number) => number > _acknowledged ? Verdict.Fine : Verdict.Late,
+        { } number => number < _acknowledged ? Verdict.Lost : Verdict.Wrong,
+    };
+
+    async Task<string?> FindExpiryTroubleAsync(Func<RedisCommand, Task<RespValue>> askAsync, TimeSpan age, TimeSpan expiry)
+    {
+        if (age > expiry + Outlives)
+        {
+            return $"a value that should have expired {(age - expiry).TotalSeconds:0} s ago";
+        }
+
+        // -2: it expired between the two questions; -1: it never will
+        return (await askAsync(new RedisCommand("PTTL", Key))).TryGetInteger(out var left) && (left == -1 || left > expiry.TotalMilliseconds)
+            ? $"an expiry of {left} ms instead of at most {expiry.TotalMilliseconds} ms"
+            : null;
+    }
+}

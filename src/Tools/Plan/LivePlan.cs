@@ -1,0 +1,167 @@
+using System.Text.Json.Nodes;
+using Slotwise.Kubernetes.Api;
+using Slotwise.Reconcilers.Forecasting;
+using Slotwise.Reconcilers.Modules;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Storage;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Plan;
+
+/// <summary>Makes the forecast for a change of a live cluster. The API server judges what it would be sent, by dry runs, where the user has the rights for that.</summary>
+sealed class LivePlan(LiveCluster live, RedisCluster present)
+{
+    const string Invalid = "InvalidSpec";
+
+    /// <summary>Of the processor, so that a busy machine gives the same plan.</summary>
+    static readonly TimeSpan LongestRehearsal = TimeSpan.FromSeconds(20);
+
+    readonly List<string> _remarks = [];
+
+    /// <param name="patch">The change.</param>
+    /// <param name="secrets">Secrets that are applied with it.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="UserErrorException">The cluster cannot be observed, or no operator would carry the plan out.</exception>
+    public async Task<Forecast> MakeAsync(JsonObject patch, IReadOnlyList<V1Secret> secrets, CancellationToken cancellationToken)
+    {
+        if (present.Metadata.DeletionTimestamp is not null)
+        {
+            throw new UserErrorException($"RedisCluster {present.Metadata.Name} is being deleted: the operator changes nothing of it any more");
+        }
+
+        RedisCluster wanted;
+        try
+        {
+            wanted = await PatchAsync(patch, cancellationToken);
+        }
+        catch (KubernetesApiException error) when (error.IsInvalid || error.IsForbidden)
+        {
+            var causes = error.Status.Details?.Causes?.Where(cause => cause.Field != "<nil>" || cause.Message?.Contains("not checked", StringComparison.Ordinal) != true)
+                .Select(cause => cause.Field is null or "<nil>" ? $"{cause.Message}" : $"{cause.Field}: {cause.Message}").ToList();
+            return new Forecast { Refusals = [.. (causes is { Count: > 0 } ? causes : [error.Message]).Select(message => new Refusal(Invalid, message))] };
+        }
+
+        if (ResourcePatch.FindUnknownFields(patch, wanted).ToList() is { Count: > 0 } unknown)
+        {
+            return new Forecast { Refusals = [.. unknown.Select(field => new Refusal(Invalid, $"{field}: there is no such field: correct or remove it (kubectl explain rediscluster.spec)"))] };
+        }
+
+        var observation = WithSecrets(await ObserveAsync(wanted, cancellationToken), secrets);
+        var forecast = Rehearse(observation, refuse: _ => null, cancellationToken);
+        var refusals = await TryStepsAsync(observation, forecast, cancellationToken);
+        var (inUse, unsearched) = await ModuleOutlook.SearchAsync(observation, ContextFor(observation), cancellationToken);
+        _remarks.AddRange(unsearched is null ? [] : [unsearched]);
+        if (inUse is not null)
+        {
+            refusals[typeof(SearchForUse)] = inUse;
+        }
+
+        var (successor, added) = await TryPodsAsync(observation, forecast, cancellationToken);
+        if (refusals.Count > 0 || successor is not null)
+        {
+            forecast = Rehearse(observation, step => PodOutlook.SuccessorOf(step) is null ? refusals.GetValueOrDefault(step.GetType()) : successor, cancellationToken);
+        }
+
+        return forecast with { Refusals = added is null ? forecast.Refusals : [.. forecast.Refusals, added], Remarks = [.. forecast.Remarks, .. _remarks] };
+    }
+
+    /// <summary>Whether the message is that of a missing right of the user, not that of an admission rule, which would hold for the operator too.</summary>
+    static bool LacksRight(string message) => message.Contains("cannot patch resource", StringComparison.Ordinal);
+
+    static ClusterObservation WithSecrets(ClusterObservation observation, IReadOnlyList<V1Secret> secrets)
+    {
+        var named = new SortedDictionary<string, V1Secret?>(observation.NamedSecrets.ToDictionary(), StringComparer.Ordinal);
+        foreach (var name in ClusterCaches.SecretsNamedBy(observation.Cluster))
+        {
+            if (secrets.LastOrDefault(secret => secret.Metadata.Name == name.Name && (secret.Metadata.NamespaceProperty ?? name.Namespace) == name.Namespace) is { } applied)
+            {
+                named[name.Name] = applied;
+            }
+        }
+
+        return observation with { NamedSecrets = named };
+    }
+
+    Forecast Rehearse(ClusterObservation observation, Func<IStep, Refusal?> refuse, CancellationToken cancellationToken)
+    {
+        var end = Environment.CpuUsage.TotalTime + LongestRehearsal;
+        return Rehearsal.Run(observation, present, refuse, mayGoOn: () =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return Environment.CpuUsage.TotalTime < end;
+        });
+    }
+
+    async Task<RedisCluster> PatchAsync(JsonObject patch, CancellationToken cancellationToken)
+    {
+        var (ns, name) = NamespacedName.Of(present);
+        try
+        {
+            return patch.Count == 0 ? present : await live.Api.AskAsync((client, token) => client.MergePatchAsync<RedisCluster>(ns, name, patch, subresource: null, token), cancellationToken);
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden && LacksRight(error.Message))
+        {
+            _remarks.Add("You may not patch the RedisCluster, so admission webhooks and policies were not asked about the change.");
+            return ResourcePatch.Apply(present, patch);
+        }
+    }
+
+    async Task<ClusterObservation> ObserveAsync(RedisCluster wanted, CancellationToken cancellationToken)
+    {
+        var view = await live.ObserveAsync(wanted, cancellationToken);
+        var trouble = LiveCluster.FindHungServer(view)
+            ?? await live.FindMissingOperatorAsync(new ClusterView(view.Observation with { Cluster = present }), cancellationToken);
+        return trouble is null ? view.Observation : throw new UserErrorException(trouble);
+    }
+
+    /// <summary>Its requests may take long: an admission webhook has up to 30 s.</summary>
+    StepContext ContextFor(ClusterObservation observation) => new(observation, live.Api.Client, live.Redis, new RandomPasswordSource(), TimeProvider.System);
+
+    /// <summary>Dry runs of the pods that replace others, and of those that are added.</summary>
+    async Task<(Refusal? Successor, Refusal? Added)> TryPodsAsync(ClusterObservation observation, Forecast forecast, CancellationToken cancellationToken)
+    {
+        if (!PodOutlook.HasNewPods(forecast))
+        {
+            return default;
+        }
+
+        if (!await live.Api.AskAsync((client, token) => PodOutlook.MayAskAsync(client, observation.Key.Namespace, token), cancellationToken))
+        {
+            _remarks.Add("You may not create pods, so it was not checked whether the API server admits the new ones.");
+            return default;
+        }
+
+        var context = ContextFor(observation);
+        return (await PodOutlook.RefuseSuccessorAsync(forecast, context, cancellationToken), await PodOutlook.RefuseAddedAsync(forecast, observation, context, cancellationToken));
+    }
+
+    /// <summary>Dry runs of the steps whose fate only the API server knows. The first of each sort speaks for the others.</summary>
+    async Task<Dictionary<Type, Refusal>> TryStepsAsync(ClusterObservation observation, Forecast forecast, CancellationToken cancellationToken)
+    {
+        var refusals = new Dictionary<Type, Refusal>();
+        foreach (var step in forecast.Actions.Select(action => action.Step).Where(step => step is ChangeTemplate or GrowClaims).DistinctBy(step => step.GetType()))
+        {
+            var outcomes = await StepExecutor.ExecuteAsync([step], ContextFor(observation), cancellationToken);
+            if (outcomes[0].Outcome is not { Result: StepResult.Refused } refused)
+            {
+                continue;
+            }
+
+            if (LacksRight(refused.Message))
+            {
+                _remarks.Add(step is GrowClaims
+                    ? "You may not patch claims, so it was not checked whether their StorageClass lets them grow."
+                    : "You may not patch StatefulSets, so it was not checked whether the API server takes the pod template.");
+            }
+            else
+            {
+                refusals[step.GetType()] = new Refusal(refused.Event!, refused.Message);
+            }
+        }
+
+        return refusals;
+    }
+}

@@ -1,0 +1,64 @@
+using System.CommandLine.Parsing;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Plan;
+
+/// <summary><c>slotwise plan</c>: what the operator would do about a change, before it is made.</summary>
+static class PlanCommand
+{
+    const int NothingToDo = 0;
+    const int Refused = 1;
+    const int SomethingToDo = 2;
+
+    public static Command Build()
+    {
+        var name = new Argument<string?>("NAME") { Description = "The name of the RedisCluster", Arity = ArgumentArity.ZeroOrOne };
+        var file = new Option<string?>("--filename", "-f") { Description = "Instead of NAME: a file with the changed RedisCluster; - for standard input", HelpName = "FILE" };
+        var shards = new Option<int?>("--shards") { Description = "With so many shards", HelpName = "N", CustomParser = ParseCount };
+        var replicas = new Option<int?>("--replicas") { Description = "With so many replicas of each master", HelpName = "N", CustomParser = ParseCount };
+        var image = new Option<string?>("--image") { Description = "With this image", HelpName = "IMAGE" };
+        var set = new Option<string[]>("--set") { Description = "With this directive in spec.config; DIRECTIVE- removes one. May be given several times", HelpName = "DIRECTIVE=VALUE" };
+        var output = new Option<string>("--output", "-o") { Description = "For people or for programs", DefaultValueFactory = _ => "text" };
+        output.AcceptOnlyFromAmong("text", "json");
+        var where = new LiveOptions();
+
+        var command = new Command("plan", "Shows what the operator would do about a change, and changes nothing. Exit code 0: nothing; 2: something; 1: refused or failed")
+        {
+            name, file, shards, replicas, image, set, output,
+        };
+        where.AddTo(command);
+        command.SetAction(async (result, cancellationToken) =>
+        {
+            var changes = ResourcePatch.OfOptions(result.GetValue(shards), result.GetValue(replicas), result.GetValue(image), result.GetValue(set) ?? []);
+            var read = (result.GetValue(name), result.GetValue(file)) switch
+            {
+                (null, null) => throw new UserErrorException("plan needs a cluster: give its NAME, or a file with -f FILE"),
+                (_, null) => null,
+                (null, { } path) when changes.Count == 0 => await ResourceFile.ReadAsync(path, cancellationToken),
+                _ => throw new UserErrorException("-f says all about the change: leave out NAME, --shards, --replicas, --image and --set"),
+            };
+
+            await using var live = where.Open(result, read?.Name ?? result.GetValue(name)!, read?.Namespace);
+            var present = await live.ReadResourceAsync(cancellationToken);
+            var patch = read is null ? changes : ResourcePatch.OfFile(read.Resource, present);
+            var forecast = await new LivePlan(live, present).MakeAsync(patch, read?.Secrets ?? [], cancellationToken);
+            var cluster = NamespacedName.Of(present);
+            await result.InvocationConfiguration.Output.WriteAsync(result.GetValue(output) == "json" ? PlanJson.Of(cluster, forecast) : PlanText.Of(cluster, forecast));
+            return forecast.Refusals.Count > 0 ? Refused : forecast.HasWork ? SomethingToDo : NothingToDo;
+        });
+        return command;
+    }
+
+    /// <summary>The parser's own message would name a .NET type. The range is for the resource's rules to judge.</summary>
+    static int? ParseCount(ArgumentResult result)
+    {
+        var text = result.Tokens[0].Value;
+        if (int.TryParse(text, CultureInfo.InvariantCulture, out var count))
+        {
+            return count;
+        }
+
+        result.AddError($"{result.Argument.Name} {text}: must be a whole number");
+        return null;
+    }
+}

@@ -1,0 +1,78 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Slotwise.Reconcilers.Forecasting;
+
+namespace Slotwise.Tools.Plan;
+
+/// <summary>A forecast for programs. Its fields are documented in docs/plan.md, and later releases keep them.</summary>
+static class PlanJson
+{
+    static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    public static string Of(NamespacedName cluster, Forecast forecast)
+    {
+        var totals = PlanTotals.Of(forecast);
+        var plan = new JsonObject
+        {
+            ["namespace"] = cluster.Namespace,
+            ["name"] = cluster.Name,
+            ["result"] = forecast.Refusals.Count > 0 ? "refused" : forecast.HasWork ? "changes" : "nothing",
+            ["complete"] = forecast.IsComplete,
+            ["waitsFirst"] = List(forecast.WaitsFirst, wait => Reason(wait.Reason, wait.Message)),
+            ["steps"] = List(forecast.Actions, Step),
+            ["waitsLast"] = List(forecast.WaitsLast, wait => Reason(wait.Reason, wait.Message)),
+            ["refusals"] = List(forecast.Refusals, refusal => Reason(refusal.Reason, refusal.Message)),
+            ["refusedMoves"] = List(forecast.RefusedMoves, Move),
+            ["totals"] = new JsonObject
+            {
+                ["objects"] = totals.Objects,
+                ["podsAdded"] = totals.PodsAdded,
+                ["podsReplaced"] = totals.PodsReplaced,
+                ["podsRemoved"] = totals.PodsRemoved,
+                ["handovers"] = totals.Handovers,
+                ["slots"] = totals.Moved.Slots,
+                ["keys"] = totals.Moved.Keys,
+                ["bytes"] = totals.Moved.Bytes,
+            },
+            ["seconds"] = Seconds(forecast.Duration),
+            ["pace"] = new JsonObject
+            {
+                ["pods"] = forecast.PodPace is { } pods ? new JsonObject { ["startSeconds"] = Seconds(pods.Start), ["endSeconds"] = Seconds(pods.End) } : null,
+                ["moves"] = forecast.MovePace is { } moves
+                    ? new JsonObject { ["slots"] = moves.Size.Slots, ["keys"] = moves.Size.Keys, ["bytes"] = moves.Size.Bytes, ["seconds"] = Seconds(moves.Took) }
+                    : null,
+            },
+            ["remarks"] = List(forecast.Remarks, remark => remark),
+        };
+        return $"{plan.ToJsonString(Readable)}\n";
+    }
+
+    static JsonObject Step(ForecastAction action) => new()
+    {
+        ["action"] = JsonNamingPolicy.CamelCase.ConvertName(action.Kind.ToString()),
+        ["text"] = action.Text,
+        ["reason"] = action.Reason,
+        ["object"] = action.Target,
+        ["pods"] = List(action.Pods, pod => pod),
+        ["move"] = action.Move is { } move ? Move(move) : null,
+    };
+
+    static JsonObject Move(ForecastMove move) => new()
+    {
+        ["fromShard"] = move.From,
+        ["toShard"] = move.To,
+        ["ranges"] = move.Slots.ToString(),
+        ["slots"] = move.Size.Slots,
+        ["keys"] = move.Size.Keys,
+        ["bytes"] = move.Size.Bytes,
+        ["roomBytes"] = move.Room,
+        ["fits"] = move.Fits,
+    };
+
+    static JsonObject Reason(string reason, string message) => new() { ["reason"] = reason, ["message"] = message };
+
+    static double? Seconds(TimeSpan? time) => time is { } known ? Math.Round(known.TotalSeconds, 1) : null;
+
+    static JsonArray List<T>(IEnumerable<T> items, Func<T, JsonNode?> write) => new([.. items.Select(write)]);
+}

@@ -1,0 +1,83 @@
+using Slotwise.Reconcilers.Forecasting;
+using Slotwise.Reconcilers.Scaling;
+
+namespace Slotwise.Tools.Plan;
+
+/// <summary>A forecast for people.</summary>
+static class PlanText
+{
+    public static string Of(NamespacedName cluster, Forecast forecast)
+    {
+        var width = $"{forecast.Actions.Count}".Length;
+        string[][] parts =
+        [
+            Section("The operator waits already, and this plan assumes that the wait ends:", forecast.WaitsFirst.Select(wait => $"{wait.Reason}: {wait.Message}")),
+            Section($"For {cluster} the operator would:", forecast.Actions.Select((action, index) => $"{$"{index + 1}".PadLeft(width)}. {Describe(action)}")),
+            Section("It would then wait:", forecast.WaitsLast.Select(wait => $"{wait.Reason}: {wait.Message}")),
+            Section($"Refused for {cluster}:", forecast.Refusals.Select(refusal => $"{refusal.Reason}: {refusal.Message}")),
+            Section("So these slots stay:", forecast.RefusedMoves.Select(move => $"{Count(move.Size.Slots, "slot")} from shard {move.From} to shard {move.To}: {Describe(move)}")),
+            forecast.Actions.Count > 0 ? [Summarize(forecast), DescribeDuration(forecast)] : [],
+            forecast is { HasWork: false, Refusals.Count: 0 } ? [$"Nothing to do for {cluster}."] : [],
+            [.. forecast.Remarks],
+        ];
+        return string.Join("\n", parts.Where(lines => lines.Length > 0).Select(lines => string.Concat(lines.Select(line => $"{line}\n"))));
+    }
+
+    static string[] Section(string heading, IEnumerable<string> lines) =>
+        lines.Select(line => $"  {line.ReplaceLineEndings(" ")}").ToList() is { Count: > 0 } indented ? [heading, .. indented] : [];
+
+    static string Describe(ForecastAction action) => $"{action.Text}{(action.Move is { } move ? $": {Describe(move)}" : "")} ({action.Reason})";
+
+    static string Describe(ForecastMove move) => $"{Describe(move.Size)}, " + move switch
+    {
+        { Room: null } => "no memory limit",
+        { Fits: true } => $"fits into {ByteText.Of(move.Room.Value)}",
+        _ => $"does not fit into {ByteText.Of(move.Room.Value)}",
+    };
+
+    static string Describe(MoveSize size) => size.Bytes == 0 ? "no keys" : $"about {Count(size.Keys, "key")} and {ByteText.Of(size.Bytes)}";
+
+    static string Summarize(Forecast forecast)
+    {
+        var totals = PlanTotals.Of(forecast);
+        (long Number, string Text)[] parts =
+        [
+            (totals.Objects, $"{Count(totals.Objects, "object")} written"),
+            (totals.PodsAdded, $"{Count(totals.PodsAdded, "pod")} added"),
+            (totals.PodsReplaced, $"{Count(totals.PodsReplaced, "pod")} replaced"),
+            (totals.PodsRemoved, $"{Count(totals.PodsRemoved, "pod")} removed"),
+            (totals.Handovers, Count(totals.Handovers, "handover")),
+            (totals.Moved.Slots, $"{Count(totals.Moved.Slots, "slot")} moved with {Describe(totals.Moved)}"),
+        ];
+        return $"In all: {string.Join(", ", parts.Where(part => part.Number > 0).Select(part => part.Text).DefaultIfEmpty(Count(forecast.Actions.Count, "step")))}.";
+    }
+
+    static string DescribeDuration(Forecast forecast)
+    {
+        var paces = new List<string>();
+        if (forecast.Actions.Any(action => action.Pods.Count > 0))
+        {
+            paces.Add(forecast.PodPace is { } pods ? $"a pod took {Describe(pods.Start + pods.End)}" : "no pod tells how long it took");
+        }
+
+        if (forecast.Actions.Any(action => action.Move is not null))
+        {
+            paces.Add(forecast.MovePace is { } moves
+                ? $"{Count(moves.Size.Slots, "slot")} with {Describe(moves.Size)} took {Describe(moves.Took)}"
+                : "no move of slots was timed in this cluster yet");
+        }
+
+        return forecast.Duration is not { } duration ? $"Time: unknown{(forecast.IsComplete ? $" ({string.Join("; ", paces)})" : "")}."
+            : paces.Count > 0 ? $"Time: about {Describe(duration)} at the pace last seen ({string.Join("; ", paces)})."
+            : $"Time: about {Describe(duration)}.";
+    }
+
+    static string Describe(TimeSpan time) => time.TotalSeconds switch
+    {
+        < 120 => $"{Math.Max(1, (int)Math.Round(time.TotalSeconds))} s",
+        < 7200 => $"{(int)Math.Round(time.TotalMinutes)} min",
+        _ => $"{(long)Math.Round(time.TotalHours)} h",
+    };
+
+    static string Count(long number, string thing) => string.Create(CultureInfo.InvariantCulture, $"{number:N0} {thing}{(number == 1 ? "" : "s")}");
+}

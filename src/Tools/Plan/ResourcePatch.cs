@@ -1,0 +1,119 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Slotwise.Tools.Plan;
+
+/// <summary>The change that a plan is about, as a JSON merge patch of the live resource.</summary>
+static class ResourcePatch
+{
+    const string LastApplied = "kubectl.kubernetes.io/last-applied-configuration";
+
+    /// <exception cref="UserErrorException">A setting is neither <c>NAME=VALUE</c> nor <c>NAME-</c>.</exception>
+    public static JsonObject OfOptions(int? shards, int? replicas, string? image, IReadOnlyList<string> settings)
+    {
+        var config = new JsonObject();
+        foreach (var setting in settings)
+        {
+            var (name, value) = setting.Split('=', 2) switch
+            {
+                [{ Length: > 0 } directive, var text] => (directive, text),
+                [[_, .., '-'] directive] => (directive[..^1], (string?)null),
+                _ => throw new UserErrorException($"--set {setting}: must be DIRECTIVE=VALUE, such as maxmemory-policy=allkeys-lru, or DIRECTIVE- to remove one"),
+            };
+            config[name] = value;
+        }
+
+        KeyValuePair<string, JsonNode?>[] fields = [new("shards", shards), new("replicasPerShard", replicas), new("image", image), new("config", config.Count == 0 ? null : config)];
+        var spec = new JsonObject(fields.Where(field => field.Value is not null));
+        return spec.Count == 0 ? [] : new JsonObject { ["spec"] = spec };
+    }
+
+    /// <summary>
+    /// As <c>kubectl apply</c> has it: a field goes if the last applied file had it and this one does not. For a resource that was not applied by kubectl, the file's spec
+    /// is the whole spec.
+    /// </summary>
+    public static JsonObject OfFile(JsonObject file, RedisCluster live)
+    {
+        var before = ReadLastApplied(live) is { } applied ? Owned(applied) : new JsonObject { ["spec"] = ToJson(live)["spec"]!.DeepClone() };
+        return WithRemovals(Owned(file), before);
+    }
+
+    /// <summary>The resource after the patch, with the defaults of its types. For a user whom the API server allows no dry run.</summary>
+    /// <exception cref="UserErrorException">A field is missing or has the wrong type.</exception>
+    public static RedisCluster Apply(RedisCluster live, JsonObject patch)
+    {
+        try
+        {
+            return Merge(ToJson(live), patch).Deserialize(RedisCluster.JsonTypeInfo)!;
+        }
+        catch (JsonException error)
+        {
+            throw new UserErrorException($"{error.Path?.TrimStart('$', '.')}: a value is missing or of the wrong type: see kubectl explain rediscluster.spec", error);
+        }
+    }
+
+    /// <summary>The fields of the patch that the resource does not have, such as those with a typing error. An API server drops them from a patch.</summary>
+    public static IEnumerable<string> FindUnknownFields(JsonObject patch, RedisCluster patched) => FindMissing(patch["spec"], ToJson(patched)["spec"], "spec");
+
+    static IEnumerable<string> FindMissing(JsonNode? given, JsonNode? kept, string path) => (given, kept) switch
+    {
+        (null, _) => [],
+        (_, null) => [path],
+        (JsonObject fields, JsonObject others) => fields.SelectMany(field => FindMissing(field.Value, others[field.Key], $"{path}.{field.Key}")),
+        (JsonArray items, JsonArray others) => items.Zip(others).SelectMany((pair, index) => FindMissing(pair.First, pair.Second, $"{path}[{index}]")),
+        _ => [],
+    };
+
+    static JsonObject? ReadLastApplied(RedisCluster live)
+    {
+        try
+        {
+            return JsonNode.Parse(live.Metadata.Annotations?.GetValueOrDefault(LastApplied) ?? "null") as JsonObject;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>What the operator reads of a resource, without what a server added to an exported one.</summary>
+    static JsonObject Owned(JsonObject resource)
+    {
+        var annotations = (resource["metadata"] as JsonObject)?["annotations"]?.DeepClone() as JsonObject ?? [];
+        annotations.Remove(LastApplied);
+        return new JsonObject { ["metadata"] = new JsonObject { ["annotations"] = annotations }, ["spec"] = resource["spec"]?.DeepClone() };
+    }
+
+    static JsonObject WithRemovals(JsonObject wanted, JsonObject before)
+    {
+        foreach (var (name, value) in before)
+        {
+            if (!wanted.ContainsKey(name))
+            {
+                wanted[name] = null;
+            }
+            else if (wanted[name] is JsonObject inner && value is JsonObject former)
+            {
+                WithRemovals(inner, former);
+            }
+        }
+
+        return wanted;
+    }
+
+    static JsonObject Merge(JsonObject target, JsonObject patch)
+    {
+        foreach (var (name, value) in patch)
+        {
+            target.Remove(name, out var old);
+            if (value is not null)
+            {
+                target[name] = value is JsonObject fields ? Merge(old as JsonObject ?? [], fields) : value.DeepClone();
+            }
+        }
+
+        return target;
+    }
+
+    static JsonObject ToJson(RedisCluster cluster) => JsonSerializer.SerializeToNode(cluster, RedisCluster.JsonTypeInfo)!.AsObject();
+}

@@ -1,0 +1,64 @@
+using Slotwise.Redis.Relays;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.PortForward;
+
+/// <summary>
+/// Relays the connections of local clients to the pods of one cluster. What only the user can mend ends it at its start.
+/// After that a failure ends one connection and is reported.
+/// </summary>
+sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, ForwardText text)
+{
+    /// <summary>Runs until it is cancelled.</summary>
+    /// <exception cref="UserErrorException">The port is taken, there is no such cluster, a right is missing or TLS does not fit.</exception>
+    public async Task RunAsync(int port, CancellationToken cancellationToken)
+    {
+        await using var ports = new LocalPorts(port);
+        var secrets = new ClusterSecrets(api.Client, await api.GetClusterAsync(cluster, cancellationToken), tls);
+        var pods = new ClusterPods(api, cluster, text);
+        await pods.ListAsync(cancellationToken);
+
+        using var tunnels = new Tunnels(api.Client, cluster.Namespace);
+        var dialer = new PodDialer(api, tunnels, cluster, tls, await api.AskAsync((_, token) => secrets.GetDoorsAsync(token), cancellationToken));
+        var members = new LiveMembers(cluster, pods, dialer);
+        var trouble = await TryOutAsync(members, cancellationToken);
+
+        var addresses = new LocalAddresses(cluster, pods, ports);
+        text.WriteInstructions(ports.First, secrets.Password);
+        ports.Start(ServeAsync, text);
+        if (trouble is not null)
+        {
+            text.Warn(trouble);
+        }
+
+        await pods.FollowAsync(pod => ports.Of(pod), cancellationToken);
+
+        async Task ServeAsync(Stream client, string? pod, CancellationToken stop)
+        {
+            try
+            {
+                await using var server = await (pod is null ? members.ConnectAsync(stop) : dialer.DialAsync(pod, stop));
+                await new Relay(client, server, addresses).RunAsync(CancellationToken.None, stop);
+            }
+            catch (Exception error) when ((error is PodAwayException ? error.Message : ErrorText.TryDescribe(error)) is { } line)
+            {
+                // Closing, unlike an error reply, makes every client try again.
+                text.Warn(line);
+            }
+        }
+    }
+
+    // Returns why no server answers yet. A cluster that is just starting is no error.
+    static async Task<string?> TryOutAsync(LiveMembers members, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var server = await members.ConnectAsync(cancellationToken);
+            return null;
+        }
+        catch (PodAwayException error)
+        {
+            return error.Message;
+        }
+    }
+}

@@ -1,0 +1,188 @@
+using System.Net;
+using Slotwise.Kubernetes.Api;
+using Slotwise.Reconcilers.State;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.PortForward;
+
+/// <summary>
+/// The names, addresses and readiness of a cluster's pods. An informer would wait up to a minute after an outage of the
+/// API server. Here somebody is waiting, so it asks every second.
+/// </summary>
+sealed class ClusterPods(LiveApi api, NamespacedName cluster, ForwardText text)
+{
+    static readonly TimeSpan BetweenTries = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan WatchLasts = TimeSpan.FromMinutes(30);
+
+    /// <summary>Servers may know a pod's address before its kubelet has reported it.</summary>
+    static readonly TimeSpan AddressWithin = TimeSpan.FromSeconds(2);
+
+    static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(20);
+
+    readonly Lock _lock = new();
+    readonly Dictionary<string, Readiness> _pods = [];
+
+    // Former addresses stay, as servers name them until they have heard from the new pod.
+    readonly Dictionary<string, string> _podsByAddress = [];
+    readonly Dictionary<string, long> _missedSince = [];
+    string _version = "";
+
+    enum Readiness
+    {
+        Ready,
+        Running,
+        NotRunning,
+    }
+
+    /// <exception cref="UserErrorException">The user may not, or the API server does not answer.</exception>
+    public async Task ListAsync(CancellationToken cancellationToken) => Replace(await api.ListWithVersionAsync<V1Pod>(cluster, RedisClusterLabels.Cluster, cancellationToken));
+
+    /// <summary>Follows them from the last list on, until it is cancelled.</summary>
+    /// <param name="onPod">Gets the name of each pod, again and again.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    /// <exception cref="UserErrorException">The user may not watch them.</exception>
+    public async Task FollowAsync(Action<string> onPod, CancellationToken cancellationToken)
+    {
+        var selector = $"{RedisClusterLabels.Cluster}={cluster.Name}";
+        for (var (isListed, isAway) = (true, false); ; isListed = false)
+        {
+            try
+            {
+                if (!isListed)
+                {
+                    await Task.Delay(BetweenTries, cancellationToken);
+                    Replace(await api.Client.ListAsync<V1Pod>(cluster.Namespace, new ListOptions { LabelSelector = selector, Limit = null }, cancellationToken));
+                }
+
+                if (isAway)
+                {
+                    isAway = false;
+                    text.WriteRecovery();
+                }
+
+                _pods.Keys.OrderBy(pod => pod.Length).ThenBy(pod => pod, StringComparer.Ordinal).ToList().ForEach(onPod);
+                await WatchAsync(new WatchOptions { LabelSelector = selector, ResourceVersion = _version, Timeout = WatchLasts }, onPod, cancellationToken);
+            }
+            catch (KubernetesApiException error) when (error.IsForbidden && isListed)
+            {
+                throw new UserErrorException($"you may not watch pods in namespace {cluster.Namespace}: ask for a role that allows list and watch on pods, or use another --context", error);
+            }
+            catch (Exception error) when (ErrorText.TryDescribe(error) is { } line && error is not UserErrorException)
+            {
+                if (!isAway && error is not KubernetesApiException { IsExpired: true })
+                {
+                    isAway = true;
+                    text.Warn($"{line}; trying again every second");
+                }
+            }
+        }
+    }
+
+    /// <summary>The pods that run. Among equals the favourite comes first, and the others at random.</summary>
+    public IReadOnlyList<string> MostReadyFirst(string? favourite)
+    {
+        lock (_lock)
+        {
+            return [.. _pods.Where(pod => pod.Value != Readiness.NotRunning).Shuffle().OrderBy(pod => (pod.Value, pod.Key != favourite)).Select(pod => pod.Key)];
+        }
+    }
+
+    /// <summary>The pod that had the address last. It waits for an unknown address only when that is first asked for.</summary>
+    public async ValueTask<string?> FindAtAsync(string ip, CancellationToken cancellationToken)
+    {
+        for (var address = Canonical(ip); ; await Task.Delay(BetweenLooks, cancellationToken))
+        {
+            bool isNew;
+            lock (_lock)
+            {
+                if (_podsByAddress.TryGetValue(address, out var pod))
+                {
+                    return pod;
+                }
+
+                isNew = _missedSince.TryAdd(address, TimeProvider.System.GetTimestamp());
+                if (TimeProvider.System.GetElapsedTime(_missedSince[address]) > AddressWithin)
+                {
+                    return null;
+                }
+            }
+
+            if (isNew)
+            {
+                await ReadAnnouncedAsync(address, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>With spec.announce, servers name the addresses of their pods' Services.</summary>
+    async Task ReadAnnouncedAsync(string missed, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var options = new ListOptions { LabelSelector = $"{RedisClusterLabels.Cluster}={cluster.Name}" };
+            var list = await api.Client.ListAsync<V1Service>(
+                cluster.Namespace, options with { Limit = null }, cancellationToken);
+            lock (_lock)
+            {
+                foreach (var service in list.Items)
+                {
+                    if (PodServices.PodOf(cluster.Name, service.Metadata.Name!) is { } pod)
+                    {
+                        _podsByAddress[Canonical(service.Spec!.ClusterIP!)] = pod;
+                    }
+                }
+            }
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            text.Warn($"no pod has the address {missed}: with spec.announce, ask for a role that may list services");
+        }
+        catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
+        {
+            // FollowAsync reports the outage. Unknown addresses are looked up again after its next list.
+        }
+    }
+
+    static string Canonical(string ip) => IPAddress.TryParse(ip, out var address) ? address.ToString() : ip;
+
+    async Task WatchAsync(WatchOptions options, Action<string> onPod, CancellationToken cancellationToken)
+    {
+        await foreach (var change in api.Client.WatchAsync<V1Pod>(cluster.Namespace, options, cancellationToken))
+        {
+            if (change.Object is { Metadata.Name: { } name } pod)
+            {
+                Take(pod, exists: change.Type != WatchEventType.Deleted);
+                onPod(name);
+            }
+        }
+    }
+
+    void Replace(KubernetesList<V1Pod> list)
+    {
+        lock (_lock)
+        {
+            _version = list.ResourceVersion;
+            _pods.Clear();
+            _missedSince.Clear();
+            foreach (var pod in list.Items)
+            {
+                Take(pod, exists: true);
+            }
+        }
+    }
+
+    void Take(V1Pod pod, bool exists)
+    {
+        var seen = new PodObservation(pod, Shard: 0, Ordinal: 0, Server: null, WhyNoAnswer: null);
+        lock (_lock)
+        {
+            _pods[seen.Name] = !exists || !seen.IsRunning ? Readiness.NotRunning : seen.IsServerReady && !seen.IsTerminating ? Readiness.Ready : Readiness.Running;
+
+            // A pod that has ended still shows its address, which another one may have by now.
+            if (exists && seen.Address is { Length: > 0 } address && (seen.IsRunning || !_podsByAddress.ContainsKey(Canonical(address))))
+            {
+                _podsByAddress[Canonical(address)] = seen.Name;
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+namespace Slotwise.Tools.PortForward;
+
+/// <summary>Finds a member that answers, for the first port. A pod counts as ready for a while after its host is lost.</summary>
+sealed class LiveMembers(NamespacedName cluster, ClusterPods pods, PodDialer dialer)
+{
+    const int MostTried = 8;
+
+    /// <summary>After so much silence the next pod is tried too.</summary>
+    static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(1);
+
+    // It is the most likely to have a free tunnel.
+    volatile string? _lastToAnswer;
+
+    /// <exception cref="PodAwayException">None answers.</exception>
+    /// <exception cref="UserErrorException">A right is missing, or TLS fits none.</exception>
+    public async Task<Stream> ConnectAsync(CancellationToken cancellationToken)
+    {
+        var untried = new Queue<string>(pods.MostReadyFirst(_lastToAnswer).Take(MostTried));
+        var tries = new List<Task<Stream>>();
+        Exception failure = new PodAwayException($"no pod of {cluster.Name} runs: if that lasts, see slotwise status {cluster.Name} -n {cluster.Namespace}");
+        try
+        {
+            while (untried.Count + tries.Count > 0)
+            {
+                if (untried.TryDequeue(out var pod))
+                {
+                    tries.Add(ConnectAsync(pod, cancellationToken));
+                }
+
+                await Task.WhenAny([.. tries, Task.Delay(HeadStart, cancellationToken)]);
+                cancellationToken.ThrowIfCancellationRequested();
+                if (tries.Find(one => one.IsCompleted) is { } ended)
+                {
+                    tries.Remove(ended);
+                    try
+                    {
+                        return await ended;
+                    }
+                    catch (Exception error) when (error is PodAwayException or UserErrorException)
+                    {
+                        // TLS may fit the next pod, as while roots change. If it fits none, that is the news.
+                        failure = error is PodAwayException && failure is not PodAwayException ? failure : error;
+                    }
+                }
+            }
+
+            throw failure;
+        }
+        finally
+        {
+            tries.ForEach(late => _ = CloseAsync(late));
+        }
+    }
+
+    static async Task CloseAsync(Task<Stream> late)
+    {
+        await ((Task)late).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (late.IsCompletedSuccessfully)
+        {
+            await (await late).DisposeAsync();
+        }
+    }
+
+    async Task<Stream> ConnectAsync(string pod, CancellationToken cancellationToken)
+    {
+        var server = await dialer.DialAsync(pod, cancellationToken);
+        _lastToAnswer = pod;
+        return server;
+    }
+}

@@ -1,0 +1,13 @@
+using Slotwise.Redis.Relays;
+
+namespace Slotwise.Tools.PortForward;
+
+/// <summary>From a node's hostname or address to its pod, and from there to the pod's local port.</summary>
+sealed class LocalAddresses(NamespacedName cluster, ClusterPods pods, LocalPorts ports) : IAddressBook
+{
+    public async ValueTask<RedisEndpoint?> FindAsync(string ip, string hostname, CancellationToken cancellationToken) =>
+        (PodNamed(hostname) ?? (hostname.Length == 0 ? await pods.FindAtAsync(ip, cancellationToken) : null)) is { } pod ? ports.Of(pod) : null;
+
+    // The pod need not exist just now.
+    string? PodNamed(string hostname) => hostname.Split('.')[0] is var pod && hostname == ClusterNames.StableHost(cluster, pod) ? pod : null;
+}

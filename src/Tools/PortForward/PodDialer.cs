@@ -1,0 +1,135 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using Slotwise.Kubernetes.Api;
+using Slotwise.Reconcilers.State;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.PortForward;
+
+/// <summary>Connects to the server of a pod through the API server, with TLS where the cluster has it.</summary>
+sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, RedisTls? tls, ServerDoors doors)
+{
+    static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(10);
+
+    /// <summary>After a failure the Secrets are read again, but not more often than this.</summary>
+    static readonly TimeSpan DoorsLast = TimeSpan.FromSeconds(2);
+
+    // Loading the certificates is dear, and redis-cli -c connects anew at every redirection.
+    readonly ConcurrentDictionary<RedisEndpoint, SslClientAuthenticationOptions> _loaded = [];
+    readonly Lock _lock = new();
+    Task<ServerDoors>? _reading;
+    long _readAt;
+    ServerDoors _doors = doors;
+
+    /// <summary>Returns a connection on which the server has answered.</summary>
+    /// <exception cref="PodAwayException">The pod or its server is not there.</exception>
+    /// <exception cref="UserErrorException">A right is missing, or TLS does not fit.</exception>
+    public async Task<Stream> DialAsync(string pod, CancellationToken cancellationToken)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(ConnectWithin);
+        try
+        {
+            return await DialAnyDoorAsync(pod, deadline.Token);
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            throw new UserErrorException($"you may not forward ports in namespace {cluster.Namespace}: ask for a role that allows get and create on pods/portforward, or use another --context", error);
+        }
+        catch (KubernetesApiException error) when (!error.IsUnauthorized)
+        {
+            throw Away(pod, error.Code == HttpStatusCode.NotFound ? "it does not run" : error.Message, error);
+        }
+        catch (RedisConnectionException error) when (IsAboutTls(error))
+        {
+            var cause = error.GetBaseException().Message.TrimEnd('.');
+            throw new UserErrorException($"TLS with pod {pod} fails ({cause}): give the cluster's roots with --ca-file, and --cert-file and --key-file if it asks for a certificate", error);
+        }
+        catch (RedisConnectionException error)
+        {
+            throw Away(pod, error.IsRefused ? $"nobody listens on port {error.Endpoint.Port}" : error.InnerException!.Message, error);
+        }
+        catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw Away(pod, $"no answer within {ConnectWithin.TotalSeconds} s", error);
+        }
+    }
+
+    static bool IsAboutTls(RedisConnectionException error) =>
+        error.InnerException is AuthenticationException or CryptographicException || error.InnerException?.InnerException is CryptographicException;
+
+    async Task<Stream> GreetAsync(Stream server, RedisEndpoint door, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (door.Tls is not null)
+            {
+                server = new SslStream(server);
+                await ((SslStream)server).AuthenticateAsClientAsync(_loaded.GetOrAdd(door, door.Tls.For), cancellationToken);
+            }
+
+            await Knock.AskAsync(server, cancellationToken);
+            return server;
+        }
+        catch
+        {
+            await server.DisposeAsync();
+            throw;
+        }
+    }
+
+    PodAwayException Away(string pod, string cause, Exception error) =>
+        new($"pod {pod} cannot be reached ({cause}): if that lasts, see slotwise status {cluster.Name} -n {cluster.Namespace}", error);
+
+    // TLS may have been switched on or off, or got other roots, since the Secrets were read.
+    async Task<Stream> DialAnyDoorAsync(string pod, CancellationToken cancellationToken)
+    {
+        var tried = _doors;
+        try
+        {
+            return await tried.AskAsync(pod, pod, door => DialAsync(pod, door, cancellationToken));
+        }
+        catch (RedisConnectionException) when (tls is null)
+        {
+            var current = _doors = await ReadDoorsAsync().WaitAsync(cancellationToken);
+            if (current.Of(pod, pod).SequenceEqual(tried.Of(pod, pod)))
+            {
+                throw;
+            }
+
+            return await current.AskAsync(pod, pod, door => DialAsync(pod, door, cancellationToken));
+        }
+    }
+
+    Task<ServerDoors> ReadDoorsAsync()
+    {
+        lock (_lock)
+        {
+            if (_reading is null || (_reading.IsCompleted && TimeProvider.System.GetElapsedTime(_readAt) > DoorsLast))
+            {
+                _readAt = TimeProvider.System.GetTimestamp();
+                _reading = ReadAsync();
+            }
+
+            return _reading;
+        }
+
+        async Task<ServerDoors> ReadAsync() =>
+            await new ClusterSecrets(api.Client, await api.GetClusterAsync(cluster, CancellationToken.None), tls).GetDoorsAsync(CancellationToken.None);
+    }
+
+    async Task<Stream> DialAsync(string pod, RedisEndpoint door, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await tunnels.ConnectAsync(pod, door.Port, (server, token) => GreetAsync(server, door, token), cancellationToken);
+        }
+        catch (Exception error) when (error is IOException or AuthenticationException or CryptographicException)
+        {
+            throw new RedisConnectionException(door, error.Message, error) { IsRefused = error.Message.Contains("refused", StringComparison.OrdinalIgnoreCase) };
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using Slotwise.Kubernetes.Api;
+using Slotwise.Kubernetes.Client;
+using Slotwise.Kubernetes.Configuration;
+
+namespace Slotwise.Tools.Status;
+
+/// <summary>A line for each cluster, with what it waits for. It shows the operator's reports and asks no server.</summary>
+static class ClusterList
+{
+    /// <param name="ns">Null for all namespaces.</param>
+    public static async Task<string> ReadAsync(KubernetesConfiguration configuration, string? ns, CancellationToken cancellationToken)
+    {
+        using var kubernetes = new KubernetesClient(configuration, TimeProvider.System);
+        try
+        {
+            var clusters = (await kubernetes.ListAsync<RedisCluster>(ns, new ListOptions { Limit = null }, cancellationToken)).Items;
+            IEnumerable<string[]> lines = [["NAMESPACE", "NAME", "SHARDS", "READY", "SLOTS", "STATE"], .. clusters.Select(Line)];
+            return clusters.Count > 0 ? ClusterText.Columns([.. lines.Select(line => ns is null ? line : line[1..])])
+                : ns is null ? "There is no RedisCluster in any namespace.\n"
+                : $"There is no RedisCluster in namespace {ns}; -A lists those of all namespaces.\n";
+        }
+        catch (KubernetesApiException error) when (ErrorText.IsKindUnknown(error))
+        {
+            throw new UserErrorException(ErrorText.NotInstalled, error);
+        }
+    }
+
+    static string[] Line(RedisCluster cluster)
+    {
+        var picture = new ClusterPicture(cluster, []);
+        var state = picture.IsDeleting ? "being deleted" : (cluster.Spec.Paused ? "paused; " : "") + ClusterText.State(picture).ReplaceLineEndings(" ");
+        return [cluster.Metadata.NamespaceProperty!, cluster.Metadata.Name!, $"{cluster.Spec.Shards}", cluster.Status?.Ready ?? "-", cluster.Status?.Slots ?? "-", state];
+    }
+}
