@@ -13,10 +13,10 @@ public sealed partial class SourceTests
     /// <summary>Each may use those before it, so that it can be read without those after it.</summary>
     static readonly string[] Order =
     [
-        "Objects", "State", "Masters", "Steps", "Planning", "Failover", "Slots",
+        "Objects", "State", "Masters", "Projection", "Steps", "Planning", "Failover", "Slots",
         "Forming", "Trials", "Configuration", "Addresses", "Encryption", "Users", "Modules", "Access",
         "Rollout", "Scaling", "Storage", "Provisioning",
-        "Status", "Telemetry", "Forecasting",
+        "Status", "Telemetry",
     ];
 
     [Fact]

@@ -1,3 +1,5 @@
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Access;
@@ -6,18 +8,18 @@ namespace Slotwise.Reconcilers.Access;
 /// <param name="Desired">The Service.</param>
 /// <param name="Target">Whom it leads to.</param>
 /// <param name="ClusterUid">The cluster that must control the Service if it exists.</param>
-public sealed record ApplyExternalService(V1Service Desired, string Target, string ClusterUid) : IStep
+public sealed record ApplyExternalService(V1Service Desired, string Target, string ClusterUid) : IObjectStep
 {
     /// <summary>No repair of a server waits for it.</summary>
     public int Stage => Stages.Last;
 
     public string Description => $"apply Service {Desired.Metadata.Name}";
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         try
         {
-            return await new ApplyObject<V1Service>(Desired, ClusterUid).ExecuteAsync(context, cancellationToken);
+            return await new ApplyObject<V1Service>(Desired, ClusterUid).ExecuteAsync(api, cancellationToken);
         }
         catch (KubernetesApiException e) when (e.IsInvalid || ServiceRefusals.RemedyFor(e) is not null)
         {
@@ -32,6 +34,21 @@ public sealed record ApplyExternalService(V1Service Desired, string Target, stri
             return outcome with { MayChange = true };
         }
     }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        // A new Service gets addresses that no other Service has.
+        var (name, port) = (Desired.Metadata.Name!, Desired.Spec!.Ports![0]);
+        var before = cluster.Objects.Find<V1Service>(name);
+        var nodePort = port.NodePort ?? before?.Spec?.Ports?[0].NodePort ?? (int?)port.TargetPort?.Number;
+        var status = new V1ServiceStatus(new([new(Hostname: Routes.BalancerOf(before) ?? name)]));
+        cluster.Objects.Apply(Desired);
+        cluster.Objects.Change<V1Service>(name, live =>
+            live with { Spec = live.Spec! with { Ports = [port with { NodePort = nodePort }] }, Status = status });
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Applies(view, Desired) with { Reason = "spec.access" }];
 
     string Remedy(KubernetesApiException e) =>
         ServiceRefusals.RemedyFor(e) is { } remedy ? remedy

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -107,4 +108,11 @@ public sealed record AnnounceAddress(ServerReference Server, string? Service, in
         var answer = await context.ExecuteAsync(Server, _ => null, [command], cancellationToken);
         return StepOutcome.Of(answer, $"{Server} did not take its address", new(StepResult.Done, Description));
     }
+
+    public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, node => node.Service = Service);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        Service is not null && AddressState.Of(view).File.AreAnnounced
+            ? []
+            : [this.Configures("spec.announce", "change the address that servers announce")];
 }

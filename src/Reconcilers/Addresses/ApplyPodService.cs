@@ -1,3 +1,5 @@
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Addresses;
@@ -5,7 +7,7 @@ namespace Slotwise.Reconcilers.Addresses;
 /// <summary>Applies the Service of one pod. A refusal names the remedy.</summary>
 /// <param name="Desired">The Service.</param>
 /// <param name="ClusterUid">The cluster that must control the Service if it exists.</param>
-public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : IStep
+public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : IObjectStep
 {
     /// <summary>Hundreds of Services may be refused, and passes can follow each other within milliseconds.</summary>
     static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(10);
@@ -18,16 +20,16 @@ public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : ISt
 
     public string Description => $"apply Service {Desired.Metadata.Name}";
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         try
         {
             var service = Desired with { Spec = Desired.Spec! with { ClusterIP = FormerAddress } };
-            return await new ApplyObject<V1Service>(service, ClusterUid).ExecuteAsync(context, cancellationToken);
+            return await new ApplyObject<V1Service>(service, ClusterUid).ExecuteAsync(api, cancellationToken);
         }
         catch (KubernetesApiException e) when (e.IsInvalid && FormerAddress is not null)
         {
-            return await (this with { FormerAddress = null }).ExecuteAsync(context, cancellationToken);
+            return await (this with { FormerAddress = null }).ExecuteAsync(api, cancellationToken);
         }
         catch (KubernetesApiException e) when (ServiceRefusals.RemedyFor(e) is { } remedy)
         {
@@ -36,4 +38,17 @@ public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : ISt
             return StepOutcome.Refused(message, "ServiceRefused") with { StandsFor = AskAgainAfter };
         }
     }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        // A new Service gets an address of the range for documentation.
+        var (name, objects) = (Desired.Metadata.Name!, cluster.Objects);
+        var address = objects.Find<V1Service>(name)?.Spec?.ClusterIP
+            ?? $"2001:db8::{string.Join(':', name.Split('-')[^3..^1])}";
+        objects.Apply(Desired);
+        objects.Change<V1Service>(name, live => live with { Spec = live.Spec! with { ClusterIP = address } });
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Applies(view, Desired) with { Reason = "spec.announce" }];
 }

@@ -21,7 +21,7 @@ public static class ProvideServices
     static IEnumerable<IStep> Apply(ClusterView view)
     {
         var (cluster, state) = (view.Observation.Cluster, AddressState.Of(view));
-        var hasModules = HasModules(view);
+        var hasModules = view.HasModules;
         var wanted = from shard in Enumerable.Range(0, view.Spec.Shards)
                      from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
                      select ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal);
@@ -37,9 +37,6 @@ public static class ProvideServices
                };
     }
 
-    static bool HasModules(ClusterView view) =>
-        view.Spec.Modules is not null || ModuleStages.Read(view.Observation.CredentialsSecret) != ModuleStages.None;
-
     /// <summary>Clients need time to learn the pods' addresses, and a restarting server may have an old file.</summary>
     static IEnumerable<IStep> Remove(ClusterView view)
     {
@@ -54,7 +51,7 @@ public static class ProvideServices
             var note = service.Metadata.Annotations?.GetValueOrDefault(PodServices.UnusedAnnotation);
             if (!DateTimeOffset.TryParse(note, CultureInfo.InvariantCulture, out var since))
             {
-                var unused = PodServices.Build(seen.Cluster, pod, HasModules(view), seen.At);
+                var unused = PodServices.Build(seen.Cluster, pod, view.HasModules, seen.At);
                 yield return new ApplyPodService(unused, seen.Cluster.Metadata.Uid!);
             }
             else if (seen.At - since > ConfigMaps.FilesAreUpdatedWithin)

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -69,4 +70,9 @@ public sealed record Announce(ServerReference Server, string Directive, string V
             Server, _ => null, [ServerCommands.ConfigSet(Directive, Value)], cancellationToken);
         return StepOutcome.Of(answer, $"{Server} did not take {Directive}", new(StepResult.Done, Description));
     }
+
+    public void Project(ProjectedCluster cluster) => cluster.Configure(Servers, [new(Directive, Value)]);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        Directive == CopyHold.Delay ? [] : [this.Configures("clients need it", $"give each server its {Directive}")];
 }

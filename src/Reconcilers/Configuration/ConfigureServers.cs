@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -75,6 +76,34 @@ public sealed record ConfigureServers(
                 $"servers take {Names(Changes)} only when they start: pods are replaced for it")
             : await SetOnOthersAsync(context, first, changes, readings, cancellationToken);
     }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        var version = cluster.Find(Changes[0].Servers[0].Pod)?.Version;
+        var startOnly = Changes.Where(change => DirectiveOutlook.IsStartOnly(change.Name, version)).ToList();
+        foreach (var change in Changes.Except(startOnly))
+        {
+            cluster.Configure(change.Servers, [new(change.Name, change.Value)]);
+        }
+
+        var notes = startOnly.Aggregate(Notes, (known, change) => known.WithFixed(change.Name));
+        new ChangeDirectiveNotes(Map, notes, Description).Project(cluster);
+    }
+
+    /// <summary>A directive that servers take only when they start shows as the reason for new pods.</summary>
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        from change in Changes
+        where !DirectiveOutlook.IsStartOnly(change.Name, ServerVersion.Of(FirstServer(view).Server.Info))
+        let lacking = ConfigState.Of(view).Lacking(change.Name, change.Value)
+        let servers = lacking is [var only] ? only.Pod.Name : $"{lacking.Count} running servers"
+        let topic = $"set {change.Name} {ConfigSyntax.Write(change.Name, change.Value)}"
+        let reason = view.Spec.Config.Keys.Contains(change.Name, StringComparer.OrdinalIgnoreCase) ? "spec.config"
+            : ConfigState.Of(view).Wanted.ContainsKey(change.Name) ? "the operator's value for this spec"
+            : "the server's default applies again"
+        select this.Configures(reason, $"{topic} on {servers}") with { Topic = topic };
+
+    /// <summary>The server that is asked first, and speaks for all.</summary>
+    public Member FirstServer(ClusterView view) => view.Members.First(one => one.Pod.Name == Changes[0].Servers[0].Pod);
 
     /// <summary>The default of a directive can be read only before it is set for the first time.</summary>
     DirectiveNotes AddDefaults(IReadOnlyDictionary<string, string> readings)
@@ -205,7 +234,8 @@ public sealed record ConfigureServers(
         string purpose,
         CancellationToken cancellationToken)
     {
-        var outcome = await new ChangeDirectiveNotes(Map, notes, purpose).ExecuteAsync(context, cancellationToken);
+        var outcome = await new ChangeDirectiveNotes(Map, notes, purpose)
+            .ExecuteAsync(context.Kubernetes, cancellationToken);
         return outcome.Result == StepResult.Done ? null : outcome;
     }
 

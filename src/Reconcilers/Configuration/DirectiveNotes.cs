@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Configuration;
@@ -107,16 +109,16 @@ public sealed record DirectiveReading(string Value, IReadOnlyList<string> Readin
 /// <param name="Map">The ConfigMap.</param>
 /// <param name="Notes">Everything that is known.</param>
 /// <param name="Purpose">What was learnt, for people.</param>
-public sealed record ChangeDirectiveNotes(ObjectReference Map, DirectiveNotes Notes, string Purpose) : IStep
+public sealed record ChangeDirectiveNotes(ObjectReference Map, DirectiveNotes Notes, string Purpose) : IObjectStep
 {
     public string Description => Purpose;
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         try
         {
             await Map.NoteAsync<V1ConfigMap>(
-                context, ClusterMetadata.DirectivesAnnotation, Notes.ToString(), cancellationToken);
+                api, ClusterMetadata.DirectivesAnnotation, Notes.ToString(), cancellationToken);
             return new StepOutcome(StepResult.Done, Purpose);
         }
         catch (KubernetesApiException e)
@@ -124,4 +126,9 @@ public sealed record ChangeDirectiveNotes(ObjectReference Map, DirectiveNotes No
             return LiveObjects.Explain(e, Description);
         }
     }
+
+    public void Project(ProjectedCluster cluster) =>
+        cluster.Objects.Note<V1ConfigMap>(Map.Name, [new(ClusterMetadata.DirectivesAnnotation, Notes.ToString())]);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
 }

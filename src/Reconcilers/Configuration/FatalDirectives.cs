@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Configuration;
 

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -34,4 +35,9 @@ public sealed record SetTls(
             $"{Server} does not take the certificate; its kubelet brings it within two minutes",
             StepOutcome.Done("TlsChanged", $"{Server} {Verb} TLS"));
     }
+
+    public void Project(ProjectedCluster cluster) => cluster.Configure([Server], Directives);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Configures("spec.tls", "change TLS on running servers")];
 }

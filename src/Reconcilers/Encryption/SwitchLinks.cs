@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -37,6 +38,10 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
             ? StepOutcome.Failed(problems[0].Message)
             : StepOutcome.Done("LinksChanged", $"the links of {Servers.Count} servers are {To}");
     }
+
+    public void Project(ProjectedCluster cluster) => cluster.Configure(Servers, To.Directives);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => [this.Configures("spec.tls")];
 
     /// <summary>Why a server is not ready for the change; null where it is.</summary>
     async Task<string?> PrepareAsync(

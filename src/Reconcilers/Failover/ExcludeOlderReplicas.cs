@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -74,6 +75,11 @@ public sealed record ForbidElection(ServerReference Replica) : IStep
                 $"{Replica} is older than its master and skips commands that it does not know: "
                     + "it is not elected until it is replaced"));
     }
+
+    public void Project(ProjectedCluster cluster) => cluster.Change(Replica.Pod, node => node.IsExcluded = true);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Configures("it is older than its master", $"keep {Replica} out of elections")];
 }
 
 /// <summary>
@@ -105,4 +111,9 @@ public sealed record AllowElection(string Namespace, ServerReference Server) : I
             StepOutcome.Done(
                 "ElectionAllowed", $"{Server} is not older than its master any more, and can be elected again"));
     }
+
+    public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, node => node.IsExcluded = false);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Configures("it is not older than its master")];
 }

@@ -68,7 +68,7 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverNote> Notes)
 
             var note = new ChangeStatefulSet(set, ClusterMetadata.FailoverAnnotation, text, purpose);
             return await (note with { ResourceVersion = live?.Metadata.ResourceVersion })
-                .ExecuteAsync(context, cancellationToken);
+                .ExecuteAsync(context.Kubernetes, cancellationToken);
         }
         catch (KubernetesApiException e)
         {

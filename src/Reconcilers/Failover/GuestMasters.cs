@@ -30,7 +30,8 @@ public static class GuestMasters
         var candidates = successors.FindAll(member => member.Shard == first.Shard && FollowedBy(view, member) == guest);
         return guest.Server.IsMovingSlots
             ? wait
-            : RuleResult.Join([wait, Handovers.Plan(view, set, guest, candidates)]);
+            : RuleResult.Join(
+                [wait, Handovers.Plan(view, set, guest, candidates, $"{guest} serves the slots of another shard")]);
     }
 
     /// <summary>Whether the replica is to take over from a guest, so that it must go on following that one.</summary>

@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -25,7 +26,8 @@ public static class Handovers
     /// <param name="candidates">
     /// Who may take over, the preferred one first. Those that are not in sync are passed over.
     /// </param>
-    public static RuleResult Plan(ClusterView view, V1StatefulSet set, Member master, IReadOnlyList<Member> candidates)
+    public static RuleResult Plan(
+        ClusterView view, V1StatefulSet set, Member master, IReadOnlyList<Member> candidates, string reason)
     {
         var shard = view.Observation.Pods.Where(pod => pod.Shard == master.Shard);
         if (shard.FirstOrDefault(pod => pod.IsTerminating) is { } ending)
@@ -54,7 +56,7 @@ public static class Handovers
         {
             if (FindObstacle(view, master, candidate, history) is not { } obstacle)
             {
-                return RuleResult.Of([HandOver(view, set, master, candidate, history)]);
+                return RuleResult.Of([HandOver(view, set, master, candidate, history) with { Reason = reason }]);
             }
 
             obstacles.Add(obstacle);
@@ -132,6 +134,8 @@ public sealed record Handover(
 {
     static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
 
+    public string Reason { get; init; } = "";
+
     /// <summary>
     /// The pod that is to replace the master's; null if that pod stays. No master hands over for a pod that the API
     /// server would refuse.
@@ -170,6 +174,19 @@ public sealed record Handover(
             answer,
             $"{Candidate} did not take over from {Master}",
             StepOutcome.Done("HandedOver", $"asked {Candidate} to take over from {Master}"));
+    }
+
+    public void Project(ProjectedCluster cluster) => cluster.Change(Master, Candidate, (master, successor) =>
+    {
+        master.HandOverTo(successor);
+        successor.VoteRequests++;
+        cluster.Objects.Note<V1StatefulSet>(Set.Name, [new(ClusterMetadata.FailoverAnnotation, History.ToString())]);
+    });
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view)
+    {
+        string[] pods = [Master.Server.Pod, Candidate.Server.Pod];
+        return [new(this, ActionKind.Handover, $"hand over from {Master} to {Candidate}", Reason) { Pods = pods }];
     }
 
     async Task<string?> FindObstacleAsync(StepContext context, CancellationToken cancellationToken)

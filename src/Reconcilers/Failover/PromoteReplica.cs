@@ -20,7 +20,7 @@ public sealed record PromoteReplica(
     string MasterName,
     ObjectReference Set,
     FailoverHistory History,
-    FailoverMode Mode) : IStep
+    FailoverMode Mode) : IRepair
 {
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("replication", "keyspace");
     static readonly RedisCommand<RedisInfo> Keys = ServerCommands.Info("keyspace");

@@ -45,7 +45,7 @@ public static class SpreadMasters
 
         // A handover that has to wait does not make the cluster unfinished: a later pass looks again.
         return view.Observation.At - since >= Calm && view.StatefulSet(master.Shard) is { } set
-            ? RuleResult.Of(Handovers.Plan(view, set, master, [candidate]).Steps)
+            ? RuleResult.Of(Handovers.Plan(view, set, master, [candidate], "masters share a host or a zone").Steps)
             : RuleResult.Nothing;
     }
 

@@ -186,7 +186,7 @@ public static class AssignFirstSlots
 /// The epoch to start with. It differs for every master, so that no two have to resolve a conflict. Null for a master
 /// that would refuse it.
 /// </param>
-public sealed record AssignSlots(ServerReference Master, SlotSet Slots, long? Epoch) : IStep
+public sealed record AssignSlots(ServerReference Master, SlotSet Slots, long? Epoch) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Master];
 

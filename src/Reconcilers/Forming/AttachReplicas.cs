@@ -135,7 +135,7 @@ public sealed record FollowMaster(
     ServerReference Replica,
     ServerReference Master,
     NodeId MasterId,
-    IReadOnlyList<Peer> Voters) : IStep
+    IReadOnlyList<Peer> Voters) : IRepair
 {
     /// <summary>Whether the server follows the master already and only has to connect to its new address.</summary>
     public bool IsAnew { get; init; }

@@ -80,7 +80,7 @@ public static class ForgetForeignNodes
 /// </summary>
 /// <param name="Server">A server that follows the foreign node and has copied nothing from it.</param>
 /// <param name="Intruder">The node, which proved to belong to another cluster.</param>
-public sealed record LeaveForeignMaster(ServerReference Server, NodeId Intruder) : IStep
+public sealed record LeaveForeignMaster(ServerReference Server, NodeId Intruder) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 

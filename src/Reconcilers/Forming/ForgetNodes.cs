@@ -12,7 +12,7 @@ namespace Slotwise.Reconcilers.Forming;
 /// <param name="AreForeign">
 /// Whether they proved to belong to another cluster. Then they are forgotten even if they took slots.
 /// </param>
-public sealed record ForgetNodes(ServerReference Server, IReadOnlyList<NodeId> Nodes, bool AreForeign) : IStep
+public sealed record ForgetNodes(ServerReference Server, IReadOnlyList<NodeId> Nodes, bool AreForeign) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 

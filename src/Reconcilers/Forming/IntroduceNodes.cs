@@ -113,7 +113,7 @@ public static class IntroduceNodes
 }
 
 /// <summary>Has a server greet others, so that they know each other and hear its newest role and slots.</summary>
-public sealed record MeetNodes(ServerReference Sender, IReadOnlyList<Peer> Peers) : IStep
+public sealed record MeetNodes(ServerReference Sender, IReadOnlyList<Peer> Peers) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Sender];
 

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Users;
@@ -35,6 +36,8 @@ public sealed record SearchForUse(
     /// <summary>The types that the spec names for the modules that stay.</summary>
     public required IReadOnlyList<string> StayingTypes { get; init; }
 
+    public IReadOnlyList<ServerReference> Servers => [];
+
     public int Stage => Stages.Redis;
 
     public string Description => $"search the masters for keys of {string.Join(", ", Files)}";
@@ -45,11 +48,19 @@ public sealed record SearchForUse(
         if (note != From)
         {
             var name = ClusterMetadata.ModuleSearchAnnotation;
-            await Secret.NoteAsync<V1Secret>(context, name, note.ToString(), cancellationToken);
+            await Secret.NoteAsync<V1Secret>(context.Kubernetes, name, note.ToString(), cancellationToken);
         }
 
         return outcome;
     }
+
+    public void Project(ProjectedCluster cluster) => Project(cluster, SearchNote.Done);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Configures("a module with keys is not removed")];
+
+    public void Project(ProjectedCluster cluster, string result) => cluster.Objects.Note<V1Secret>(
+        Secret.Name, [new(ClusterMetadata.ModuleSearchAnnotation, $"{From with { Result = result }}")]);
 
     /// <summary>Searches on for a moment, on one master, and writes nothing.</summary>
     public async Task<(SearchNote Note, StepOutcome Outcome)> SearchAsync(

@@ -1,4 +1,6 @@
 using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Provisioning;
@@ -34,6 +36,8 @@ public sealed record ApplyCredentials(
     public IEnumerable<string> Users => OwnLogin.Users.Where(user =>
         (HasExporter || user != Credentials.ExporterUser) && (HasGateway || user != GatewaySettings.User));
 
+    public IReadOnlyList<ServerReference> Servers => [];
+
     public int Stage => Stages.Mounted;
 
     public string Description => $"apply Secret {ClusterNames.CredentialsSecret(Cluster.Metadata.Name!)}";
@@ -44,7 +48,7 @@ public sealed record ApplyCredentials(
         var live = await LiveObjects.FindAsync<V1Secret>(context.Kubernetes, metadata, cancellationToken);
         if (live is not null && !live.Metadata.IsControlledBy(Cluster.Metadata.Uid) && !IsRestored(live))
         {
-            return await LiveObjects.TakeOverOrRefuseAsync(context, live, metadata, cancellationToken);
+            return await LiveObjects.TakeOverOrRefuseAsync(context.Kubernetes, live, metadata, cancellationToken);
         }
 
         if (HasServers && Credentials.OwnUsers(live).Count == 0)
@@ -73,7 +77,8 @@ public sealed record ApplyCredentials(
             var taken = await LiveObjects.FindAsync<V1Secret>(context.Kubernetes, auth.Metadata, cancellationToken);
             if (taken is not null && !taken.Metadata.IsControlledBy(Cluster.Metadata.Uid))
             {
-                return await LiveObjects.TakeOverOrRefuseAsync(context, taken, auth.Metadata, cancellationToken);
+                return await LiveObjects.TakeOverOrRefuseAsync(
+                    context.Kubernetes, taken, auth.Metadata, cancellationToken);
             }
 
             if (Credentials.Read(taken, Credentials.ClientPasswordKey) is not null)
@@ -99,6 +104,26 @@ public sealed record ApplyCredentials(
             new ApplyOptions { FieldManager = ObjectApplier.FieldManager },
             cancellationToken);
         return Report(live, metadata.Name!);
+    }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        const string Generated = "generated";
+        var live = cluster.Objects.Find<V1Secret>(ClusterNames.CredentialsSecret(cluster.Seen.Key.Name));
+        if (NeedsClientPassword)
+        {
+            cluster.Objects.Apply(Credentials.BuildAuthSecret(Cluster, Generated));
+        }
+
+        var clients = NeedsClientPassword ? Clients.WithFirstPassword(Generated) : Clients;
+        cluster.Objects.Apply(Build(live, clients, () => Generated));
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view)
+    {
+        var auth = this.Applies(view, Credentials.BuildAuthSecret(Cluster, ""));
+        var own = this.Applies(view, Build(null, Clients, () => ""), "pods read their users and certificates from it");
+        return NeedsClientPassword ? [auth with { Reason = "spec.auth needs a password" }, own] : [own];
     }
 
     /// <summary>The Secret as it is to be, with the passwords of the live one.</summary>

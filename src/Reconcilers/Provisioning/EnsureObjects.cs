@@ -253,7 +253,7 @@ public static class EnsureObjects
 
     static void AddIfDifferent<T>(
         List<IStep> steps, ClusterView view, T desired, IReadOnlyList<T> live, string details = "")
-        where T : class, IKubernetesObject<T>
+        where T : KubernetesObject<T>, IKubernetesObject<T>
     {
         if (!IsApplied(view, () => desired, Find(live, desired.Metadata.Name!), details))
         {
@@ -270,7 +270,7 @@ public static class EnsureObjects
     /// <param name="live">The live one; null if it does not exist.</param>
     /// <param name="details">What the desired object follows from besides the spec and the live object.</param>
     static bool IsApplied<T>(ClusterView view, Func<T> build, T? live, string details = "")
-        where T : class, IKubernetesObject<T> =>
+        where T : KubernetesObject<T>, IKubernetesObject<T> =>
         live is not null && view.Lasting.GetOrDerive(
             $"{typeof(T).Name} {live.Metadata.Name}",
             (live.Metadata.Uid, live.Metadata.ResourceVersion, details),

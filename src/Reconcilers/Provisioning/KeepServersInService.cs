@@ -85,17 +85,17 @@ public static class KeepServersInService
 }
 
 /// <summary>Gives a pod the label of those whose servers serve, or takes the label off.</summary>
-public sealed record MarkServingPod(ObjectReference Pod, bool IsServing) : IStep
+public sealed record MarkServingPod(ObjectReference Pod, bool IsServing) : IObjectStep, IQuietRepair
 {
     public string Description => IsServing
         ? $"label {Pod} as serving"
         : $"take the label {ClusterMetadata.ServingLabel} off {Pod}";
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var labels = new JsonObject { [ClusterMetadata.ServingLabel] = IsServing ? "true" : null };
         var patch = new JsonObject { ["metadata"] = new JsonObject { ["uid"] = Pod.Uid, ["labels"] = labels } };
-        await context.Kubernetes.MergePatchAsync<V1Pod>(
+        await api.MergePatchAsync<V1Pod>(
             Pod.Namespace, Pod.Name, patch, subresource: null, cancellationToken);
         return new StepOutcome(StepResult.Done, Description);
     }

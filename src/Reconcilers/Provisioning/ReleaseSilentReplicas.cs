@@ -44,14 +44,14 @@ public static class ReleaseSilentReplicas
 /// <summary>Removes the object of a pod that is being deleted, so that its StatefulSet makes the next pod.</summary>
 /// <param name="Pod">The pod of the replica.</param>
 /// <param name="Master">The name of the pod that waits for the next replica.</param>
-public sealed record ReleasePod(ObjectReference Pod, string Master) : IStep
+public sealed record ReleasePod(ObjectReference Pod, string Master) : IObjectStep, IRepair
 {
     public string Description => $"make way for the successor of {Pod}, which is deleted and does not end";
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var options = new DeleteOptions { PreconditionUid = Pod.Uid, GracePeriodSeconds = 0 };
-        await context.Kubernetes.DeleteAsync<V1Pod>(Pod.Namespace, Pod.Name, options, cancellationToken);
+        await api.DeleteAsync<V1Pod>(Pod.Namespace, Pod.Name, options, cancellationToken);
         return StepOutcome.Done(
             "Deleted",
             $"removed the deleted pod {Pod}, whose server is silent: {Master} has the last copy of the shard's keys, "

@@ -35,10 +35,12 @@ public static class ReportRefusedPods
 /// <param name="Pod">The pod.</param>
 /// <param name="HasClaim">Whether its claim exists.</param>
 /// <param name="RefusedSince">When the API server first refused it; null if it did not.</param>
-public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffset? RefusedSince) : IStep
+public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffset? RefusedSince) : IQuietRepair
 {
     /// <summary>A quota goes on counting a pod for a moment after its end.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Last;
 
@@ -53,11 +55,12 @@ public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffs
             // After refusals, Kubernetes waits up to 17 minutes for its next try. Any write to the set ends that wait.
             return RefusedSince is null
                 ? StepOutcome.Skipped($"nothing refuses {Pod.Name}")
-                : await Note(Pod.Set, since: null).ExecuteAsync(context, cancellationToken);
+                : await Note(Pod.Set, since: null).ExecuteAsync(context.Kubernetes, cancellationToken);
         }
 
         if (RefusedSince is null
-            && await Note(Pod.Set, since).ExecuteAsync(context, cancellationToken) is { Result: StepResult.Refused })
+            && await Note(Pod.Set, since).ExecuteAsync(context.Kubernetes, cancellationToken)
+                is { Result: StepResult.Refused })
         {
             return refusal;
         }

@@ -45,7 +45,7 @@ public static class TakeOverOrphans
     }
 
     static IEnumerable<IStep> TakeOver<T>(ClusterView view, IReadOnlyList<T> objects, Func<V1ObjectMeta, bool> isNamed)
-        where T : class, IKubernetesObject<T> =>
+        where T : KubernetesObject<T>, IKubernetesObject<T> =>
         from orphan in objects
         where orphan.Metadata.IsOrphanOf(view.Observation.Key.Name) && isNamed(orphan.Metadata)
         let owner = ClusterMetadata.Owner(view.Observation.Cluster) with { Controller = true }

@@ -1,4 +1,6 @@
 using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Rollout;
@@ -26,6 +28,8 @@ public sealed record ChangeTemplate(
 {
     /// <summary>What <c>kubectl rollout restart</c> writes on a pod template.</summary>
     const string RolloutRestart = "kubectl.kubernetes.io/restartedAt";
+
+    public IReadOnlyList<ServerReference> Servers => [];
 
     public string Description => $"change the pod template of StatefulSet {Set}: {Reason}";
 
@@ -73,6 +77,11 @@ public sealed record ChangeTemplate(
         }
     }
 
+    public void Project(ProjectedCluster cluster) => cluster.Objects.Apply(Desired);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Changes<V1StatefulSet>(Set.Name, "the pod template", Reason)];
+
     bool IsChanged(V1StatefulSet set) => !Observed.Contains(new(set.Metadata.Uid!, set.Metadata.Generation));
 
     /// <summary>
@@ -87,7 +96,7 @@ public sealed record ChangeTemplate(
             : ("TemplateRestored", $"the pod template of StatefulSet {Set} was changed by hand, and is restored");
         var note = SeenTemplate.NoteFor(set);
         var step = new ChangeStatefulSet(Set, ClusterMetadata.SeenTemplateAnnotation, note, message) { Event = reason };
-        return await step.ExecuteAsync(context, cancellationToken);
+        return await step.ExecuteAsync(context.Kubernetes, cancellationToken);
     }
 
     string? Cluster => Desired.Metadata.Labels?.GetValueOrDefault(RedisClusterLabels.Cluster);

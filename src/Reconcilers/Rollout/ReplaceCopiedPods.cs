@@ -52,18 +52,18 @@ public static class ReplaceCopiedPods
 /// <summary>
 /// Deletes a pod without time for its hook, which would ask the servers of the original to take over.
 /// </summary>
-public sealed record EndCopiedPod(ObjectReference Pod) : IStep
+public sealed record EndCopiedPod(ObjectReference Pod) : IObjectStep, IRepair
 {
     /// <summary>After the ConfigMap, which has the original's bus port.</summary>
     public int Stage => Stages.Last;
 
     public string Description => $"replace {Pod}, which was made for another cluster";
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         // With no time at all, Kubernetes would not wait for the end of the server.
         var options = new DeleteOptions { PreconditionUid = Pod.Uid, GracePeriodSeconds = 1 };
-        await context.Kubernetes.DeleteAsync<V1Pod>(Pod.Namespace, Pod.Name, options, cancellationToken);
+        await api.DeleteAsync<V1Pod>(Pod.Namespace, Pod.Name, options, cancellationToken);
         return StepOutcome.Done("Deleted", $"deleted pod {Pod}, which was made for another cluster; its volume stays");
     }
 }

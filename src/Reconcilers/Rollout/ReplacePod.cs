@@ -1,4 +1,5 @@
 using System.Net;
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -78,6 +79,20 @@ public sealed record ReplacePod(
             return StepOutcome.Skipped($"{Name} changed meanwhile");
         }
     }
+
+    public void Project(ProjectedCluster cluster) => cluster.Change(Name, node =>
+    {
+        cluster.End(node);
+        if (!node.Slots.IsEmpty)
+        {
+            // A master without a replica comes back from its volume, with its slots.
+            cluster.RunStatefulSets(pace: null);
+            node.HandOverTo(cluster.Find(Name)!);
+        }
+    });
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [new(this, ActionKind.ReplacePod, $"replace pod {Name}", Reason) { Pods = [Name] }];
 
     /// <summary>Why the pod may not end, by what its server says now; null where it may.</summary>
     string? WhyNot(ClusterNodesTable nodes)

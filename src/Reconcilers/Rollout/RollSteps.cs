@@ -52,7 +52,7 @@ public static class RollSteps
     /// <summary>Has a master hand over, so that its pod can be replaced.</summary>
     public static RuleResult HandOver(ClusterView view, ShardRoll shard, Member master, IEnumerable<Member> candidates)
     {
-        var plan = Handovers.Plan(view, shard.Set, master, [.. candidates]);
+        var plan = Handovers.Plan(view, shard.Set, master, [.. candidates], $"{master} is to be replaced");
         var successor = new NewPods(ObjectReference.Of(shard.Set), master.Pod.Name);
         return plan.Steps is [Handover step] ? plan with { Steps = [step with { Successor = successor }] } : plan;
     }

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Scaling;
 /// <summary>Cancels migration jobs of a server. The slots stay where they are.</summary>
 /// <param name="Server">The source of Valkey's jobs, all of which are cancelled; the target of Redis' jobs.</param>
 /// <param name="Jobs">The jobs, as this server reports them.</param>
-public sealed record CancelMoves(NodeReference Server, IReadOnlyList<SlotMoveJob> Jobs) : IStep
+public sealed record CancelMoves(NodeReference Server, IReadOnlyList<SlotMoveJob> Jobs) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Server.Server];
 

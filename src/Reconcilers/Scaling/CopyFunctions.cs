@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -39,6 +40,12 @@ public sealed record CopyFunctions(NodeReference From, NodeReference To) : IStep
                 + $"{MaxBytes >> 20} MiB: load them into {To} with FUNCTION LOAD",
                 "FunctionsTooLarge");
     }
+
+    public void Project(ProjectedCluster cluster) => cluster.Change(From, To, (source, target) =>
+        target.Data = target.Data with { Functions = source.Data.Functions });
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Configures("functions do not move with slots")];
 
     async Task<StepOutcome> RestoreAsync(byte[] dump, StepContext context, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
+using static Slotwise.Reconcilers.State.MemoryRoom;
 
 namespace Slotwise.Reconcilers.Scaling;
 
@@ -10,9 +11,6 @@ namespace Slotwise.Reconcilers.Scaling;
 /// </summary>
 public static class MemoryCheck
 {
-    /// <summary>Percent of its memory that moves leave free on a server, for buffers and the next writes.</summary>
-    const int KeptPercent = 10;
-
     /// <summary>The transfers that must not be made, and why.</summary>
     public static (IReadOnlyList<SlotTransfer> Transfers, IReadOnlyList<Refusal> Refusals) Refuse(
         ClusterView view, SlotPlan plan)
@@ -38,12 +36,6 @@ public static class MemoryCheck
         bool IsDrain(SlotTransfer transfer) => !plan.Holders[transfer.From].Stays;
     }
 
-    /// <summary>Bytes that a master and each of its replicas can still take; null without a limit.</summary>
-    public static long? RoomBehind(ClusterView view, Member? master) =>
-        FindTightest(view, master) is { } tightest && CapacityOf(view, tightest) is not null
-            ? RoomOf(view, tightest)
-            : null;
-
     /// <summary>
     /// Of each master that is about to get slots, the server with the least room, if the keys do not fit there: each of
     /// its replicas has to store them, too.
@@ -58,24 +50,6 @@ public static class MemoryCheck
            where tightest is not null && incoming.Sum() > RoomOf(view, tightest)
            select new Shortage(incoming.Key, tightest, incoming.Sum()),
     ];
-
-    static Member? FindTightest(ClusterView view, Member? master) => view.Members
-        .Where(member => master is not null && (member.Id == master.Id || member.Server.Myself.MasterId == master.Id))
-        .MinBy(server => RoomOf(view, server));
-
-    /// <summary>Bytes that a server can still take.</summary>
-    static long RoomOf(ClusterView view, Member server) => CapacityOf(view, server) is { } capacity
-        ? Math.Max(0, (long)(capacity * (100.0 - KeptPercent) / 100) - server.Server.Info.UsedMemory)
-        : long.MaxValue;
-
-    /// <summary>Bytes that a server may use; null without a limit.</summary>
-    static long? CapacityOf(ClusterView view, Member server)
-    {
-        var limit = RedisConfig.MaxMemory(view.Spec, RedisConfig.MemoryLimit(view.Spec.Resources));
-        return server.Server.Info.MaxMemory is > 0 and var maxMemory
-            ? Math.Min(maxMemory, limit ?? long.MaxValue)
-            : limit;
-    }
 
     static Refusal Explain(ClusterView view, SlotPlan plan, Shortage shortage)
     {

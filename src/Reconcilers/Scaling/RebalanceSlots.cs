@@ -151,6 +151,9 @@ public static class RebalanceSlots
             NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
             AllowEviction = view.AllowsEviction,
             Reshapes = true,
+            Reason = SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing
+                ? "the slots are spread unevenly"
+                : Phrases.Shards(view),
         };
     }
 

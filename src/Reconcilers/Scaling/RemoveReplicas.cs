@@ -79,7 +79,7 @@ public static class RemoveReplicas
 
         if (leaving.Contains(master))
         {
-            return Handovers.Plan(view, set, master, staying);
+            return Handovers.Plan(view, set, master, staying, $"{master} is to be removed");
         }
 
         var notes = new SortedDictionary<string, string?>(StringComparer.Ordinal);

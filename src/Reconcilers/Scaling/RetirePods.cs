@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -26,8 +27,12 @@ public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<NodeRefe
         var doubts = await Task.WhenAll(Leaving.Select(server => VerifyAsync(server, context, cancellationToken)));
         return doubts.FirstOrDefault(doubt => doubt is not null) is { } reason
             ? StepOutcome.Skipped(reason)
-            : await Change.ExecuteAsync(context, cancellationToken);
+            : await Change.ExecuteAsync(context.Kubernetes, cancellationToken);
     }
+
+    public void Project(ProjectedCluster cluster) => Change.Project(cluster);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => Change.Explain(view);
 
     async Task<string?> VerifyAsync(NodeReference server, StepContext context, CancellationToken cancellationToken)
     {

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Slots;
 /// Removes the marks of an abandoned move. The slots keep their owner. No other server may hold keys of them, because
 /// clients would not find these any more.
 /// </summary>
-public sealed record CloseSlots(ServerReference Server, SlotSet Slots) : IStep
+public sealed record CloseSlots(ServerReference Server, SlotSet Slots) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 
@@ -46,7 +46,7 @@ public sealed record CloseSlots(ServerReference Server, SlotSet Slots) : IStep
 /// <param name="Slots">The slots.</param>
 /// <param name="Peer">The node that it must name.</param>
 /// <param name="IsOwner">Whether the server owns the slots, so that they move away from it.</param>
-public sealed record RedirectMove(ServerReference Server, SlotSet Slots, NodeReference Peer, bool IsOwner) : IStep
+public sealed record RedirectMove(ServerReference Server, SlotSet Slots, NodeReference Peer, bool IsOwner) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 

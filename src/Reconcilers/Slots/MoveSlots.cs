@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Redis.SlotMoves;
@@ -44,6 +45,8 @@ public sealed record MoveSlots(
     /// <summary>Whether new moves start, to reshape the cluster; false if only interrupted ones are finished.</summary>
     public bool Reshapes { get; init; }
 
+    public string Reason { get; init; } = "an earlier move was interrupted";
+
     public int Stage => Reshapes ? Stages.Reshaping : Stages.Redis;
 
     public bool MovesSlots => true;
@@ -74,6 +77,24 @@ public sealed record MoveSlots(
         {
             return await ReloadUsersAsync(source, target, e.Message, cancellationToken);
         }
+    }
+
+    public void Project(ProjectedCluster cluster) => cluster.Change(Source, Target, (source, target) =>
+    {
+        var slots = Slots.Intersect(source.Slots);
+        var share = source.Data.Keys == 0 ? 0 : (double)slots.Count / Math.Max(1, source.Slots.Count);
+        var (keys, bytes) = ((long)Math.Round(source.Data.Keys * share), (long)Math.Ceiling(source.Data.Bytes * share));
+        source.Data = source.Data with { Keys = source.Data.Keys - keys, Bytes = source.Data.Bytes - bytes };
+        target.Data = target.Data with { Keys = target.Data.Keys + keys, Bytes = target.Data.Bytes + bytes };
+        (source.Slots, target.Slots) = (source.Slots.Except(slots), target.Slots.Union(slots));
+    });
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view)
+    {
+        var (source, target) = (view.Find(Source.Id)!, view.Find(Target.Id)!);
+        var size = MoveSize.Of(source, Slots.Count);
+        var move = new ForecastMove(source.Shard, target.Shard, Slots, size, MemoryRoom.RoomBehind(view, target));
+        return [new(this, ActionKind.MoveSlots, move.Text, Reason) { Move = move }];
     }
 
     /// <summary>

@@ -109,7 +109,8 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
     }
 
     Task NoteAsync(string? value, CancellationToken cancellationToken) =>
-        set.NoteAsync<V1StatefulSet>(context, ClusterMetadata.RaisedTimeoutAnnotation, value, cancellationToken);
+        set.NoteAsync<V1StatefulSet>(
+            context.Kubernetes, ClusterMetadata.RaisedTimeoutAnnotation, value, cancellationToken);
 
     static string Text(TimeSpan value) => $"{(long)value.TotalMilliseconds}";
 

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Slots;
 /// <param name="Master">The master.</param>
 /// <param name="Slots">The slots.</param>
 /// <param name="Mistaken">Those of them that this master wrongly takes for another node's.</param>
-public sealed record RecoverSlots(ServerReference Master, SlotSet Slots, SlotSet Mistaken) : IStep
+public sealed record RecoverSlots(ServerReference Master, SlotSet Slots, SlotSet Mistaken) : IRepair
 {
     /// <summary>Whether the keys of these slots are lost, so that the master serves them empty.</summary>
     public bool IsLoss { get; init; }

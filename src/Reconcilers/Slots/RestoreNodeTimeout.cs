@@ -14,7 +14,7 @@ namespace Slotwise.Reconcilers.Slots;
 public sealed record RestoreNodeTimeout(
     ObjectReference Set,
     IReadOnlyList<ServerReference> Nodes,
-    bool AreAll) : IStep
+    bool AreAll) : IRepair
 {
     /// <summary>
     /// Keys that would block servers for longer than LongestStall do not move; others get four times that.

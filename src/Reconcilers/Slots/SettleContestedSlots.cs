@@ -112,7 +112,7 @@ public static class SettleContestedSlots
 }
 
 /// <summary>Has a master give up slots that another master claims as well. It must hold no key of them.</summary>
-public sealed record GiveUpSlots(ServerReference Server, SlotSet Slots) : IStep
+public sealed record GiveUpSlots(ServerReference Server, SlotSet Slots) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 

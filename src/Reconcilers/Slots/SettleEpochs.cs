@@ -158,7 +158,7 @@ public static class SettleEpochs
 /// <param name="Master">A master, or a replica that must exceed the highest epoch first.</param>
 /// <param name="Epoch">Its epoch when the plan was made.</param>
 /// <param name="Slots">Its slots at that time. Another claimant of any of them would delete its keys.</param>
-public sealed record RaiseEpoch(ServerReference Master, long Epoch, SlotSet Slots) : IStep
+public sealed record RaiseEpoch(ServerReference Master, long Epoch, SlotSet Slots) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Master];
 

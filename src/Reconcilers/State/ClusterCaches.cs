@@ -106,4 +106,7 @@ public sealed record ClusterObjects
     public IReadOnlyList<V1StatefulSet> StatefulSets { get; init; } = [];
 
     public IReadOnlyList<V1PersistentVolumeClaim> Claims { get; init; } = [];
+
+    public IEnumerable<IKubernetesObject> All =>
+        [.. Services, .. ConfigMaps, .. Secrets, .. NetworkPolicies, .. DisruptionBudgets, .. StatefulSets, .. Claims];
 }

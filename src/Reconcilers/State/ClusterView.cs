@@ -71,6 +71,10 @@ public sealed class ClusterView
     /// <summary>Which masters say that they own which slots. What a server says about others does not count.</summary>
     public SlotOwners Owners { get; }
 
+    /// <summary>Whether the spec asks for modules, or servers may still have some.</summary>
+    public bool HasModules =>
+        Spec.Modules is not null || ModuleStages.Read(Observation.CredentialsSecret) != ModuleStages.None;
+
     /// <summary>Slots that a reachable master says it owns.</summary>
     public SlotSet ServedSlots => Owners.Claimed;
 

@@ -5,7 +5,7 @@ using static Slotwise.Reconcilers.Status.Conditions;
 namespace Slotwise.Reconcilers.Status;
 
 /// <summary>What in a spec is accepted, as earlier releases accepted it, and is most likely a mistake.</summary>
-static class SpecWarnings
+public static class SpecWarnings
 {
     public static IEnumerable<Condition> Find(ClusterView view)
     {

@@ -1,3 +1,6 @@
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
+
 namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>
@@ -6,8 +9,8 @@ namespace Slotwise.Reconcilers.Steps;
 /// </summary>
 /// <param name="Desired">The object with all fields that the operator sets.</param>
 /// <param name="ClusterUid">The cluster that must control the object if it exists.</param>
-public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IStep
-    where T : class, IKubernetesObject<T>
+public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
+    where T : KubernetesObject<T>, IKubernetesObject<T>
 {
     /// <summary>The outcome where the API server lacks the kind; null for a kind of Kubernetes itself.</summary>
     public StepOutcome? IfKindIsUnknown { get; init; }
@@ -16,22 +19,63 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IStep
 
     public string Description => $"apply {Desired.Kind} {Desired.Metadata.Name}";
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         // Asked again, as the cache may be behind and applying takes over any object of that name.
-        var live = await LiveObjects.FindAsync<T>(context.Kubernetes, Desired.Metadata, cancellationToken);
+        var live = await LiveObjects.FindAsync<T>(api, Desired.Metadata, cancellationToken);
         if (live is not null && !live.Metadata.IsControlledBy(ClusterUid))
         {
-            return await LiveObjects.TakeOverOrRefuseAsync(context, live, Desired.Metadata, cancellationToken);
+            return await LiveObjects.TakeOverOrRefuseAsync(api, live, Desired.Metadata, cancellationToken);
         }
 
         try
         {
-            return await LiveObjects.ApplyAsync(context.Kubernetes, Desired, live, cancellationToken);
+            return await LiveObjects.ApplyAsync(api, Desired, live, cancellationToken);
         }
         catch (KubernetesApiException e) when (e.IsNotFound && IfKindIsUnknown is { } outcome)
         {
             return outcome;
         }
+    }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        var (name, seen) = (Desired.Metadata.Name!, cluster.Seen);
+        var addresses = cluster.Objects.Find<V1Service>(name)?.Spec?.ClusterIPs;
+        cluster.Objects.Apply(Desired);
+        if (Desired is V1Service)
+        {
+            // A Certificate names the addresses.
+            cluster.Objects.Change<V1Service>(
+                name, live => live with { Spec = live.Spec! with { ClusterIPs = addresses } });
+        }
+
+        // What other controllers make of these is unknown, like an object that was not read yet.
+        var secrets = seen.NamedSecrets.Where(secret => secret.Key != name || secret.Value is not null);
+        cluster.Change(Desired switch
+        {
+            V1Deployment => seen with { Gateway = GatewayObservation.Unread },
+            V1Certificate => seen with
+            {
+                Certificates = new SortedDictionary<string, V1Certificate?>(StringComparer.Ordinal),
+                NamedSecrets = new SortedDictionary<string, V1Secret?>(secrets.ToDictionary(), StringComparer.Ordinal),
+            },
+            _ => seen,
+        });
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view)
+    {
+        var action = this.Applies(view, Desired);
+        yield return Desired switch
+        {
+            V1StatefulSet set => action.WithPods($"{action.Text} with", set.Metadata.Name!, 0, set.Spec!.Replicas ?? 1),
+            V1ConfigMap => this.Applies(view, Desired, "pods read their settings from it"),
+            V1PodDisruptionBudget when ClusterMetadata.ShardOf(Desired.Metadata) is not null =>
+                this.Applies(view, Desired, Phrases.ShapeOf(view, Desired)),
+            V1PodDisruptionBudget or V1Secret or V1Deployment => action with { Reason = "spec.access" },
+            V1Certificate => action with { Reason = "spec.tls" },
+            _ => action,
+        };
     }
 }

@@ -9,12 +9,12 @@ namespace Slotwise.Reconcilers.Steps;
 public sealed record ChangeClaim(
     ObjectReference Claim,
     IReadOnlyDictionary<string, string?> Notes,
-    string Description) : IStep
+    string Description) : IObjectStep, IQuietRepair
 {
     /// <summary>Labels to remove.</summary>
     public IReadOnlyList<string> Unlabel { get; init; } = [];
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var annotations = Notes.Select(note => KeyValuePair.Create<string, JsonNode?>(note.Key, note.Value));
         var labels = Unlabel.Select(label => KeyValuePair.Create<string, JsonNode?>(label, null));
@@ -26,7 +26,7 @@ public sealed record ChangeClaim(
         };
         try
         {
-            await context.Kubernetes.MergePatchAsync<V1PersistentVolumeClaim>(
+            await api.MergePatchAsync<V1PersistentVolumeClaim>(
                 Claim.Namespace,
                 Claim.Name,
                 new JsonObject { ["metadata"] = metadata },

@@ -1,5 +1,7 @@
 using System.Text.Json;
 using Slotwise.Kubernetes.Json;
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Steps;
 
@@ -13,10 +15,10 @@ namespace Slotwise.Reconcilers.Steps;
 public sealed record ChangeOwners<T>(
     V1ObjectMeta Observed,
     IReadOnlyList<V1OwnerReference> Owners,
-    string Description) : IStep
-    where T : class, IKubernetesObject<T>
+    string Description) : IObjectStep
+    where T : KubernetesObject<T>, IKubernetesObject<T>
 {
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var metadata = new V1ObjectMeta
         {
@@ -28,8 +30,20 @@ public sealed record ChangeOwners<T>(
         {
             ["metadata"] = JsonSerializer.SerializeToNode(metadata, KubernetesJson.Default.V1ObjectMeta),
         };
-        await context.Kubernetes.MergePatchAsync<T>(
+        await api.MergePatchAsync<T>(
             Observed.NamespaceProperty, Observed.Name!, patch, subresource: null, cancellationToken);
         return new StepOutcome(StepResult.Done, Description);
     }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        cluster.Objects.Change<T>(Observed.Name!, live => live with { Metadata = Own(live.Metadata) });
+        cluster.Change(Observed.Name!, node => node.Pod = node.Pod with { Metadata = Own(node.Pod.Metadata) });
+
+        V1ObjectMeta Own(V1ObjectMeta metadata) => metadata with { OwnerReferences = Owners };
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => typeof(T) == typeof(V1Pod)
+        ? [this.Repairs()]
+        : [this.Changes<T>(Observed.Name!, "the owner", "spec.storage.whenDeleted")];
 }

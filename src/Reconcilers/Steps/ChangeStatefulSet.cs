@@ -1,3 +1,6 @@
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
+
 namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>
@@ -10,7 +13,7 @@ namespace Slotwise.Reconcilers.Steps;
 public sealed record ChangeStatefulSet(
     ObjectReference Set,
     IReadOnlyDictionary<string, string?> Notes,
-    string Description) : IStep
+    string Description) : IObjectStep
 {
     /// <summary>Writes one annotation; null removes it.</summary>
     public ChangeStatefulSet(ObjectReference set, string name, string? value, string description)
@@ -31,7 +34,7 @@ public sealed record ChangeStatefulSet(
 
     public int Stage { get; init; } = Stages.Objects;
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var metadata = new JsonObject { ["uid"] = Set.Uid };
         if (ResourceVersion is not null)
@@ -53,7 +56,7 @@ public sealed record ChangeStatefulSet(
 
         try
         {
-            var changed = await context.Kubernetes.MergePatchAsync<V1StatefulSet>(
+            var changed = await api.MergePatchAsync<V1StatefulSet>(
                 Set.Namespace,
                 Set.Name,
                 patch,
@@ -66,6 +69,26 @@ public sealed record ChangeStatefulSet(
         catch (KubernetesApiException e)
         {
             return LiveObjects.Explain(e, Description);
+        }
+    }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        cluster.Objects.Note<V1StatefulSet>(Set.Name, Notes);
+        cluster.Objects.Change<V1StatefulSet>(Set.Name, set =>
+            set with { Spec = set.Spec! with { Replicas = Replicas ?? set.Spec.Replicas } });
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view)
+    {
+        if (Replicas is { } after)
+        {
+            var set = view.Observation.Objects.StatefulSets.First(set => set.Metadata.Name == Set.Name);
+            var before = set.Spec!.Replicas ?? 1;
+            var action = this.Changes<V1StatefulSet>(Set.Name, "the size", Phrases.ShapeOf(view, set));
+            yield return after > before
+                ? action.WithPods("add", Set.Name, before, after) with { Kind = ActionKind.AddPods }
+                : action.WithPods("remove", Set.Name, after, before) with { Kind = ActionKind.RemovePods };
         }
     }
 }

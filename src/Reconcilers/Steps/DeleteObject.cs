@@ -1,7 +1,10 @@
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
+
 namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>Deletes an object that is no longer wanted. A later one of the same name is left alone.</summary>
-public sealed record DeleteObject<T>(string Namespace, string Name, string Uid) : IStep
+public sealed record DeleteObject<T>(string Namespace, string Name, string Uid) : IObjectStep
     where T : class, IKubernetesObject<T>
 {
     /// <summary>
@@ -15,17 +18,30 @@ public sealed record DeleteObject<T>(string Namespace, string Name, string Uid) 
 
     static string Kind => KubernetesKind.Of<T>().Kind;
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         try
         {
             var options = new DeleteOptions { PreconditionUid = Uid };
-            await context.Kubernetes.DeleteAsync<T>(Namespace, Name, options, cancellationToken);
+            await api.DeleteAsync<T>(Namespace, Name, options, cancellationToken);
             return StepOutcome.Done("Deleted", $"deleted {Kind} {Name}");
         }
         catch (KubernetesApiException e) when (e.IsNotFound || e.IsConflict)
         {
             return StepOutcome.Skipped($"{Kind} {Name} is already gone");
         }
+    }
+
+    public void Project(ProjectedCluster cluster) => cluster.Objects.Delete<T>(Name);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view)
+    {
+        var reason = view.Observation.Objects.All.OfType<T>().First(obj => obj.Metadata.Name == Name) switch
+        {
+            V1Service => PodServices.PodOf(view.Observation.Key.Name, Name) is null ? "spec.access" : "spec.announce",
+            V1PersistentVolumeClaim => "spec.storage.whenScaled is Delete",
+            var live => Phrases.ShapeOf(view, live),
+        };
+        return [new(this, ActionKind.Delete, Description, reason) { Target = ProjectedObjects.KeyOf<T>(Name) }];
     }
 }

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Steps;
@@ -10,10 +11,11 @@ namespace Slotwise.Reconcilers.Steps;
 public interface IStep
 {
     /// <summary>
-    /// The servers that it changes; empty for a Kubernetes object. A plan has at most one step for each server, not
-    /// counting <see cref="Stages.Reshaping"/>.
+    /// The servers that it needs for itself, as it changes their role, slots, links or address. A plan has at most one
+    /// such step for each server, not counting <see cref="Stages.Reshaping"/>. A step that sets users, directives or
+    /// certificates claims none: a value that is refused in every pass must keep no repair from its server.
     /// </summary>
-    IReadOnlyList<ServerReference> Servers => [];
+    IReadOnlyList<ServerReference> Servers { get; }
 
     /// <summary>All steps of a stage run at the same time, after those of lower stages have ended.</summary>
     int Stage => Servers.Count > 0 ? Stages.Redis : Stages.Objects;
@@ -25,6 +27,39 @@ public interface IStep
     string Description { get; }
 
     Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken);
+
+    /// <summary>For <c>slotwise plan</c>: gives a copy of the cluster what a success leaves behind.</summary>
+    void Project(ProjectedCluster cluster);
+
+    /// <summary>For <c>slotwise plan</c>: what it does and why. Empty for a step that only writes notes.</summary>
+    IEnumerable<ForecastAction> Explain(ClusterView view);
+}
+
+/// <summary>A step that needs the API server alone, and no observation of a cluster.</summary>
+public interface IObjectStep : IStep
+{
+    IReadOnlyList<ServerReference> IStep.Servers => [];
+
+    Task<StepOutcome> IStep.ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>
+        ExecuteAsync(context.Kubernetes, cancellationToken);
+
+    Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken);
+}
+
+/// <summary>A step that forms or heals. It has no effect on a forecast, whose copy of the cluster is whole.</summary>
+public interface IRepair : IStep
+{
+    void IStep.Project(ProjectedCluster cluster)
+    {
+    }
+
+    IEnumerable<ForecastAction> IStep.Explain(ClusterView view) => [this.Repairs()];
+}
+
+/// <summary>A repair of the operator's own notes, which <c>slotwise plan</c> does not mention.</summary>
+public interface IQuietRepair : IRepair
+{
+    IEnumerable<ForecastAction> IStep.Explain(ClusterView view) => [];
 }
 
 /// <summary>The order in which the steps of a pass run.</summary>

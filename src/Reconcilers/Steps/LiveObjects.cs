@@ -36,11 +36,11 @@ static class LiveObjects
 
     /// <summary>Deals with an object that has a name of ours, and that this cluster does not control.</summary>
     public static async Task<StepOutcome> TakeOverOrRefuseAsync<T>(
-        StepContext context, T live, V1ObjectMeta desired, CancellationToken cancellationToken)
-        where T : class, IKubernetesObject<T> =>
+        IKubernetesApi api, T live, V1ObjectMeta desired, CancellationToken cancellationToken)
+        where T : KubernetesObject<T>, IKubernetesObject<T> =>
         ControllerOf(desired) is { } cluster && live.Metadata.IsOrphanOf(cluster.Name)
             ? await new TakeOverObject<T>(live.Metadata, cluster, [.. desired.Annotations?.Keys ?? []])
-                .ExecuteAsync(context, cancellationToken)
+                .ExecuteAsync(api, cancellationToken)
             : RefuseForeignObject(live, desired);
 
     /// <summary>

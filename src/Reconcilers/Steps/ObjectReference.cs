@@ -7,11 +7,11 @@ public sealed record ObjectReference(string Namespace, string Name, string Uid)
         new(obj.Metadata.NamespaceProperty ?? "", obj.Metadata.Name ?? "", obj.Metadata.Uid ?? "");
 
     /// <summary>Sets an annotation; null removes it.</summary>
-    public Task NoteAsync<T>(StepContext context, string name, string? value, CancellationToken cancellationToken)
+    public Task NoteAsync<T>(IKubernetesApi api, string name, string? value, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
         var metadata = new JsonObject { ["uid"] = Uid, ["annotations"] = new JsonObject { [name] = value } };
-        return context.Kubernetes.MergePatchAsync<T>(
+        return api.MergePatchAsync<T>(
             Namespace, Name, new JsonObject { ["metadata"] = metadata }, subresource: null, cancellationToken);
     }
 

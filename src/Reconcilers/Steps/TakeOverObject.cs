@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Kubernetes.Json;
+using Slotwise.Reconcilers.Projection;
 
 namespace Slotwise.Reconcilers.Steps;
 
@@ -9,14 +10,14 @@ namespace Slotwise.Reconcilers.Steps;
 /// <param name="Owner">The cluster.</param>
 /// <param name="Annotations">The annotations that the spec puts on the object.</param>
 public sealed record TakeOverObject<T>(
-    V1ObjectMeta Observed, V1OwnerReference Owner, IReadOnlyList<string> Annotations) : IStep
-    where T : class, IKubernetesObject<T>
+    V1ObjectMeta Observed, V1OwnerReference Owner, IReadOnlyList<string> Annotations) : IObjectStep, IRepair
+    where T : KubernetesObject<T>, IKubernetesObject<T>
 {
     public string Description => $"take over {Name}";
 
     string Name => $"{KubernetesKind.Of<T>().Kind} {Observed.Name}";
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var (ns, name) = (Observed.NamespaceProperty, Observed.Name!);
         var owned = new V1ObjectMeta
@@ -26,14 +27,17 @@ public sealed record TakeOverObject<T>(
             OwnerReferences = [Owner],
         };
         var metadata = JsonSerializer.SerializeToNode(owned, KubernetesJson.Default.V1ObjectMeta)!;
-        var managers = await context.Kubernetes.GetFieldManagersAsync<T>(ns, name, cancellationToken);
+        var managers = await api.GetFieldManagersAsync<T>(ns, name, cancellationToken);
         if (FieldManagers.PassToOperator(managers, Annotations) is { } passed)
         {
             metadata["managedFields"] = passed;
         }
 
         var patch = new JsonObject { ["metadata"] = metadata };
-        await context.Kubernetes.MergePatchAsync<T>(ns, name, patch, subresource: null, cancellationToken);
+        await api.MergePatchAsync<T>(ns, name, patch, subresource: null, cancellationToken);
         return StepOutcome.Done("TakenOver", $"took over {Name}, which was made for this cluster and had no owner");
     }
+
+    public void Project(ProjectedCluster cluster) => cluster.Objects.Change<T>(
+        Observed.Name!, live => live with { Metadata = live.Metadata with { OwnerReferences = [Owner] } });
 }

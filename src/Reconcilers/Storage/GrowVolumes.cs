@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -133,13 +134,13 @@ public static class GrowVolumes
 /// The most that any claim of the cluster asks for now. Claims cannot shrink, so the size cannot be set back below it.
 /// </param>
 public sealed record GrowClaims(
-    IReadOnlyList<ObjectReference> Claims, Quantity Size, Quantity Before, Quantity Largest) : IStep
+    IReadOnlyList<ObjectReference> Claims, Quantity Size, Quantity Before, Quantity Largest) : IObjectStep
 {
     public string Description => Claims.Count == 1
         ? $"grow claim {Claims[0]} to {Size}"
         : $"grow {Claims.Count} claims to {Size}";
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var largest = Largest;
         foreach (var claim in Claims)
@@ -154,7 +155,7 @@ public sealed record GrowClaims(
             };
             try
             {
-                await context.Kubernetes.MergePatchAsync<V1PersistentVolumeClaim>(
+                await api.MergePatchAsync<V1PersistentVolumeClaim>(
                     claim.Namespace, claim.Name, patch, subresource: null, cancellationToken);
                 largest = Size;
             }
@@ -167,6 +168,24 @@ public sealed record GrowClaims(
         var claims = string.Join(", ", Claims);
         return StepOutcome.Done("VolumesGrown", $"asked for volumes of {Size} instead of {Before}: {claims}");
     }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        var size = VolumeClaims.StorageRequest(Size);
+        foreach (var grown in Claims)
+        {
+            cluster.Objects.Change<V1PersistentVolumeClaim>(grown.Name, claim => claim with
+            {
+                Spec = claim.Spec! with { Resources = new V1ResourceRequirements { Requests = size } },
+                Status = claim.Status! with { Capacity = size },
+            });
+        }
+
+        cluster.Nodes.ToList().ForEach(node => node.Volume = default(VolumeLevel));
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => Claims.Select(claim =>
+        this.Changes<V1PersistentVolumeClaim>(claim.Name, "the size", $"spec.storage.size is {Size}"));
 
     string Explain(ObjectReference claim, string refusal, Quantity largest)
     {

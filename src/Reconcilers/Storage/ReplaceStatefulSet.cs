@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -25,22 +26,22 @@ public sealed record ReplaceStatefulSet(
     string Saved,
     V1StatefulSet Successor,
     IReadOnlyList<ChangeOwners<V1Pod>> Pods,
-    string Purpose) : IStep
+    string Purpose) : IObjectStep
 {
     public int Stage => Stages.Last;
 
     public string Description => $"recreate StatefulSet {Set}: {Purpose}";
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        await TrySuccessorAsync(context.Kubernetes, cancellationToken);
+        await TrySuccessorAsync(api, cancellationToken);
         var save = new ChangeClaim(
             Claim,
             new SortedDictionary<string, string?>(StringComparer.Ordinal) { [SavedStatefulSet.Annotation] = Saved },
             $"save StatefulSet {Set} on claim {Claim}");
-        foreach (var step in (IEnumerable<IStep>)[.. Pods, save])
+        foreach (var step in (IEnumerable<IObjectStep>)[.. Pods, save])
         {
-            var outcome = await step.ExecuteAsync(context, cancellationToken);
+            var outcome = await step.ExecuteAsync(api, cancellationToken);
             if (outcome.Result != StepResult.Done)
             {
                 return outcome;
@@ -55,7 +56,7 @@ public sealed record ReplaceStatefulSet(
         };
         try
         {
-            await context.Kubernetes.DeleteAsync<V1StatefulSet>(Set.Namespace, Set.Name, options, cancellationToken);
+            await api.DeleteAsync<V1StatefulSet>(Set.Namespace, Set.Name, options, cancellationToken);
             return StepOutcome.Done(
                 "StatefulSetReplaced", $"StatefulSet {Set} is recreated while its pods keep running: {Purpose}");
         }
@@ -64,6 +65,11 @@ public sealed record ReplaceStatefulSet(
             return StepOutcome.Skipped($"StatefulSet {Set} was changed meanwhile");
         }
     }
+
+    public void Project(ProjectedCluster cluster) => cluster.Objects.Apply(Successor);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Changes<V1StatefulSet>(Set.Name, "the claim template", Purpose)];
 
     /// <summary>
     /// Asks by a dry run whether the API server would take the successor. A policy that is younger than the set may
@@ -92,16 +98,16 @@ public sealed record ReplaceStatefulSet(
 /// </summary>
 /// <param name="Claim">The claim with the copy.</param>
 /// <param name="Set">The StatefulSet that must still exist.</param>
-public sealed record ForgetSavedSet(ObjectReference Claim, ObjectReference Set) : IStep
+public sealed record ForgetSavedSet(ObjectReference Claim, ObjectReference Set) : IObjectStep, IQuietRepair
 {
     public string Description => $"remove the saved StatefulSet {Set} from claim {Claim}";
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var metadata = new V1ObjectMeta { Name = Set.Name, NamespaceProperty = Set.Namespace };
-        var live = await LiveObjects.FindAsync<V1StatefulSet>(context.Kubernetes, metadata, cancellationToken);
+        var live = await LiveObjects.FindAsync<V1StatefulSet>(api, metadata, cancellationToken);
         return live?.Metadata is { DeletionTimestamp: null } found && found.Uid == Set.Uid
-            ? await RecreateStatefulSets.RemoveCopy(Claim).ExecuteAsync(context, cancellationToken)
+            ? await RecreateStatefulSets.RemoveCopy(Claim).ExecuteAsync(api, cancellationToken)
             : StepOutcome.Skipped($"StatefulSet {Set} is gone by now");
     }
 }

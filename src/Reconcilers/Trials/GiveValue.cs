@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -32,7 +33,7 @@ public sealed record GiveValue(NoteTrials Note, NodeReference Server, IStep Give
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (await Note.ExecuteAsync(context, cancellationToken) is { Result: not StepResult.Done } notNoted)
+        if (await Note.ExecuteAsync(context.Kubernetes, cancellationToken) is { Result: not StepResult.Done } notNoted)
         {
             return notNoted;
         }
@@ -56,11 +57,19 @@ public sealed record GiveValue(NoteTrials Note, NodeReference Server, IStep Give
         return outcome;
     }
 
+    public void Project(ProjectedCluster cluster)
+    {
+        Note.Project(cluster);
+        Give.Project(cluster);
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => Give.Explain(view);
+
     string? CheckRole(ClusterNodesTable nodes) =>
         !Server.IsMaster && nodes.Myself is { IsMaster: true } ? $"{Server} has become a master" : null;
 
     /// <summary>The server did not get the value, so its later fate says nothing about the value.</summary>
     Task<StepOutcome> EndAsync(TrialFailure? failure, StepContext context, CancellationToken cancellationToken) =>
         (Note with { Before = Note.After, After = Note.After.With(Trial with { Run = null, Failure = failure }) })
-        .ExecuteAsync(context, cancellationToken);
+        .ExecuteAsync(context.Kubernetes, cancellationToken);
 }

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -11,14 +12,15 @@ namespace Slotwise.Reconcilers.Trials;
 /// <param name="Before">The trials that the plan saw.</param>
 /// <param name="After">The trials to note.</param>
 /// <param name="Description">What the note says.</param>
-public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNotes After, string Description) : IStep
+public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNotes After, string Description)
+    : IObjectStep
 {
     public static NoteTrials Of(ClusterView view, TrialNotes after, string description) =>
         new(ObjectReference.Of(view.ConfigMap!), TrialNotes.Of(view), after, description);
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var live = await context.Kubernetes.GetAsync<V1ConfigMap>(Map.Namespace, Map.Name, cancellationToken);
+        var live = await api.GetAsync<V1ConfigMap>(Map.Namespace, Map.Name, cancellationToken);
         if (TrialNotes.Of(live).Text != Before.Text)
         {
             return StepOutcome.Skipped($"the trials on ConfigMap {Map} have changed meanwhile");
@@ -32,10 +34,15 @@ public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNot
                 ["resourceVersion"] = live.Metadata.ResourceVersion,
                 ["annotations"] = new JsonObject { [ClusterMetadata.TrialsAnnotation] = After.Text },
             };
-            await context.Kubernetes.MergePatchAsync<V1ConfigMap>(
+            await api.MergePatchAsync<V1ConfigMap>(
                 Map.Namespace, Map.Name, new JsonObject { ["metadata"] = metadata }, null, cancellationToken);
         }
 
         return new StepOutcome(StepResult.Done, Description);
     }
+
+    public void Project(ProjectedCluster cluster) =>
+        cluster.Objects.Note<V1ConfigMap>(Map.Name, [new(ClusterMetadata.TrialsAnnotation, After.Text)]);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
 }

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -24,7 +25,11 @@ public sealed record PassTrial(ServerReference Server, string Process, NoteTrial
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>
         await (await AnswersAnewAsync(context, cancellationToken) ? Passed : Lapsed)
-            .ExecuteAsync(context, cancellationToken);
+            .ExecuteAsync(context.Kubernetes, cancellationToken);
+
+    public void Project(ProjectedCluster cluster) => Passed.Project(cluster);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
 
     async Task<bool> AnswersAnewAsync(StepContext context, CancellationToken cancellationToken)
     {

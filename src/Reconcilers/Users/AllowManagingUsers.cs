@@ -9,7 +9,7 @@ namespace Slotwise.Reconcilers.Users;
 /// </summary>
 /// <param name="Server">The server.</param>
 /// <param name="Operator">The operator's user with the rights that it needs now.</param>
-public sealed record AllowManagingUsers(ServerReference Server, AclUser Operator) : IStep
+public sealed record AllowManagingUsers(ServerReference Server, AclUser Operator) : IRepair
 {
     /// <summary>None, so that a refusal in every pass keeps no other step from the server.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
@@ -44,4 +44,7 @@ public sealed record AllowManagingUsers(ServerReference Server, AclUser Operator
                 "OldRights");
         }
     }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Configures("spec.auth, spec.users, spec.metrics or spec.access")];
 }

@@ -2,6 +2,7 @@ using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -84,18 +85,18 @@ public static class PublishBinding
 /// Writes the Secret. A refusal is only an event and stalls nothing: no spec asks for the Secret, and a cluster of an
 /// earlier release may stand beside a Secret of this name, or under a full quota.
 /// </summary>
-public sealed record ApplyBinding(V1Secret Desired, string ClusterUid) : IStep
+public sealed record ApplyBinding(V1Secret Desired, string ClusterUid) : IObjectStep
 {
     static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
     public string Description => $"apply Secret {Desired.Metadata.Name}";
 
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         StepOutcome outcome;
         try
         {
-            outcome = await new ApplyObject<V1Secret>(Desired, ClusterUid).ExecuteAsync(context, cancellationToken);
+            outcome = await new ApplyObject<V1Secret>(Desired, ClusterUid).ExecuteAsync(api, cancellationToken);
         }
         catch (KubernetesApiException e)
         {
@@ -106,4 +107,9 @@ public sealed record ApplyBinding(V1Secret Desired, string ClusterUid) : IStep
             ? outcome with { Event = "BindingRefused", IsOnlyEvent = true, MayChange = false, StandsFor = Pause }
             : outcome;
     }
+
+    public void Project(ProjectedCluster cluster) => cluster.Objects.Apply(Desired);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        PublishBinding.Find(view) is null ? [] : [this.Applies(view, Desired, "applications read it")];
 }

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -141,6 +142,8 @@ public static class ReplacePasswords
 /// </summary>
 public sealed record SetOwnPasswords(ServerReference Server, IReadOnlyList<OwnLogin> Logins) : IStep
 {
+    public IReadOnlyList<ServerReference> Servers => [];
+
     /// <summary>It names no server, so that it keeps no other step from this one.</summary>
     public int Stage => Stages.Redis;
 
@@ -160,4 +163,14 @@ public sealed record SetOwnPasswords(ServerReference Server, IReadOnlyList<OwnLo
             $"could not {Description}",
             new StepOutcome(StepResult.Done, Description));
     }
+
+    public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, node => node.Users =
+    [
+        .. from user in node.Users ?? []
+           let hashes = Logins.FirstOrDefault(login => login.User == user.Name)?.Accepted ?? user.LoginWords
+           select user with { Login = string.Join(' ', hashes.Order(StringComparer.Ordinal)) },
+    ]);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Configures("their Secret was edited", "set the operator's passwords")];
 }

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -39,7 +40,7 @@ public sealed record SetUsers(
         if (run.Readings.ToString() != Readings.ToString())
         {
             await Secret.NoteAsync<V1Secret>(
-                context, ClusterMetadata.UserRulesAnnotation, run.Readings.ToString(), cancellationToken);
+                context.Kubernetes, ClusterMetadata.UserRulesAnnotation, run.Readings.ToString(), cancellationToken);
         }
 
         await Task.WhenAll(WithSurplus.Select(server => run.DeleteAsync(server, Surplus)));
@@ -47,6 +48,26 @@ public sealed record SetUsers(
             : run.Failures.Count > 0 ? StepOutcome.Failed(string.Join("; ", run.Failures))
             : StepOutcome.Done("UsersChanged", $"changed on running servers: {Names}");
     }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        var users = Changes.Select(change => change.User).ToList();
+        var gone = users.Select(user => user.Name).Concat(Surplus).ToList();
+        var readings = Readings;
+        foreach (var node in cluster.Nodes)
+        {
+            List<string> closed = [.. Closed.Where(on => on.Server.Pod == node.Name).Select(on => on.File)];
+            var given = users.ConvertAll(user => ClosedModules.Close(user, closed, commands: []));
+            node.Users = node.Users is null ? null : [.. node.Users.Where(user => !gone.Contains(user.Name)), .. given];
+            readings = users.Zip(given).Aggregate(readings, (known, user) => known.With(user.First, user.Second));
+        }
+
+        cluster.Objects.Note<V1Secret>(Secret.Name, [new(ClusterMetadata.UserRulesAnnotation, $"{readings}")]);
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => view.HasModules
+        ? [this.Configures("spec.modules, spec.auth or spec.users")]
+        : [this.Configures("spec.auth, spec.users, spec.metrics or spec.access")];
 
     /// <summary>What one execution found out so far.</summary>
     sealed class Run(StepContext context, RuleReadings readings, CancellationToken cancellationToken)

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Slotwise.Kubernetes.Api;
-using Slotwise.Reconcilers.Forecasting;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;

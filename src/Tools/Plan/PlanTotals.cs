@@ -1,5 +1,6 @@
-using Slotwise.Reconcilers.Forecasting;
 using Slotwise.Reconcilers.Scaling;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Tools.Plan;
 

@@ -1,6 +1,5 @@
 using Slotwise.Kubernetes.Api;
 using Slotwise.Reconcilers.Failover;
-using Slotwise.Reconcilers.Forecasting;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;

@@ -1,12 +1,12 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Access;
-using Slotwise.Reconcilers.Forecasting;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Tests.Encryption;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Tools.Plan;
 using static Slotwise.Reconcilers.Tests.Access.GivenGateway;
 
 namespace Slotwise.Reconcilers.Tests.Access;

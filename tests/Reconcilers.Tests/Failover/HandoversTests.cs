@@ -15,7 +15,7 @@ public sealed class HandoversTests
         var view = given.Build();
         var members = view.Members.Where(member => member.Shard == 0);
 
-        var plan = Handovers.Plan(view, view.StatefulSet(0)!, view.MasterOf(0)!, [.. members]);
+        var plan = Handovers.Plan(view, view.StatefulSet(0)!, view.MasterOf(0)!, [.. members], "");
 
         var answer = plan.Steps.Select(step => step.Description).Concat(plan.Waits.Select(wait => wait.Reason));
         var expected = candidate == HandoverSituations.Nobody

@@ -1,8 +1,8 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Forecasting;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Tools.Plan;
 using static Slotwise.Reconcilers.Tests.Observed.GivenExporters;
 
 namespace Slotwise.Reconcilers.Tests.Forecasting;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 using Slotwise.Redis.Tests;
 using Slotwise.Testing;

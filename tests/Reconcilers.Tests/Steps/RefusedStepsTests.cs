@@ -95,7 +95,7 @@ public sealed class RefusedStepsTests
         Spec = new RedisClusterSpec { Shards = 3, Image = "redis:7.0" },
     };
 
-    sealed record Ask(string Description, bool AsksServer) : IStep
+    sealed record Ask(string Description, bool AsksServer) : IRepair
     {
         public IReadOnlyList<ServerReference> Servers => AsksServer ? [null!] : [];
 

@@ -3,6 +3,7 @@ using Slotwise.Entities.Validation;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Users;
 using Slotwise.Redis;
 using Slotwise.Redis.Tests;

@@ -7,7 +7,7 @@ using Slotwise.Redis;
 namespace Slotwise.Simulation.Mutants;
 
 /// <summary>The step of a mutant: has a server greet whoever is at an address, which nobody has asked who he is.</summary>
-sealed record MeetAddress(ServerReference Sender, string Address, int BusPort) : IStep
+sealed record MeetAddress(ServerReference Sender, string Address, int BusPort) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Sender];
 

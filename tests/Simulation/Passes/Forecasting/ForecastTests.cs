@@ -1,11 +1,12 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Forecasting;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
 using Slotwise.Redis;
 using Slotwise.Simulation.Passes.Rolling;
 using Slotwise.Simulation.World;
+using Slotwise.Tools.Plan;
 using Change = System.Func<Slotwise.Entities.RedisClusterSpec, Slotwise.Entities.RedisClusterSpec>;
 
 namespace Slotwise.Simulation.Passes.Forecasting;

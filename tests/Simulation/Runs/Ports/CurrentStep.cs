@@ -31,7 +31,7 @@ public static class CurrentStep
         return type.IsGenericType ? $"{type.Name[..type.Name.IndexOf('`', StringComparison.Ordinal)]}" : type.Name;
     }
 
-    sealed record Followed(IStep Step) : IStep
+    sealed record Followed(IStep Step) : IRepair
     {
         public IReadOnlyList<ServerReference> Servers => Step.Servers;
 

@@ -1,4 +1,6 @@
-namespace Slotwise.Reconcilers.Configuration;
+using Slotwise.Reconcilers.Configuration;
+
+namespace Slotwise.Reconcilers.State;
 
 /// <summary>
 /// Compares values of directives with what servers report. They report many in other words: <c>100mb</c> is 104857600.

@@ -1,26 +1,22 @@
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Forecasting;
+namespace Slotwise.Reconcilers.Projection;
 
 /// <summary>The Kubernetes objects of a cluster, except its pods, as an API server would keep them.</summary>
-sealed class ProjectedObjects
+public sealed class ProjectedObjects
 {
     readonly SortedDictionary<string, IKubernetesObject> _objects = new(StringComparer.Ordinal);
-    int _writes;
 
     public ProjectedObjects(ClusterObjects live)
     {
-        IKubernetesObject[] all =
-        [
-            .. live.Services, .. live.ConfigMaps, .. live.Secrets, .. live.NetworkPolicies, .. live.DisruptionBudgets,
-            .. live.StatefulSets, .. live.Claims,
-        ];
-        foreach (var obj in all)
+        foreach (var obj in live.All)
         {
             _objects[$"{obj.Kind}/{obj.Metadata.Name}"] = obj;
         }
     }
+
+    public int Writes { get; private set; }
 
     public ClusterObjects Read() => new()
     {
@@ -46,7 +42,7 @@ sealed class ProjectedObjects
         var live = Find<T>(desired.Metadata.Name!)?.Metadata;
         Put(stamped, stamped.Metadata with
         {
-            Uid = live?.Uid ?? $"forecast-{_writes}",
+            Uid = live?.Uid ?? $"forecast-{Writes}",
             Generation = live?.Generation ?? 1,
             Annotations = With(live?.Annotations, stamped.Metadata.Annotations!),
         });
@@ -73,7 +69,7 @@ sealed class ProjectedObjects
     }
 
     public void Delete<T>(string name)
-        where T : class, IKubernetesObject<T> => _objects.Remove(KeyOf<T>(name));
+        where T : class, IKubernetesObject<T> => Writes += _objects.Remove(KeyOf<T>(name)) ? 1 : 0;
 
     public static string KeyOf<T>(string name)
         where T : class, IKubernetesObject<T> => $"{KubernetesKind.Of<T>().Kind}/{name}";
@@ -102,5 +98,5 @@ sealed class ProjectedObjects
     void Put<T>(T obj, V1ObjectMeta metadata)
         where T : KubernetesObject<T>, IKubernetesObject<T> =>
         _objects[KeyOf<T>(metadata.Name!)] =
-            obj with { Metadata = metadata with { ResourceVersion = $"forecast-{++_writes}" } };
+            obj with { Metadata = metadata with { ResourceVersion = $"forecast-{++Writes}" } };
 }

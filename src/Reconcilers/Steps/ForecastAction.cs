@@ -1,41 +1,6 @@
-using Slotwise.Reconcilers.Planning;
-using Slotwise.Reconcilers.Scaling;
-using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Forecasting;
-
-/// <summary>What the operator would do for a spec, pass after pass, if nothing failed.</summary>
-public sealed record Forecast
-{
-    /// <summary>What it waits for already. The actions assume that this comes about.</summary>
-    public IReadOnlyList<Wait> WaitsFirst { get; init; } = [];
-
-    /// <summary>In the order in which they begin.</summary>
-    public IReadOnlyList<ForecastAction> Actions { get; init; } = [];
-
-    /// <summary>What it would still wait for afterwards, and no time brings about.</summary>
-    public IReadOnlyList<Wait> WaitsLast { get; init; } = [];
-
-    public IReadOnlyList<Refusal> Refusals { get; init; } = [];
-
-    /// <summary>Moves that are refused, as their keys do not fit.</summary>
-    public IReadOnlyList<ForecastMove> RefusedMoves { get; init; } = [];
-
-    /// <summary>What else the user should know, such as what cannot be foreseen.</summary>
-    public IReadOnlyList<string> Remarks { get; init; } = [];
-
-    /// <summary>False if the operator would do more than the actions say.</summary>
-    public bool IsComplete { get; init; } = true;
-
-    /// <summary>How long the actions take; null if the pace of one of them was never seen.</summary>
-    public TimeSpan? Duration { get; init; }
-
-    public MovePace? MovePace { get; init; }
-
-    public PodPace? PodPace { get; init; }
-
-    public bool HasWork => Actions.Count + WaitsFirst.Count + WaitsLast.Count > 0 || !IsComplete;
-}
+namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>A step of the operator that people care about.</summary>
 /// <param name="Step">The step as the rules gave it.</param>
@@ -79,4 +44,7 @@ public enum ActionKind
 public sealed record ForecastMove(int From, int To, SlotSet Slots, MoveSize Size, long? Room)
 {
     public bool Fits => Room is null || Size.Bytes <= Room;
+
+    public string Text => FormattableString.Invariant(
+        $"move {Size.Slots:N0} slot{(Size.Slots == 1 ? "" : "s")} from shard {From} to shard {To}");
 }

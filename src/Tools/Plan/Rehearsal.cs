@@ -1,14 +1,17 @@
+using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Trials;
+using PassPlan = Slotwise.Reconcilers.Planning.Plan;
 
-namespace Slotwise.Reconcilers.Forecasting;
+namespace Slotwise.Tools.Plan;
 
 /// <summary>
 /// Makes a forecast by running the operator's own <see cref="Rules"/>: the first pass on what was observed, and all
@@ -119,7 +122,7 @@ public sealed class Rehearsal
     }
 
     /// <returns>Whether anything changed.</returns>
-    bool CarryOut(ClusterView view, Plan plan, ProjectedCluster cluster)
+    bool CarryOut(ClusterView view, PassPlan plan, ProjectedCluster cluster)
     {
         var steps = plan.Steps.Where(step => Refuse(view, step) is null).OrderBy(step => step.Stage).ToList();
         var actions = Say(view, steps);
@@ -128,27 +131,27 @@ public sealed class Rehearsal
         cluster.Wait(_movePace?.For(moved) ?? TimeSpan.Zero);
         cluster.Wait(replaced.Count > 0 && _podPace is { } pace ? pace.End : TimeSpan.Zero);
 
-        var effects = steps.Count(step =>
-            ObjectEffects.TryApply(cluster, step) || ServerEffects.TryApply(cluster, step));
+        var before = cluster.Changes;
+        steps.ForEach(step => step.Project(cluster));
         if (plan.Steps.Except(steps).OfType<SearchForUse>().FirstOrDefault() is { From.HasFound: false } refused)
         {
-            ModuleOutlook.EndSearch(cluster, refused, SearchNote.Found);
-            effects++;
+            refused.Project(cluster, SearchNote.Found);
         }
 
+        var hasChanged = cluster.Changes > before;
         if (!cluster.RunStatefulSets(_podPace) && replaced.Count > 0)
         {
             // A master without a replica is back already.
             cluster.Wait(_podPace?.Start ?? TimeSpan.Zero);
         }
 
-        return effects > 0 || view == _first;
+        return hasChanged || view == _first;
     }
 
     /// <summary>Objects, settings and moves take several rounds, and people need to hear of each once.</summary>
     List<ForecastAction> Say(ClusterView view, IEnumerable<IStep> steps)
     {
-        var actions = steps.SelectMany(new ActionWords(view).Of)
+        var actions = steps.SelectMany(step => step.Explain(view))
             .Where(action => action.Pods.Count > 0 || action.Move is not null || _said.Add(action.Topic))
             .ToList();
         foreach (var action in actions)
@@ -162,20 +165,31 @@ public sealed class Rehearsal
             }
             else
             {
-                _actions[earlier] = ActionWords.Join(_actions[earlier], action.Move!);
+                _actions[earlier] = Join(_actions[earlier], action.Move!);
             }
         }
 
         return actions;
     }
 
+    /// <summary>One action for two moves between the same shards.</summary>
+    static ForecastAction Join(ForecastAction earlier, ForecastMove later)
+    {
+        var move = earlier.Move! with
+        {
+            Slots = earlier.Move.Slots.Union(later.Slots),
+            Size = MoveSize.Sum([earlier.Move.Size, later.Size]),
+        };
+        return earlier with { Text = move.Text, Move = move };
+    }
+
     Refusal? Refuse(ClusterView view, IStep step) => step is GiveValue trial ? Refuse(view, trial.Give)
         : step is ConfigureServers configure
-        ? configure.Changes.Select(change => DirectiveOutlook.Refuse(new ActionWords(view).TrialOf(configure), change))
+        ? configure.Changes.Select(change => DirectiveOutlook.Refuse(configure.FirstServer(view), change))
             .FirstOrDefault(refusal => refusal is not null)
         : _refuse(step);
 
-    Forecast Conclude(ClusterView view, Plan plan, string? whyIncomplete) => new()
+    Forecast Conclude(ClusterView view, PassPlan plan, string? whyIncomplete) => new()
     {
         Actions = _actions,
         Refusals = [.. plan.Refusals.Union(plan.Steps.Select(step => Refuse(view, step))).OfType<Refusal>()],
@@ -198,7 +212,7 @@ public sealed class Rehearsal
             {
                 var (source, target) = (plan.Holders[from], plan.Holders[to]);
                 var taken = moves.Where(move => move.To == target.Shard).Sum(move => move.Size.Bytes);
-                long? room = MemoryCheck.RoomBehind(view, target.Master) is { } free ? Math.Max(0, free - taken) : null;
+                long? room = MemoryRoom.RoomBehind(view, target.Master) is { } free ? Math.Max(0, free - taken) : null;
                 moves.Add(new(source.Shard, target.Shard, slots, MoveSize.Of(source.Master, slots.Count), room));
             }
         }

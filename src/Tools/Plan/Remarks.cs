@@ -7,7 +7,7 @@ using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Users;
 
-namespace Slotwise.Reconcilers.Forecasting;
+namespace Slotwise.Tools.Plan;
 
 /// <summary>What the actions of a forecast do not tell: what is held back, and what only the act will show.</summary>
 static class Remarks

@@ -1,11 +1,10 @@
-using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.State;
 using Slotwise.Redis.SlotMoves;
 
-namespace Slotwise.Reconcilers.Forecasting;
+namespace Slotwise.Reconcilers.Projection;
 
 /// <summary>A pod whose server works: it is ready, in sync, and known to all others.</summary>
-sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTimeOffset StartedAt)
+public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTimeOffset StartedAt)
 {
     public string Name => Pod.Metadata.Name!;
 
@@ -39,6 +38,12 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
     public long VoteRequests { get; set; }
 
     public VolumeLevel Volume { get; set; }
+
+    public void HandOverTo(ProjectedNode successor)
+    {
+        (successor.IsMaster, successor.Slots, successor.Data) = (true, Slots, Data);
+        (IsMaster, Slots) = (false, SlotSet.Empty);
+    }
 
     /// <summary>Its line in the tables of all nodes.</summary>
     /// <param name="cluster">Its cluster.</param>
@@ -97,10 +102,18 @@ sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTi
             connected_slaves:{(IsMaster ? replicas : 0)}
             used_memory:{Overhead + master.Data.Bytes}
             used_memory_dataset:{master.Data.Bytes}
-            maxmemory:{DirectiveText.Amount(Config.GetValueOrDefault(MemoryLimit.Directive, "0"))}
+            maxmemory:{DirectiveText.Amount(Config.GetValueOrDefault("maxmemory", "0"))}
             number_of_libraries:{master.Data.Functions}
-            search_number_of_indexes:{(ModuleOutlook.DoIndexesTravel(this, seen.Cluster.Spec) ? 0 : Data.Indexes)}
+            search_number_of_indexes:{(DoIndexesTravel(seen.Cluster.Spec) ? 0 : Data.Indexes)}
             aof_enabled:{(Config.GetValueOrDefault("appendonly") == "yes" ? 1 : 0)}
             db0:keys={master.Data.Keys}
             """));
+
+    /// <summary>Whether search indexes reach the target of a move by themselves.</summary>
+    bool DoIndexesTravel(RedisClusterSpec spec) => Version switch
+    {
+        { IsValkey: true } => spec.Config.Keys.Append(ModuleLines.Of(spec.Modules))
+            .Any(words => words.Contains("use-coordinator", StringComparison.Ordinal)),
+        var redis => redis is { Major: > 8 } or { Major: 8, Minor: >= 4 },
+    };
 }

@@ -1,19 +1,20 @@
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Forecasting;
+namespace Slotwise.Reconcilers.Projection;
 
 /// <summary>
 /// A copy of a cluster in a world where nothing fails: pods that should run do run, replicas are in sync, and all nodes
 /// agree. It does what Kubernetes and the servers do by themselves, and decides nothing that the operator decides.
 /// </summary>
-sealed class ProjectedCluster
+public sealed class ProjectedCluster
 {
     readonly SortedDictionary<(int Shard, int Ordinal), ProjectedNode> _nodes = [];
 
     /// <summary>A server from which new ones take what neither their template nor the file says.</summary>
     readonly ProjectedNode _model;
     int _births;
+    int _changes;
 
     /// <param name="view">A cluster in which every slot has one owner.</param>
     public ProjectedCluster(ClusterView view)
@@ -44,7 +45,7 @@ sealed class ProjectedCluster
     }
 
     /// <summary>The time, the resource, and all else that no object or node holds.</summary>
-    public ClusterObservation Seen { get; set; }
+    public ClusterObservation Seen { get; private set; }
 
     public ProjectedObjects Objects { get; }
 
@@ -52,6 +53,37 @@ sealed class ProjectedCluster
 
     /// <summary>Null for a pod that has ended.</summary>
     public ProjectedNode? Find(string pod) => Nodes.FirstOrDefault(node => node.Name == pod);
+
+    /// <summary>Counts the effects of steps. A pass without any has brought the forecast no further.</summary>
+    public int Changes => _changes + Objects.Writes;
+
+    public void Change(ClusterObservation seen) => (Seen, _changes) = (seen, _changes + 1);
+
+    /// <summary>Does nothing for a pod that has ended.</summary>
+    public void Change(string pod, Action<ProjectedNode> change)
+    {
+        if (Find(pod) is { } node)
+        {
+            _changes++;
+            change(node);
+        }
+    }
+
+    public void Change(NodeReference one, NodeReference other, Action<ProjectedNode, ProjectedNode> change)
+    {
+        if (Find(one.Server.Pod) is { } first)
+        {
+            Change(other.Server.Pod, second => change(first, second));
+        }
+    }
+
+    public void Configure(IEnumerable<ServerReference> servers, IEnumerable<KeyValuePair<string, string>> directives)
+    {
+        foreach (var server in servers)
+        {
+            Change(server.Pod, node => node.Config = ProjectedObjects.With(node.Config, directives!));
+        }
+    }
 
     public void End(ProjectedNode node) => _nodes.Remove((node.Shard, node.Ordinal));
 
@@ -195,7 +227,7 @@ sealed class ProjectedCluster
 
         var isOnlyTls = container?.Env?.Any(variable => variable.Name == PodTemplates.OnlyTlsVariable) == true;
         config["port"] = isOnlyTls ? "0" : $"{ClusterPorts.Data}";
-        config[LackingPrograms.Directive] = ModuleOutlook.ReportOf(pod, model);
+        config[LackingPrograms.Directive] = ReportOf(pod, model);
         var id = NodeId.Parse($"{++_births:x40}");
         return new ProjectedNode(shard, ordinal, pod, id, Seen.At)
         {
@@ -208,4 +240,13 @@ sealed class ProjectedCluster
 
     static V1Container? RedisOf(V1Pod pod) =>
         pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer);
+
+    /// <summary>The report of a new pod, whose image brings what that of the model does.</summary>
+    static string ReportOf(V1Pod pod, ProjectedNode model)
+    {
+        var before = PodModules.Read(model.Config);
+        var after = before with { Loaded = ModuleLines.Files(ModuleLines.Of(pod.Spec), before.Brought) };
+        var lacking = model.Config.GetValueOrDefault(LackingPrograms.Directive, "").Split('/')[^1];
+        return $"{after.Report}/{lacking}";
+    }
 }

@@ -1,6 +1,6 @@
 using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Forecasting;
+namespace Slotwise.Reconcilers.Projection;
 
 /// <summary>How long the present pods of a cluster took, by their own timestamps. Each time is a median.</summary>
 /// <param name="Start">From the creation of a pod until it was ready. That includes the copy of its data.</param>

@@ -1,8 +1,7 @@
-using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Forecasting;
+namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
 /// How a server would answer CONFIG SET. The operator finds out by trying, which a forecast must not. So this holds

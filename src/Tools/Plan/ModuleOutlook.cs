@@ -1,0 +1,44 @@
+using Slotwise.Reconcilers.Modules;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Users;
+
+namespace Slotwise.Tools.Plan;
+
+/// <summary>Whether the keys of a module would keep it from being removed.</summary>
+public static class ModuleOutlook
+{
+    static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(20);
+
+    /// <summary>Runs the forecast's search for keys on the live servers, without its notes.</summary>
+    /// <returns>What the search refuses, or why it has not ended.</returns>
+    public static async Task<(Refusal? Refusal, string? Remark)> SearchAsync(
+        ClusterObservation observation, StepContext context, CancellationToken cancellationToken)
+    {
+        if (RemoveModules.Plan(new ClusterView(observation)).Steps is not [SearchForUse search])
+        {
+            return default;
+        }
+
+        var start = context.Time.GetTimestamp();
+        var (note, outcome) = (search.From, new StepOutcome(StepResult.Done, ""));
+        try
+        {
+            while (!note.IsDone && outcome.Result == StepResult.Done && IsInTime())
+            {
+                (note, outcome) = await search.SearchAsync(context, note, cancellationToken);
+            }
+        }
+        catch (RedisException e)
+        {
+            return (null, $"The search for keys of modules failed ({e.Message}). The plan assumes that none exist.");
+        }
+
+        return outcome.Result == StepResult.Refused ? (new Refusal("ModuleInUse", outcome.Message), null)
+            : note.IsDone ? default
+            : (null, "Not all keys were searched for those of modules. The plan assumes that none exist.");
+
+        bool IsInTime() => context.Time.GetElapsedTime(start) < LongestSearch;
+    }
+}
