@@ -1,18 +1,16 @@
 #!/bin/bash
-# Writes what is made from the code and from config/: the CRD in config/crd and in the chart, and dist/install.yaml.
+# Writes what is made from the code and from config/: the CRDs in config/crd and in the chart, and dist/install.yaml.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-crd=redisclusters.redis.slotwise.dev.yaml
-
 # whole or not at all: a half-written definition would be applied by the next one who trusts the file
-written=$(mktemp)
-trap 'rm -f "$written"' EXIT
+folder=$(mktemp -d)
+written=$folder/install
+trap 'rm -rf "$folder"' EXIT
 dotnet build tools/CrdGenerator --no-restore --nologo -v quiet -c "${CONFIGURATION:-Release}"
-"tools/CrdGenerator/bin/${CONFIGURATION:-Release}/net10.0/Slotwise.CrdGenerator" > "$written"
-grep -q '^kind: CustomResourceDefinition$' "$written" || { echo "tools/CrdGenerator did not print a definition" >&2; exit 1; }
-install -D -m 644 "$written" "config/crd/$crd"
-install -D -m 644 "$written" "charts/slotwise/crds/$crd"
+"tools/CrdGenerator/bin/${CONFIGURATION:-Release}/net10.0/Slotwise.CrdGenerator" "$folder"
+install -m 644 "$folder"/*.yaml config/crd
+install -m 644 "$folder"/*.yaml charts/slotwise/crds
 
 if command -v kubectl > /dev/null && kubectl kustomize config > "$written" 2> /dev/null; then
     :
@@ -24,4 +22,4 @@ else
     done > "$written"
 fi
 install -D -m 644 "$written" dist/install.yaml
-echo "config/crd/$crd, charts/slotwise/crds/$crd, dist/install.yaml"
+echo "config/crd, charts/slotwise/crds, dist/install.yaml"

@@ -1,27 +1,29 @@
 using System.Text.Json.Nodes;
+using Slotwise.Entities.Crd;
 using Slotwise.Kubernetes.Json;
 
 namespace Slotwise.CrdGenerator;
 
-/// <summary>The CustomResourceDefinition of <see cref="RedisCluster"/>, made from the C# types.</summary>
+/// <summary>The CustomResourceDefinition of a kind, made from the C# types.</summary>
 public static class Definition
 {
     /// <summary>The definition as YAML, the same on every machine.</summary>
-    public static string Render() => KubernetesYaml.Write(Build());
+    public static string Render(ResourceKind resource) => KubernetesYaml.Write(Build(resource));
 
-    static JsonObject Build()
+    static JsonObject Build(ResourceKind resource)
     {
-        var kind = KubernetesKind.Of<RedisCluster>();
+        var kind = resource.Kind;
+        var columns = resource.Columns.Append(("Age", "date", ".metadata.creationTimestamp"));
         return new JsonObject
         {
             ["apiVersion"] = "apiextensions.k8s.io/v1",
             ["kind"] = "CustomResourceDefinition",
             ["metadata"] = new JsonObject
             {
-                ["name"] = $"{kind.Plural}.{kind.Group}",
+                ["name"] = resource.Name,
 
                 // The chart and `slotwise crd --apply` never replace the definition of a later version.
-                ["annotations"] = new JsonObject { ["slotwise.dev/version"] = typeof(RedisCluster).Assembly.GetName().Version!.ToString(3) },
+                ["annotations"] = new JsonObject { ["slotwise.dev/version"] = typeof(ResourceKind).Assembly.GetName().Version!.ToString(3) },
             },
             ["spec"] = new JsonObject
             {
@@ -31,8 +33,8 @@ public static class Definition
                     ["kind"] = kind.Kind,
                     ["listKind"] = $"{kind.Kind}List",
                     ["plural"] = kind.Plural,
-                    ["singular"] = "rediscluster",
-                    ["shortNames"] = new JsonArray("rdc"),
+                    ["singular"] = kind.Kind.ToLowerInvariant(),
+                    ["shortNames"] = new JsonArray(resource.ShortName),
                     ["categories"] = new JsonArray("all"),
                 },
                 ["scope"] = "Namespaced",
@@ -41,55 +43,57 @@ public static class Definition
                     ["name"] = kind.Version,
                     ["served"] = true,
                     ["storage"] = true,
-                    ["subresources"] = new JsonObject
-                    {
-                        ["status"] = new JsonObject(),
-                        ["scale"] = new JsonObject
-                        {
-                            ["specReplicasPath"] = ".spec.shards",
-                            ["statusReplicasPath"] = ".status.shardCount",
-                            ["labelSelectorPath"] = ".status.selector",
-                        },
-                    },
-                    ["additionalPrinterColumns"] = new JsonArray(
-                        Column("Status", "string", ".status.conditions[?(@.type==\"Ready\")].reason"),
-                        Column("Stalled", "string", ".status.conditions[?(@.type==\"Stalled\")].status"),
-                        Column("Shards", "integer", ".spec.shards"),
-                        Column("Replicas", "integer", ".spec.replicasPerShard"),
-                        Column("Ready", "string", ".status.ready"),
-                        Column("Slots", "string", ".status.slots"),
-                        Column("Image", "string", ".spec.image"),
-                        Column("Age", "date", ".metadata.creationTimestamp")),
-                    ["schema"] = new JsonObject { ["openAPIV3Schema"] = Schema() },
+                    ["subresources"] = Subresources(resource),
+                    ["additionalPrinterColumns"] = new JsonArray([.. columns.Select(Column)]),
+                    ["schema"] = new JsonObject { ["openAPIV3Schema"] = Schema(resource) },
                 }),
             },
         };
     }
 
-    static JsonObject Schema()
+    static JsonObject Schema(ResourceKind resource)
     {
-        var descriptions = Descriptions.Read(typeof(RedisCluster).Assembly, typeof(V1ObjectMeta).Assembly);
-        var builder = new SchemaBuilder(descriptions);
+        var type = resource.Json.Type;
+        var (spec, status) = (type.GetProperty("Spec")!.PropertyType, type.GetProperty("Status")!.PropertyType);
+        var descriptions = Descriptions.Read(type.Assembly, typeof(V1ObjectMeta).Assembly);
+        var builder = new SchemaBuilder(descriptions, resource);
         var schema = new JsonObject
         {
-            ["description"] = descriptions.Of(typeof(RedisCluster)),
+            ["description"] = descriptions.Of(type),
             ["type"] = "object",
             ["properties"] = new JsonObject
             {
                 ["apiVersion"] = new JsonObject { ["description"] = "The version of the schema that the object is written in.", ["type"] = "string" },
                 ["kind"] = new JsonObject { ["description"] = "The kind of the object.", ["type"] = "string" },
                 ["metadata"] = new JsonObject { ["type"] = "object" },
-                ["spec"] = builder.BuildObject(typeof(RedisClusterSpec), "spec", descriptions.Of(typeof(RedisClusterSpec)), withDefaults: true),
-                ["status"] = builder.BuildObject(typeof(RedisClusterStatus), "status", descriptions.Of(typeof(RedisClusterStatus)), withDefaults: false),
+                ["spec"] = builder.BuildObject(spec, "spec", descriptions.Of(spec), withDefaults: true),
+                ["status"] = builder.BuildObject(status, "status", descriptions.Of(status), withDefaults: false),
             },
             ["required"] = new JsonArray("spec"),
         };
 
         // kstatus takes a resource without a status for healthy. This one says that nobody has looked at it yet.
         schema["properties"]!["status"]!["default"] = new JsonObject { ["observedGeneration"] = -1 };
-        SchemaBuilder.AddRules(schema, "");
+        builder.AddRules(schema, "");
         return schema;
     }
 
-    static JsonObject Column(string name, string type, string path) => new() { ["name"] = name, ["type"] = type, ["jsonPath"] = path };
+    static JsonObject Subresources(ResourceKind resource)
+    {
+        var subresources = new JsonObject { ["status"] = new JsonObject() };
+        if (resource.Scale is var (wanted, present, selector))
+        {
+            subresources["scale"] = new JsonObject
+            {
+                ["specReplicasPath"] = wanted,
+                ["statusReplicasPath"] = present,
+                ["labelSelectorPath"] = selector,
+            };
+        }
+
+        return subresources;
+    }
+
+    static JsonObject Column((string Name, string Type, string Path) column) =>
+        new() { ["name"] = column.Name, ["type"] = column.Type, ["jsonPath"] = column.Path };
 }

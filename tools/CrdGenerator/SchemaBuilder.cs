@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using Slotwise.Entities.Crd;
 using Slotwise.Entities.Json;
 using Slotwise.Entities.Validation;
 
@@ -11,9 +12,9 @@ namespace Slotwise.CrdGenerator;
 
 /// <summary>
 /// Builds the structural schema of a type: names as they are serialized, descriptions from the summaries, limits from the attributes, defaults from the
-/// initializers, rules from <see cref="RedisClusterRules"/>.
+/// initializers, rules from the kind.
 /// </summary>
-sealed class SchemaBuilder(Descriptions descriptions)
+sealed class SchemaBuilder(Descriptions descriptions, ResourceKind resource)
 {
     /// <summary>What Kubernetes takes, without negative amounts.</summary>
     const string QuantityPattern = "^[+]?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$";
@@ -68,9 +69,9 @@ sealed class SchemaBuilder(Descriptions descriptions)
     }
 
     /// <summary>Puts the rules of a path into its schema.</summary>
-    public static void AddRules(JsonObject schema, string path)
+    public void AddRules(JsonObject schema, string path)
     {
-        var rules = RedisClusterRules.All.Where(rule => rule.Path == path && rule.Cel is not null).Select(rule =>
+        var rules = resource.Rules.Where(rule => rule.Path == path && rule.Cel is not null).Select(rule =>
         {
             var validation = new JsonObject { ["rule"] = rule.Cel, ["message"] = rule.Message };
             if (rule.FieldPath.Length > 0)
@@ -86,8 +87,8 @@ sealed class SchemaBuilder(Descriptions descriptions)
         }
     }
 
-    static IEnumerable<(string Name, PropertyInfo Property)> Serialized(Type type) =>
-        RedisClusterJson.Default.Options.GetTypeInfo(type).Properties
+    IEnumerable<(string Name, PropertyInfo Property)> Serialized(Type type) =>
+        resource.Json.Options.GetTypeInfo(type).Properties
             .Where(property => property.Get is not null)
             .Select(property => (property.Name, type.GetProperty(((MemberInfo)property.AttributeProvider!).Name)!))
             .Where(property => !property.Item2.IsDefined(typeof(JsonIgnoreAttribute)));

@@ -22,10 +22,14 @@ metadata:
   annotations:
     {{- include "slotwise.hook" . | nindent 4 }}
 rules:
+  {{- range $path, $_ := .Files.Glob "crds/*.yaml" }}
+  {{- $name := base $path | trimSuffix ".yaml" }}
+  {{- $exists := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" $name }}
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
-    resourceNames: [redisclusters.redis.slotwise.dev]
-    verbs: [get, patch]
+    resourceNames: [{{ $name }}]
+    verbs: [{{ if not $exists }}create, {{ end }}get, patch]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -11,7 +11,7 @@ using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Operator.CommandLine;
 
-/// <summary><c>slotwise crd</c>: the definition of RedisCluster, as config/crd has it.</summary>
+/// <summary><c>slotwise crd</c>: the definitions of config/crd.</summary>
 static class CrdCommand
 {
     public static Command Build()
@@ -27,15 +27,20 @@ static class CrdCommand
         command.SetAction(async (result, cancellationToken) =>
         {
             using var api = result.GetValue(apply) ? new KubernetesClient(kubernetes.Load(result), TimeProvider.System) : null;
-            await result.InvocationConfiguration.Output.WriteAsync(api is null ? RedisClusterCrd.Render() : await ApplyAsync(api, cancellationToken));
+            foreach (var (index, kind) in ResourceKind.All.Index())
+            {
+                await result.InvocationConfiguration.Output.WriteAsync(api is null
+                    ? (index == 0 ? "" : "---\n") + kind.ReadDefinition()
+                    : await ApplyAsync(api, kind, cancellationToken));
+            }
         });
         return command;
     }
 
     /// <summary>An older definition would make the API server drop the fields that it does not know from every RedisCluster.</summary>
-    static async Task<string> ApplyAsync(KubernetesClient api, CancellationToken cancellationToken)
+    static async Task<string> ApplyAsync(KubernetesClient api, ResourceKind kind, CancellationToken cancellationToken)
     {
-        var ours = KubernetesYaml.Read(RedisClusterCrd.Render()).Deserialize(V1Definition.JsonTypeInfo)!;
+        var ours = KubernetesYaml.Read(kind.ReadDefinition()).Deserialize(V1Definition.JsonTypeInfo)!;
         V1Definition? live = null;
         try
         {

@@ -17,7 +17,7 @@ using Slotwise.Tools.CommandLine;
 namespace Slotwise.Operator.Hosting;
 
 /// <summary>
-/// What runs in the operator: the informers, also on a standby; the controller, once their copies are complete and, if asked for, the lease is held;
+/// What runs in the operator: the informers, also on a standby; the controllers, once their copies are complete and, if asked for, the lease is held;
 /// and the writer of events.
 /// </summary>
 sealed partial class OperatorLoops(
@@ -39,51 +39,26 @@ sealed partial class OperatorLoops(
 
     readonly ILogger _logger = loggers.CreateLogger("Slotwise.Operator");
 
+    /// <summary>
+    /// Only the first kind decides about readiness. After an upgrade of the image alone, a newer kind lacks its CRD or
+    /// its rights. Its controller then waits for its caches, and all others work.
+    /// </summary>
+    public IReadOnlyList<Func<KindServices, HostedKind>> Kinds { get; init; } = [RedisClusterHosting.Host];
+
     /// <summary>Runs until cancelled, then lets passes in flight end and gives the lease back.</summary>
     /// <exception cref="LeadershipLostException">Somebody else leads.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var place = await WaitForApiAsync(cancellationToken);
-        var informers = new ClusterInformers(kubernetes, options.Namespaces, time, Random.Shared, loggers.CreateLogger("Slotwise.Informers"));
         var events = new EventRecorder(kubernetes, "slotwise", _identity, time, loggers.CreateLogger<EventRecorder>());
         await using var redis = new RedisConnectionPool();
         using var routes = new RouteChecks(time);
-        var image = new OwnImage(kubernetes, new NamespacedName(options.Kubernetes.Namespace, Environment.MachineName), time);
-        var reconciler = new RedisClusterController(
-            informers.Caches,
-            new ClusterObserver(informers.Caches, redis, time)
-            {
-                Gateways = new GatewayObserver(informers.Caches, routes, image.TryFind),
-                Place = place,
-            },
-            kubernetes,
-            redis,
-            new RandomPasswordSource(),
-            events,
-            time,
-            loggers.CreateLogger<RedisClusterController>())
-        {
-            Figures = telemetry?.Clusters,
-        };
-        using var controller = new Controller<RedisCluster>(
-            reconciler,
-            RedisClusterController.Options,
-            time,
-            loggers.CreateLogger<Controller<RedisCluster>>());
-        informers.Attach(controller);
-        routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
-
-        // A kubelet tells a second later that a process ended, and clients wait for a new master.
-        redis.OnLost = uid =>
-        {
-            if (informers.Caches.FindClusterOf(uid) is { } cluster)
-            {
-                controller.Queue.Add(cluster);
-            }
-        };
-        health.Running(informers.All, () => FindFault(controller));
-
-        var running = new ControllerHost(informers.All, leading => LeadAsync(controller, leading), BuildElector()).RunAsync(cancellationToken);
+        var services = new KindServices(options, place, kubernetes, redis, routes, events, telemetry, loggers, time);
+        var kinds = Kinds.Select(host => host(services)).ToList();
+        health.Running(kinds[0].Informers, () => FindFault(kinds.Max(kind => kind.Queue.LongestRunning)));
+        var running = new ControllerHost(
+            [.. kinds.SelectMany(kind => kind.Informers)], leading => LeadAsync(kinds, leading), BuildElector())
+            .RunAsync(cancellationToken);
         using var recording = new CancellationTokenSource();
         var recorder = events.RunAsync(recording.Token);
         var isDeposed = false;
@@ -99,8 +74,7 @@ sealed partial class OperatorLoops(
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            var dismissing = reconciler.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None);
-            await EndAsync(Task.WhenAll(running, dismissing));
+            await EndAsync(Task.WhenAll([running, .. kinds.Select(kind => kind.EndAsync())]));
         }
         catch (LeadershipLostException)
         {
@@ -116,10 +90,25 @@ sealed partial class OperatorLoops(
         }
     }
 
-    Task LeadAsync(Controller<RedisCluster> controller, CancellationToken cancellationToken)
+    async Task LeadAsync(List<HostedKind> kinds, CancellationToken cancellationToken)
     {
-        telemetry?.Queue = controller.Queue;
-        return controller.RunAsync(cancellationToken);
+        telemetry?.Queue = kinds[0].Queue;
+        using var reports = time.CreateTimer(_ => ReportMissing(kinds.Skip(1)), null, 2 * FirstRetry, LongestRetry);
+        await foreach (var ended in Task.WhenEach(kinds.Select(kind => kind.RunAsync(cancellationToken))))
+        {
+            await ended;
+        }
+    }
+
+    void ReportMissing(IEnumerable<HostedKind> kinds)
+    {
+        foreach (var kind in kinds)
+        {
+            if (kind.Informers.FirstOrDefault(one => one is { HasSynced: false, Trouble: not null }) is { } behind)
+            {
+                LogMissing(_logger, kind.Name, behind.Name, behind.Trouble!);
+            }
+        }
     }
 
     LeaderElector? BuildElector() => options.LeaderElect
@@ -139,9 +128,8 @@ sealed partial class OperatorLoops(
         }
     }
 
-    static string? FindFault(Controller<RedisCluster> controller) => controller.Queue.LongestRunning is var longest && longest > Stuck
-        ? $"a pass has been running for {(int)longest.TotalSeconds} s"
-        : null;
+    static string? FindFault(TimeSpan longest) =>
+        longest > Stuck ? $"a pass has been running for {(int)longest.TotalSeconds} s" : null;
 
     /// <summary>An operator that is installed a moment before its CRD waits for it, instead of ending again and again.</summary>
     async Task<OperatorPlace> WaitForApiAsync(CancellationToken cancellationToken)
@@ -169,6 +157,10 @@ sealed partial class OperatorLoops(
             await Task.Delay(pause, time, cancellationToken);
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "No {Kind} is looked after, as {Objects} cannot be listed "
+        + "({Trouble}): install the CRDs and roles of this release, by helm upgrade or kubectl apply -k config")]
+    static partial void LogMissing(ILogger logger, string kind, string objects, string trouble);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Reason}; looking again in {Seconds} s")]
     static partial void LogWaiting(ILogger logger, string reason, double seconds);

@@ -16,7 +16,6 @@ public static class Credentials
     public const string ExporterUser = "slotwise-exporter";
 
     public const string ExporterPasswordKey = "exporter-password";
-    public const string GatewayPasswordKey = "gateway-password";
     public const string OperatorPasswordKey = "operator-password";
     public const string ReplicationPasswordKey = "replication-password";
     public const string AclFileKey = "users.acl";
@@ -74,6 +73,10 @@ public static class Credentials
     /// <summary>The gateway faces strangers, so its own login is good for nothing but finding the servers.</summary>
     const string GatewayRules = "resetchannels -@all +ping +cluster|nodes";
 
+    /// <summary>The users that only some clusters have, with their rules, in the order of the ACL file.</summary>
+    public static readonly IReadOnlyList<AclUser> OptionalUsers =
+        [new(ExporterUser, "", ExporterRules), new(GatewaySettings.User, "", GatewayRules)];
+
     /// <summary>The Secret with these passwords, generated now or taken from the existing Secret.</summary>
     public static V1Secret BuildSecret(
         RedisCluster cluster,
@@ -81,13 +84,11 @@ public static class Credentials
         string replicationPassword,
         ClientUsers? clients = null,
         TlsFiles? certificates = null,
-        string? exporterPassword = null,
-        string? gatewayPassword = null)
+        params (string User, string Password)[] optional)
     {
-        string?[] passwords = [operatorPassword, replicationPassword, exporterPassword, gatewayPassword];
-        var logins = from user in OwnLogin.Users.Zip(passwords)
-                     where user.Second is not null
-                     select new OwnLogin(user.First, user.Second, user.Second);
+        (string User, string Password)[] always =
+            [(OperatorUser, operatorPassword), (ReplicationUser, replicationPassword)];
+        var logins = always.Concat(optional).Select(login => new OwnLogin(login.User, login.Password, login.Password));
         return BuildSecret(cluster, [.. logins], clients ?? ClientUsers.Open, certificates);
     }
 
@@ -95,7 +96,7 @@ public static class Credentials
     public static V1Secret BuildSecret(
         RedisCluster cluster, IReadOnlyList<OwnLogin> logins, ClientUsers clients, TlsFiles? certificates)
     {
-        var own = logins.Select(login => new AclUser(login.User, string.Join(' ', login.Accepted), RulesOf(login)));
+        var own = logins.Select(one => new AclUser(one.User, string.Join(' ', one.Accepted), RulesOf(one.User)));
         var file = BuildAclFile(WithModuleRules(own, clients.Modules), clients);
         var inUse = string.Concat(logins.Select(login => ClientUsers.Hash(login.InUse)));
         var data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
@@ -173,13 +174,9 @@ public static class Credentials
             ? [.. WithModuleRules(OwnUsers(operatorPassword, replicationPassword), ModuleStages.Read(secret))]
             : [];
 
-    /// <summary>The user of the exporters; none without a password.</summary>
-    public static IReadOnlyList<AclUser> ExporterUsers(string? password) =>
-        password is null ? [] : [new(ExporterUser, ClientUsers.Hash(password), ExporterRules)];
-
-    /// <summary>The user of the gateway; none without a password.</summary>
-    public static IReadOnlyList<AclUser> GatewayUsers(string? password) =>
-        password is null ? [] : [new(GatewaySettings.User, ClientUsers.Hash(password), GatewayRules)];
+    /// <summary>One of the <see cref="OptionalUsers"/>; none without a password.</summary>
+    public static IReadOnlyList<AclUser> Optional(string user, string? password) =>
+        password is null ? [] : [new(user, ClientUsers.Hash(password), RulesOf(user))];
 
     /// <summary>The Secret for applications, with a new password.</summary>
     public static V1Secret BuildAuthSecret(RedisCluster cluster, string password) => new()
@@ -193,15 +190,13 @@ public static class Credentials
         },
     };
 
-    public static bool IsOwn(AclUser user) =>
-        user.Name is OperatorUser or ReplicationUser or ExporterUser or GatewaySettings.User;
+    public static bool IsOwn(AclUser user) => OwnLogin.Users.Contains(user.Name);
 
-    static string RulesOf(OwnLogin login) => login.User switch
+    static string RulesOf(string name) => name switch
     {
         OperatorUser => OperatorRules,
         ReplicationUser => ReplicationRules,
-        ExporterUser => ExporterRules,
-        _ => GatewayRules,
+        _ => OptionalUsers.First(user => user.Name == name).Rules,
     };
 
     static IEnumerable<AclUser> WithModuleRules(IEnumerable<AclUser> own, ModuleStages modules) =>

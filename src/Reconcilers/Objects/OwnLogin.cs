@@ -17,7 +17,7 @@ public sealed record OwnLogin(string User, string Wanted, string InUse)
 
     /// <summary>The operator's own users, in the order of the ACL file.</summary>
     public static IReadOnlyList<string> Users { get; } =
-        [Credentials.OperatorUser, Credentials.ReplicationUser, Credentials.ExporterUser, GatewaySettings.User];
+        [Credentials.OperatorUser, Credentials.ReplicationUser, .. Credentials.OptionalUsers.Select(user => user.Name)];
 
     /// <summary>The hashes that the ACL file has, which stay accepted until they are dropped.</summary>
     public IReadOnlyList<string> InFile { get; init; } = [];

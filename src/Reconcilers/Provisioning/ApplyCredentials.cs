@@ -20,12 +20,6 @@ namespace Slotwise.Reconcilers.Provisioning;
 public sealed record ApplyCredentials(
     RedisCluster Cluster, bool HasServers, ClientUsers Clients, bool NeedsClientPassword, TlsFiles Certificates) : IStep
 {
-    /// <summary>Whether the Secret has the password and the user of the exporters too.</summary>
-    public bool HasExporter { get; init; }
-
-    /// <summary>Whether it has those of the gateway.</summary>
-    public bool HasGateway { get; init; }
-
     /// <summary>The users whose password goes to the next stage of its replacement.</summary>
     public IReadOnlyList<string> Due { get; init; } = [];
 
@@ -33,8 +27,7 @@ public sealed record ApplyCredentials(
     public string? ObservedVersion { get; init; }
 
     /// <summary>The operator's own users that the Secret is to have.</summary>
-    public IEnumerable<string> Users => OwnLogin.Users.Where(user =>
-        (HasExporter || user != Credentials.ExporterUser) && (HasGateway || user != GatewaySettings.User));
+    public required IReadOnlyList<string> Users { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [];
 

@@ -85,12 +85,11 @@ public static class EnsureObjects
         var clients = access.File with { Modules = ModuleState.Of(view).Next };
         var step = new ApplyCredentials(cluster, hasServers, clients, access.NeedsPassword, certificates)
         {
-            HasExporter = access.Exporter.NeedsPassword,
-            HasGateway = access.Gateway.NeedsPassword,
+            Users = [Credentials.OperatorUser, Credentials.ReplicationUser, .. access.OptionalLogins],
             Due = ReplacePasswords.Due(view),
             ObservedVersion = live?.Metadata.ResourceVersion,
         };
-        var details = $"{clients.Fingerprint}{certificates}{step.HasExporter}{step.HasGateway}";
+        var details = $"{clients.Fingerprint}{certificates}{string.Concat(step.Users)}";
         if (access.NeedsPassword
             || step.Due.Count > 0
             || !IsApplied(view, () => step.Build(live, clients, generate: () => "missing"), live, details))

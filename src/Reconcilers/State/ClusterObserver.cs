@@ -60,8 +60,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var config = ServerCommands.ConfigGet(directives);
         var listsUsers = ClientUsers.AreManaged(cluster.Spec, ClientUsers.Read(secret))
             || arePasswordsEdited
-            || Credentials.Read(secret, Credentials.ExporterPasswordKey) is not null
-            || Credentials.Read(secret, Credentials.GatewayPasswordKey) is not null;
+            || Credentials.OptionalUsers.Any(user => Credentials.InUse(secret, user.Name) is not null);
         var published = PublishedRoutes.Of(cluster, objects);
         var uid = PodOrigin.FindServersUid(cluster, objects.StatefulSets, labelled);
         var servers = new ServerObserver(redis, uid, doors, credentials, config, listsUsers, cancellationToken)

@@ -8,28 +8,23 @@ namespace Slotwise.Reconcilers.Users;
 /// </summary>
 /// <param name="Users">The user, where servers should have it and its password was generated.</param>
 /// <param name="Surplus">Its name, where servers should not have it any more.</param>
-/// <param name="NeedsPassword">Whether the Secret should have its password.</param>
-public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<string> Surplus, bool NeedsPassword)
+/// <param name="Kept">Its name, where the Secret should have its password.</param>
+public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<string> Surplus, string? Kept)
 {
-    /// <summary>It goes after the last exporter, which could not start again without its password.</summary>
-    public static OptionalUser OfExporters(ClusterView view)
-    {
-        var password = Credentials.InUse(view.Observation.CredentialsSecret, Credentials.ExporterUser);
-        return HasExporters(view)
-            ? new([.. Credentials.ExporterUsers(password).Select(WithCommandLog)], [], NeedsPassword: true)
-            : Leaving(view, Credentials.ExporterUser, password);
-
+    /// <summary>The exporters' user goes after the last exporter, which could not start again without it.</summary>
+    public static OptionalUser[] AllOf(ClusterView view) =>
+    [
         // Only on running servers: a server that does not know the command would not start with it in the ACL file.
-        AclUser WithCommandLog(AclUser user) =>
-            view.Members.All(HasCommandLog) ? user with { Rules = $"{user.Rules} +commandlog|len" } : user;
-    }
+        Of(view, Credentials.ExporterUser, HasExporters(view), () =>
+            view.Members.All(HasCommandLog) ? " +commandlog|len" : ""),
+        Of(view, GatewaySettings.User, view.Spec.IsExposed, () => ""),
+    ];
 
-    public static OptionalUser OfGateway(ClusterView view)
+    static OptionalUser Of(ClusterView view, string name, bool isWanted, Func<string> moreRules)
     {
-        var password = Credentials.InUse(view.Observation.CredentialsSecret, GatewaySettings.User);
-        return view.Spec.IsExposed
-            ? new(Credentials.GatewayUsers(password), [], NeedsPassword: true)
-            : Leaving(view, GatewaySettings.User, password);
+        var password = Credentials.InUse(view.Observation.CredentialsSecret, name);
+        var users = Credentials.Optional(name, password).Select(user => user with { Rules = user.Rules + moreRules() });
+        return isWanted ? new([.. users], [], name) : Leaving(view, name, password);
     }
 
     /// <summary>
@@ -40,7 +35,7 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
     static OptionalUser Leaving(ClusterView view, string name, string? password)
     {
         var isLeft = password is not null && (view.Unreachable.Count > 0 || view.Observation.Pods.Any(MayHaveUser));
-        return new([], isLeft || view.Observation.Pods.Any(HasUser) ? [name] : [], isLeft);
+        return new([], isLeft || view.Observation.Pods.Any(HasUser) ? [name] : [], isLeft ? name : null);
 
         bool MayHaveUser(PodObservation pod) => pod.Server is null || HasUser(pod);
 

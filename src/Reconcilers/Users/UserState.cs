@@ -26,10 +26,11 @@ public sealed class UserState
         _before = ClientUsers.Read(secret);
         Readings = RuleReadings.Of(secret);
         IsManaged = ClientUsers.AreManaged(view.Spec, _before);
-        (Exporter, Gateway) = (OptionalUser.OfExporters(view), OptionalUser.OfGateway(view));
+        var optional = OptionalUser.AllOf(view);
+        (Users, Surplus) = ([.. optional.SelectMany(one => one.Users)], [.. optional.SelectMany(one => one.Surplus)]);
+        OptionalLogins = [.. optional.Select(one => one.Kept).OfType<string>()];
         if (!IsManaged)
         {
-            (Users, Surplus) = ([.. Exporter.Users, .. Gateway.Users], [.. Exporter.Surplus, .. Gateway.Surplus]);
             File = ClientUsers.Open;
             return;
         }
@@ -42,20 +43,17 @@ public sealed class UserState
         }
 
         OldLogin[] deleted = [.. FindDeleted(clients)];
-        Surplus = [.. deleted.Select(user => user.User), .. Exporter.Surplus, .. Gateway.Surplus];
+        Surplus = [.. deleted.Select(user => user.User), .. Surplus];
         File = new ClientUsers(
             [.. clients.Select(InFile).OfType<AclUser>()], [.. _oldLogins, .. deleted, .. FindNew(clients)]);
-        Users = [.. Credentials.OwnUsers(secret), .. Exporter.Users, .. Gateway.Users, .. clients];
+        Users = [.. Credentials.OwnUsers(secret), .. Users, .. clients];
     }
 
     /// <summary>Whether the operator looks after the users of clients at all.</summary>
     public bool IsManaged { get; }
 
-    /// <summary>The user of the exporters.</summary>
-    public OptionalUser Exporter { get; }
-
-    /// <summary>The user of the gateway.</summary>
-    public OptionalUser Gateway { get; }
+    /// <summary>The optional users whose passwords the Secret should have.</summary>
+    public IReadOnlyList<string> OptionalLogins { get; }
 
     /// <summary>All users that every server should have.</summary>
     public IReadOnlyList<AclUser> Users { get; }

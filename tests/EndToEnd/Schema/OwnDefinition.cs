@@ -23,7 +23,7 @@ public sealed class OwnDefinition : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var definition = Json.KubernetesYaml.Read(RedisClusterCrd.Render())!.AsObject();
+        var definition = Json.KubernetesYaml.Read(ResourceKind.Clusters.ReadDefinition())!.AsObject();
         definition["metadata"]!["name"] = $"{Plural}.{_group}";
         definition["spec"]!["group"] = _group;
         await _kubernetes.ApiextensionsV1.CreateCustomResourceDefinitionAsync(definition.Deserialize<V1CustomResourceDefinition>(), fieldValidation: "Strict");

@@ -7,7 +7,7 @@ namespace Slotwise.Entities.Tests.Crd;
 
 public sealed class RedisClusterCrdTests
 {
-    static readonly JsonObject Definition = KubernetesYaml.Read(RedisClusterCrd.Render())!.AsObject();
+    static readonly JsonObject Definition = KubernetesYaml.Read(ResourceKind.Clusters.ReadDefinition())!.AsObject();
 
     static readonly JsonNode Version = Definition["spec"]!["versions"]![0]!;
 
@@ -66,16 +66,7 @@ public sealed class RedisClusterCrdTests
     };
 
     [Fact]
-    public void The_file_in_config_is_what_the_types_say() =>
-        Assert.True(
-            Repository.Read("config/crd/redisclusters.redis.slotwise.dev.yaml") == CrdGenerator.Definition.Render(),
-            "config/crd differs from the C# types: run make manifests");
-
-    [Fact]
-    public void It_stays_below_what_an_object_may_weigh() => Assert.InRange(Encoding.UTF8.GetByteCount(RedisClusterCrd.Render()), 1, 200_000);
-
-    [Fact]
-    public void The_program_carries_what_the_types_say() => Assert.Equal(CrdGenerator.Definition.Render(), RedisClusterCrd.Render());
+    public void It_stays_below_what_an_object_may_weigh() => Assert.InRange(Encoding.UTF8.GetByteCount(ResourceKind.Clusters.ReadDefinition()), 1, 200_000);
 
     [Theory]
     [MemberData(nameof(Details))]

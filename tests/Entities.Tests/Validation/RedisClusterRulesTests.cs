@@ -9,7 +9,7 @@ namespace Slotwise.Entities.Tests.Validation;
 public sealed class RedisClusterRulesTests
 {
     static readonly IReadOnlyDictionary<string, JsonNode> Schemas = SchemaWalk
-        .All(KubernetesYaml.Read(RedisClusterCrd.Render())!["spec"]!["versions"]![0]!["schema"]!["openAPIV3Schema"]!)
+        .All(KubernetesYaml.Read(ResourceKind.Clusters.ReadDefinition())!["spec"]!["versions"]![0]!["schema"]!["openAPIV3Schema"]!)
         .ToDictionary(node => node.Path, node => node.Schema, StringComparer.Ordinal);
 
     public static TheoryData<string, string, string, string> Broken => new(RuleCases.Broken);

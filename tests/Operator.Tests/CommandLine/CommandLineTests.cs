@@ -32,7 +32,7 @@ public sealed class CommandLineTests
         var result = await SlotwiseProcess.RunAsync("crd");
 
         Assert.Equal(0, result.ExitCode);
-        Assert.Equal(RedisClusterCrd.Render(), result.Output);
+        Assert.Equal(ResourceKind.Clusters.ReadDefinition(), result.Output);
     }
 
     [Theory]

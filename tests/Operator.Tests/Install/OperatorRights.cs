@@ -1,3 +1,5 @@
+using Slotwise.Entities.Crd;
+
 namespace Slotwise.Operator.Tests.Install;
 
 /// <summary>One rule of the operator's role.</summary>
@@ -48,14 +50,7 @@ public static class OperatorRights
         new("events.k8s.io", "events", ["create", "patch"]),
         new("networking.k8s.io", "networkpolicies", Apply),
         new("policy", "poddisruptionbudgets", ["create", "delete", "get", "list", "patch", "watch"]),
-
-        // "get" is for people who run "slotwise status" in the operator's pod, which can reach every server.
-        new("redis.slotwise.dev", "redisclusters", ["get", .. Read]),
-
-        // Owner references that block the owner's deletion need it where OwnerReferencesPermissionEnforcement is on, as
-        // on OpenShift.
-        new("redis.slotwise.dev", "redisclusters/finalizers", ["update"]),
-        new("redis.slotwise.dev", "redisclusters/status", ["patch"]),
+        .. ResourceKind.All.SelectMany(resource => ForOwn(resource.Kind.Group, resource.Kind.Plural)),
     ];
 
     /// <summary>
@@ -81,5 +76,16 @@ public static class OperatorRights
     [
         new("", "pods", ["get"]),
         new("coordination.k8s.io", "leases", ["create", "get", "update"]),
+    ];
+
+    static AccessRule[] ForOwn(string group, string plural) =>
+    [
+        // "get" is for people who run "slotwise status" in the operator's pod, which can reach every server.
+        new(group, plural, ["get", .. Read]),
+
+        // Owner references that block the owner's deletion need it where OwnerReferencesPermissionEnforcement is on, as
+        // on OpenShift.
+        new(group, $"{plural}/finalizers", ["update"]),
+        new(group, $"{plural}/status", ["patch"]),
     ];
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Slotwise.Entities.Crd;
 using Slotwise.Entities.Tests;
 
 namespace Slotwise.Operator.Tests.Install;
@@ -30,6 +31,24 @@ public sealed partial class RightsTests
     [InlineData("charts/slotwise/templates/metrics.yaml")]
     public void The_role_for_scrapers_grants_exactly_the_reviews(string file) => AssertGenerated(file, OperatorRights.Metrics);
 
+    [Theory]
+    [InlineData("config/rbac/user_roles.yaml")]
+    [InlineData("charts/slotwise/templates/user_roles.yaml")]
+    public void The_roles_of_users_name_every_kind(string file)
+    {
+        var names = from resource in ResourceKind.All
+                    let plural = resource.Kind.Plural
+                    select resource.Scale is null ? plural : $"{plural}, {plural}/scale";
+        var generated = Resources().Replace(Repository.Read(file), string.Join(", ", names));
+        if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
+        {
+            File.WriteAllText(Path.Combine(Repository.Root, file), generated);
+        }
+
+        Assert.Equal(2, Resources().Count(generated));
+        Assert.Equal(generated, Repository.Read(file));
+    }
+
     static void AssertGenerated(string file, IEnumerable<AccessRule> rules)
     {
         var generated = string.Concat(rules.Select(rule =>
@@ -41,6 +60,9 @@ public sealed partial class RightsTests
 
         Assert.Equal(generated, Assert.Single(Rules().Matches(Repository.Read(file))).Value);
     }
+
+    [GeneratedRegex(@"(?<=resources: \[).*(?=\])")]
+    private static partial Regex Resources();
 
     [GeneratedRegex(@"^  - apiGroups.*\n(  .*\n)*", RegexOptions.Multiline)]
     private static partial Regex Rules();

@@ -20,7 +20,7 @@ static class GivenGateway
     public static Given Asking(this Given given, RedisClusterAccess access) => given.Wants(spec => spec with { Access = access }).Observed(seen =>
     {
         var files = TlsFiles.Of(seen.CredentialsSecret);
-        var secret = Credentials.BuildSecret(seen.Cluster, "operator", "replication", certificates: files, gatewayPassword: "finds servers");
+        var secret = Credentials.BuildSecret(seen.Cluster, "operator", "replication", certificates: files, optional: (GatewaySettings.User, "finds servers"));
         return seen with
         {
             Objects = seen.Objects with { Secrets = [GivenObjects.Live(secret)] },

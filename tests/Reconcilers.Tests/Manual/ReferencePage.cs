@@ -29,7 +29,9 @@ static partial class ReferencePage
         var spec = definition["spec"]!;
         var version = Assert.Single(spec["versions"]!.AsArray())!;
         var schema = version["schema"]!["openAPIV3Schema"]!;
-        var scale = version["subresources"]!["scale"]!;
+        var scale = version["subresources"]!["scale"] is { } paths
+            ? $"sets `{paths["specReplicasPath"]}`, reads `{paths["statusReplicasPath"]}`"
+            : "none";
         var columns = version["additionalPrinterColumns"]!.AsArray()
             .Select(column => Row($"{column!["name"]}", $"`{column["jsonPath"]}`"));
         var page = new StringBuilder($"""
@@ -44,9 +46,9 @@ static partial class ReferencePage
             | API version | `{spec["group"]}/{version["name"]}` |
             | Short names | {Code(spec["names"]!["shortNames"])} |
             | Scope | {spec["scope"]} |
-            | `/scale` | sets `{scale["specReplicasPath"]}`, reads `{scale["statusReplicasPath"]}` |
+            | `/scale` | {scale} |
 
-            `kubectl explain rediscluster.spec` shows the same descriptions. [resource.md](resource.md) lists the objects, labels and annotations of a cluster. [using.md](using.md) has examples.
+            `kubectl explain {spec["names"]!["singular"]}.spec` shows the same descriptions. [resource.md](resource.md) lists the objects, labels and annotations of a cluster. [using.md](using.md) has examples.
 
             """.ReplaceLineEndings("\n"));
         WriteRules(page, schema);

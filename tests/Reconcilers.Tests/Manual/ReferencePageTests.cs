@@ -1,3 +1,4 @@
+using Slotwise.Entities.Crd;
 using Slotwise.Entities.Tests;
 using Slotwise.Kubernetes.Json;
 
@@ -6,18 +7,17 @@ namespace Slotwise.Reconcilers.Tests.Manual;
 /// <summary><c>make manifests</c> runs this with <c>UPDATE_GOLDEN=1</c>, which rewrites the page.</summary>
 public sealed class ReferencePageTests
 {
-    const string Page = "docs/reference.md";
-
     [Fact]
-    public void The_reference_is_what_make_manifests_writes()
+    public void The_reference_is_what_make_manifests_writes() => Assert.All(ResourceKind.All, kind =>
     {
-        var definition = KubernetesYaml.Read(Repository.Read("config/crd/redisclusters.redis.slotwise.dev.yaml"))!;
+        var page = kind == ResourceKind.Clusters ? "docs/reference.md" : $"docs/reference-{kind.Kind.Plural}.md";
+        var definition = KubernetesYaml.Read(Repository.Read($"config/crd/{kind.Name}.yaml"))!;
         var generated = ReferencePage.Write(definition);
         if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
         {
-            File.WriteAllText(Path.Combine(Repository.Root, Page), generated);
+            File.WriteAllText(Path.Combine(Repository.Root, page), generated);
         }
 
-        Assert.Equal(generated, Repository.Read(Page));
-    }
+        Assert.Equal(generated, Repository.Read(page));
+    });
 }

@@ -25,7 +25,7 @@ public sealed class GoldenTests
         var cluster = Cluster(name);
         IKubernetesObject[] objects =
         [
-            Credentials.BuildSecret(cluster, "operator-password", "replication-password", exporterPassword: name == "metrics" ? "exporter-password" : null),
+            Credentials.BuildSecret(cluster, "operator-password", "replication-password", optional: name == "metrics" ? [(Credentials.ExporterUser, "exporter-password")] : []),
             .. name == "metrics" ? [] : (IKubernetesObject[])[ConfigMaps.Build(cluster)],
             Services.BuildNodes(cluster),
             Services.BuildClient(cluster),

@@ -112,7 +112,7 @@ public sealed class RightsTests : IDisposable
             new("app", password, "~orders:* %R~shared:* &news:* +@read +@write -keys (~queue:* +@list)"),
             new(AclUser.Default, password, AclUser.AllRules),
             .. Credentials.OwnUsers(Operator.Password, Replication.Password),
-            .. Credentials.ExporterUsers(Exporter.Password),
+            .. Credentials.Optional(Credentials.ExporterUser, Exporter.Password),
         ];
         foreach (var user in users)
         {
@@ -223,7 +223,7 @@ public sealed class RightsTests : IDisposable
             Metadata = new V1ObjectMeta { Name = "orders", NamespaceProperty = "default" },
             Spec = new RedisClusterSpec { Shards = 3, Image = "redis:7.0" },
         };
-        var secret = Credentials.BuildSecret(cluster, Operator.Password, Replication.Password, exporterPassword: Exporter.Password);
+        var secret = Credentials.BuildSecret(cluster, Operator.Password, Replication.Password, optional: (Credentials.ExporterUser, Exporter.Password));
         await File.WriteAllTextAsync(_file, Encoding.UTF8.GetString(secret.Data![Credentials.AclFileKey]));
         return await MovingCluster.StartAsync(product, version, 2, ["--aclfile", _file, .. arguments]);
     }

@@ -20,7 +20,7 @@ static class GivenExporters
 
     public static Given HasExporterPassword(this Given given) => given.Observed(observation =>
     {
-        var secret = Credentials.BuildSecret(observation.Cluster, "operator", "replication", exporterPassword: "figures");
+        var secret = Credentials.BuildSecret(observation.Cluster, "operator", "replication", optional: (Credentials.ExporterUser, "figures"));
         var secrets = observation.Objects.Secrets.Skip(1).Prepend(GivenObjects.Live(secret));
         return observation with { Objects = observation.Objects with { Secrets = [.. secrets] } };
     });

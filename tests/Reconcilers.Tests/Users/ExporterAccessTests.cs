@@ -14,7 +14,7 @@ public sealed class ExporterAccessTests
     const string RemovesPassword = "the Secret loses the password";
     const string Sets = "sets slotwise-exporter on 6 servers";
 
-    static readonly AclUser User = Credentials.ExporterUsers("figures")[0];
+    static readonly AclUser User = Credentials.Optional(Credentials.ExporterUser, "figures")[0];
 
     static readonly AclUser ByHand = new(AclUser.Default, ClientUsers.Hash("by hand"), AclUser.AllRules);
 
@@ -68,7 +68,7 @@ public sealed class ExporterAccessTests
 
     static IEnumerable<string> Decide(ClusterView view) =>
     [
-        .. EnsureObjects.Plan(view).Steps.OfType<ApplyCredentials>().Select(step => step.HasExporter ? AddsPassword : RemovesPassword),
+        .. EnsureObjects.Plan(view).Steps.OfType<ApplyCredentials>().Select(step => step.Users.Contains(Credentials.ExporterUser) ? AddsPassword : RemovesPassword),
         .. ManageUsers.Plan(view).Steps.SelectMany(step => step is not SetUsers set ? [step.Description] : (string[])
         [
             .. set.Changes.Select(change => $"sets {change.User} on {change.Servers.Count} servers"),

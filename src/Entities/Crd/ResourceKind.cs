@@ -1,0 +1,42 @@
+using System.Text.Json.Serialization.Metadata;
+using Slotwise.Entities.Validation;
+
+namespace Slotwise.Entities.Crd;
+
+/// <summary>A custom resource of Slotwise. The CRDs, the roles and the reference follow <see cref="All"/>.</summary>
+public sealed record ResourceKind(KubernetesKind Kind, JsonTypeInfo Json, string ShortName)
+{
+    public static readonly ResourceKind Clusters = new(
+        KubernetesKind.Of<RedisCluster>(), RedisCluster.JsonTypeInfo, "rdc")
+    {
+        Rules = RedisClusterRules.All,
+        Scale = (".spec.shards", ".status.shardCount", ".status.selector"),
+        Columns =
+        [
+            ("Status", "string", ".status.conditions[?(@.type==\"Ready\")].reason"),
+            ("Stalled", "string", ".status.conditions[?(@.type==\"Stalled\")].status"),
+            ("Shards", "integer", ".spec.shards"),
+            ("Replicas", "integer", ".spec.replicasPerShard"),
+            ("Ready", "string", ".status.ready"),
+            ("Slots", "string", ".status.slots"),
+            ("Image", "string", ".spec.image"),
+        ],
+    };
+
+    public static readonly IReadOnlyList<ResourceKind> All = [Clusters];
+
+    public IReadOnlyList<ValidationRule> Rules { get; init; } = [];
+
+    public (string Wanted, string Present, string Selector)? Scale { get; init; }
+
+    public IReadOnlyList<(string Name, string Type, string Path)> Columns { get; init; } = [];
+
+    public string Name => $"{Kind.Plural}.{Kind.Group}";
+
+    /// <summary>Its file in <c>config/crd</c>, as it was when the program was built.</summary>
+    public string ReadDefinition()
+    {
+        using var reader = new StreamReader(typeof(ResourceKind).Assembly.GetManifestResourceStream(Name)!);
+        return reader.ReadToEnd();
+    }
+}

@@ -1,0 +1,24 @@
+using Microsoft.Extensions.Logging;
+using Slotwise.Kubernetes.Cache;
+using Slotwise.Kubernetes.Client;
+using Slotwise.Kubernetes.Events;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Kubernetes.Queues;
+using Slotwise.Operator.Telemetry;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Operator.Hosting;
+
+/// <summary>What runs for one kind: its informers always, and its controller while this process leads.</summary>
+sealed record HostedKind(
+    string Name, IReadOnlyList<IInformer> Informers, WorkQueue<NamespacedName> Queue,
+    Func<CancellationToken, Task> RunAsync)
+{
+    /// <summary>Runs beside the last passes, when the operator is asked to end.</summary>
+    public Func<Task> EndAsync { get; init; } = () => Task.CompletedTask;
+}
+
+/// <summary>What the controllers of all kinds share.</summary>
+sealed record KindServices(
+    OperatorOptions Options, OperatorPlace Place, KubernetesClient Kubernetes, RedisConnectionPool Redis,
+    RouteChecks Routes, EventRecorder Events, OperatorTelemetry? Telemetry, ILoggerFactory Loggers, TimeProvider Time);

@@ -1,0 +1,44 @@
+using Microsoft.Extensions.Logging;
+using Slotwise.Entities;
+using Slotwise.Kubernetes.Controllers;
+using Slotwise.Reconcilers;
+using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Operator.Hosting;
+
+static class RedisClusterHosting
+{
+    public static HostedKind Host(KindServices services)
+    {
+        var (options, place, api, redis, routes, events, telemetry, loggers, time) = services;
+        var informers = new ClusterInformers(
+            api, options.Namespaces, time, Random.Shared, loggers.CreateLogger("Slotwise.Informers"));
+        var (caches, log) = (informers.Caches, loggers.CreateLogger<RedisClusterController>());
+        var image = new OwnImage(api, new(options.Kubernetes.Namespace, Environment.MachineName), time);
+        var gateways = new GatewayObserver(caches, routes, image.TryFind);
+        var observer = new ClusterObserver(caches, redis, time) { Gateways = gateways, Place = place };
+        var passes = new RedisClusterController(
+            caches, observer, api, redis, new RandomPasswordSource(), events, time, log)
+        {
+            Figures = telemetry?.Clusters,
+        };
+        var controller = new Controller<RedisCluster>(
+            passes, RedisClusterController.Options, time, loggers.CreateLogger<Controller<RedisCluster>>());
+        informers.Attach(controller);
+        routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
+
+        // A kubelet tells a second later that a process ended, and clients wait for a new master.
+        redis.OnLost = uid =>
+        {
+            if (caches.FindClusterOf(uid) is { } cluster)
+            {
+                controller.Queue.Add(cluster);
+            }
+        };
+        return new HostedKind(nameof(RedisCluster), informers.All, controller.Queue, controller.RunAsync)
+        {
+            EndAsync = () => passes.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None),
+        };
+    }
+}
