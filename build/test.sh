@@ -14,7 +14,7 @@ rest=(    # what takes longer, of Slotwise.EndToEnd
     Walks.SpecWalkTests Scaling.ScalingTests Scaling.ScalingCrashTests Scaling.RevertTests Trouble.OperatorCrashTests Trouble.ApiTroubleTests RecreationTests
     Install.ChartLifeTests Install.ChartValuesTests Install.GitOpsTests Install.AutoscalingTests
     Exposure.NodePortTests Exposure.LoadBalancerTests Exposure.LostHostTests
-    Monitoring.PrometheusTests Monitoring.ExporterTests PlanTests DoctorTests PortForwardTests ToolTests
+    Monitoring.PrometheusTests Monitoring.ExporterTests PlanTests DoctorTests PortForwardTests LaptopTests ToolTests
     Networks.LiveMemberTests Networks.MeshTests Networks.NetworkPolicyTests Networks.ServiceAddressTests
     Images.OpenShiftTests Images.IncompleteImageTests Images.ModuleTests
 )

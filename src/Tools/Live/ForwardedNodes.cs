@@ -6,7 +6,7 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Tools.Live;
 
 /// <summary>Reaches the servers in pods through the API server. Like <c>kubectl port-forward</c>, it listens on a port of loopback for each.</summary>
-sealed class ForwardedNodes(LiveApi api, IReadOnlyList<V1Pod> pods) : IRedisNodes, IAsyncDisposable
+sealed class ForwardedNodes(LiveApi api, string ns) : IRedisNodes, IAsyncDisposable
 {
     /// <summary>A new connection passes the API server, a kubelet and a container runtime. That takes longer than a pass would wait.</summary>
     public static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
@@ -16,8 +16,12 @@ sealed class ForwardedNodes(LiveApi api, IReadOnlyList<V1Pod> pods) : IRedisNode
 
     readonly RedisConnectionPool _pool = new(new RedisConnectionOptions { CommandTimeout = ConnectWithin });
     readonly CancellationTokenSource _end = new();
-    readonly Dictionary<(string Host, int Port), (TcpListener Listener, Task Serving)> _ports = [];
+    readonly Dictionary<(string Pod, int Port), (TcpListener Listener, Task Serving)> _ports = [];
     readonly Lock _lock = new();
+    readonly Tunnels _tunnels = new(api.Client, ns);
+
+    /// <summary>The cluster's pods as they were read last.</summary>
+    public IReadOnlyList<V1Pod> Pods { get; set; } = [];
 
     /// <summary>Why the API server last forwarded no connection; null if it always did.</summary>
     public string? Failure { get; private set; }
@@ -69,36 +73,38 @@ sealed class ForwardedNodes(LiveApi api, IReadOnlyList<V1Pod> pods) : IRedisNode
         }
 
         _end.Dispose();
+        _tunnels.Dispose();
     }
 
     /// <summary>An address of no pod of this cluster stays as it is.</summary>
-    RedisEndpoint Map(RedisEndpoint endpoint)
+    public RedisEndpoint Map(RedisEndpoint endpoint)
     {
-        if (pods.FirstOrDefault(pod => pod.Status?.PodIP == endpoint.Host) is not { } target)
+        if (Pods.FirstOrDefault(pod => pod.Status?.PodIP == endpoint.Host)?.Metadata.Name is not { } target)
         {
             return endpoint;
         }
 
         lock (_lock)
         {
-            if (!_ports.TryGetValue((endpoint.Host, endpoint.Port), out var port))
+            if (!_ports.TryGetValue((target, endpoint.Port), out var port))
             {
                 var listener = new TcpListener(IPAddress.Loopback, 0);
                 listener.Start();
-                _ports[(endpoint.Host, endpoint.Port)] = port = (listener, ServeAsync(listener, NamespacedName.Of(target), endpoint.Port));
+                _ports[(target, endpoint.Port)] = port = (listener, ServeAsync(listener, target, endpoint.Port));
             }
 
             return endpoint with { Host = IPAddress.Loopback.ToString(), Port = ((IPEndPoint)port.Listener.LocalEndpoint).Port };
         }
     }
 
-    async Task ServeAsync(TcpListener listener, NamespacedName pod, int port)
+    async Task ServeAsync(TcpListener listener, string pod, int port)
     {
         var connections = new List<Task>();
         try
         {
             while (true)
             {
+                connections.RemoveAll(connection => connection.IsCompletedSuccessfully);
                 connections.Add(ForwardAsync(await listener.AcceptSocketAsync(_end.Token), pod, port));
             }
         }
@@ -108,13 +114,15 @@ sealed class ForwardedNodes(LiveApi api, IReadOnlyList<V1Pod> pods) : IRedisNode
         }
     }
 
-    async Task ForwardAsync(Socket socket, NamespacedName pod, int port)
+    async Task ForwardAsync(Socket socket, string pod, int port)
     {
+        socket.NoDelay = true;
         await using var local = new NetworkStream(socket, ownsSocket: true);
         var isOpen = false;
         try
         {
-            await using var forward = await api.AskAsync((client, token) => client.ForwardAsync(pod.Namespace, pod.Name, port, token), _end.Token);
+            // The tunnel ends with its connection, as one direction may still be reading.
+            using var forward = await api.AskAsync((_, end) => _tunnels.ConnectAnewAsync(pod, port, end), _end.Token);
             isOpen = true;
             await await Task.WhenAny(local.CopyToAsync(forward, _end.Token), forward.CopyToAsync(local, _end.Token));
         }

@@ -3,16 +3,23 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Tools.Live;
 
-/// <summary>One cluster as a pass of the operator would see it now, for commands. It only reads.</summary>
+/// <summary>How commands read one cluster. Servers are asked directly, or else through the API server.</summary>
 sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName name) : IAsyncDisposable
 {
     readonly RedisConnectionPool _redis = new();
     ForwardedNodes? _forwarded;
+    bool _isRouteKnown;
+    bool _isForwarding;
 
     public LiveApi Api { get; } = new(configuration);
 
     /// <summary>For further questions to the servers.</summary>
-    public IRedisNodes Redis => (IRedisNodes?)_forwarded ?? _redis;
+    public IRedisNodes Redis => _isForwarding ? _forwarded! : _redis;
+
+    /// <summary>Gives the local port that leads to a pod's address; null while pods are reached directly.</summary>
+    public Func<RedisEndpoint, RedisEndpoint>? Forward => _isForwarding ? _forwarded!.Map : null;
+
+    public NamespacedName Name => name;
 
     /// <summary>One line about a server that runs and does not answer; null if there is none.</summary>
     public static string? FindHungServer(ClusterView view) => view.Observation.Pods.FirstOrDefault(IsSilent) is { } pod
@@ -42,20 +49,21 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     public async Task<ClusterView> ObserveAnywayAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         var caches = await LiveCaches.ReadAsync(Api, cluster, cancellationToken);
-        var observation = await AskServersAsync();
-        if (!observation.Members.Any() && observation.Pods.Any(pod => pod.IsRunning) && !observation.Pods.Any(pod => pod.IsAtGate || pod.IsLoading))
-        {
-            // Outside of Kubernetes, the addresses of pods mostly lead nowhere.
-            _forwarded ??= new ForwardedNodes(Api, caches.Pods.List());
-            observation = await _forwarded.TryConnectAsync(observation, cancellationToken) ? await AskServersAsync() : observation;
-        }
-        else if (observation.Pods.Any(IsSilent))
-        {
-            // The first round also opened all connections, which takes a busy machine most of the time that a server has.
-            observation = await AskServersAsync();
-        }
+        ClusterObservation? last = null;
+        return new ClusterView(await AskAsync(caches.Pods.List(), LookAsync));
 
-        return new ClusterView(observation);
+        async Task<(ClusterObservation, bool?)> LookAsync()
+        {
+            if (last is null || await _forwarded!.TryConnectAsync(last, cancellationToken))
+            {
+                last = await AskServersAsync();
+            }
+
+            // The first round also opened all connections, which takes a busy machine most of a server's time.
+            var hasAnswered = last.Members.Any() || last.Pods.Any(pod => pod.IsAtGate || pod.IsLoading);
+            last = hasAnswered && !_isForwarding && last.Pods.Any(IsSilent) ? await AskServersAsync() : last;
+            return (last, hasAnswered || last.Pods.Any(pod => pod.IsRunning) ? hasAnswered : null);
+        }
 
         // The operator is taken to have seen everything.
         Task<ClusterObservation> AskServersAsync() =>
@@ -73,6 +81,26 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
             image = GatewayObjects.ImageOf(running) ?? "the operator's image";
             return true;
         }
+    }
+
+    /// <summary>
+    /// Outside of Kubernetes, the addresses of pods mostly lead nowhere. So if no server answers, they are asked again
+    /// through the API server. The route that has worked once is kept.
+    /// </summary>
+    /// <param name="lookAsync">Asks by <see cref="Redis"/>. Says whether any answered; null if none runs.</param>
+    public async Task<T> AskAsync<T>(IReadOnlyList<V1Pod> pods, Func<Task<(T, bool?)>> lookAsync)
+    {
+        (_forwarded ??= new ForwardedNodes(Api, name.Namespace)).Pods = pods;
+        var (seen, hasAnswered) = await lookAsync();
+        if (hasAnswered == false && !_isRouteKnown && _forwarded.Failure is null)
+        {
+            _isForwarding = true;
+            (seen, hasAnswered) = await lookAsync();
+            _isForwarding = hasAnswered == true;
+        }
+
+        _isRouteKnown |= hasAnswered == true;
+        return seen;
     }
 
     /// <summary>One line that says how it shows that no operator looks after the cluster; null if one does, or nothing shows.</summary>

@@ -2,7 +2,7 @@ using Slotwise.Kubernetes.Configuration;
 
 namespace Slotwise.Tools.Live;
 
-/// <summary>Where the cluster of <c>plan</c>, <c>doctor</c> or <c>port-forward</c> is. They log in as the operator does or not at all, so they have no options for that.</summary>
+/// <summary>Where the cluster of a command is.</summary>
 sealed class LiveOptions
 {
     readonly KubernetesOptions _kubernetes = new();

@@ -47,8 +47,8 @@ sealed class Tunnels(KubernetesClient kubernetes, string ns) : IDisposable
 
     public void Dispose() => Close(_ => true);
 
-    // Before Kubernetes 1.31 each connection needs a WebSocket of its own.
-    async Task<Stream> ConnectAnewAsync(string pod, int port, CancellationToken cancellationToken)
+    /// <summary>Opens a new tunnel. Before Kubernetes 1.31 each connection needs a WebSocket of its own.</summary>
+    public async Task<Stream> ConnectAnewAsync(string pod, int port, CancellationToken cancellationToken)
     {
         try
         {

@@ -83,7 +83,7 @@ sealed class LoadRun(
         catch (RedisException error)
         {
             throw new UserErrorException(
-                $"no node of {ClusterText.Headline(picture)} answers from here ({error.Message}): run this where the pods' addresses can be reached, or forward ports and say so with --map",
+                $"no node of {ClusterText.Headline(picture)} answers from here ({error.Message}): run this where the pods' addresses can be reached, ask for a role that allows get and create on pods/portforward, or forward ports and say so with --map",
                 error);
         }
     }
@@ -94,9 +94,9 @@ sealed class LoadRun(
     static List<RedisEndpoint> Seeds(ClusterPicture picture) => [.. picture.Pods.Select(pod => pod.Endpoint).OfType<RedisEndpoint>()];
 
     RedisEndpoint Reach(RedisEndpoint announced) =>
-        _picture!.Reach(announced) is var reached && map.TryGetValue(reached with { Tls = null }, out var given)
+        _picture!.Resolve(announced) is var reached && map.TryGetValue(reached with { Tls = null }, out var given)
             ? given with { Tls = reached.Tls }
-            : reached;
+            : _picture.Reach(announced);
 
     async Task<IReadOnlyList<RedisEndpoint>> FindSeedsAsync(CancellationToken cancellationToken)
     {

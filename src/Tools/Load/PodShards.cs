@@ -7,16 +7,18 @@ sealed class PodShards
 {
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    readonly bool _isForwarded;
     volatile Dictionary<RedisEndpoint, string> _shards;
 
-    public PodShards(ClusterPicture picture) => _shards = Read(picture);
+    public PodShards(ClusterPicture picture) =>
+        (_shards, _isForwarded) = (Read(picture), picture.Forward is not null);
 
     /// <summary>The name of the shard, or null for an address that no known pod has.</summary>
     public string? ShardAt(RedisEndpoint endpoint) => _shards.GetValueOrDefault(endpoint with { Tls = null });
 
     /// <summary>
     /// Looks at the pods again whenever a master is met whose address no known pod has, until it is told to stop. A name stays the same when its pod is
-    /// replaced, so it looks all the time where masters go by names.
+    /// replaced, so it looks all the time where masters go by names, or are reached through the API server.
     /// </summary>
     public async Task FollowAsync(RedisClusterClient client, Func<CancellationToken, Task<ClusterPicture>> readAsync, TimeProvider time, CancellationToken stop)
     {
@@ -25,7 +27,8 @@ sealed class PodShards
             try
             {
                 await Task.Delay(Interval, time, stop);
-                if (client.Masters.Any(master => ShardAt(master) is null || Uri.CheckHostName(master.Host) == UriHostNameType.Dns))
+                if (_isForwarded
+                    || client.Masters.Any(master => ShardAt(master) is null || Uri.CheckHostName(master.Host) == UriHostNameType.Dns))
                 {
                     _shards = Read(await readAsync(stop));
                 }

@@ -35,11 +35,21 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
     /// <summary>Slots that are to be moved, as the operator reports it; null while none are.</summary>
     public int? SlotsToMove => Resource.Status?.Operation?.SlotsRemaining;
 
-    /// <summary>Where a node is reached that announces itself by its name, which only pods can look up. Its certificate has that name.</summary>
-    public RedisEndpoint Reach(RedisEndpoint announced) =>
-        Pods.FirstOrDefault(pod => pod.Endpoint is { } endpoint && (endpoint.Host == announced.Host || HostOf(pod) == announced.Host)) is { } known
+    /// <summary>Gives the local port that leads to a pod's address; null where pods are reached directly.</summary>
+    public Func<RedisEndpoint, RedisEndpoint>? Forward { get; init; }
+
+    /// <summary>Where this process reaches a node.</summary>
+    public RedisEndpoint Reach(RedisEndpoint announced) => Forward?.Invoke(Resolve(announced)) ?? Resolve(announced);
+
+    /// <summary>The pod's address for a name, which only pods can look up. The certificate has that name.</summary>
+    public RedisEndpoint Resolve(RedisEndpoint announced) =>
+        Pods.FirstOrDefault(pod => pod.Endpoint is not null && Announces(pod, announced.Host)) is { } known
             ? announced with { Host = known.Endpoint!.Value.Host, Tls = announced.Tls is null ? null : announced.Tls with { ServerName = HostOf(known) } }
             : announced;
+
+    /// <summary>The API server forwards to pods, not to their Services.</summary>
+    bool Announces(PodPicture pod, string host) =>
+        pod.Endpoint?.Host == host || HostOf(pod) == host || (Forward is not null && pod.Node?.Myself.Ip == host);
 
     /// <summary>The name by which a node announces itself.</summary>
     public string HostOf(PodPicture pod) => ClusterNames.StableHost(NamespacedName.Of(Resource), pod.Name);

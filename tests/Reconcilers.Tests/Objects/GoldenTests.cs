@@ -35,7 +35,7 @@ public sealed class GoldenTests
         ];
         var text = string.Join("---\n", objects.Select(obj => KubernetesYaml.Write(Readable(ToJson(obj)))));
 
-        // The scripts stand there in full, and their hash would only repeat each change.
+        // The scripts have tests of their own.
         text = text.Replace(ConfigMaps.Scripts.Hash, "HASH", StringComparison.Ordinal);
 
         var path = GoldenPath($"{name}.yaml");
@@ -142,13 +142,21 @@ public sealed class GoldenTests
         _ => throw new ArgumentOutOfRangeException(nameof(obj), obj.Kind, "the operator builds no such kind"),
     };
 
-    /// <summary>The ACL file is worth reading, base64 is not.</summary>
+    /// <summary>The ACL file is worth reading. Base64 and a second copy of the scripts are not.</summary>
     static JsonNode Readable(JsonNode json)
     {
         if (json["data"]?[Credentials.AclFileKey] is { } acl)
         {
             var text = Encoding.UTF8.GetString(Convert.FromBase64String(acl.GetValue<string>()));
             json["data"]![Credentials.AclFileKey] = text;
+        }
+
+        foreach (var (name, script) in ConfigMaps.Scripts.Files)
+        {
+            if ((string?)json["data"]?[name] == script)
+            {
+                json["data"]![name] = $"as in Scripts/{name}";
+            }
         }
 
         return json;

@@ -102,13 +102,10 @@ public sealed class SlotJobTests
         Assert.Contains("another ASM task", obstacle.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>On a real one, where there is one.</summary>
     [Fact]
     public async Task Redis_of_today_moves_slots_by_itself()
     {
-        var programs = Environment.GetEnvironmentVariable("REDIS84_BIN");
-        Assert.SkipWhen(string.IsNullOrEmpty(programs), "REDIS84_BIN names no directory with the programs of Redis 8.4 or later");
-        await using var cluster = await MovingCluster.StartAsync([Path.Combine(programs!, "redis-server")], masters: 2);
+        await using var cluster = await MovingCluster.StartAsync("redis", "8.8");
         await using var source = await cluster.ConnectAsync(0);
         await using var target = await cluster.ConnectAsync(1);
         Assert.Equal(SlotMoveMethod.RedisTask, await target.ExecuteAsync(SlotJobCommands.Method));

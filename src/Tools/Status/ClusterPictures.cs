@@ -6,14 +6,10 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Status;
 
-/// <summary>Reads what <c>slotwise status</c> shows: the resource, its pods and, where they can be reached, the Redis nodes in them.</summary>
-sealed class ClusterReader(KubernetesConfiguration configuration, string cluster, string? ns) : IAsyncDisposable
+/// <summary>What <c>status</c>, <c>check</c> and <c>load</c> see. It needs fewer rights than an observation.</summary>
+sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
 {
-    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1);
-
-    readonly KubernetesClient _kubernetes = new(configuration, TimeProvider.System);
-    readonly NamespacedName _name = new(ns ?? configuration.Namespace, cluster);
-    readonly RedisConnectionPool _redis = new();
+    TimeSpan AnswerWithin => live.Forward is null ? TimeSpan.FromSeconds(1) : ForwardedNodes.ConnectWithin;
 
     /// <summary>How to encrypt, where that is not read from the cluster's Secrets.</summary>
     public RedisTls? Tls { get; init; }
@@ -26,44 +22,47 @@ sealed class ClusterReader(KubernetesConfiguration configuration, string cluster
     public async Task<ClusterPicture> ReadAsync(CancellationToken cancellationToken)
     {
         var resource = await ReadResourceAsync(cancellationToken);
-        var pods = await _kubernetes.ListAsync<V1Pod>(
-            _name.Namespace,
-            new ListOptions { LabelSelector = $"{RedisClusterLabels.Cluster}={_name.Name}", Limit = null },
+        var pods = await live.Api.Client.ListAsync<V1Pod>(
+            live.Name.Namespace,
+            new ListOptions { LabelSelector = $"{RedisClusterLabels.Cluster}={live.Name.Name}", Limit = null },
             cancellationToken);
-        var secrets = new ClusterSecrets(_kubernetes, resource, Tls);
+        var secrets = new ClusterSecrets(live.Api.Client, resource, Tls);
         var secret = await secrets.TryReadCredentialsAsync(cancellationToken);
         var doors = await secrets.FindDoorsAsync(secret, cancellationToken);
         var login = Credentials.ForOperator(secret) ?? Login ?? await secrets.TryReadLoginAsync(cancellationToken);
-        var pictures = await Task.WhenAll(pods.Items.Select(pod => ReadPodAsync(pod, doors, login, cancellationToken)));
-        return new ClusterPicture(resource, [.. pictures.OrderBy(pod => pod.Shard).ThenBy(pod => pod.Name.Length).ThenBy(pod => pod.Name, StringComparer.Ordinal)]);
+        var known = live.Forward;
+        return await live.AskAsync(pods.Items, async () =>
+        {
+            var read = await Task.WhenAll(pods.Items.Select(pod => ReadPodAsync(pod, doors, login, cancellationToken)));
+            var picture = new ClusterPicture(resource, [.. read.OrderBy(pod => (pod.Shard, pod.Ordinal))]);
+            bool? hasAnswered = picture.IsRedisReachable || picture.ReadyPods > 0 ? picture.IsRedisReachable : null;
+            return (picture with { Forward = hasAnswered == true ? live.Forward : known }, hasAnswered);
+        });
     }
 
     /// <summary>How to log in as an application; null where it needs no password.</summary>
     /// <exception cref="UserErrorException">It needs a password or roots, and whoever runs this may not read them.</exception>
     public async Task<RedisCredentials?> FindClientLoginAsync(CancellationToken cancellationToken)
     {
-        var secrets = new ClusterSecrets(_kubernetes, await ReadResourceAsync(cancellationToken), Tls);
+        var secrets = new ClusterSecrets(live.Api.Client, await ReadResourceAsync(cancellationToken), Tls);
         await secrets.GetDoorsAsync(cancellationToken);
         return Login ?? await secrets.TryReadLoginAsync(cancellationToken) ?? (secrets.Password is { } source
-            ? throw new UserErrorException($"clients of {_name.Name} need a password, and key {source.Key} of Secret {source.Name} cannot be read or is empty: give it with --password-file FILE")
+            ? throw new UserErrorException($"clients of {live.Name.Name} need a password, and key {source.Key} of Secret {source.Name} cannot be read or is empty: give it with --password-file FILE")
             : null);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _redis.DisposeAsync();
-        _kubernetes.Dispose();
-    }
+    public ValueTask DisposeAsync() => live.DisposeAsync();
 
+    /// <summary>Without the short patience of LiveApi: a watch outlasts a slow API server.</summary>
     async Task<RedisCluster> ReadResourceAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return await _kubernetes.GetAsync<RedisCluster>(_name.Namespace, _name.Name, cancellationToken);
+            return await live.Api.Client.GetAsync<RedisCluster>(live.Name.Namespace, live.Name.Name, cancellationToken);
         }
         catch (KubernetesApiException error) when (error.IsNotFound)
         {
-            throw ErrorText.NoCluster(_name, error);
+            throw ErrorText.NoCluster(live.Name, error);
         }
     }
 
@@ -82,7 +81,7 @@ sealed class ClusterReader(KubernetesConfiguration configuration, string cluster
         {
             return await doors.AskAsync(address, name, async endpoint =>
             {
-                var replies = await _redis.Get(endpoint, pod.Metadata.Uid ?? "", login).ExecuteAsync([ClusterCommands.Nodes, info], AnswerWithin, cancellationToken);
+                var replies = await live.Redis.Get(endpoint, pod.Metadata.Uid ?? "", login).ExecuteAsync([ClusterCommands.Nodes, info], AnswerWithin, cancellationToken);
                 var nodes = ClusterCommands.Nodes.Read(replies[0]);
                 var node = nodes.Myself is { } myself ? new NodePicture(myself, info.Read(replies[1]), nodes.Nodes.Count(other => !other.IsInHandshake)) : null;
                 return picture with { Node = node, Endpoint = endpoint };
