@@ -20,6 +20,15 @@ rest=(    # what takes longer, of Slotwise.EndToEnd
 )
 part() {
     case $1 in
+        # For make unit: what starts no Redis server and no other program.
+        Redis.Tests.Unit) printf -- "-namespace Slotwise.Redis.Tests.%s " Resp Slots Topology ;;
+        Operator.Tests.Unit) printf -- "-namespace Slotwise.Operator.Tests.%s " Hosting Plan Status ;;
+        Reconcilers.Tests.Unit)
+            echo "-namespace- Slotwise.Reconcilers.Tests.Scripts"
+            printf -- "-class- Slotwise.Reconcilers.Tests.%s " \
+                Encryption.CertificateKindsTests Objects.ConfigSyntaxTests Objects.RightsTests \
+                Trials.RealServerProperties
+            ;;
         Reconcilers.Tests) echo "-namespace- Slotwise.Reconcilers.Tests.Scripts" ;;
         # The scripts in the pods, on real servers. These tests mostly wait, so many run at a time.
         Reconcilers.Tests.Scripts) echo "-namespace Slotwise.$1 -preEnumerateTheories -parallelMode all -maxThreads 8" ;;
@@ -81,6 +90,7 @@ run() {
     local log=$results/$name.log counts=$results/$name.xml
     local project=${name%.Rest}
     project=${project%.Scripts}
+    project=${project%.Unit}
     project=${project%.Differential}
     # The simulation does nothing but compute: a heap that is collected seldom saves an eighth of its time, and code that is made better from the first moment on
     # some seconds. Only the environment can ask for it.
@@ -118,7 +128,11 @@ run() {
 }
 
 projects=("$@")
-if [ ${#projects[@]} -eq 0 ]; then
+solution=Operator.sln
+if [ "$*" = unit ]; then
+    projects=(Reconcilers.Tests.Unit Kubernetes.Tests Entities.Tests Redis.Tests.Unit Operator.Tests.Unit)
+    solution=tests/Unit.slnf
+elif [ ${#projects[@]} -eq 0 ]; then
     unset KUBECONFIG    # all tests run on clusters of their own, whatever somebody works on
     for project in tests/*/*.csproj; do
         name=$(basename "$project" .csproj)
@@ -127,9 +141,9 @@ if [ ${#projects[@]} -eq 0 ]; then
     projects=(Reconcilers.Tests.Scripts "${projects[@]}" Simulation.Differential)
     build/setup.sh || { broken+=("set-up"); failed=1; finish; }
 fi
-check restore dotnet restore Operator.sln --nologo -v quiet || finish
-check build dotnet build Operator.sln --no-restore --nologo -v quiet -c "$configuration" || finish
-check servers build/servers.sh
+check restore dotnet restore $solution --nologo -v quiet || finish
+check build dotnet build $solution --no-restore --nologo -v quiet -c "$configuration" || finish
+[ "$*" = unit ] || check servers build/servers.sh
 
 in_turn() {
     for name in "${projects[@]}"; do

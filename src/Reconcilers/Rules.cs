@@ -20,7 +20,7 @@ namespace Slotwise.Reconcilers;
 /// <summary>
 /// Everything that the operator decides, in the order in which it decides it. Each rule looks at the same view of the
 /// cluster and answers with steps that can succeed now, with what it waits for, or with nothing. The order is part of
-/// the safety argument: a server gets one step in a pass, from the first rule that wants one.
+/// the safety argument: a server goes to the first rule with a step that claims it (IStep.Servers).
 /// </summary>
 public static class Rules
 {

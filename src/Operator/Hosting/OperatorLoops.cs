@@ -10,7 +10,6 @@ using Slotwise.Kubernetes.LeaderElection;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Operator.Telemetry;
 using Slotwise.Reconcilers;
-using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
 using Slotwise.Tools.CommandLine;
 

@@ -1,5 +1,3 @@
-using Slotwise.Reconcilers.Configuration;
-
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
@@ -26,7 +24,7 @@ public static class DirectiveText
     /// <summary>
     /// Whether a server reports this value. False where only the server knows that two words mean the same, such as yes
     /// and relative of <c>oom-score-adj</c>: how it reports a value is noted when it is set
-    /// (<see cref="DirectiveNotes.Readings"/>).
+    /// (DirectiveNotes.Readings).
     /// </summary>
     public static bool IsSame(string name, string value, string reading)
     {

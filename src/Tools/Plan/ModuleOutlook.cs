@@ -2,7 +2,6 @@ using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
-using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Tools.Plan;
 

@@ -1,7 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Tools.Plan;

@@ -1,5 +1,3 @@
-using Slotwise.Reconcilers.Projection;
-using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 

@@ -1,6 +1,4 @@
 using Slotwise.Kubernetes.Api;
-using Slotwise.Kubernetes.Client;
-using Slotwise.Kubernetes.Configuration;
 using Slotwise.Reconcilers.State;
 using Slotwise.Tools.Live;
 

@@ -18,9 +18,8 @@ static partial class SourceReasons
         ("AnnounceAddresses.cs", ["Service"]),
         ("ModuleTypes.cs", ["ReJSON"]),
         ("PodServices.cs", ["None", "ClusterIP"]),
-        ("LabelSelectors.cs", ["In", "NotIn", "Exists"]),
         ("CanonicalTemplate.cs", ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"]),
-        ("ClusterInformers.cs", ["True"]),
+        ("ClusterInformers.cs", ["Ready", "True"]),
         ("Conditions.cs", ["True", "False"]),
         ("Credentials.cs", ["Opaque"]),
         ("EventRecorder.cs", ["Normal", "Warning"]),
@@ -28,21 +27,18 @@ static partial class SourceReasons
         ("ExposedCondition.cs", ["True"]),
         ("ExposureProblems.cs", ["Exposed", "ReplicaFailure", "True", "ContainerCreating", "PodInitializing", "Image", "Pending", "Running"]),
         ("ExternalServices.cs", ["PreferDualStack", "SingleStack"]),
-        ("Gateway.cs", ["Opaque", "RollingUpdate", "RuntimeDefault", "FallbackToLogsOnError"]),
+        ("GatewayObjects.cs", ["Opaque", "RollingUpdate", "RuntimeDefault", "FallbackToLogsOnError"]),
         ("GatewayObservation.cs", ["Ready", "True"]),
         ("GrowVolumes.cs", ["Bound", "True"]),
         ("HostObservation.cs", ["Ready", "True", "ExternalIP", "InternalIP"]),
         ("KeepServersInService.cs", ["Ready"]),
         ("MakeRoomForPods.cs", ["Insufficient"]),
-        ("MeshCheck.cs", ["True"]),
-        ("OperatorCheck.cs", ["True"]),
 
         // Only the message of this wait is reported, by ScalingGates, under the reason of the operation that it holds.
         ("PlanBuilder.cs", ["Healing"]),
         ("PodObservation.cs", ["Ready", "True", "False", "PodScheduled", "ContainerCreating", "PodInitializing"]),
         ("PodUsage.cs", ["Always", "Exists", "DoesNotExist", "In", "Terminating", "NotTerminating", "BestEffort", "NotBestEffort", "PriorityClass"]),
         ("Policies.cs", ["Ingress"]),
-        ("NetworkPolicyCheck.cs", ["Ingress"]),
         ("ProjectedCluster.cs", ["Bound"]),
         ("ProjectedNode.cs", ["Ready", "True"]),
 
@@ -62,8 +58,6 @@ static partial class SourceReasons
         ("StatusReport.cs", ["True", "False"]),
         ("TrialJudge.cs", ["Failed", "Succeeded", "Unknown", "ContainerStatusUnknown"]),
         ("UnreadyPods.cs", ["Ready", "ReadinessGatesNotReady", "CrashLoopBackOff", "ContainerCreating", "PodInitializing"]),
-        ("VersionCheck.cs", ["Redis", "Valkey"]),
-        ("VolumeCheck.cs", ["Lost"]),
         ("WaitForPods.cs", ["ContainerCreating", "PodInitializing", "PodScheduled", "False", "Bound"]),
     ];
 

@@ -1,5 +1,4 @@
 using Slotwise.Reconcilers;
-using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 
