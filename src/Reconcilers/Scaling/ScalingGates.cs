@@ -58,8 +58,7 @@ public static class ScalingGates
     /// <summary>A slot that moved to their master would bring stale keys back.</summary>
     static string? FindStrayKeys(ClusterView view) =>
         view.Observation.StrayKeys.Keys.Select(id => $"{view.Find(id)} holds keys of others' slots")
-            .Concat(view.Observation.UnsearchedMasters.Select(id =>
-                $"{view.Find(id)} is checked for stray keys once all pods answer and no slot is open"))
+            .Concat(view.Observation.UnsearchedMasters.Select(id => $"{view.Find(id)} is searched for stray keys"))
             .FirstOrDefault();
 
     /// <summary>After a crash the next operator must know that the shard was being emptied.</summary>

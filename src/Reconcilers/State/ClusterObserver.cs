@@ -104,7 +104,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             MissingBytes = await missingBytes,
             UnreachedServices = await unreachedServices,
         };
-        return await _strayKeys.AddToAsync(observation, isComplete, details);
+        return observation.HadAllSlotsAssigned ? await _strayKeys.AddToAsync(observation, details) : observation;
     }
 
     /// <summary>Forgets a cluster that was deleted.</summary>

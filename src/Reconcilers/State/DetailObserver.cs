@@ -83,15 +83,15 @@ sealed class DetailObserver(
     }
 
     /// <summary>
-    /// Whether a master holds more keys than its own slots do. Null if it does not answer, or is still deleting the
+    /// Whether a master holds more keys than these slots do. Null if it does not answer, or is still deleting the
     /// keys of slots that have moved away.
     /// </summary>
-    public async Task<bool?> HoldsForeignKeysAsync(Member master)
+    public async Task<bool?> HoldsOtherKeysAsync(Member master, SlotSet slots)
     {
         try
         {
             var keyspace = ServerCommands.Info("keyspace");
-            var counts = master.Server.Slots.Select(ClusterCommands.CountKeysInSlot).ToList();
+            var counts = slots.Select(ClusterCommands.CountKeysInSlot).ToList();
             RedisCommand[] commands = [new("MULTI"), keyspace, ClusterCommands.Info, .. counts, new("EXEC")];
             var all = (await Ask(master).ExecuteAsync(commands, CountTimeout, cancellationToken))[^1];
             return all.IsError || ClusterCommands.Info.Read(all.Items[1])[RunningTrims] is not (null or "0")

@@ -1,3 +1,5 @@
+using Slotwise.Redis.SlotMoves;
+
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
@@ -9,35 +11,41 @@ sealed class StrayKeySearch
 {
     readonly Lock _lock = new();
 
-    /// <summary>By cluster and by the replication id that a master got when it was promoted.</summary>
+    /// <summary>The slots to look at again, by cluster and by the replication id of a promoted master.</summary>
     readonly SortedDictionary<NamespacedName, SortedDictionary<string, SlotSet>> _found = [];
 
     /// <summary>Adds the findings to an observation.</summary>
-    public async Task<ClusterObservation> AddToAsync(ClusterObservation seen, bool isComplete, DetailObserver details)
+    public async Task<ClusterObservation> AddToAsync(ClusterObservation seen, DetailObserver details)
     {
+        // No slot moves while owners are in doubt.
         var masters = Member.Of(seen.Pods).FindAll(member => member.Server.IsMaster);
-
-        // While owners are in doubt, the last finding stands.
-        if (isComplete
-            && !masters.Exists(master => master.Server.IsMovingSlots)
-            && new SlotOwners(masters) is { Claimed.IsFull: true, Contested.IsEmpty: true })
+        if (new SlotOwners(masters) is not { Claimed.IsFull: true, Contested.IsEmpty: true })
         {
-            await SearchAsync(seen.Key, masters, details);
+            return seen;
         }
 
-        var (found, strays) = (Recall(seen.Key), new SortedDictionary<NodeId, SlotSet>());
-        foreach (var master in masters)
+        var moving = masters.Aggregate(SlotSet.Empty, (slots, master) => slots.Union(MovingAt(master.Server)));
+        var (before, found) = (Recall(seen.Key), new SortedDictionary<string, SlotSet>(StringComparer.Ordinal));
+        var promoted = masters.FindAll(master => master.Server.Info["master_replid2"]?.Trim('0').Length > 0);
+        var answers = await Task.WhenAll(promoted.Select(master =>
+            SearchAsync(master, before?.GetValueOrDefault(PromotionOf(master)), details)));
+        var strays = new SortedDictionary<NodeId, SlotSet>();
+        foreach (var (master, held) in promoted.Zip(answers).Where(answer => answer.Second is not null))
         {
-            if (found?.GetValueOrDefault(PromotionOf(master))?.Except(master.Server.Slots) is { IsEmpty: false } held)
+            // Keys of a slot that moves are not astray, unless they stay when its marks are gone.
+            found[PromotionOf(master)] = held!;
+            if (held!.Except(moving).Except(master.Server.Slots) is { IsEmpty: false } stray)
             {
-                strays[master.Id] = held;
+                strays[master.Id] = stray;
             }
         }
 
-        var unsearched = from master in masters
-                         where WasPromoted(master) && master.Server.HoldsKeys
-                         where found?.ContainsKey(PromotionOf(master)) != true
-                         select master.Id;
+        lock (_lock)
+        {
+            _found[seen.Key] = found;
+        }
+
+        var unsearched = promoted.Where((_, index) => answers[index] is null).Select(master => master.Id);
         return seen with { StrayKeys = strays, UnsearchedMasters = [.. unsearched] };
     }
 
@@ -47,26 +55,6 @@ sealed class StrayKeySearch
         lock (_lock)
         {
             _found.Remove(cluster);
-        }
-    }
-
-    async Task SearchAsync(NamespacedName cluster, List<Member> masters, DetailObserver details)
-    {
-        var (before, found) = (Recall(cluster), new SortedDictionary<string, SlotSet>(StringComparer.Ordinal));
-        var promoted = masters.FindAll(WasPromoted);
-        var answers = await Task.WhenAll(promoted.Select(master =>
-            SearchAsync(master, before?.GetValueOrDefault(PromotionOf(master)), details)));
-        foreach (var (master, held) in promoted.Zip(answers))
-        {
-            if (held is not null)
-            {
-                found[PromotionOf(master)] = held;
-            }
-        }
-
-        lock (_lock)
-        {
-            _found[cluster] = found;
         }
     }
 
@@ -82,12 +70,24 @@ sealed class StrayKeySearch
             return SlotSet.Empty;
         }
 
-        return master.Server.HidesForeignKeys
-            ? await details.HoldsForeignKeysAsync(master) switch { true => foreign, false => SlotSet.Empty, _ => known }
-            : (await details.FindHeldSlotsAsync(master, suspects))?.Held ?? known;
+        if (!master.Server.HidesForeignKeys)
+        {
+            return (await details.FindHeldSlotsAsync(master, suspects))?.Held ?? known;
+        }
+
+        // Such a server counts the keys of an open slot, but not those that a job is bringing.
+        var open = MovingAt(master.Server);
+        var holds = master.Server.Jobs.Any(job => job.State == SlotMoveJobState.InProgress)
+            ? null
+            : await details.HoldsOtherKeysAsync(master, master.Server.Slots.Union(open));
+        return holds switch { true => foreign, false => open, _ => known };
     }
 
-    static bool WasPromoted(Member master) => master.Server.Info["master_replid2"]?.Trim('0').Length > 0;
+    static SlotSet MovingAt(ServerObservation server) => server.Jobs
+        .Where(job => job.State == SlotMoveJobState.InProgress)
+        .Aggregate(
+            SlotSet.Of([.. server.Myself.Migrating.Concat(server.Myself.Importing).Select(open => open.Slot)]),
+            (slots, job) => slots.Union(job.Slots));
 
     static string PromotionOf(Member master) => $"{master.Server.Info.ReplicationId}";
 

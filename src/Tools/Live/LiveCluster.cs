@@ -50,7 +50,7 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     {
         var caches = await LiveCaches.ReadAsync(Api, cluster, cancellationToken);
         ClusterObservation? last = null;
-        return new ClusterView(await AskAsync(caches.Pods.List(), LookAsync));
+        return new ClusterView(await AskAsync(caches.Pods.List(), LookAsync) with { UnsearchedMasters = [] });
 
         async Task<(ClusterObservation, bool?)> LookAsync()
         {

@@ -101,7 +101,7 @@ public sealed class TwoImportersTests
     }
 
     [Fact]
-    public void No_slot_moves_while_a_conflict_elsewhere_hides_stray_keys()
+    public void Stray_keys_hold_slots_back_also_while_another_slot_is_open()
     {
         var world = Importing();
         world.Write(world.Master(1), world.NewKey(Slot));
@@ -118,8 +118,28 @@ public sealed class TwoImportersTests
         world.Change(spec => spec with { Shards = 4 });
         world.Run(120);
 
-        Assert.Equal("SlotConflict", world.Condition("Stalled").Reason);
+        Assert.Equal("True", world.Condition("Stalled").Status);
         Assert.Equal(3, world.Servers.Count(server => server.View is { IsMaster: true, Slots.IsEmpty: false }));
+    }
+
+    [Fact]
+    public void After_a_failover_neither_a_silent_surplus_pod_nor_an_open_slot_holds_other_slots_back()
+    {
+        var world = ClusterCase.Formed(shards: 4);
+        Replace(world, world.Master(1));
+        world.Settle();
+        var (key, leaving) = (world.NewKey(Slot), world.Master(3));
+        foreach (var shard in new[] { 1, 2 })
+        {
+            world.Tell(world.Master(shard), "CLUSTER", "SETSLOT", Slot, "IMPORTING", world.Master(0).View.Id);
+            world.Ask(world.Master(shard), new("ASKING"), new("SET", key, $"of shard {shard}"));
+        }
+
+        world.Hide(world.Replica(3));
+        world.Change(spec => spec with { Shards = 3 });
+        world.Run(30);
+
+        Assert.Empty(leaving.View.Slots);
     }
 
     static ClusterCase Importing()
