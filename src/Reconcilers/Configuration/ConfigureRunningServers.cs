@@ -55,7 +55,8 @@ public static class ConfigureRunningServers
             yield break;
         }
 
-        if (view.Spec.AnnouncesServices && RollbackDirectives.Defaults.Except(config.Notes.Defaults).Any())
+        if ((view.Spec.AnnouncesServices || StartAddresses.Of(live).ByPod.Count > 0)
+            && RollbackDirectives.Defaults.Except(config.Notes.Defaults).Any())
         {
             var notes = RollbackDirectives.Defaults.Aggregate(
                 config.Notes, (noted, entry) => noted.WithDefault(entry.Key, entry.Value));

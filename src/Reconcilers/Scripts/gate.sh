@@ -485,7 +485,7 @@ step_down() {
 
 wait_for_what_was_lost() {
     timeout=$(node_timeout)
-    began=$(uptime_seconds) said= said_at=0 window= owner_since= reached_at=0
+    began=$(uptime_seconds) said= said_at=0 window= owner_since= reached_at=0 loaded_at=
     [ "$my_role" = master ] || followers= reached= others=
 
     trap 'close_window; exit 143' TERM INT
@@ -516,12 +516,13 @@ may_start() {
     fi
     ask_all
     find_lodgers
-    heirs= missing= unheard= loading= replaced=no informed=no owner= owner_epoch=0
+    heirs= missing= unheard= replaced=no informed=no owner= owner_epoch=0
     for host in $siblings $others; do
         read_answer "$host"
         # Masters of other shards only tell who owns the slots.
         case " $others " in *" $host "*) [ "$answer" != server ] || informed=yes; continue ;; esac
-        [ "$origin $is_loading" != 'server yes' ] || loading="$loading ${host%%.*}"
+        # Noted for later rounds: a server that loads a large key misses questions.
+        [ "$origin $is_loading" != 'server yes' ] || loader=${host%%.*} loaded_at=$(($(uptime_seconds) - began))
         # A node that says it is a replica has not taken over. It says so while it loads, too.
         case "$answer $is_replica $reached " in
             server* | gate* | *' yes '*) ;;
@@ -574,8 +575,8 @@ may_start() {
         return 0
     elif [ "$waited" -lt $((2 * timeout)) ]; then
         say "the keys in memory are lost: waiting for these, which may still have them:$missing"
-    elif has_dump && [ -n "$loading" ]; then
-        say "the dump here may be outdated, and$loading is loading its own: waiting until it has finished"
+    elif has_dump && [ -n "$loaded_at" ] && [ $((waited - loaded_at)) -lt "$hung" ]; then
+        say "the dump here may be outdated, and $loader is loading its own: waiting until it has finished"
     elif has_dump && [ -n "$unheard" ] && [ "$waited" -lt "$hung" ]; then
         say "the dump here may be outdated, and$unheard does not answer: waiting for at most $hung s"
     else

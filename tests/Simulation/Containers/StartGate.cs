@@ -35,6 +35,7 @@ public sealed class StartGate
     readonly NodesFile? _was;
     readonly GateInquiry _inquiry;
     readonly string[] _logins;
+    TimeSpan? _loadedAt;
     TimeSpan? _ownerSince;
     TimeSpan _reachedAt;
     bool _isClosed;
@@ -218,12 +219,14 @@ public sealed class StartGate
     bool MayStartEmpty(List<string> missing, TimeSpan waited, out string? decision)
     {
         decision = null;
+        _loadedAt = missing.Exists(_inquiry.IsLoading) ? waited : _loadedAt;
+        var isLoading = missing.Count > 0 && waited - _loadedAt < Hung;
         if (missing.Count > 0 && waited < _timeout * 2)
         {
             return Say($"the keys in memory are lost: waiting for these, which may still have them: {string.Join(' ', missing)}");
         }
 
-        if (HasDump && (missing.Exists(_inquiry.IsLoading) || (waited < Hung && missing.Exists(_inquiry.IsUnheard))))
+        if (HasDump && (isLoading || (waited < Hung && missing.Exists(_inquiry.IsUnheard))))
         {
             return Say($"the dump here may be outdated, and {string.Join(' ', missing)} may have more");
         }
