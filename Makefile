@@ -20,6 +20,7 @@ DOTNET_BUILD = dotnet build --no-restore --nologo -v quiet -c $(CONFIGURATION)
 
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
+	@echo 'With KUBECONFIG set, the demo, single suites and benchmarks use that cluster instead of a local one.'
 
 ### Try it
 

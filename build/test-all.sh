@@ -24,7 +24,8 @@ for suite in "${suites[@]}"; do
     if [ -s "$file.passed" ]; then
         echo "$(cat "$file.passed"), in an earlier run"
     elif make "${arguments[@]}" > "$file.log" 2>&1 < /dev/null; then
-        echo "$suite: passed in $((SECONDS - start)) s" | tee "$file.passed"
+        echo "$suite: passed in $((SECONDS - start)) s at $(git describe --always --dirty 2> /dev/null)" |
+            tee "$file.passed"
     else
         echo "$suite: FAILED after $((SECONDS - start)) s, see $file.log"
         failed=$((failed + 1))

@@ -14,8 +14,6 @@ sealed class SettingsFile(string path, GatewayLog log)
     byte[]? _content;
     string? _trouble;
 
-    public bool IsLoaded => _current is not null;
-
     public LoadedSettings Current => _current ?? throw new InvalidOperationException("no settings were read yet");
 
     /// <summary>Whether there are new settings. A file that cannot be used leaves the former ones.</summary>

@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Planning;
 
 /// <summary>
-/// Combines the answers of the rules into one plan. A Redis node gets one step, from the first rule that wants one.
+/// Combines the answers of the rules into one plan. A Redis node goes to the first step that claims it.
 /// There is one exception. Finishing an interrupted slot move can be refused in every pass until the user decides, so
 /// its servers may also start to move other slots, which happens after it.
 /// </summary>

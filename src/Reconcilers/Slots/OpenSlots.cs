@@ -58,8 +58,8 @@ public static class OpenSlots
     }
 
     /// <summary>
-    /// Finishes moves. Last of all healing: a move takes long and may be refused again and again, and a server gets
-    /// only one step in a pass.
+    /// Finishes moves. Last of all healing: a move takes long and may be refused again and again, and only one step
+    /// of a pass may claim a server.
     /// </summary>
     public static RuleResult Finish(ClusterView view)
     {

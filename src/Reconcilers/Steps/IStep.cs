@@ -46,7 +46,7 @@ public interface IObjectStep : IStep
     Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken);
 }
 
-/// <summary>A step that forms or heals. It has no effect on a forecast, whose copy of the cluster is whole.</summary>
+/// <summary>A step that forms or heals. It needs no effect on a forecast, whose copy is whole.</summary>
 public interface IRepair : IStep
 {
     void IStep.Project(ProjectedCluster cluster)

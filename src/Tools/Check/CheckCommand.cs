@@ -38,7 +38,7 @@ static class CheckCommand
 
     static async Task<int> CheckAsync(ClusterPicture picture, RedisCredentials? credentials, int keys, TextWriter output, CancellationToken cancellationToken)
     {
-        var seeds = picture.Pods.Select(pod => pod.Endpoint).OfType<RedisEndpoint>().ToList();
+        var seeds = picture.Seeds;
         if (seeds.Count == 0)
         {
             throw new UserErrorException($"{ClusterText.Headline(picture)}: no pod has an address yet");

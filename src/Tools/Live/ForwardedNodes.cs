@@ -26,6 +26,8 @@ sealed class ForwardedNodes(LiveApi api, string ns) : IRedisNodes, IAsyncDisposa
     /// <summary>Why the API server last forwarded no connection; null if it always did.</summary>
     public string? Failure { get; private set; }
 
+    public bool IsForbidden { get; private set; }
+
     /// <summary>Opens the connections that the next observation will use.</summary>
     /// <returns>Whether any server answered.</returns>
     public async Task<bool> TryConnectAsync(ClusterObservation observation, CancellationToken cancellationToken)
@@ -130,6 +132,7 @@ sealed class ForwardedNodes(LiveApi api, string ns) : IRedisNodes, IAsyncDisposa
         {
             // Whoever asked sees a connection that ended.
             Failure = isOpen ? Failure : error.Message;
+            IsForbidden |= error is KubernetesApiException { IsForbidden: true };
         }
     }
 }

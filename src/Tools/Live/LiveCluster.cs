@@ -92,7 +92,7 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     {
         (_forwarded ??= new ForwardedNodes(Api, name.Namespace)).Pods = pods;
         var (seen, hasAnswered) = await lookAsync();
-        if (hasAnswered == false && !_isRouteKnown && _forwarded.Failure is null)
+        if (hasAnswered == false && !_isRouteKnown && !_forwarded.IsForbidden)
         {
             _isForwarding = true;
             (seen, hasAnswered) = await lookAsync();

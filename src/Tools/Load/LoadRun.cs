@@ -63,10 +63,15 @@ sealed class LoadRun(
 
     async Task<RedisClusterClient> ConnectAsync(ClusterPicture picture, CancellationToken cancellationToken)
     {
-        var seeds = Seeds(picture);
+        var seeds = picture.Seeds;
         if (seeds.Count == 0)
         {
             throw new UserErrorException($"{ClusterText.Headline(picture)}: no pod has an address yet");
+        }
+
+        if (picture.Forward is not null && map.Count == 0)
+        {
+            await Console.Error.WriteLineAsync("The pods are reached through the API server, which adds to all times.");
         }
 
         var settings = RedisClusterClientOptions.Default with
@@ -91,18 +96,17 @@ sealed class LoadRun(
     /// <summary>The last picture says which address a name has.</summary>
     async Task<ClusterPicture> LookAsync(CancellationToken cancellationToken) => _picture = await readAsync(cancellationToken);
 
-    static List<RedisEndpoint> Seeds(ClusterPicture picture) => [.. picture.Pods.Select(pod => pod.Endpoint).OfType<RedisEndpoint>()];
-
     RedisEndpoint Reach(RedisEndpoint announced) =>
-        _picture!.Resolve(announced) is var reached && map.TryGetValue(reached with { Tls = null }, out var given)
+        (_picture! with { Forward = null }).Reach(announced) is var reached
+        && map.TryGetValue(reached with { Tls = null }, out var given)
             ? given with { Tls = reached.Tls }
-            : _picture.Reach(announced);
+            : _picture!.Reach(announced);
 
     async Task<IReadOnlyList<RedisEndpoint>> FindSeedsAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return Seeds(await LookAsync(cancellationToken));
+            return (await LookAsync(cancellationToken)).Seeds;
         }
         catch (Exception error) when (error is not OperationCanceledException && ErrorText.TryDescribe(error) is not null)
         {

@@ -38,18 +38,22 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
     /// <summary>Gives the local port that leads to a pod's address; null where pods are reached directly.</summary>
     public Func<RedisEndpoint, RedisEndpoint>? Forward { get; init; }
 
+    public List<RedisEndpoint> Seeds => [.. Pods.Select(pod => pod.Endpoint).OfType<RedisEndpoint>()];
+
     /// <summary>Where this process reaches a node.</summary>
     public RedisEndpoint Reach(RedisEndpoint announced) => Forward?.Invoke(Resolve(announced)) ?? Resolve(announced);
 
     /// <summary>The pod's address for a name, which only pods can look up. The certificate has that name.</summary>
-    public RedisEndpoint Resolve(RedisEndpoint announced) =>
-        Pods.FirstOrDefault(pod => pod.Endpoint is not null && Announces(pod, announced.Host)) is { } known
+    RedisEndpoint Resolve(RedisEndpoint announced) =>
+        (Pods.FirstOrDefault(pod => pod.Endpoint?.Host == announced.Host)
+            ?? Pods.FirstOrDefault(pod => pod.Endpoint is not null && Announces(pod, announced.Host))) is { } known
             ? announced with { Host = known.Endpoint!.Value.Host, Tls = announced.Tls is null ? null : announced.Tls with { ServerName = HostOf(known) } }
             : announced;
 
     /// <summary>The API server forwards to pods, not to their Services.</summary>
-    bool Announces(PodPicture pod, string host) =>
-        pod.Endpoint?.Host == host || HostOf(pod) == host || (Forward is not null && pod.Node?.Myself.Ip == host);
+    bool Announces(PodPicture pod, string host) => HostOf(pod) == host
+        || (Forward is not null && Pods.SelectMany(other => other.Table).Any(node =>
+            node.Ip == host && new NodeNames(NamespacedName.Of(Resource)).PodOf(node) == pod.Name));
 
     /// <summary>The name by which a node announces itself.</summary>
     public string HostOf(PodPicture pod) => ClusterNames.StableHost(NamespacedName.Of(Resource), pod.Name);
@@ -74,6 +78,8 @@ sealed record PodPicture(string Name, int Shard, bool IsReady, string? Trouble, 
 {
     /// <summary>Its place in its shard, as its name says.</summary>
     public int Ordinal => int.TryParse(Name[(Name.LastIndexOf('-') + 1)..], System.Globalization.CultureInfo.InvariantCulture, out var ordinal) ? ordinal : 0;
+
+    public IReadOnlyList<ClusterNode> Table { get; init; } = [];
 
     /// <summary>Where its Redis node listens; null until it has an address.</summary>
     public RedisEndpoint? Endpoint { get; init; }

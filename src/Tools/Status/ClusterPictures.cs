@@ -7,6 +7,8 @@ namespace Slotwise.Tools.Status;
 /// <summary>What <c>status</c>, <c>check</c> and <c>load</c> see. It needs fewer rights than an observation.</summary>
 sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
 {
+    bool _wasRefused;
+
     TimeSpan AnswerWithin => live.Forward is null ? TimeSpan.FromSeconds(1) : ForwardedNodes.ConnectWithin;
 
     /// <summary>How to encrypt, where that is not read from the cluster's Secrets.</summary>
@@ -33,7 +35,7 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
         {
             var read = await Task.WhenAll(pods.Items.Select(pod => ReadPodAsync(pod, doors, login, cancellationToken)));
             var picture = new ClusterPicture(resource, [.. read.OrderBy(pod => (pod.Shard, pod.Ordinal))]);
-            bool? hasAnswered = picture.IsRedisReachable || picture.ReadyPods > 0 ? picture.IsRedisReachable : null;
+            bool? hasAnswered = picture.IsRedisReachable || _wasRefused ? true : picture.IsRedisHidden ? false : null;
             return (picture with { Forward = hasAnswered == true ? live.Forward : known }, hasAnswered);
         });
     }
@@ -82,11 +84,13 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
                 var replies = await live.Redis.Get(endpoint, pod.Metadata.Uid ?? "", login).ExecuteAsync([ClusterCommands.Nodes, info], AnswerWithin, cancellationToken);
                 var nodes = ClusterCommands.Nodes.Read(replies[0]);
                 var node = nodes.Myself is { } myself ? new NodePicture(myself, info.Read(replies[1]), nodes.Nodes.Count(other => !other.IsInHandshake)) : null;
-                return picture with { Node = node, Endpoint = endpoint };
+                return picture with { Node = node, Table = nodes.Nodes, Endpoint = endpoint };
             });
         }
-        catch (RedisException)
+        catch (RedisException error)
         {
+            _wasRefused |= error is RedisServerException or RedisAuthenticationException;
+
             // Not up yet, gone already, or not reachable from this machine: all of it is shown as "no answer".
             return picture with { Endpoint = doors.Of(address, name)[0] };
         }
