@@ -5,7 +5,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Slotwise.Entities.Crd;
-using Slotwise.Entities.Json;
 using Slotwise.Entities.Validation;
 
 namespace Slotwise.CrdGenerator;
