@@ -485,7 +485,8 @@ step_down() {
 
 wait_for_what_was_lost() {
     timeout=$(node_timeout)
-    began=$(uptime_seconds) said= said_at=0 window= owner_since= reached_at=0 loaded_at=
+    began=$(uptime_seconds) said= said_at=0 window= owner_since= reached_at=0
+    former_lodgers= former_heirs= former_loaders= loads= held_at=0
     [ "$my_role" = master ] || followers= reached= others=
 
     trap 'close_window; exit 143' TERM INT
@@ -516,13 +517,12 @@ may_start() {
     fi
     ask_all
     find_lodgers
-    heirs= missing= unheard= replaced=no informed=no owner= owner_epoch=0
+    heirs= missing= unheard= loaders= replaced=no informed=no owner= owner_epoch=0
     for host in $siblings $others; do
         read_answer "$host"
         # Masters of other shards only tell who owns the slots.
         case " $others " in *" $host "*) [ "$answer" != server ] || informed=yes; continue ;; esac
-        # Noted for later rounds: a server that loads a large key misses questions.
-        [ "$origin $is_loading" != 'server yes' ] || loader=${host%%.*} loaded_at=$(($(uptime_seconds) - began))
+        [ "$origin $is_loading" != 'server yes' ] || note_loader
         # A node that says it is a replica has not taken over. It says so while it loads, too.
         case "$answer $is_replica $reached " in
             server* | gate* | *' yes '*) ;;
@@ -542,6 +542,7 @@ may_start() {
         esac
     done
     waited=$(($(uptime_seconds) - began))
+    recall_silent_replicas
 
     if [ -n "$lodgers" ]; then
         say "the master of$lodgers was at this address, and that replica would copy this server and lose its keys: waiting until it is the master or follows another one (the operator sees to it, or run redis-cli CLUSTER FAILOVER TAKEOVER there)"
@@ -575,8 +576,8 @@ may_start() {
         return 0
     elif [ "$waited" -lt $((2 * timeout)) ]; then
         say "the keys in memory are lost: waiting for these, which may still have them:$missing"
-    elif has_dump && [ -n "$loaded_at" ] && [ $((waited - loaded_at)) -lt "$hung" ]; then
-        say "the dump here may be outdated, and $loader is loading its own: waiting until it has finished"
+    elif has_dump && [ -n "$loaders" ]; then
+        say "the dump here may be outdated, and$loaders is loading its own: waiting until it has finished"
     elif has_dump && [ -n "$unheard" ] && [ "$waited" -lt "$hung" ]; then
         say "the dump here may be outdated, and$unheard does not answer: waiting for at most $hung s"
     else
@@ -598,6 +599,33 @@ may_start() {
         say "the keys in memory are lost, and only$known may have them: waiting for it; to give the keys up and start empty: kubectl annotate pod $POD_NAME slotwise.dev/start-empty=$my_id"
     fi
     return 1
+}
+
+# Only the first five processes count: a replica that dies whenever it loads must not keep the shard down.
+note_loader() {
+    process=$(sed -n 's/^run_id:\([0-9a-f]*\).*/\1/p' "$answers/$host")
+    set -- $loads
+    case "$loads " in *" $process "*) ;; *) [ $# -lt 5 ] && loads="$loads $process" || return 0 ;; esac
+    loaders="$loaders ${host%%.*}"
+}
+
+# A replica has not lost its keys by missing a question. Its last answer stands for as long as a server may hang.
+recall_silent_replicas() {
+    [ -z "$lodgers$heirs$loaders" ] || held_at=$waited
+    if [ $((waited - held_at)) -lt "$hung" ]; then
+        lodgers=$lodgers${former_lodgers:+$(silent_among $former_lodgers)}
+        heirs=$heirs${former_heirs:+$(silent_among $former_heirs)}
+        loaders=$loaders${former_loaders:+$(silent_among $former_loaders)}
+    fi
+    former_lodgers=$lodgers former_heirs=$heirs former_loaders=$loaders
+}
+
+silent_among() {
+    for pod; do
+        [ -e "$answers/$pod.${STABLE_HOST#*.}" ] || ask "$pod.${STABLE_HOST#*.}"
+        read_answer "$pod.${STABLE_HOST#*.}"
+        [ "$answer$origin" != silence ] || printf ' %s' "$pod"
+    done
 }
 
 # Reports what the gate waits for: at once when that changes, else once a minute, so that it does not fill the log.

@@ -44,6 +44,8 @@ static class GateSituations
                 new(ForAnswers, "redis-resigned.conf without keys")),
             ["memory: a new node is at the master's address"] =
                 (InMemory with { Volume = VolumeState.Empty }, new(ForFollower, null)),
+            ["memory: the same, and the replica falls silent"] =
+                (InMemory with { Volume = VolumeState.Empty, Sibling = Sibling.FallsSilent }, new(ForFollower, null)),
 
             ["file: the replica lived on"] = (EverySecond, new(ForLastWrites, "redis.conf with keys")),
             ["file: every write is on the disk"] = (Always, new(null, "redis.conf with keys")),
@@ -58,6 +60,8 @@ static class GateSituations
                 (Always with { Sibling = Sibling.Hangs, Shards = 2 }, new(null, "redis.conf with keys")),
             ["outdated file: the replica has the keys"] =
                 (Always with { Volume = VolumeState.Outdated }, new(ForHeir, null)),
+            ["outdated file: the replica falls silent"] =
+                (Always with { Volume = VolumeState.Outdated, Sibling = Sibling.FallsSilent }, new(ForHeir, null)),
             ["outdated file: the replica hangs"] =
                 (Always with { Volume = VolumeState.Outdated, Sibling = Sibling.Hangs }, new(ForNewerCopy, null)),
             ["outdated file: the replica is gone"] =
@@ -174,6 +178,9 @@ enum Sibling
     /// <summary>It lacks writes, and has heard of them on the bus.</summary>
     Lags,
     Hangs,
+
+    /// <summary>It answers the gate, and then no more.</summary>
+    FallsSilent,
 
     /// <summary>Its pod is gone, and its name too.</summary>
     Gone,

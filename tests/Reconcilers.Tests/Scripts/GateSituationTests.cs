@@ -49,6 +49,13 @@ public sealed class GateSituationTests
         });
         if (answer is { Start: null, Wait: not null })
         {
+            if (situation.Sibling == Sibling.FallsSilent)
+            {
+                // A closed port is silence too, and the gate need not wait for it.
+                await cluster[0, 1].KillAsync();
+                await Task.Delay(Watched);
+            }
+
             await Task.Delay(Watched);
             answer = await LookAsync(pod, id, answer);
         }

@@ -12,6 +12,7 @@ sealed class GateInquiry
 {
     const int MostOthers = 5;
     const int MostSiblings = 6;
+    const int MostLoads = 5;
 
     /// <summary>A replica that was in touch so long before the last write on the disk, or later, has that write: times are whole seconds.</summary>
     static readonly TimeSpan Blur = TimeSpan.FromSeconds(2);
@@ -26,6 +27,7 @@ sealed class GateInquiry
     readonly List<string> _followers = [];
     readonly List<string> _reached = [];
     readonly List<string> _others = [];
+    List<ServerProcess> _loads = [];
 
     public GateInquiry(RedisContainers all, RedisWorld redis, ContainerStart start, string hostname, NodesFile? was)
     {
@@ -76,7 +78,19 @@ sealed class GateInquiry
     /// <summary>Whether a host was a replica of this node.</summary>
     public bool Follows(string host) => _followers.Contains(host);
 
-    public bool IsLoading(string host) => Ask(host).IsLoading;
+    /// <summary>Whether a host loads its data, in one of the first processes that were seen to do so.</summary>
+    public bool NoteLoader(string host)
+    {
+        if (FindServer(host) is not { View.IsLoading: true } server)
+        {
+            return false;
+        }
+
+        _loads = [.. _loads.Union([server]).Take(MostLoads)];
+        return _loads.Contains(server);
+    }
+
+    public bool IsSilent(string host) => Ask(host).Kind == AnswerKind.Silence;
 
     /// <summary>Whether a replica that had not failed when this node ended gives no answer.</summary>
     public bool IsUnheard(string host) =>

@@ -35,7 +35,8 @@ public sealed class StartGate
     readonly NodesFile? _was;
     readonly GateInquiry _inquiry;
     readonly string[] _logins;
-    TimeSpan? _loadedAt;
+    List<string>[] _formerHolders = [];
+    TimeSpan _heldAt;
     TimeSpan? _ownerSince;
     TimeSpan _reachedAt;
     bool _isClosed;
@@ -167,18 +168,21 @@ public sealed class StartGate
     bool MayStart(out string? decision)
     {
         decision = null;
-        if (_inquiry.FindLodgers() is { Count: > 0 } lodgers)
-        {
-            return Say($"the master of {string.Join(' ', lodgers)} was at this address, and that replica would copy this server");
-        }
-
+        var waited = Simulator.Now - _began;
+        var lodgers = _inquiry.FindLodgers();
         var (heirs, missing, unheard, owner) = _inquiry.Ask();
         if (WasMaster && LoadsEverything && _syncsAlways)
         {
             heirs.Clear();
         }
 
-        var waited = Simulator.Now - _began;
+        var loaders = missing.FindAll(_inquiry.NoteLoader);
+        RecallSilentReplicas(waited, lodgers, heirs, loaders);
+        if (lodgers.Count > 0)
+        {
+            return Say($"the master of {string.Join(' ', lodgers)} was at this address, and that replica would copy this server");
+        }
+
         if (owner is { } id)
         {
             _ownerSince ??= waited;
@@ -212,15 +216,24 @@ public sealed class StartGate
             return Say($"the keys in memory are lost, but {string.Join(' ', heirs)} still has them");
         }
 
-        return !WasMaster || MayStartEmpty(missing, waited, out decision);
+        return !WasMaster || MayStartEmpty(missing, loaders.Count > 0, waited, out decision);
+    }
+
+    void RecallSilentReplicas(TimeSpan waited, params List<string>[] holders)
+    {
+        _heldAt = holders.Any(hosts => hosts.Count > 0) ? waited : _heldAt;
+        foreach (var (hosts, former) in holders.Zip(waited - _heldAt < Hung ? _formerHolders : []))
+        {
+            hosts.AddRange(former.Where(_inquiry.IsSilent));
+        }
+
+        _formerHolders = holders;
     }
 
     /// <summary>Nobody who answers has what this one had.</summary>
-    bool MayStartEmpty(List<string> missing, TimeSpan waited, out string? decision)
+    bool MayStartEmpty(List<string> missing, bool isLoading, TimeSpan waited, out string? decision)
     {
         decision = null;
-        _loadedAt = missing.Exists(_inquiry.IsLoading) ? waited : _loadedAt;
-        var isLoading = missing.Count > 0 && waited - _loadedAt < Hung;
         if (missing.Count > 0 && waited < _timeout * 2)
         {
             return Say($"the keys in memory are lost: waiting for these, which may still have them: {string.Join(' ', missing)}");

@@ -70,6 +70,12 @@ public sealed class StartGateTests
         }
 
         volume.Unlock(this);
+        if (situation.Sibling == Sibling.FallsSilent)
+        {
+            world.WaitUntil(() => world.Containers.FindGate(server.Address) is { IsWaiting: true });
+            world.Wait(3);
+            world.Hang(sibling);
+        }
 
         Assert.Equal(expected, Watch(world, server));
     }
