@@ -58,7 +58,8 @@ public static class ScalingGates
     /// <summary>A slot that moved to their master would bring stale keys back.</summary>
     static string? FindStrayKeys(ClusterView view) =>
         view.Observation.StrayKeys.Keys.Select(id => $"{view.Find(id)} holds keys of others' slots")
-            .Concat(view.Observation.UnsearchedMasters.Select(id => $"{view.Find(id)} is searched for stray keys"))
+            .Concat(view.Observation.UnsearchedMasters.Select(id =>
+                $"{view.Find(id)} has not answered the search for stray keys yet, and may be overloaded"))
             .FirstOrDefault();
 
     /// <summary>After a crash the next operator must know that the shard was being emptied.</summary>

@@ -9,7 +9,7 @@ namespace Slotwise.Reconcilers.State;
 public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, TimeProvider time)
 {
     readonly Lazy<DateTimeOffset> _watchedSince = new(time.GetUtcNow);
-    readonly StrayKeySearch _strayKeys = new();
+    readonly StrayKeySearch _strayKeys = new(time);
 
     /// <summary>
     /// Since when this operator is at work: its first observation, unless set otherwise. Time as a standby does not

@@ -7,12 +7,15 @@ namespace Slotwise.Reconcilers.State;
 /// its marks. So when every marked master has failed over, only a count of all slots tells of such keys. That takes
 /// thousands of commands, and is done once for each promotion. If this memory is lost, a master is searched again.
 /// </summary>
-sealed class StrayKeySearch
+sealed class StrayKeySearch(TimeProvider time)
 {
+    /// <summary>Masters are searched in turn. Those that are left after this time wait for the next pass.</summary>
+    static readonly TimeSpan PerPass = TimeSpan.FromSeconds(1);
+
     readonly Lock _lock = new();
 
-    /// <summary>The slots to look at again, by cluster and by the replication id of a promoted master.</summary>
-    readonly SortedDictionary<NamespacedName, SortedDictionary<string, SlotSet>> _found = [];
+    /// <summary>By cluster and by the replication id of a promoted master.</summary>
+    readonly SortedDictionary<NamespacedName, SortedDictionary<string, Result>> _found = [];
 
     /// <summary>Adds the findings to an observation.</summary>
     public async Task<ClusterObservation> AddToAsync(ClusterObservation seen, DetailObserver details)
@@ -25,18 +28,27 @@ sealed class StrayKeySearch
         }
 
         var moving = masters.Aggregate(SlotSet.Empty, (slots, master) => slots.Union(MovingAt(master.Server)));
-        var (before, found) = (Recall(seen.Key), new SortedDictionary<string, SlotSet>(StringComparer.Ordinal));
-        var promoted = masters.FindAll(master => master.Server.Info["master_replid2"]?.Trim('0').Length > 0);
-        var answers = await Task.WhenAll(promoted.Select(master =>
-            SearchAsync(master, before?.GetValueOrDefault(PromotionOf(master)), details)));
-        var strays = new SortedDictionary<NodeId, SlotSet>();
-        foreach (var (master, held) in promoted.Zip(answers).Where(answer => answer.Second is not null))
+        var (before, found) = (Recall(seen.Key), new SortedDictionary<string, Result>(StringComparer.Ordinal));
+        var (strays, unsearched) = (new SortedDictionary<NodeId, SlotSet>(), new List<NodeId>());
+        var start = time.GetTimestamp();
+        foreach (var master in masters.Where(master => master.Server.Info["master_replid2"]?.Trim('0').Length > 0))
         {
+            var foreign = master.Server.Slots.Complement();
+            var last = before?.GetValueOrDefault(PromotionOf(master)) ?? new Result(foreign, SlotSet.Empty);
+            var suspects = last.Suspects.Intersect(foreign);
+            var held = suspects.IsEmpty || !master.Server.HoldsKeys ? SlotSet.Empty
+                : time.GetElapsedTime(start) < PerPass ? await SearchAsync(master, suspects, details)
+                : null;
+
             // Keys of a slot that moves are not astray, unless they stay when its marks are gone.
-            found[PromotionOf(master)] = held!;
-            if (held!.Except(moving).Except(master.Server.Slots) is { IsEmpty: false } stray)
+            var result = found[PromotionOf(master)] = held is null ? last : new Result(held, held.Except(moving));
+            if (result.Stray.Intersect(foreign) is { IsEmpty: false } stray)
             {
                 strays[master.Id] = stray;
+            }
+            else if (held is null)
+            {
+                unsearched.Add(master.Id);
             }
         }
 
@@ -45,8 +57,7 @@ sealed class StrayKeySearch
             _found[seen.Key] = found;
         }
 
-        var unsearched = promoted.Where((_, index) => answers[index] is null).Select(master => master.Id);
-        return seen with { StrayKeys = strays, UnsearchedMasters = [.. unsearched] };
+        return seen with { StrayKeys = strays, UnsearchedMasters = unsearched };
     }
 
     /// <summary>Forgets a cluster that was deleted.</summary>
@@ -58,21 +69,12 @@ sealed class StrayKeySearch
         }
     }
 
-    /// <param name="master">The master.</param>
-    /// <param name="known">What its last search found; null if it has not answered one.</param>
-    /// <param name="details">Asks it.</param>
-    static async Task<SlotSet?> SearchAsync(Member master, SlotSet? known, DetailObserver details)
+    /// <summary>The slots in which the master may hold keys; null if it cannot tell now.</summary>
+    static async Task<SlotSet?> SearchAsync(Member master, SlotSet suspects, DetailObserver details)
     {
-        var foreign = master.Server.Slots.Complement();
-        var suspects = known?.Intersect(foreign) ?? foreign;
-        if (suspects.IsEmpty || !master.Server.HoldsKeys)
-        {
-            return SlotSet.Empty;
-        }
-
         if (!master.Server.HidesForeignKeys)
         {
-            return (await details.FindHeldSlotsAsync(master, suspects))?.Held ?? known;
+            return (await details.FindHeldSlotsAsync(master, suspects))?.Held;
         }
 
         // Such a server counts the keys of an open slot, but not those that a job is bringing.
@@ -80,7 +82,7 @@ sealed class StrayKeySearch
         var holds = master.Server.Jobs.Any(job => job.State == SlotMoveJobState.InProgress)
             ? null
             : await details.HoldsOtherKeysAsync(master, master.Server.Slots.Union(open));
-        return holds switch { true => foreign, false => open, _ => known };
+        return holds switch { true => master.Server.Slots.Complement(), false => open, _ => null };
     }
 
     static SlotSet MovingAt(ServerObservation server) => server.Jobs
@@ -91,11 +93,13 @@ sealed class StrayKeySearch
 
     static string PromotionOf(Member master) => $"{master.Server.Info.ReplicationId}";
 
-    SortedDictionary<string, SlotSet>? Recall(NamespacedName cluster)
+    SortedDictionary<string, Result>? Recall(NamespacedName cluster)
     {
         lock (_lock)
         {
             return _found.GetValueOrDefault(cluster);
         }
     }
+
+    sealed record Result(SlotSet Suspects, SlotSet Stray);
 }
