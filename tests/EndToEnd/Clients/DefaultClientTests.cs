@@ -96,6 +96,7 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
         }
 
         Assert.True(faults.Count == 0, string.Join('\n', faults));
+        Assert.SkipWhen(Named("jedis").IsMissing, "the others have passed, but build/clients.sh could not get Jedis");
     }
 
     /// <returns>A folder with the Secret that the status names.</returns>

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Slotwise.EndToEnd.Access;
 using Slotwise.EndToEnd.Clusters;
+using Slotwise.EndToEnd.Machine;
 using Slotwise.EndToEnd.Scaling;
 using Slotwise.Kubernetes.Json;
 
@@ -46,6 +47,15 @@ public sealed class ChartLifeTests(KubernetesFixture kubernetes) : EndToEndTest(
         Assert.DoesNotContain(
             $"{release.Namespace.Name}-slotwise-crd", await Kubernetes.KubectlAsync("get", "clusterroles,clusterrolebindings", "-o", "name"), StringComparison.Ordinal);
         Assert.DoesNotContain("slotwise-crd", await release.Namespace.KubectlAsync("get", "jobs,serviceaccounts", "-o", "name"), StringComparison.Ordinal);
+
+        // helm upgrade never creates the CRD of a new kind, so the hook must run, with the right to create it.
+        var (chart, newKind) = ($"{cluster.TlsFolder}/chart", "notes.redis.slotwise.dev");
+        Directory.CreateDirectory(cluster.TlsFolder);
+        await Command.RunAsync("cp", ["-r", Release.Chart, chart]);
+        await File.WriteAllTextAsync($"{chart}/crds/{newKind}.yaml", $"metadata: {{name: {newKind}}}");
+        Assert.Contains(
+            $"resourceNames: [{newKind}]\n    verbs: [create, get, patch]",
+            (await release.TryAsync("upgrade", [chart, "--dry-run=server", .. values])).Output);
 
         // The same once more changes nothing.
         var operators = await release.OperatorsAsync();
