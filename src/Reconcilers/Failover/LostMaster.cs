@@ -37,6 +37,9 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     /// </summary>
     public bool IsStarting { get; init; }
 
+    /// <summary>Whether it was importing its first slots. Redis elects no replica of such a master.</summary>
+    public bool HadNoSlot { get; init; }
+
     /// <summary>The lost masters, by shard.</summary>
     public static IReadOnlyList<LostMaster> Find(ClusterView view)
     {
@@ -45,8 +48,9 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
                      where replica.Server.Myself.MasterId is { } followed && view.Find(followed) is null
                      where !GuestMasters.HoldsOnlyKeysOfOwnMaster(view, replica)
                      group replica by replica.Server.Myself.MasterId!.Value into replicas
-                     where OwnsUnservedSlots(view, replicas.Key)
-                     select OfSilent(view, replicas.Key, [.. replicas]);
+                     let owns = OwnsUnservedSlots(view, replicas.Key)
+                     where owns || replicas.Any(replica => HasImportsOf(view, replicas.Key, replica))
+                     select OfSilent(view, replicas.Key, [.. replicas]) with { HadNoSlot = !owns };
         return [.. returned.Concat(silent).OrderBy(lost => lost.Shard).ThenBy(lost => lost.Id)];
     }
 
@@ -113,6 +117,16 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     /// </summary>
     static bool OwnsUnservedSlots(ClusterView view, NodeId id) => view.Members.Any(member =>
         member.Server.Nodes.Find(id) is { } entry && !entry.Slots.Except(view.Owners.Claimed).IsEmpty);
+
+    /// <summary>Whether no master has taken over the replica's keys, and clients or a gate wait for them.</summary>
+    static bool HasImportsOf(ClusterView view, NodeId id, Member replica) =>
+        replica.Server.HoldsKeys
+        && view.Owners.Claimed.IsFull
+        && replica.Server.Nodes.Find(id) is { Slots.IsEmpty: true }
+        && view.Masters.All(master =>
+            master.Shard != replica.Shard || master.Server is { Slots.IsEmpty: true, HoldsKeys: false })
+        && (GoneNodes.IsPeerOfOpenSlot(view, id)
+            || view.Observation.Pods.Any(pod => pod.IsAtGate && pod.Name == GoneNodes.PodOf(view, id)));
 
     static bool HoldsKeysOf(ClusterView view, Member master, Member replica) =>
         replica.Server.Myself.MasterId == master.Id

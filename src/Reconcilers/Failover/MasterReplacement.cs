@@ -46,7 +46,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
                 continue;
             }
 
-            if (_voters.Count * 2 <= replica.Server.Cluster.Size)
+            if (!CanBeElected(replica))
             {
                 return PromoteWithoutMajority(replica);
             }
@@ -71,11 +71,13 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             : Await("Promoting", $"{Loss}, and no replica can replace it yet: {string.Join(", ", _obstacles)}");
     }
 
+    bool CanBeElected(Member replica) => !lost.HadNoSlot && _voters.Count * 2 > replica.Server.Cluster.Size;
+
     /// <summary>The master may live. If only the network fails, its peers can tell: they ask each other.</summary>
     RuleResult AwaitElection()
     {
         var replica = lost.Replicas[0];
-        return _voters.Count * 2 > replica.Server.Cluster.Size
+        return CanBeElected(replica)
             ? Await(
                 "AwaitingElection",
                 $"{Loss}. If it does not come back, the other masters elect a replica after cluster-node-timeout")
@@ -129,7 +131,9 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
 
     RuleResult PromoteWithoutMajority(Member replica)
     {
-        var noMajority = $"{Loss}, no majority of masters is left to elect {replica}";
+        var noMajority = lost.HadNoSlot
+            ? $"{Loss}, it owned no slot for which {replica} could be elected"
+            : $"{Loss}, no majority of masters is left to elect {replica}";
         if (view.Spec.Recovery.QuorumLoss == QuorumLossPolicy.Manual)
         {
             return RuleResult.Of([new Refusal(

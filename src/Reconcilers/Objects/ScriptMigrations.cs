@@ -17,7 +17,7 @@ public static class ScriptMigrations
     /// The one gate that may replace a stored gate, as no replica tries it first. After a change of gate.sh, enter its
     /// new hash here: GateSituationTests then runs it beside the released scripts.
     /// </summary>
-    const string TestedGate = "ba6c3f3a8941519e";
+    const string TestedGate = "1e3f0f8ffa35ddc9";
 
     /// <summary>The gates of formats 2 to 5. Format 1 lacks functions that today's gate calls.</summary>
     static readonly string[] ReplaceableGates =

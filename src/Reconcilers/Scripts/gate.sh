@@ -37,7 +37,7 @@ answers="$run/answers"
 cr=$(printf '\r')
 
 pass_gate() {
-    decision= lost=nothing my_role=new my_id= my_epoch=0 my_ranges= followers= reached= others=
+    decision= lost=nothing my_role=new my_id= my_epoch=0 my_ranges= followers= reached= others= successors=
     find_siblings
     find_service
     [ ! -s "$data/nodes.conf" ] || read_own_entry
@@ -58,7 +58,9 @@ pass_gate() {
             wait_for_what_was_lost
             ;;
         *)
-            # This node has nothing to lose, but a replica of a lost master may still follow this address.
+            # A replica of a lost master may still follow this address. And this node may have been importing its first
+            # slots, whose keys its replicas have.
+            successors=$followers
             wait_for_what_was_lost
             ;;
     esac
@@ -398,7 +400,7 @@ read_node() {
             # A former replica of this node that is a master now has replaced it, even if it lacks slots that were being
             # moved or has given some away.
             case "$siblings " in
-                *" $name "*) has_any_of_my_slots "$@" || return 0 ;;
+                *" $name "*) case "$successors " in *" $name "*) ;; *) has_any_of_my_slots "$@" || return 0 ;; esac ;;
                 *) has_my_slots "$@" || return 0 ;;
             esac
             # A node that took over got a new epoch above all others. One with a lower epoch had the slots before.

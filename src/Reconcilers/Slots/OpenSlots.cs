@@ -209,7 +209,7 @@ public static class OpenSlots
     {
         var beliefs = view.Members.Select(member => member.Server.Nodes.Find(id)).OfType<ClusterNode>().ToList();
         return GoneNodes.PodOf(view, id) is { } pod && view.Masters.Any(master =>
-            !master.Server.Slots.IsEmpty
+            (!master.Server.Slots.IsEmpty || master.Server.HoldsKeys)
             && ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod)
             && beliefs.TrueForAll(node => node.Slots.IsEmpty && node.ConfigEpoch < master.Server.Myself.ConfigEpoch));
     }

@@ -26,6 +26,7 @@ sealed class GateInquiry
     readonly List<string> _siblings = [];
     readonly List<string> _followers = [];
     readonly List<string> _reached = [];
+    readonly List<string> _successors = [];
     readonly List<string> _others = [];
     List<ServerProcess> _loads = [];
 
@@ -70,6 +71,7 @@ sealed class GateInquiry
     /// <summary>A node without slots has nothing that others could have.</summary>
     public void AskSiblingsOnly()
     {
+        _successors.AddRange(_followers);
         _followers.Clear();
         _reached.Clear();
         _others.Clear();
@@ -238,7 +240,7 @@ sealed class GateInquiry
         var answer = new Answer(AnswerKind.Server) { IsLoading = view.IsLoading, HasKeys = view.Keys.Count > 0 };
         var followsMe = server.Cluster.Myself is { IsReplica: true, Master: { } master } && (IsHere(master.Ip) || master.Id == _was?.MyId);
         answer = answer with { IsHeir = followsMe && (!(WasMaster && FileEnd is { } end) || HasFollowedUntil(end, server)) };
-        if (!WasMaster)
+        if (!WasMaster && _successors.Count == 0)
         {
             return answer;
         }
@@ -246,7 +248,8 @@ sealed class GateInquiry
         // A replica of this node that is the master by now has replaced it, also when it lacks slots that were on their way or has given some away.
         foreach (var node in server.Cluster.Nodes.Where(node => node.IsMaster && node.Id != _was!.MyId
             && (_siblings.Contains(_ids.NameOf(node.Id, node.Hostname))
-                ? _was.Slots.Overlaps(node.Slots) : _was.Slots.Except(node.Slots).IsEmpty)))
+                ? _was.Slots.Overlaps(node.Slots) || _successors.Contains(_ids.NameOf(node.Id, node.Hostname))
+                : WasMaster && _was.Slots.Except(node.Slots).IsEmpty)))
         {
             var isNewer = node.ConfigEpoch > MyEpoch;
             answer = answer with

@@ -120,6 +120,9 @@ public sealed class ServiceAddressTests
         world.Run(20);
 
         Assert.Equal(1, replica.View.Keys.Count);
+        world.Run(200);
+        Assert.True(world.Condition("Ready").Status == "True", world.Condition("Ready").Message);
+        world.AssertWhole(2, 1);
     }
 
     [Fact]

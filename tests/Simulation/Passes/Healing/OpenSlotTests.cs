@@ -138,14 +138,18 @@ public sealed class OpenSlotTests
         world.AssertWhole(3, 1);
     }
 
-    /// <summary>A new shard's master is gone for good before it owned its first slot: nobody elects its replica, which has the only copy of the keys that it was given.</summary>
-    [Fact]
-    public void The_replica_of_a_target_that_never_owned_a_slot_keeps_its_copy()
+    /// <summary>Redis elects no replica of a master without slots, though it has the keys that have moved.</summary>
+    [Theory]
+    [InlineData(1, false, false)]
+    [InlineData(1, false, true)]
+    [InlineData(1, true, false)]
+    [InlineData(2, true, true)]
+    [InlineData(2, false, false)]
+    public void The_replica_of_a_target_that_never_owned_a_slot_takes_over(int replicas, bool volumes, bool isDeleted)
     {
-        var world = ClusterCase.Formed();
+        var world = ClusterCase.Formed(3, replicas, volumes ? ClusterCase.WithVolumes : null);
         world.Change(spec => spec with { Shards = 4, Rebalance = new RedisClusterRebalance { Mode = RebalanceMode.Manual } });
         world.Settle();
-        var owner = world.Master(0);
         var replica = world.Replica(3);
         var target = world.Servers.Single(server => server.View.Id == replica.View.MasterId);
         Assert.True(target.View.Slots.IsEmpty);
@@ -153,13 +157,15 @@ public sealed class OpenSlotTests
         world.Write(target, world.NewKey(Slot));
         world.Wait(0.1);
         target.Kill();
-        world.Delete<V1Pod>(target.Name, grace: 0);
+        if (isDeleted)
+        {
+            world.Delete<V1Pod>(target.Name, grace: 0);
+        }
 
-        world.Run(20);
+        world.Run(isDeleted ? 200 : 30);
 
-        world.AssertNoKeyLost();
-        Assert.True(owner.View.OpenSlots.Migrating.Contains(Slot));
-        Assert.Contains("its copy may be the last one", world.Condition("Reconciling").Message, StringComparison.Ordinal);
+        Assert.True(world.Condition("Ready").Status == "True", world.Condition("Ready").Message);
+        world.AssertServed();
     }
 
     /// <summary>Whatever a replaced master comes back with is discarded, so nobody has to wait for its pod.</summary>
