@@ -58,6 +58,7 @@ public sealed partial class RedisClusterController(
     readonly ReportPace _pace = new(time);
     readonly RefusedSteps _refusals = new(time);
     readonly ServerDismissal _dismissal = new(caches, kubernetes, redis, time);
+    bool _hasWarned;
 
     /// <summary>What is costly to derive, and is kept from one pass to the next.</summary>
     public ResultsByCluster Results { get; init; } = new();
@@ -197,6 +198,12 @@ public sealed partial class RedisClusterController(
                 new ApplyOptions { FieldManager = RedisClusterLabels.FieldManager, Subresource = "status" },
                 cancellationToken);
         }
+        catch (KubernetesApiException e) when (e.IsUndeclared && status.Binding is not null)
+        {
+            // After an upgrade of the image alone, the released CRDs would refuse the whole status for this field.
+            LogOldDefinition(Interlocked.Exchange(ref _hasWarned, true) ? LogLevel.Debug : LogLevel.Warning);
+            return await ReportAsync(view, plan, status with { Binding = null }, cancellationToken);
+        }
         catch (KubernetesApiException e)
         {
             // Not thrown: a status that cannot be written must not slow down the care for the cluster.
@@ -215,6 +222,9 @@ public sealed partial class RedisClusterController(
 
         return TimeSpan.Zero;
     }
+
+    [LoggerMessage(Message = "status.binding is left out, as the CRD is of an earlier release: slotwise crd --apply")]
+    partial void LogOldDefinition(LogLevel level);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Change}")]
     partial void LogChange(string change);

@@ -45,7 +45,7 @@ public sealed class KubernetesApiException(HttpStatusCode code, V1Status status,
         ((Code is HttpStatusCode.UnprocessableEntity or HttpStatusCode.BadRequest) && !IsOfAnother) || IsUndeclared;
 
     // An apply of a field that its schema does not have is answered 500, as if something were wrong with the server.
-    bool IsUndeclared => Code == HttpStatusCode.InternalServerError
+    public bool IsUndeclared => Code == HttpStatusCode.InternalServerError
         && Message.Contains("field not declared in schema", StringComparison.Ordinal);
 
     // A patch that names another uid is refused with 422, where a PUT or a DELETE is answered 409 (seen on 1.36).
