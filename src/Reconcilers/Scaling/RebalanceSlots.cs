@@ -70,7 +70,7 @@ public static class RebalanceSlots
             return RuleResult.Of(unstable);
         }
 
-        var open = OpenSlots.MarkedOn(source).Union(OpenSlots.MarkedOn(target));
+        var open = source.Server.MarkedSlots.Union(target.Server.MarkedSlots);
         var slots = BackOffFailedMoves.Limit(view, source.Shard, transfer.Slots.Except(open));
         if (slots.IsEmpty)
         {

@@ -1,5 +1,4 @@
 using Slotwise.Reconcilers.Planning;
-using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -74,7 +73,7 @@ public static class RemoveShards
     /// <summary>What a shard without slots may still hold; null if it is certain to be empty.</summary>
     static RuleResult? FindRemains(ClusterView view, int shard, List<Member> members)
     {
-        if (members.Find(member => !OpenSlots.MarkedOn(member).IsEmpty) is { } open)
+        if (members.Find(member => !member.Server.MarkedSlots.IsEmpty) is { } open)
         {
             return RuleResult.Of(new Wait("ScalingIn", $"{open} has open slots", view.GossipInterval));
         }

@@ -101,9 +101,6 @@ public static class OpenSlots
         return moves.Build();
     }
 
-    /// <summary>The slots that a master calls open, on either side of a move.</summary>
-    public static SlotSet MarkedOn(Member master) => SlotSet.Of([.. MarksOf(master).Select(mark => mark.Slot)]);
-
     /// <summary>Decides about every open slot with a single owner. Other rules find one for the others first.</summary>
     static IEnumerable<(int Slot, Decision Decision)> Decide(ClusterView view) =>
         from mark in view.Masters.SelectMany(MarksOf)

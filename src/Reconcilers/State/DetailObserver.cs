@@ -54,8 +54,7 @@ sealed class DetailObserver(
     static SlotSet FindSlotsInQuestion(List<Member> masters, bool isComplete)
     {
         var claims = new SlotOwners(masters);
-        var open = masters.SelectMany(master => master.Server.Myself.Migrating.Concat(master.Server.Myself.Importing));
-        var inQuestion = claims.Contested.Union(SlotSet.Of([.. open.Select(slot => slot.Slot)]));
+        var inQuestion = masters.Aggregate(claims.Contested, (slots, master) => slots.Union(master.Server.MarkedSlots));
 
         // A pod that does not answer may be the owner. Keys on other nodes would not decide anything then.
         return isComplete ? inQuestion.Union(claims.Claimed.Complement()) : inQuestion;

@@ -75,4 +75,7 @@ public sealed record ServerObservation(
     /// </summary>
     public bool IsMovingSlots => (IsMaster && Myself.Migrating.Count + Myself.Importing.Count > 0)
         || Jobs.Any(job => job.State == SlotMoveJobState.InProgress);
+
+    /// <summary>The slots that it calls open, on either side of a move.</summary>
+    public SlotSet MarkedSlots => SlotSet.Of([.. Myself.Migrating.Concat(Myself.Importing).Select(open => open.Slot)]);
 }

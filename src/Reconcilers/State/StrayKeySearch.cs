@@ -87,9 +87,7 @@ sealed class StrayKeySearch(TimeProvider time)
 
     static SlotSet MovingAt(ServerObservation server) => server.Jobs
         .Where(job => job.State == SlotMoveJobState.InProgress)
-        .Aggregate(
-            SlotSet.Of([.. server.Myself.Migrating.Concat(server.Myself.Importing).Select(open => open.Slot)]),
-            (slots, job) => slots.Union(job.Slots));
+        .Aggregate(server.MarkedSlots, (slots, job) => slots.Union(job.Slots));
 
     static string PromotionOf(Member master) => $"{master.Server.Info.ReplicationId}";
 

@@ -1,4 +1,3 @@
-using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Redis.SlotMoves;
 using static Slotwise.Tools.Doctor.Diagnosis.Examination;
@@ -41,7 +40,7 @@ static class ClientCheck
     static IEnumerable<Finding> FindStrayKeys(Examination exam) =>
         from server in exam.Servers
         where !exam.IsChanging && !exam.View.Members.Any(member => member.Server.Jobs.Any(IsRunning))
-        let open = OpenSlots.MarkedOn(server.Member)
+        let open = server.Member.Server.MarkedSlots
         let stray = server.Facts.ForeignKeys
             .Where(keys => !open.Contains(keys.Key) && exam.View.Owners.OwnerOf(keys.Key) is not null)
             .ToList()
