@@ -139,7 +139,7 @@ public static class OpenSlots
 
         // Only the owner's mark leads clients to keys that a silent node may hold. Without it they would take these
         // keys for missing and write new ones.
-        if (migrating is not null && MayHoldKeys(view, migrating.Peer))
+        if (migrating is not null && MayHoldKeys(view, migrating.Peer, target))
         {
             return new Decision(owner) { Silent = $"node {migrating.Peer}" };
         }
@@ -198,15 +198,16 @@ public static class OpenSlots
     /// Whether a node that does not answer as a master may hold keys. Not if another server of its shard was elected in
     /// its place: then it returns as a replica.
     /// </summary>
-    static bool MayHoldKeys(ClusterView view, NodeId id) => view.Find(id) is { } member
+    static bool MayHoldKeys(ClusterView view, NodeId id, Member? holder) => view.Find(id) is { } member
         ? member.Server.Myself.MasterId is { } master && view.Find(master) is not { Server.IsMaster: true }
-        : (GoneNodes.MayReturn(view, id) || GoneNodes.IsFollowed(view, id)) && !IsReplaced(view, id);
+        : (GoneNodes.MayReturn(view, id) || GoneNodes.IsFollowed(view, id)) && !IsReplaced(view, id, holder);
 
-    static bool IsReplaced(ClusterView view, NodeId id)
+    /// <summary>A master without slots counts as the successor only if it holds the open slot's keys.</summary>
+    static bool IsReplaced(ClusterView view, NodeId id, Member? holder)
     {
         var beliefs = view.Members.Select(member => member.Server.Nodes.Find(id)).OfType<ClusterNode>().ToList();
         return GoneNodes.PodOf(view, id) is { } pod && view.Masters.Any(master =>
-            (!master.Server.Slots.IsEmpty || master.Server.HoldsKeys)
+            (!master.Server.Slots.IsEmpty || master == holder)
             && ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod)
             && beliefs.TrueForAll(node => node.Slots.IsEmpty && node.ConfigEpoch < master.Server.Myself.ConfigEpoch));
     }

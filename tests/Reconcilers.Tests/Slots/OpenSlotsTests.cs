@@ -108,6 +108,13 @@ public sealed class OpenSlotsTests
             "waits: Asking"
         },
         {
+            "the same, but a master of its shard has taken over the keys",
+            Migrating("orders-1-0").Server("orders-1-1", Elected).Server("orders-1-1", HoldsKeys).Silent("orders-1-0")
+                .Servers(server => server.Slots = server.Shard == 1 ? SlotSet.Empty : server.Slots),
+            "have orders-1-1 import slots 5 from orders-0-0",
+            "waits: Asking"
+        },
+        {
             "the target is a replica by now, and its master answers",
             Migrating("orders-1-0").Server("orders-1-1", Elected)
                 .Server("orders-1-0", old => (old.Follows, old.Slots) = ("orders-1-1", SlotSet.Empty)),
