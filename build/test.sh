@@ -21,7 +21,9 @@ rest=(    # what takes longer, of Slotwise.EndToEnd
 part() {
     case $1 in
         # For make unit: what starts no Redis server and no other program.
-        Redis.Tests.Unit) printf -- "-namespace Slotwise.Redis.Tests.%s " Resp Slots Topology ;;
+        Redis.Tests.Unit)
+            basename -s .cs tests/Redis.Tests/{Resp,Slots,Topology}/*.cs | sed 's/^/-class Slotwise.Redis.Tests./'
+            ;;
         Operator.Tests.Unit) printf -- "-namespace Slotwise.Operator.Tests.%s " Hosting Plan Status ;;
         Reconcilers.Tests.Unit)
             echo "-namespace- Slotwise.Reconcilers.Tests.Scripts"
