@@ -45,7 +45,8 @@ public static class ReplaceCorrectedPods
         pod is { IsRunning: true, IsLoading: false, IsAtGate: false }
         && view.Observation.At - pod.StartedAt > Start
         && !view.Observation.HadAllSlotsAssigned
-        && (MemberNote.ReadAll(shard.Set).Count == 0 || view.MasterOf(pod.Shard) is not null);
+        && (view.MasterOf(pod.Shard) is not null
+            || MemberNote.ReadAll(shard.Set).All(note => note.PodUid != pod.Uid || pod.HasEndedSince(note.Restarts)));
 
     static IEnumerable<IStep> PlanPod(ClusterView view, ShardRoll shard, PodObservation pod)
     {
