@@ -24,6 +24,18 @@ public static class SpecWarnings
                 + "so clients outside get no address: set spec.access.type to NodePort or LoadBalancer, "
                 + "or remove spec.access");
         }
+
+        if (view.Spec is { Announce: null, Tls: null }
+            && view.Members.Count > 0 && view.Members.All(member => member.Server.Myself.Hostname.Length > 0)
+            && !ConfigState.Of(view).KeepsHostnames)
+        {
+            yield return new(
+                SpecWarning,
+                true,
+                "HostnamesEnding",
+                "servers announce hostnames, and their successors will not. Lettuce without periodic refresh then "
+                + "loses replaced pods: set spec.announce to ServiceAddresses, or to PodAddresses if no client minds");
+        }
     }
 
     /// <summary>The condition, which is present only while there is a warning.</summary>

@@ -28,6 +28,7 @@ public sealed class AnnouncementTests
         world.Scripts = ConfigMaps.Scripts;
         world.Run(areAllDeleted ? 105 : 1);
         Assert.Equal(old, world.Servers);
+        Assert.Single(world.Events, line => line.StartsWith("Warning HostnamesEnding", StringComparison.Ordinal));
 
         if (areAllDeleted)
         {
@@ -44,6 +45,20 @@ public sealed class AnnouncementTests
         Assert.All(world.Servers, server => Assert.Empty(HostnameOf(server)));
         world.AssertWhole(2, 1);
         world.AssertNoKeyLost();
+    }
+
+    [Fact]
+    public void The_warning_about_hostnames_ends_when_the_user_chooses_addresses()
+    {
+        var world = ClusterCase.Formed(1, 1, scripts: ReleasedScripts.Second);
+        world.Scripts = ConfigMaps.Scripts;
+        world.Run(1);
+        Assert.Equal("HostnamesEnding", world.Condition("SpecWarning").Reason);
+
+        world.Change(spec => spec with { Announce = AnnouncedAddresses.PodAddresses });
+        world.Run(1);
+
+        Assert.DoesNotContain(world.Status.Conditions, condition => condition.Type == "SpecWarning");
     }
 
     [Fact]
