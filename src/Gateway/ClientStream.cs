@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
+using Slotwise.Kubernetes.Client;
 
 namespace Slotwise.Gateway;
 
@@ -9,7 +10,9 @@ namespace Slotwise.Gateway;
 /// <param name="network">The connection.</param>
 /// <param name="encrypted">TLS over it; null for a plain client.</param>
 /// <param name="waitFor">Waits for a write that did not end at once.</param>
-sealed class ClientStream(ReadOnlyMemory<byte> first, NetworkStream network, SslStream? encrypted, Func<ValueTask, ValueTask> waitFor) : Stream
+sealed class ClientStream(
+    ReadOnlyMemory<byte> first, NetworkStream network, SslStream? encrypted, Func<ValueTask, ValueTask> waitFor)
+    : DuplexStream
 {
     static readonly TimeSpan Linger = TimeSpan.FromSeconds(5);
 
@@ -18,16 +21,6 @@ sealed class ClientStream(ReadOnlyMemory<byte> first, NetworkStream network, Ssl
 
     readonly Stream _rest = encrypted ?? (Stream)network;
     ReadOnlyMemory<byte> _first = first;
-
-    public override bool CanRead => true;
-
-    public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     /// <summary>Ends the connection in order. To close it with unread bytes would reset it, and the client could lose its last reply.</summary>
     public async Task EndAsync(string lastLine, CancellationToken cancellationToken)
@@ -64,18 +57,6 @@ sealed class ClientStream(ReadOnlyMemory<byte> first, NetworkStream network, Ssl
         var write = _rest.WriteAsync(buffer, cancellationToken);
         return write.IsCompleted ? write : waitFor(write);
     }
-
-    public override Task FlushAsync(CancellationToken cancellationToken) => _rest.FlushAsync(cancellationToken);
-
-    public override void Flush() => _rest.Flush();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

@@ -9,7 +9,7 @@ namespace Slotwise.Kubernetes.Client;
 /// <see cref="IOException"/> of the first read. The first byte of a message names its channel: 0 for data, 1 for errors.
 /// Each channel begins with the number of the port.
 /// </summary>
-public sealed class ForwardedStream(WebSocket socket) : Stream
+public sealed class ForwardedStream(WebSocket socket) : DuplexStream
 {
     internal const string Protocol = "v4.channel.k8s.io";
 
@@ -23,16 +23,6 @@ public sealed class ForwardedStream(WebSocket socket) : Stream
 
     // of the message that is being read; null between messages
     byte? _channel;
-
-    public override bool CanRead => true;
-
-    public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     /// <summary>With an empty buffer it waits until there is something to read.</summary>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
@@ -90,20 +80,6 @@ public sealed class ForwardedStream(WebSocket socket) : Stream
             ArrayPool<byte>.Shared.Return(message);
         }
     }
-
-    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

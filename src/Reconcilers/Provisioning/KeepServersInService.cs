@@ -94,9 +94,7 @@ public sealed record MarkServingPod(ObjectReference Pod, bool IsServing) : IObje
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var labels = new JsonObject { [ClusterMetadata.ServingLabel] = IsServing ? "true" : null };
-        var patch = new JsonObject { ["metadata"] = new JsonObject { ["uid"] = Pod.Uid, ["labels"] = labels } };
-        await api.MergePatchAsync<V1Pod>(
-            Pod.Namespace, Pod.Name, patch, subresource: null, cancellationToken);
+        await Pod.PatchAsync<V1Pod>(api, new() { ["labels"] = labels }, spec: null, cancellationToken);
         return new StepOutcome(StepResult.Done, Description);
     }
 }

@@ -20,18 +20,12 @@ public sealed record ChangeClaim(
         var labels = Unlabel.Select(label => KeyValuePair.Create<string, JsonNode?>(label, null));
         var metadata = new JsonObject
         {
-            ["uid"] = Claim.Uid,
             ["annotations"] = new JsonObject(annotations),
             ["labels"] = new JsonObject(labels),
         };
         try
         {
-            await api.MergePatchAsync<V1PersistentVolumeClaim>(
-                Claim.Namespace,
-                Claim.Name,
-                new JsonObject { ["metadata"] = metadata },
-                subresource: null,
-                cancellationToken);
+            await Claim.PatchAsync<V1PersistentVolumeClaim>(api, metadata, spec: null, cancellationToken);
             return new StepOutcome(StepResult.Done, Description);
         }
         catch (KubernetesApiException e)

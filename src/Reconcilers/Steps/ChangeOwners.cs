@@ -20,20 +20,13 @@ public sealed record ChangeOwners<T>(
 {
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var metadata = new V1ObjectMeta
-        {
-            Uid = Observed.Uid,
-            ResourceVersion = Observed.ResourceVersion,
-            OwnerReferences = Owners,
-        };
-        var patch = new JsonObject
-        {
-            ["metadata"] = JsonSerializer.SerializeToNode(metadata, KubernetesJson.Default.V1ObjectMeta),
-        };
-        await api.MergePatchAsync<T>(
-            Observed.NamespaceProperty, Observed.Name!, patch, subresource: null, cancellationToken);
+        await ObjectReference.Of(Observed).PatchAsync<T>(api, Metadata(), spec: null, cancellationToken);
         return new StepOutcome(StepResult.Done, Description);
     }
+
+    internal JsonObject Metadata() => JsonSerializer.SerializeToNode(
+        new V1ObjectMeta { ResourceVersion = Observed.ResourceVersion, OwnerReferences = Owners },
+        KubernetesJson.Default.V1ObjectMeta)!.AsObject();
 
     public void Project(ProjectedCluster cluster)
     {

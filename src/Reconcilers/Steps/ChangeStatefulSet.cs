@@ -36,7 +36,7 @@ public sealed record ChangeStatefulSet(
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var metadata = new JsonObject { ["uid"] = Set.Uid };
+        var metadata = new JsonObject();
         if (ResourceVersion is not null)
         {
             metadata["resourceVersion"] = ResourceVersion;
@@ -48,20 +48,10 @@ public sealed record ChangeStatefulSet(
             metadata["annotations"] = new JsonObject(annotations);
         }
 
-        var patch = new JsonObject { ["metadata"] = metadata };
-        if (Replicas is { } replicas)
-        {
-            patch["spec"] = new JsonObject { ["replicas"] = replicas };
-        }
-
         try
         {
-            var changed = await api.MergePatchAsync<V1StatefulSet>(
-                Set.Namespace,
-                Set.Name,
-                patch,
-                subresource: null,
-                cancellationToken);
+            var spec = Replicas is { } replicas ? new JsonObject { ["replicas"] = replicas } : null;
+            var changed = await Set.PatchAsync<V1StatefulSet>(api, metadata, spec, cancellationToken);
             return changed.Metadata.DeletionTimestamp is null
                 ? new StepOutcome(StepResult.Done, Description, Event)
                 : StepOutcome.Skipped($"StatefulSet {Set} is being deleted, and its notes with it");

@@ -3,16 +3,24 @@ namespace Slotwise.Reconcilers.Steps;
 /// <summary>An object to write to. By its uid the API server refuses to write on a successor of that name.</summary>
 public sealed record ObjectReference(string Namespace, string Name, string Uid)
 {
-    public static ObjectReference Of(IKubernetesObject obj) =>
-        new(obj.Metadata.NamespaceProperty ?? "", obj.Metadata.Name ?? "", obj.Metadata.Uid ?? "");
+    public static ObjectReference Of(IKubernetesObject obj) => Of(obj.Metadata);
+
+    public static ObjectReference Of(V1ObjectMeta metadata) =>
+        new(metadata.NamespaceProperty ?? "", metadata.Name ?? "", metadata.Uid ?? "");
 
     /// <summary>Sets an annotation; null removes it.</summary>
     public Task NoteAsync<T>(IKubernetesApi api, string name, string? value, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> =>
+        PatchAsync<T>(api, new() { ["annotations"] = new JsonObject { [name] = value } }, null, cancellationToken);
+
+    /// <summary>Merges fields into the metadata and, if given, into the spec.</summary>
+    public Task<T> PatchAsync<T>(IKubernetesApi api, JsonObject metadata, JsonObject? spec, CancellationToken token)
         where T : class, IKubernetesObject<T>
     {
-        var metadata = new JsonObject { ["uid"] = Uid, ["annotations"] = new JsonObject { [name] = value } };
-        return api.MergePatchAsync<T>(
-            Namespace, Name, new JsonObject { ["metadata"] = metadata }, subresource: null, cancellationToken);
+        metadata["uid"] = Uid;
+        JsonObject patch = spec is null ? [] : new() { ["spec"] = spec };
+        patch["metadata"] = metadata;
+        return api.MergePatchAsync<T>(Namespace, Name, patch, subresource: null, token);
     }
 
     public override string ToString() => Name;

@@ -1,6 +1,4 @@
-using System.Text.Json;
 using Slotwise.Kubernetes.Apply;
-using Slotwise.Kubernetes.Json;
 using Slotwise.Reconcilers.Projection;
 
 namespace Slotwise.Reconcilers.Steps;
@@ -19,22 +17,15 @@ public sealed record TakeOverObject<T>(
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var (ns, name) = (Observed.NamespaceProperty, Observed.Name!);
-        var owned = new V1ObjectMeta
-        {
-            Uid = Observed.Uid,
-            ResourceVersion = Observed.ResourceVersion,
-            OwnerReferences = [Owner],
-        };
-        var metadata = JsonSerializer.SerializeToNode(owned, KubernetesJson.Default.V1ObjectMeta)!;
-        var managers = await api.GetFieldManagersAsync<T>(ns, name, cancellationToken);
+        var orphan = ObjectReference.Of(Observed);
+        var metadata = new ChangeOwners<T>(Observed, [Owner], Description).Metadata();
+        var managers = await api.GetFieldManagersAsync<T>(orphan.Namespace, orphan.Name, cancellationToken);
         if (FieldManagers.PassToOperator(managers, Annotations) is { } passed)
         {
             metadata["managedFields"] = passed;
         }
 
-        var patch = new JsonObject { ["metadata"] = metadata };
-        await api.MergePatchAsync<T>(ns, name, patch, subresource: null, cancellationToken);
+        await orphan.PatchAsync<T>(api, metadata, spec: null, cancellationToken);
         return StepOutcome.Done("TakenOver", $"took over {Name}, which was made for this cluster and had no owner");
     }
 

@@ -145,18 +145,11 @@ public sealed record GrowClaims(
         var largest = Largest;
         foreach (var claim in Claims)
         {
-            var patch = new JsonObject
-            {
-                ["metadata"] = new JsonObject { ["uid"] = claim.Uid },
-                ["spec"] = new JsonObject
-                {
-                    ["resources"] = new JsonObject { ["requests"] = new JsonObject { ["storage"] = Size.ToString() } },
-                },
-            };
+            var resources = new JsonObject { ["requests"] = new JsonObject { ["storage"] = Size.ToString() } };
             try
             {
-                await api.MergePatchAsync<V1PersistentVolumeClaim>(
-                    claim.Namespace, claim.Name, patch, subresource: null, cancellationToken);
+                var spec = new JsonObject { ["resources"] = resources };
+                await claim.PatchAsync<V1PersistentVolumeClaim>(api, [], spec, cancellationToken);
                 largest = Size;
             }
             catch (KubernetesApiException e) when ((e.IsForbidden && !e.IsNamespaceTerminating) || e.IsInvalid)

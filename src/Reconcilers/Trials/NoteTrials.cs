@@ -30,12 +30,10 @@ public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNot
         {
             var metadata = new JsonObject
             {
-                ["uid"] = Map.Uid,
                 ["resourceVersion"] = live.Metadata.ResourceVersion,
                 ["annotations"] = new JsonObject { [ClusterMetadata.TrialsAnnotation] = After.Text },
             };
-            await api.MergePatchAsync<V1ConfigMap>(
-                Map.Namespace, Map.Name, new JsonObject { ["metadata"] = metadata }, null, cancellationToken);
+            await Map.PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
         }
 
         return new StepOutcome(StepResult.Done, Description);
