@@ -15,6 +15,7 @@ trap 'rm -rf "$results"' EXIT
 
 echo "scenario | shape, keys | operator | wait of writes, middle / worst shard | lost | Ready after"
 build/end-to-end.sh "${BOUND:-14400}" "tests/Scenarios/bin/$configuration/net10.0/Slotwise.Scenarios" -noLogo -noColor -noAutoReporters \
+    -preEnumerateTheories -parallelMode all -maxThreads 3 \
     -result-xml "$results/results.xml" "$@" < /dev/null 2>&1 | tee "$results/log" | grep --line-buffered -E '^[^ ].* \| [0-9]x[0-9], [a-z]+ \| (lives|killed) \| '
 code=${PIPESTATUS[0]}
 judged "$code"

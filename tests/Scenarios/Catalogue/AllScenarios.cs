@@ -7,6 +7,8 @@ static class AllScenarios
 {
     public static readonly IReadOnlyList<Scenario> List =
     [
-        .. ProcessScenarios.List, .. PodScenarios.List, .. NetworkScenarios.List, .. HostScenarios.List, .. RollScenarios.List, .. HandoverScenarios.List, .. VolumeScenarios.List,
+        .. ProcessScenarios.List, .. PodScenarios.List, .. NetworkScenarios.List,
+        .. HostScenarios.List.Select(scenario => scenario with { RunsAlone = true }),
+        .. RollScenarios.List, .. HandoverScenarios.List, .. VolumeScenarios.List,
     ];
 }

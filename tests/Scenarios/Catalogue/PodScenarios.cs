@@ -26,7 +26,12 @@ static class PodScenarios
         new("all pods are deleted at once, three times in a row", Promise.NothingLost, DeleteAllThreeTimesAsync) { Storage = [Storage.Volume] },
         new("all pods are deleted at once", Promise.NothingLost, DeleteAllAsync) { Storage = [Storage.Volume], AlwaysIn = Shape.One },
         new("all pods are deleted at once, and nothing was on disk", Promise.Serves, DeleteAllAsync),
-        new("all pods are deleted at once and come back at the addresses of another cluster", Promise.NothingLost, SwapAddressesAsync) { Storage = [Storage.Volume], HasNeighbour = true },
+        new("all pods are deleted at once and come back at the addresses of another cluster", Promise.NothingLost, SwapAddressesAsync)
+        {
+            Storage = [Storage.Volume],
+            HasNeighbour = true,
+            RunsAlone = true,
+        },
     ];
 
     static async Task DeleteMasterAsync(ScenarioRun run)

@@ -20,8 +20,15 @@ static class RollScenarios
         new("a directive changes that takes a restart", Promise.Unnoticed, run => ConfigureAsync(run, "tcp-backlog", "128", restarts: true)),
         new("an image that does not exist is asked for, and taken back", Promise.Unnoticed, BadImageAsync),
         new("an image that does not exist is asked for in the middle of a restart, and taken back", Promise.Unnoticed, BadImageInTheMiddleAsync),
-        new("a host is lost while an image that does not exist is asked for", Promise.OnlyUnreplicated, BadImageAndLostHostAsync),
-        new("a host is lost in the middle of a restart", Promise.OnlyUnreplicated, LostHostInTheMiddleAsync) { Storage = [Storage.Memory, Storage.Volume] },
+        new("a host is lost while an image that does not exist is asked for", Promise.OnlyUnreplicated, BadImageAndLostHostAsync)
+        {
+            RunsAlone = true,
+        },
+        new("a host is lost in the middle of a restart", Promise.OnlyUnreplicated, LostHostInTheMiddleAsync)
+        {
+            Storage = [Storage.Memory, Storage.Volume],
+            RunsAlone = true,
+        },
     ];
 
     static async Task RestartAsync(ScenarioRun run)

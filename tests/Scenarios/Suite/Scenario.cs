@@ -15,6 +15,9 @@ sealed record Scenario(string Name, Promise Promise, Func<ScenarioRun, Task> Act
     /// <summary>Whether there is another cluster of the same shape beside it.</summary>
     public bool HasNeighbour { get; init; }
 
+    /// <summary>Whether it takes hosts or their addresses away, which would disturb any other case.</summary>
+    public bool RunsAlone { get; init; }
+
     /// <summary>What the pods run at the beginning.</summary>
     public string Image { get; init; } = "redis:7.0";
 

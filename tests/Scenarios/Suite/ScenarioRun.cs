@@ -26,9 +26,6 @@ sealed class ScenarioRun : IAsyncDisposable
     static readonly TimeSpan WritesAfterwards = TimeSpan.FromSeconds(1);
     static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Ends when the pods of the case before are gone. Until then the next one only prepares.</summary>
-    static Task _caseBeforeIsGone = Task.CompletedTask;
-
     readonly KubernetesClient _api;
     readonly OperatorLife _operator;
     readonly ScenarioCase _case;
@@ -77,7 +74,6 @@ sealed class ScenarioRun : IAsyncDisposable
             }
 
             await Task.WhenAll(_clusters.Select(FormAsync));
-            await _caseBeforeIsGone;
             _ledger = await RunningLedger.StartAsync(token => SeedsAsync(Cluster, token), Shape.Shards);
             await Task.Delay(Writes);
             using var letLive = new CancellationTokenSource();
@@ -168,12 +164,6 @@ sealed class ScenarioRun : IAsyncDisposable
 
         await Faults.DisposeAsync();
         await Namespace.DisposeAsync();
-
-        _caseBeforeIsGone = WaitUntilGoneAsync();
-    }
-
-    async Task WaitUntilGoneAsync()
-    {
         using (_api)
         {
             await Task.WhenAll(_clusters.Select(cluster => EventuallyAsync($"the pods of {cluster.Name} are gone", GoneWithin, async () =>

@@ -2,7 +2,7 @@ using Slotwise.EndToEnd.Clusters;
 
 namespace Slotwise.Scenarios.Suite;
 
-/// <summary>The cases, one after the other: each may take a host away, and needs what a machine of two processors can give.</summary>
+/// <summary>Cases mostly wait, so build/scenarios.sh runs three at a time, except those that need the hosts.</summary>
 public sealed class ScenarioTests(KubernetesFixture kubernetes)
 {
     public static IEnumerable<TheoryDataRow<string>> Cases => Selection.Cases;

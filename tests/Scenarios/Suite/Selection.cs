@@ -8,7 +8,9 @@ static class Selection
     static readonly IReadOnlyList<ScenarioCase> Chosen = Choose();
 
     /// <summary>As a theory takes them.</summary>
-    public static IEnumerable<TheoryDataRow<string>> Cases => Chosen.Select(one => new TheoryDataRow<string>(one.ToString()));
+    public static IEnumerable<TheoryDataRow<string>> Cases => Chosen.Select(one =>
+        new TheoryDataRow<string>(one.ToString()) { DisableParallelization = one.Scenario.RunsAlone }
+            .WithTrait("alone", $"{one.Scenario.RunsAlone}"));
 
     public static ScenarioCase Find(string text) => Chosen.Single(one => one.ToString() == text);
 
