@@ -46,6 +46,10 @@ static class GateSituations
                 (InMemory with { Volume = VolumeState.Empty }, new(ForFollower, null)),
             ["memory: the same, and the replica falls silent"] =
                 (InMemory with { Volume = VolumeState.Empty, Sibling = Sibling.FallsSilent }, new(ForFollower, null)),
+            ["no slot yet: the replica has the keys"] = (InMemory with { HasSlots = false }, new(ForHeir, null)),
+            ["no slot yet: the replica took over"] = (
+                InMemory with { HasSlots = false, Sibling = Sibling.TookOver },
+                new(null, "redis-replaced.conf as a replica")),
 
             ["file: the replica lived on"] = (EverySecond, new(ForLastWrites, "redis.conf with keys")),
             ["file: every write is on the disk"] = (Always, new(null, "redis.conf with keys")),
@@ -151,6 +155,9 @@ sealed record GateSituation(string? AppendFsync)
     public bool HasService { get; init; }
 
     public bool HasKeys { get; init; } = true;
+
+    /// <summary>A master has keys and no slot while it imports its first slots.</summary>
+    public bool HasSlots { get; init; } = true;
 
     public Sibling Sibling { get; init; }
 

@@ -67,6 +67,12 @@ public sealed class GateSituationTests
     {
         var master = cluster[0, 0];
         await cluster.WriteAsync(master, situation.HasKeys ? 10 : 0);
+        if (!situation.HasSlots)
+        {
+            await master.AskAsync("CLUSTER", "DELSLOTSRANGE", "0", "16383");
+            await master.AskAsync("CLUSTER", "SAVECONFIG");
+        }
+
         if (situation.Sibling == Sibling.Lags)
         {
             var replica = cluster[0, 1];

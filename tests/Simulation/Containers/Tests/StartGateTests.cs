@@ -56,6 +56,12 @@ public sealed class StartGateTests
             world.Wait(3);
         }
 
+        if (!situation.HasSlots)
+        {
+            world.Tell(server, "CLUSTER", "DELSLOTSRANGE", 0, 16383);
+            world.Wait(1);
+        }
+
         // The lock keeps the next container back until the situation is complete.
         var volume = server.Setup.Volume;
         server.Kill();
