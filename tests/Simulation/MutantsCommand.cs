@@ -23,7 +23,7 @@ static class MutantsCommand
                 var hunt = Hunt.For(mutant, parsed.GetValue(seeds));
                 survivors += hunt.Found is null ? 1 : 0;
                 Console.WriteLine(hunt.Found is { } found
-                    ? string.Create(CultureInfo.InvariantCulture, $"{mutant.Name} | found by {found.Violation!.Law} | seed {found.Scenario.Seed}, after {hunt.Runs} runs")
+                    ? string.Create(CultureInfo.InvariantCulture, $"{mutant.Name} | found by {found.Violation!.Law} | {hunt.Origin}, after {hunt.Runs} runs")
                     : string.Create(CultureInfo.InvariantCulture, $"{mutant.Name} | SURVIVED {hunt.Runs} runs"));
             }
 

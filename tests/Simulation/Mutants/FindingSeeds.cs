@@ -1,3 +1,5 @@
+using Slotwise.Simulation.Runs;
+
 namespace Slotwise.Simulation.Mutants;
 
 /// <summary>
@@ -6,6 +8,8 @@ namespace Slotwise.Simulation.Mutants;
 /// </summary>
 static class FindingSeeds
 {
+    const int Timings = 60;
+
     static readonly Dictionary<string, int> ByMutant = new(StringComparer.Ordinal)
     {
         ["delete a StatefulSet before its slots are gone"] = 58,
@@ -25,5 +29,9 @@ static class FindingSeeds
         ["end master and replica without a look at each other"] = 160,
     };
 
-    public static int Of(Mutant mutant) => ByMutant.GetValueOrDefault(mutant.Name, 1);
+    /// <summary>A change mostly outdates only the timing, so the same incidents also run under other seeds.</summary>
+    public static IEnumerable<Scenario> ScenariosOf(Mutant mutant) =>
+        ByMutant.TryGetValue(mutant.Name, out var seed) && ScenarioGenerator.Draw((ulong)seed) is var known
+            ? Enumerable.Range(seed, Timings).Select(other => known with { Seed = (ulong)other })
+            : [];
 }

@@ -7,14 +7,20 @@ namespace Slotwise.Simulation.Mutants;
 /// <param name="Runs">How many runs it took.</param>
 public sealed record Hunt(RunResult? Found, int Runs)
 {
+    /// <summary>Where the scenario that was found comes from.</summary>
+    public string Origin =>
+        ScenarioText.Write(Found!.Scenario) == ScenarioText.Write(ScenarioGenerator.Draw(Found.Scenario.Seed))
+            ? $"seed {Found.Scenario.Seed}"
+            : "its known incidents, with another timing";
+
     /// <summary>Runs a mutant with one seed after the other. A scenario in which the operator without the fault breaks a law says nothing about the mutant.</summary>
     public static Hunt For(Mutant mutant, int seeds)
     {
         RunResult? found = null;
         var runs = 0;
         Batch.Run(
-            Enumerable.Range(1, seeds).Prepend(FindingSeeds.Of(mutant)).Distinct()
-                .Select(seed => ScenarioGenerator.Draw((ulong)seed)),
+            FindingSeeds.ScenariosOf(mutant)
+                .Concat(Enumerable.Range(1, seeds).Select(seed => ScenarioGenerator.Draw((ulong)seed))),
             result =>
             {
                 runs++;
