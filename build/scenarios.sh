@@ -13,9 +13,17 @@ export GRACE=10     # a host is lost so soon, where the cluster is ours
 results=$(mktemp -d)
 trap 'rm -rf "$results"' EXIT
 
+# This machine reaches Services through the first host. That host gets no pods, so that no case takes it away.
+prepare=:
+if [ "${ANNOUNCE:-}" = ServiceAddresses ] && [ -z "${KUBECONFIG:-}" ]; then
+    export NODES=4
+    prepare='kubectl taint node node1 router:NoSchedule'
+fi
+
 echo "scenario | shape, keys | operator | wait of writes, middle / worst shard | lost | Ready after"
-build/end-to-end.sh "${BOUND:-14400}" "tests/Scenarios/bin/$configuration/net10.0/Slotwise.Scenarios" -noLogo -noColor -noAutoReporters \
-    -preEnumerateTheories -parallelMode all -maxThreads 3 \
+build/end-to-end.sh "${BOUND:-14400}" sh -c "$prepare"' && exec "$@"' sh \
+    "tests/Scenarios/bin/$configuration/net10.0/Slotwise.Scenarios" -noLogo -noColor -noAutoReporters \
+    -preEnumerateTheories -parallelMode all -maxThreads 2 \
     -result-xml "$results/results.xml" "$@" < /dev/null 2>&1 | tee "$results/log" | grep --line-buffered -E '^[^ ].* \| [0-9]x[0-9], [a-z]+ \| (lives|killed) \| '
 code=${PIPESTATUS[0]}
 judged "$code"

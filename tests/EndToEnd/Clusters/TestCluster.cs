@@ -125,8 +125,10 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
     {
         var addresses = await AddressesAsync();
         Assert.Equal(shards * (1 + replicas), addresses.Count);
-        var hasServices = (string?)(await GetAsync())["spec"]!["announce"] == "ServiceAddresses";
-        var announced = hasServices ? await ServiceAddressesAsync() : addresses;
+        var services = await ServiceAddressesAsync();
+        var hasServices = (Announce is not null || services.Count > 0)
+            && (string?)(await GetAsync())["spec"]!["announce"] == "ServiceAddresses";
+        var announced = hasServices ? services : addresses;
         foreach (var address in addresses)
         {
             // A server that was told to meet a pod which went right then gives that up after cluster-node-timeout.

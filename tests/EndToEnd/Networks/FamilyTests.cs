@@ -29,10 +29,12 @@ public sealed partial class FamilyTests(KubernetesFixture kubernetes) : EndToEnd
     [Theory(Explicit = true)]
     [InlineData("redis:7.0", false)]
     [InlineData("docker.io/valkey/valkey:9.1", true)]
-    public async Task A_cluster_forms_fails_over_restarts_and_scales(string image, bool isSecured)
+    [InlineData("redis:7.0", false, "ServiceAddresses")]
+    public async Task A_cluster_forms_fails_over_restarts_and_scales(
+        string image, bool isSecured, string? announce = null)
     {
         var space = await CreateNamespaceAsync("family");
-        var cluster = space.Cluster("orders") with { Image = image, IsSecured = isSecured };
+        var cluster = space.Cluster("orders") with { Image = image, IsSecured = isSecured, Announce = announce };
         await cluster.ApplyAsync(2, 1);
         await cluster.WaitUntilReadyAsync();
         await cluster.AssertWholeAsync(2, 1);
