@@ -23,11 +23,11 @@ control_plane=$(tr -d ' ' < "/proc/$(cat "$state/pid")/task/$(cat "$state/pid")/
 on_bridge() { nsenter --target "$control_plane" --net "$@"; }
 
 # A link's name can be had once, and stands for its address. The link ends with the last process in this network.
-# A bridge takes the lowest hardware address of its links, so ours is high. That of the other end is fixed, as hosts remember it.
+# The hardware address is fixed, as hosts remember it.
 for number in {100..199} none; do
     [ "$number" != none ] || fail "no link could be made; 100 commands may run outside of one cluster at once"
     byte=$(printf %x "$number")
-    ! on_bridge ip link add "outside$number" address "fe:ff:ff:ff:ff:$byte" type veth peer name eth0 address "02:00:00:00:00:$byte" netns $$ 2> /dev/null || break
+    ! on_bridge ip link add "outside$number" type veth peer name eth0 address "02:00:00:00:00:$byte" netns $$ 2> /dev/null || break
 done
 on_bridge ip link set "outside$number" master nodes up
 ip link set lo up

@@ -22,7 +22,8 @@ ip link set lo up
 nft add table ip connections
 nft add chain ip connections known '{ type nat hook prerouting priority dstnat; }'
 for version in $(versions); do forward "$version"; done
-ip link add nodes type bridge
+# Without a hardware address of its own, the bridge may take that of a booting host, and the API server falls silent.
+ip link add nodes address 02:00:00:00:01:00 type bridge
 for version in $(versions); do add_address "$version" 1 nodes; done
 ip link set nodes up
 await 10 "the link to the machine" ip link show machine

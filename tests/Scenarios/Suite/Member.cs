@@ -18,6 +18,9 @@ sealed record Member(string Pod, string Uid, int Shard, string Address, string H
 
     public RedisEndpoint Endpoint => new(Address, 6379);
 
+    /// <summary>Where its server sends clients: to the pod, or to the pod's Service.</summary>
+    public required string Announced { get; init; }
+
     /// <summary>Asks the pod's server for its role; null when it does not answer.</summary>
     public static async Task<Member?> TryAskAsync(V1Pod pod)
     {
@@ -29,9 +32,13 @@ sealed record Member(string Pod, string Uid, int Shard, string Address, string H
         try
         {
             await using var connection = await RedisConnection.ConnectAsync(new RedisEndpoint(address, 6379), options: Options);
-            var role = await connection.ExecuteAsync(new RedisCommand("ROLE"));
-            return new Member(
-                pod.Metadata.Name!, pod.Metadata.Uid!, int.Parse(pod.Metadata.Labels![RedisClusterLabels.Shard], CultureInfo.InvariantCulture), address, host, role.Items[0].AsText() == "master");
+            var nodes = await connection.ExecuteAsync(new RedisCommand("CLUSTER", "NODES"));
+            var myself = ClusterCommands.Nodes.Read(nodes).Myself!;
+            var shard = int.Parse(pod.Metadata.Labels![RedisClusterLabels.Shard], CultureInfo.InvariantCulture);
+            return new Member(pod.Metadata.Name!, pod.Metadata.Uid!, shard, address, host, myself.IsMaster)
+            {
+                Announced = myself.Ip,
+            };
         }
         catch (RedisException)
         {

@@ -38,7 +38,9 @@ sealed class Suspects
         public DateTimeOffset? Until { get; set; }
 
         public bool Explains(LostWrite lost) =>
-            lost.Acknowledged.Server == member.Endpoint && lost.Acknowledged.At >= from && lost.Acknowledged.At <= (Until ?? DateTimeOffset.MaxValue);
+            (lost.Acknowledged.Server == member.Endpoint
+                || lost.Acknowledged.Server == member.Endpoint with { Host = member.Announced })
+            && lost.Acknowledged.At >= from && lost.Acknowledged.At <= (Until ?? DateTimeOffset.MaxValue);
 
         public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{member} may, from {from:HH:mm:ss.fff} to {Until:HH:mm:ss.fff}");
     }
