@@ -39,9 +39,10 @@ public static class PublishBinding
         FindOwn(view, ClusterNames.BindingSecret(view.Observation.Key.Name));
 
     /// <summary>A client with TLS cannot verify a server to whose address it is redirected.</summary>
-    static bool OffersTls(ClusterView view) => view.Spec.Tls is not null
-        && TlsState.Of(view) is { StartsEncrypted: true } tls
-        && (tls.IsOnly || !ConfigState.Of(view).IsSwitchingToHostnames);
+    static bool OffersTls(ClusterView view) => view.Spec.Tls is null
+        ? view.Members.Any(TlsState.HasOnlyTls)
+        : TlsState.Of(view) is { StartsEncrypted: true } tls
+            && (tls.IsOnly || !ConfigState.Of(view).IsSwitchingToHostnames);
 
     /// <summary>A Secret that the spec names is the user's, also while the user has not created it.</summary>
     static bool IsNameTaken(ClusterView view) => Find(view) is null

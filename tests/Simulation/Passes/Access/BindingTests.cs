@@ -78,6 +78,27 @@ public sealed class BindingTests
     }
 
     [Fact]
+    public void It_names_no_closed_port_while_required_TLS_is_switched_off()
+    {
+        var world = ClusterCase.Formed(1, 1);
+        world.Create(Certificates.Secret("default", Certificates.First));
+        world.Change(spec => spec with { Tls = new() { SecretName = Certificates.SecretName } });
+        world.RunUntil(() => world.Servers.Count(server => server.Config.Find("port") == "0") == 2, within: 600);
+        world.Settle();
+
+        world.Change(spec => spec with { Tls = null });
+
+        world.RunUntil(
+            () =>
+            {
+                var (isTls, port) = (Read(world, "ssl") == "true", Read(world, "port"));
+                Assert.All(world.Servers, one => Assert.Equal(port, one.Config.Find(isTls ? "tls-port" : "port")));
+                return !isTls;
+            },
+            within: 600);
+    }
+
+    [Fact]
     public void A_strangers_Secret_of_its_name_stays_and_stalls_nothing()
     {
         var world = new ClusterCase();
