@@ -90,9 +90,10 @@ public sealed class ModuleState
         (var stage, _) => Search!.IsDone && IsLastSearch ? ModuleStage.Leaving : stage,
     };
 
-    /// <summary>A module that was never open has no keys, unless they came with a volume.</summary>
+    /// <summary>An arriving module has no keys, unless they came with a volume or its stage was lost.</summary>
     bool MayHaveKeys(string file) => Stages[file] != ModuleStage.Arriving
-        || _view.Masters.Any(master => master.Server.HoldsKeys && PodModules.LeftOverOn(master).Contains(file));
+        || _view.Masters.Any(master => master.Server.HoldsKeys && PodModules.LeftOverOn(master).Contains(file))
+        || (_view is { Observation.WasFormed: true, Members.Count: > 0 } && Having(file).Count == _view.Members.Count);
 
     /// <summary>Whether every server has the module, and so will every pod that a StatefulSet makes.</summary>
     bool IsEverywhere(string file) =>

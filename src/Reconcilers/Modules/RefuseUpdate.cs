@@ -19,21 +19,27 @@ public static class RefuseUpdate
             return null;
         }
 
-        var isAlone = view.Spec.ReplicasPerShard == 0;
-        if (isAlone && templates.All(template => ModuleLines.Of(template.Spec) != modules.Lines))
+        var isNewImage = templates.All(template => PodTemplates.RedisOf(template)?.Image != view.Spec.Image);
+        var areNewLines = templates.All(template => ModuleLines.Of(template.Spec) != modules.Lines);
+        var mayLack = modules.Files.Count > 0 && templates.All(template => !HasTag(template, view.Spec.Image));
+        if (view.Spec.ReplicasPerShard == 0 && (areNewLines || mayLack))
         {
             return new Refusal(
                 "ModuleNeedsReplica",
-                "spec.modules: no pod is replaced, because a master would be the first to try these modules. "
+                $"spec.{(areNewLines ? "modules" : "image")}: no pod is replaced, because a master would be the first "
+                + "to try the new modules. "
                 + "Set spec.replicasPerShard to 1, which can be undone afterwards, or revert the change");
         }
 
-        return modules.Search is { } search && (search.HasFound || isAlone)
-            && templates.All(template => PodTemplates.RedisOf(template)?.Image != view.Spec.Image)
-                ? new Refusal(
-                    "ModuleInUse",
-                    $"spec.image: no pod is replaced while servers keep {string.Join(", ", modules.Held)}, which "
-                    + $"{view.Spec.Image} may lack. Finish the removal, or put the module back into spec.modules")
-                : null;
+        return isNewImage && modules.Search is { } search && (search.HasFound || view.Spec.ReplicasPerShard == 0)
+            ? new Refusal(
+                "ModuleInUse",
+                $"spec.image: no pod is replaced while servers keep {string.Join(", ", modules.Held)}, which "
+                + $"{view.Spec.Image} may lack. Finish the removal, or put the module back into spec.modules")
+            : null;
     }
+
+    /// <summary>A webhook may have changed the image's registry, or added its digest.</summary>
+    static bool HasTag(V1PodTemplateSpec template, string image) =>
+        $"/{PodTemplates.RedisOf(template)?.Image}@".Contains($"/{image.Split('/')[^1]}@", StringComparison.Ordinal);
 }

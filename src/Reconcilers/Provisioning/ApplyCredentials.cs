@@ -49,7 +49,7 @@ public sealed record ApplyCredentials(
             return StepOutcome.Refused(
                 $"Secret {metadata.Name} lost passwords that running servers were started with: restore its keys "
                 + $"{Credentials.OperatorPasswordKey}, {Credentials.ReplicationPasswordKey} "
-                + $"and {Credentials.AclFileKey}, "
+                + $"and {Credentials.AclFileKey} (and {ModuleStages.Key}, with spec.modules), "
                 + $"which every pod has as files in {RedisConfig.CredentialsDirectory}");
         }
 

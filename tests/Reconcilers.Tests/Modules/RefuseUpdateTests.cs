@@ -12,7 +12,9 @@ public sealed class RefuseUpdateTests
     {
         { "a replica can try the module", Given.Cluster(2, 1).Wants(FromImage) },
         { "a master would try the module", Given.Cluster(2, 0).Wants(FromImage), "refuses: ModuleNeedsReplica" },
-        { "only the image changes", Loaded(Open, replicas: 0).Wants(OtherImage) },
+        { "a master would try the image", Loaded(Open, replicas: 0).Wants(OtherImage), "refuses: ModuleNeedsReplica" },
+        { "the image changes without modules", Given.Cluster(2, 0).Wants(OtherImage) },
+        { "only the registry differs", Loaded(Open, 0).Wants(spec => spec with { Image = $"mirror/{spec.Image}" }) },
         { "a module in use is removed", Unwanted(Open).Searched(SearchNote.Found) },
         { "its image goes too", Unwanted(Open).Wants(OtherImage).Searched(SearchNote.Found), "refuses: ModuleInUse" },
         { "module and image may go", Unwanted(Leaving).Wants(OtherImage) },
