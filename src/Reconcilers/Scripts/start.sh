@@ -77,7 +77,7 @@ lock_volume() {
         told=yes
         sleep 1
     done
-    [ -z "$problem" ] || return 0
+    [ -z "$problem" ] || { echo "start: no lock keeps a second server off this volume: $problem"; return 0; }
 
     # So the server of the previous pod has ended. No kubelet reports that of a deleted pod, and the operator may need
     # it as a proof, so the gate tells it. A lock says nothing about another mount: file systems in user space have one

@@ -42,6 +42,20 @@ public sealed class ImageTests
         Assert.Contains("lacks flock, so its servers run without", Assert.Single(Report(given)));
     }
 
+    [Fact]
+    public async Task A_server_runs_on_a_volume_without_locks_and_says_so()
+    {
+        await using var cluster = await ScriptedCluster.StartAsync("dash", "redis", "7.0", shards: 1, replicas: 0);
+        await cluster[0, 0].KillAsync();
+
+        // With these arguments, cat fails with a message, as flock does on such a volume.
+        cluster.Hide(["flock"], by: "/bin/cat");
+        await cluster[0, 0].StartAsync();
+
+        await Eventually.HoldsAsync("it runs", async () => await cluster[0, 0].KeysAsync() == 0 ? null : "not yet");
+        Assert.Contains("no lock keeps a second server off this volume", cluster[0, 0].ReadLog());
+    }
+
     static IEnumerable<string> Report(Given given) =>
         from refusal in Rules.Plan(given.Build()).Refusals
         where refusal.Reason == "ImageIncomplete"

@@ -168,8 +168,8 @@ sealed class ScriptedCluster : IAsyncDisposable
     }
 
     /// <summary>Takes programs out of the containers that are started from now on.</summary>
-    public void Hide(string[] programs) => Filesystem =
-        [.. Filesystem, .. programs.SelectMany(name => (string[])["--ro-bind", "/dev/null", $"/usr/bin/{name}"])];
+    public void Hide(string[] programs, string by = "/dev/null") => Filesystem =
+        [.. Filesystem, .. programs.SelectMany(name => (string[])["--ro-bind", by, $"/usr/bin/{name}"])];
 
     /// <summary>A hash tag in the slots of that master.</summary>
     public static async Task<string> TagOfAsync(ScriptedPod master)
