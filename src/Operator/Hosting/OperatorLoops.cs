@@ -42,7 +42,9 @@ sealed partial class OperatorLoops(
     /// Only the first kind decides about readiness. After an upgrade of the image alone, a newer kind lacks its CRD or
     /// its rights. Its controller then waits for its caches, and all others work.
     /// </summary>
-    public IReadOnlyList<Func<KindServices, HostedKind>> Kinds { get; init; } = [RedisClusterHosting.Host];
+    public static readonly IReadOnlyList<Func<KindServices, HostedKind>> AllKinds = [RedisClusterHosting.Host];
+
+    public IReadOnlyList<Func<KindServices, HostedKind>> Kinds { get; init; } = AllKinds;
 
     /// <summary>Runs until cancelled, then lets passes in flight end and gives the lease back.</summary>
     /// <exception cref="LeadershipLostException">Somebody else leads.</exception>

@@ -24,7 +24,7 @@ public static class OpenSlots
     public static RuleResult Close(ClusterView view)
     {
         var closed = new SlotGroups<Member>();
-        var redirected = new SlotGroups<Redirection>();
+        var redirected = new SlotGroups<NeededMark>();
         var waits = new SlotGroups<string>();
         var conflicts = new SlotGroups<string>();
         foreach (var (slot, decision) in Decide(view))
@@ -161,7 +161,7 @@ public static class OpenSlots
 
         // The target first: it refuses the clients that the owner sends until it has its mark.
         var mended = Mend(marks, target, owner, isOwner: false).Concat(Mend(marks, owner, target, isOwner: true));
-        List<Redirection> redirected = [.. mended.Take(1)];
+        List<NeededMark> redirected = [.. mended.Take(1)];
         return new Decision(owner)
         {
             Target = target,
@@ -172,10 +172,10 @@ public static class OpenSlots
     }
 
     /// <summary>The mark that one side of a move needs; nothing where it has that mark.</summary>
-    static IEnumerable<Redirection> Mend(List<Mark> marks, Member master, Member peer, bool isOwner) =>
+    static IEnumerable<NeededMark> Mend(List<Mark> marks, Member master, Member peer, bool isOwner) =>
         marks.Exists(mark => mark.Master == master && mark.IsMigrating == isOwner && mark.Peer == peer.Id)
             ? []
-            : [new Redirection(master, peer, isOwner)];
+            : [new NeededMark(master, peer, isOwner)];
 
     /// <summary>
     /// A master that does not answer and was not replaced yet, in words; null if there is none. It may import any slot,
@@ -224,7 +224,7 @@ public static class OpenSlots
     sealed record Mark(int Slot, Member Master, NodeId Peer, bool IsMigrating);
 
     /// <summary>A master whose mark is missing, or has to name another peer.</summary>
-    sealed record Redirection(Member Master, Member Peer, bool IsOwner);
+    sealed record NeededMark(Member Master, Member Peer, bool IsOwner);
 
     sealed record Decision(Member Owner)
     {
@@ -235,7 +235,7 @@ public static class OpenSlots
         public List<Member> Closed { get; init; } = [];
 
         /// <summary>The marks that must be set before the slot moves.</summary>
-        public List<Redirection> Redirected { get; init; } = [];
+        public List<NeededMark> Redirected { get; init; } = [];
 
         /// <summary>Who may hold keys of the slot and did not say.</summary>
         public string? Silent { get; init; }

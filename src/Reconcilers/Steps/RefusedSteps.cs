@@ -13,7 +13,7 @@ sealed class RefusedSteps(TimeProvider time)
     static readonly TimeSpan AskAgainAfter = TimeSpan.FromMinutes(1);
 
     readonly Lock _lock = new();
-    readonly SortedDictionary<NamespacedName, IReadOnlyList<Refusal>> _last = [];
+    readonly SortedDictionary<NamespacedName, IReadOnlyList<Attempt>> _last = [];
 
     /// <summary>
     /// The steps of a plan that are not worth another try yet, with their last outcomes. Steps that the API server
@@ -49,10 +49,10 @@ sealed class RefusedSteps(TimeProvider time)
             .ToList();
         var request = refused.Count == 0 ? "" : RequestOf(cluster);
         var now = time.GetTimestamp();
-        IReadOnlyList<Refusal> last =
+        IReadOnlyList<Attempt> last =
         [
             .. standing.Select(known => Find(cluster, known.Step)!),
-            .. refused.Select(tried => new Refusal(tried.Step.Description, tried.Outcome, request, now)),
+            .. refused.Select(tried => new Attempt(tried.Step.Description, tried.Outcome, request, now)),
         ];
         lock (_lock)
         {
@@ -81,7 +81,7 @@ sealed class RefusedSteps(TimeProvider time)
         return string.Join('\n', [$"{cluster.Metadata.Generation}", .. annotations ?? []]);
     }
 
-    Refusal? Find(RedisCluster cluster, IStep step)
+    Attempt? Find(RedisCluster cluster, IStep step)
     {
         lock (_lock)
         {
@@ -90,5 +90,5 @@ sealed class RefusedSteps(TimeProvider time)
         }
     }
 
-    sealed record Refusal(string Step, StepOutcome Outcome, string Request, long At);
+    sealed record Attempt(string Step, StepOutcome Outcome, string Request, long At);
 }

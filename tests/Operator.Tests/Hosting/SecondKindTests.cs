@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Slotwise.Entities.Crd;
 using Slotwise.Kubernetes.Cache;
 using Slotwise.Kubernetes.Client;
 using Slotwise.Kubernetes.Configuration;
@@ -49,6 +50,10 @@ public sealed class SecondKindTests : ILoggerProvider, ILogger, IEntityControlle
         await stop.CancelAsync();
         await running;
     }
+
+    [Fact]
+    public void Every_kind_with_a_CRD_is_hosted() =>
+        Assert.Equal(ResourceKind.All.Count, OperatorLoops.AllKinds.Count);
 
     Task<ReconcileResult> IEntityController<V1Certificate>.ReconcileAsync(NamespacedName key, CancellationToken token)
     {
