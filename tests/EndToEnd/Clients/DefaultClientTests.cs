@@ -96,7 +96,9 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
         }
 
         Assert.True(faults.Count == 0, string.Join('\n', faults));
-        Assert.SkipWhen(Named("jedis").IsMissing, "the others have passed, but build/clients.sh could not get Jedis");
+        Assert.SkipWhen(
+            clients.Count < Commands.Keys.Count(library => isPromised(library, "start")),
+            "the others have passed, but build/clients.sh could not get Jedis or Lettuce");
     }
 
     /// <returns>A folder with the Secret that the status names.</returns>
