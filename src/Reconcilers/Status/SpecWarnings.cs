@@ -24,7 +24,11 @@ public static class SpecWarnings
                 + "so clients outside get no address: set spec.access.type to NodePort or LoadBalancer, "
                 + "or remove spec.access");
         }
+    }
 
+    /// <summary>Only for real servers: those of a forecast always have hostnames.</summary>
+    public static IEnumerable<Condition> FindEndingHostnames(ClusterView view)
+    {
         if (view.Spec is { Announce: null, Tls: null }
             && view.Members.Count > 0 && view.Members.All(member => member.Server.Myself.Hostname.Length > 0)
             && !ConfigState.Of(view).KeepsHostnames)
@@ -39,9 +43,10 @@ public static class SpecWarnings
     }
 
     /// <summary>The condition, which is present only while there is a warning.</summary>
-    public static IEnumerable<Condition> Judge(ClusterView view) => Find(view).ToList() is [var first, ..] all
-        ? [first with { Message = Join(all.Select(warning => warning.Message)) }]
-        : [];
+    public static IEnumerable<Condition> Judge(ClusterView view) =>
+        Find(view).Concat(FindEndingHostnames(view)).ToList() is [var first, ..] all
+            ? [first with { Message = Join(all.Select(warning => warning.Message)) }]
+            : [];
 
     static List<string> FindIgnored(RedisClusterAccess access)
     {

@@ -34,7 +34,7 @@ static class Remarks
             yield break;
         }
 
-        foreach (var warning in SpecWarnings.Find(last))
+        foreach (var warning in SpecWarnings.Find(last).Concat(SpecWarnings.FindEndingHostnames(first)))
         {
             yield return $"{warning.Message}.";
         }

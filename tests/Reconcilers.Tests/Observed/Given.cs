@@ -45,6 +45,7 @@ sealed class Given
             Shards = shards,
             ReplicasPerShard = replicas,
             Image = "redis:7.0",
+            Announce = AnnouncedAddresses.PodAddresses,
             Storage = storage is null ? null : new RedisClusterStorage { Size = new Quantity(storage) },
         };
         var shares = SlotPartition.Split(shards);
