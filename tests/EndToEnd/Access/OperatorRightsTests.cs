@@ -64,6 +64,9 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
         var cluster = ns.Cluster(name);
         await cluster.ApplyAsync(1, replicas);
         await cluster.WaitUntilReadyAsync();
+
+        // Without keys, the master may be back before its replica is promoted.
+        await cluster.WriteKeysAsync(10);
         var master = (await cluster.GetAsync())["status"]!["shards"]![0]!["master"]!.GetValue<string>();
         await Kubernetes.LocalkubeAsync("kill", master, "-n", ns.Name);
     }
