@@ -135,12 +135,32 @@ do_other_scripts_work() {
     : > "$run/scripts-work"
 }
 
+# A server whose certificate has expired refuses every client certificate of a new root, also the operator's. This has
+# the server trust the roots in tls.conf, so that the operator gets in and brings the new certificate.
+trust_new_roots() (
+    file=/etc/slotwise/config/tls.conf
+    [ -n "$secure" ] || exit
+    secure=
+    shown=$(echo 'CONFIG GET tls-cert-file' | talk 3 -s "$local_socket" | tail -n 1)
+    [ -n "$shown" ] && ! grep -qxF "tls-cert-file $shown" "$file" || exit
+
+    # Only an expired certificate fails against its own roots. With any other, tls.conf may be the one that is behind.
+    echo PING | talk 3 -h "$POD_IP" -p "$data_port" --tls --cacert "${shown%.crt}.ca" 2>&1 \
+        | grep -q 'certificate verify failed' || exit
+
+    # No replica can try these files first (law 14). A server without ports does: it reads them, and ends.
+    "$(command -v valkey-server || command -v redis-server)" "$file" --port 0 --tls-port 0 2>&1 \
+        | grep -q 'not listen anywhere' || exit
+    echo "CONFIG SET $(grep '^tls-ca-cert-file ' "$file")" | talk 3 -s "$local_socket"
+) > /dev/null 2>&1
+
 # Whether clients may be sent here and the master of the shard may be evicted. If not, $problem says why, and $awaited
 # what may come at any moment.
 is_ready() {
     awaited=
     look
     problem="it loads its data, or did not answer: $info"
+    case $info in *SSL* | *'I/O error'* | *Error:*) trust_new_roots || true ;; esac
     [ "$loading" = 0 ] || return 1
     [ ! -e /data/unread ] || rm -f /data/unread
     do_other_scripts_work || return 1

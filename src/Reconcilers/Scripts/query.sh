@@ -6,6 +6,10 @@
 
 if command -v valkey-cli > /dev/null; then client=valkey-cli; else client=redis-cli; fi
 
+# The way to this pod's server that needs no certificate. Only a pod with an exporter has the second directory.
+local_socket=/run/slotwise/redis.sock
+[ ! -d /run/slotwise/exporter ] || local_socket=/run/slotwise/exporter/redis.sock
+
 # Sets $data_port, and $secure to the client's arguments for TLS. Where the cluster has TLS, everything is asked by it:
 # the password must not travel in the clear. Nothing is asked in the clear again if that fails.
 read_tls() {

@@ -143,8 +143,7 @@ file="$run/redis${decision:+-$decision}.conf"
     [ ! -e "$config/tls.conf" ] || echo "include $config/tls.conf"
     [ -z "$bus_directive" ] || grep -qs '^tls-cluster yes' "$config/tls.conf" || echo "$bus_directive no"
     [ -z "${ONLY_TLS:-}" ] || echo 'port 0'
-    # Only a pod with an exporter has this directory.
-    [ ! -d /run/slotwise/exporter ] || printf '%s\n' 'unixsocket /run/slotwise/exporter/redis.sock' 'unixsocketperm 660'
+    printf '%s\n' "unixsocket $local_socket" 'unixsocketperm 660'
     # Directives that servers read only when they start come from the pod, not from the shared file: a new value must
     # not reach a server before its pod is replaced.
     printf '%s\n' "${FIXED_CONFIG:-}"

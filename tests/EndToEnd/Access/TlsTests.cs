@@ -31,6 +31,8 @@ public sealed class TlsTests(KubernetesFixture kubernetes) : EndToEndTest(kubern
             await cluster.ChangeAsync($$""" "tls": {"secretName": "{{cluster.TlsSecret}}", "mode": "Optional"} """);
             await cluster.WaitForConditionAsync("Encrypted", "Optional");
             await WaitForLinksAsync(cluster, "yes", port: 6381);
+            var doctor = await Kubernetes.SlotwiseAsync("doctor", cluster.Name, "-n", cluster.Namespace);
+            Assert.Contains("ioredis", doctor.Output);
 
             // Unlike a library, it does not connect again by itself.
             var encrypted = new RedisEndpoint((await cluster.AddressesAsync())[0], 6381) { Tls = new RedisTls(first.Root) { ServerName = cluster.Host } };
@@ -125,8 +127,10 @@ public sealed class TlsTests(KubernetesFixture kubernetes) : EndToEndTest(kubern
     }
 
     /// <summary>Nobody gets in any more: no client, no probe, and no operator that starts now.</summary>
-    [Fact(Explicit = true)]
-    public async Task Servers_outlive_their_certificate_and_take_the_next_one()
+    [Theory(Explicit = true)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Servers_outlive_their_certificate_and_take_the_next_one(bool hasNewRoot)
     {
         var life = TimeSpan.FromSeconds(90);
         var ns = await CreateNamespaceAsync("expired");
@@ -148,8 +152,10 @@ public sealed class TlsTests(KubernetesFixture kubernetes) : EndToEndTest(kubern
         await cluster.WaitForConditionAsync("CertificateExpiring", "BadCertificate", "renew it");
         Assert.NotEqual(0, (await cluster.CliAsync(["-h", (await cluster.AddressesAsync())[0], "PING"])).ExitCode);
 
-        var renewed = authority.Issue(cluster.Names);
-        await cluster.SetCertificateAsync(renewed, authority.Root);
+        using var next = new TestAuthority(DateTimeOffset.UtcNow);
+        var issuer = hasNewRoot ? next : authority;
+        var renewed = issuer.Issue(cluster.Names);
+        await cluster.SetCertificateAsync(renewed, issuer.Root);
         await cluster.WaitUntilShownAsync(renewed.Certificate);
         await cluster.WaitUntilReadyAsync();
 

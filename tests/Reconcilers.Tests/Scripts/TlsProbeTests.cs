@@ -8,17 +8,21 @@ namespace Slotwise.Reconcilers.Tests.Scripts;
 /// <summary>The probes of a server with TLS. No certificate may be the reason why a server is killed.</summary>
 public sealed class TlsProbeTests
 {
+    TlsFiles _files = TlsFiles.Of(null);
+
     [Theory]
     [MemberData(nameof(ScriptedCluster.Images), MemberType = typeof(ScriptedCluster))]
     public async Task A_server_that_refuses_the_probe_lives_and_one_that_hangs_does_not(string shell, string product, string version)
     {
         await using var cluster = await ScriptedCluster.FormAsync(shell, product, version, shards: 1, replicas: 0);
         var pod = cluster[0, 0];
-        await pod.AskAsync(ServerCommands.ConfigSet(Bring(cluster, pod).Directives));
+        var valid = Bring(cluster, pod);
+        await pod.AskAsync(ServerCommands.ConfigSet(valid.Directives));
         Assert.Equal((0, ""), await pod.RunAsync(ConfigMaps.ProbeScript, "readiness"));
 
         Bring(cluster, pod);
         Assert.Equal(1, (await pod.RunAsync(ConfigMaps.ProbeScript, "readiness")).Code);
+        Assert.Equal(valid, await ReadSettingsAsync(pod));
         for (var time = 0; time < 10; time++)
         {
             // The refusal reaches the client at another moment each time.
@@ -27,6 +31,27 @@ public sealed class TlsProbeTests
 
         await pod.SignalAsync("STOP");
         Assert.Equal(1, (await pod.RunAsync(ConfigMaps.ProbeScript, "liveness")).Code);
+    }
+
+    [Theory]
+    [MemberData(nameof(ScriptedCluster.Images), MemberType = typeof(ScriptedCluster))]
+    public async Task A_server_whose_certificate_has_expired_gets_new_roots_that_can_be_loaded(
+        string shell, string product, string version)
+    {
+        await using var cluster = await ScriptedCluster.FormAsync(shell, product, version, shards: 1, replicas: 0);
+        var pod = cluster[0, 0];
+        var old = Bring(cluster, pod, daysLeft: -1);
+        await pod.AskAsync(ServerCommands.ConfigSet(old.Directives));
+
+        var broken = Bring(cluster, pod);
+        cluster.Write("credentials", [($"tls-{broken.Certificate}.ca", "no root")]);
+        await pod.RunAsync(ConfigMaps.ProbeScript, "readiness");
+        Assert.Equal(old, await ReadSettingsAsync(pod));
+
+        var next = Bring(cluster, pod);
+        await pod.RunAsync(ConfigMaps.ProbeScript, "readiness");
+        Assert.Equal(old with { Authorities = next.Authorities }, await ReadSettingsAsync(pod));
+        Assert.Equal((0, ""), await pod.RunAsync(ConfigMaps.ProbeScript, "readiness"));
     }
 
     [Theory]
@@ -58,6 +83,9 @@ public sealed class TlsProbeTests
         Assert.True((await replica.MyselfAsync()).IsMaster);
     }
 
+    static async Task<TlsSettings?> ReadSettingsAsync(ScriptedPod pod) =>
+        TlsSettings.Read(await pod.AskAsync(ServerCommands.ConfigGet([.. TlsSettings.Names])));
+
     static ServerCertificate SelfSigned(OpenSslFiles files, string name) =>
         new(files[$"{name}.crt"], files[$"{name}.key"], files[$"{name}.crt"], default, default);
 
@@ -65,13 +93,14 @@ public sealed class TlsProbeTests
         new(certificate.Id, certificate.Id, ClientCertificates.Required);
 
     /// <summary>Gives the pod the files of a certificate of a new root, as a kubelet does.</summary>
-    static TlsSettings Bring(ScriptedCluster cluster, ScriptedPod pod)
+    TlsSettings Bring(ScriptedCluster cluster, ScriptedPod pod, double daysLeft = 60)
     {
         using var authority = new TestAuthority(DateTimeOffset.UtcNow);
-        var (text, key) = authority.Issue([cluster.HostOf(pod.Name)]);
+        var (text, key) = authority.Issue([cluster.HostOf(pod.Name)], daysAgo: 9, daysLeft: daysLeft);
         var certificate = new ServerCertificate(text, key, authority.Root, default, default);
         var settings = SettingsFor(certificate);
-        cluster.Write("credentials", TlsFiles.Of(null).With(certificate).Keep([], settings).ByName.Select(file => (file.Key, file.Value)));
+        _files = _files.With(certificate).Keep(_files.Ids, settings);
+        cluster.Write("credentials", _files.ByName.Select(file => (file.Key, file.Value)));
         cluster.Write($"{pod.Name}/config", [(TlsConfig.Key, new TlsConfig(settings, DateTimeOffset.UtcNow).ToString())]);
         return settings;
     }

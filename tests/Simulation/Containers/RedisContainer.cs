@@ -135,6 +135,26 @@ public sealed class RedisContainer : IContainer
         }
     }
 
+    /// <summary>What probe.sh does for a server whose certificate has expired.</summary>
+    void TrustNewRoots(ServerProcess server, RedisTls? ofProbe)
+    {
+        const string Roots = "tls-ca-cert-file";
+        if (ofProbe is { Certificate.Certificate: var next, Pinned: { Length: > 0 } shown }
+            && next != shown
+            && StartFiles.ReadCredential(_start, server.Config.Find("tls-cert-file")[..^3] + "ca") is { } ownRoots
+            && !Certificates.IsTrusted(shown, ownRoots, server.World.Epoch + server.Now)
+            && Certificates.CanBeLoaded(next)
+            && MayLogIn(server)
+            && StartFiles.ReadScript(_start, ConfigMaps.ProbeScript)?.Contains("trust_new_roots") == true)
+        {
+            (string, string)[] change = [(Roots, StartFiles.WithTls(_start, new(StringComparer.Ordinal))[Roots])];
+            if (server.Tls.TryConfigure(change))
+            {
+                server.Config.Set(change);
+            }
+        }
+    }
+
     /// <summary>A client whose password is refused goes on as the user default.</summary>
     bool MayLogIn(ServerProcess server) =>
         server.Users!.LetsIn(Credentials.OperatorUser, StartFiles.ReadPassword(_start, "operator"))
@@ -166,6 +186,7 @@ public sealed class RedisContainer : IContainer
         var tls = StartFiles.ReadTls(_start) is { } read ? read with { Pinned = server.Tls.Own?.Certificate?.Certificate ?? "" } : null;
         if (!ScriptClient.IsAdmitted(server, tls) || !MayLogIn(server))
         {
+            TrustNewRoots(server, tls);
             return false;
         }
 

@@ -77,6 +77,7 @@ public sealed class TlsTests
 
     [Theory]
     [InlineData(ClientCertificates.Required, Certificates.Renewed)]
+    [InlineData(ClientCertificates.Required, Certificates.OfSecondRoot)]
     [InlineData(ClientCertificates.Optional, Certificates.OfSecondRoot)]
     [InlineData(ClientCertificates.None, Certificates.OfSecondRoot)]
     public void Servers_outlive_their_certificate_and_take_the_next_one(ClientCertificates clients, string next)
