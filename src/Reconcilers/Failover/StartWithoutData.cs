@@ -5,47 +5,83 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// A master that restarted without its keys waits at its gate (gate.sh) for a replica that may have them. When every
-/// copy is proven gone, and lost slots are to be served, it is told to start empty. Other lost slots are recovered only
-/// while every pod answers, and this one does not.
+/// A master that restarted waits at its gate (gate.sh) for a silent replica that may have its keys, or newer ones. This
+/// rule lets the master start when that replica is past saving. Other lost slots are recovered only while every pod
+/// answers, and this one does not.
 /// </summary>
 public static class StartWithoutData
 {
-    public static RuleResult Plan(ClusterView view) => view.Spec.ServesLostSlots
-        ? RuleResult.Of(
-        [
-            .. from note in view.Notes
-               where note.IsMaster && view.Find(note.Id) is null && IsWaiting(view, note) && IsLost(view, note.Id)
-               select AllowEmptyStart(view, note),
-        ])
-        : RuleResult.Nothing;
+    /// <summary>Words of a gate that has files, and has waited for minutes. Its node id ends the message.</summary>
+    public const string OffersVolume = "start from this volume";
 
-    static AnnotatePod AllowEmptyStart(ClusterView view, MemberNote note)
+    /// <summary>Words of a gate whose file lacks only its last second, unless the master was replaced.</summary>
+    public const string FearsTakeover = "a replica may have taken over";
+
+    public static RuleResult Plan(ClusterView view) =>
+        RuleResult.Of([.. view.Observation.Pods.Select(pod => Plan(view, pod)).OfType<IStep>()]);
+
+    static AnnotatePod? Plan(ClusterView view, PodObservation pod)
     {
-        var message = $"{note.Pod} lost its keys, and no replica has a copy: it starts empty";
-        return new AnnotatePod(
-            new ObjectReference(view.Observation.Key.Namespace, note.Pod, note.PodUid),
-            ClusterMetadata.StartEmptyAnnotation,
-            note.Id.ToString(),
-            $"let {note.Pod} start without its keys",
-            StepOutcome.Done("KeysGivenUp", message) with { IsWarning = true });
+        var told = pod.Pod.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.StartEmptyAnnotation);
+        if (!pod.IsAtGate)
+        {
+            // A permission that stayed would also give up the keys of the next crash.
+            return told is null || pod.Server is null ? null : Tell(pod, id: null, "wait at its next start", new(
+                StepResult.Done, $"{pod.Name} has used its permission to start"));
+        }
+
+        var step = Says(pod, OffersVolume) ? AllowVolume(view, pod) : AllowEmptyStart(view, pod);
+        return step?.Value == told ? null : step;
     }
 
-    /// <summary>Whether the server waits at its gate, and was not told to start yet.</summary>
-    static bool IsWaiting(ClusterView view, MemberNote note)
+    static AnnotatePod? AllowEmptyStart(ClusterView view, PodObservation pod) =>
+        view.Spec.ServesLostSlots
+        && view.Notes.FirstOrDefault(note => note.IsMaster && note.PodUid == pod.Uid) is { Id: var id }
+        && IsLost(view, pod.Shard, id)
+            ? Tell(pod, id, "start without its keys", StepOutcome.Done(
+                "KeysGivenUp", $"{pod.Name} lost its keys, and no replica has a copy: it starts empty"))
+            : null;
+
+    /// <summary>A replica that took over may have newer keys on its volume, and any other one in its memory.</summary>
+    static AnnotatePod? AllowVolume(ClusterView view, PodObservation pod)
     {
-        var pod = view.Observation.Pods.FirstOrDefault(pod => pod.Uid == note.PodUid);
-        var told = pod?.Pod.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.StartEmptyAnnotation);
-        return pod is { IsAtGate: true } && told != note.Id.ToString();
+        if (!NodeId.TryParse(pod.WhyNoAnswer!.Split('=')[^1], out var id)
+            || view.MasterOf(pod.Shard) is not null
+            || view.Members.Any(member => member.Server.HoldsKeys && member.Server.Myself.MasterId == id))
+        {
+            return null;
+        }
+
+        var set = view.StatefulSet(pod.Shard);
+        var mayBeReplaced = MemberNote.ReadAll(set).Any(note => note.IsMaster && note.Id != id)
+            || FailoverHistory.Of(set).Last?.Master == id;
+        var haveEnded = SurvivingCopies.FindAmongSiblings(view, pod.Shard, id) is null;
+        return (mayBeReplaced ? haveEnded && view.Spec.ServesLostSlots : haveEnded || Says(pod, FearsTakeover))
+            ? Tell(pod, id, "start from its volume", StepOutcome.Done(
+                "ReplicaGivenUp", $"{pod.Name} starts from its volume, as its replica does not come back"))
+            : null;
     }
+
+    static bool Says(PodObservation pod, string words) =>
+        pod.WhyNoAnswer?.Contains(words, StringComparison.Ordinal) == true;
+
+    static AnnotatePod Tell(PodObservation pod, NodeId? id, string what, StepOutcome done) => new(
+        ObjectReference.Of(pod.Pod),
+        ClusterMetadata.StartEmptyAnnotation,
+        id?.ToString(),
+        $"let {pod.Name} {what}",
+        done with { IsWarning = id is not null });
 
     /// <summary>
     /// Whether every copy of the keys is gone, and no other server serves the slots. A replica that answers is promoted
-    /// instead, and where another master serves the slots the gate opens on its own.
+    /// instead, and where another master serves the slots the gate opens on its own. Where no server knows the node, as
+    /// in a cluster of one shard, only the notes name its replicas.
     /// </summary>
-    static bool IsLost(ClusterView view, NodeId id) =>
-        !view.Members.Any(member => member.Server.Myself.MasterId == id)
+    static bool IsLost(ClusterView view, int shard, NodeId id) =>
+        !view.Members.Any(member => member.Id == id || member.Server.Myself.MasterId == id)
         && SurvivingCopies.FindPossibleCopy(view, id) is null
+        && (view.Members.Any(member => member.Server.Nodes.Find(id) is not null)
+            || SurvivingCopies.FindAmongSiblings(view, shard, id) is null)
         && !IsReplaced(view, id);
 
     /// <summary>Whether servers know the node, and all of them as one without slots.</summary>

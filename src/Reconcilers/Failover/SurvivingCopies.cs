@@ -19,6 +19,10 @@ static class SurvivingCopies
     public static string? FindPossibleCopy(ClusterView view, NodeId node) =>
         FirstAlive(view, FollowersOf(view, node).Prepend(node));
 
+    /// <summary>The same among the other nodes that are noted in the node's shard.</summary>
+    public static string? FindAmongSiblings(ClusterView view, int shard, NodeId node) =>
+        FirstAlive(view, MemberNote.ReadAll(view.StatefulSet(shard)).Select(note => note.Id).Where(id => id != node));
+
     /// <summary>The nodes that any server takes for replicas of the node.</summary>
     public static IEnumerable<NodeId> FollowersOf(ClusterView view, NodeId node) => new SortedSet<NodeId>(
         from member in view.Members

@@ -17,11 +17,11 @@ public static class ScriptMigrations
     /// The one gate that may replace a stored gate, as no replica tries it first. After a change of gate.sh, enter its
     /// new hash here: GateSituationTests then runs it beside the released scripts.
     /// </summary>
-    const string TestedGate = "1e3f0f8ffa35ddc9";
+    const string TestedGate = "d71f888e407de53e";
 
     /// <summary>The gates of formats 2 to 5. Format 1 lacks functions that today's gate calls.</summary>
     static readonly string[] ReplaceableGates =
-        ["7f4a9fe3bdafe0a5", "6cc73fdfd8ecb1cb", "1b497701c62da3d2", "300dfeda3c3d123c"];
+        ["7f4a9fe3bdafe0a5", "6cc73fdfd8ecb1cb", "1b497701c62da3d2", "300dfeda3c3d123c", "1e3f0f8ffa35ddc9"];
 
     /// <param name="stored">The scripts that pods run.</param>
     /// <param name="own">The operator's scripts.</param>

@@ -6,9 +6,9 @@
 #
 # This cannot deadlock. Replicas never wait. A server that waits answers on the gate's port and says what data it has,
 # so two that would wait for each other notice it, and both start. A sibling that loads its data is waited for.
-# All other waits have a time limit, with one exception: an empty master waits for a replica in its nodes.conf that does
-# not answer, because that replica may have the last copy. Only a person, or the operator by recovery.lostSlots, may
-# give that copy up.
+# All other waits have a time limit, with one exception: a master waits for a replica in its nodes.conf that does not
+# answer and may have the last or the newest copy. Only a person or the operator (StartWithoutData.cs) may give that
+# copy up.
 #
 # An append-only file that is written every second lacks the last writes of a killed process, up to two seconds of them
 # when the disk is busy. A replica has these writes. So such a file counts only if no replica lived on, or if none
@@ -16,8 +16,7 @@
 #
 # Even a server that lacks nothing may have been replaced: without a majority the operator promotes a replica without
 # votes. Other masters tell. Without other masters, as in a cluster of one shard, only that replica can, and if it
-# hangs, everything that clients write here is lost when it is back. So this server asks it first, and waits for as long
-# as the kubelet takes to kill a server that hangs.
+# hangs, everything that clients write here is lost when it is back. So this server asks that replica first.
 #
 # A replica whose master is gone copies any server at the address that it follows, even of another shard: their protocol
 # does not prevent it. So no server starts at an address that a replica with keys still follows.
@@ -559,10 +558,10 @@ may_start() {
         # The masters elect it after cluster-node-timeout and two or three seconds.
         patience=$((2 * timeout + 4))
         [ "$informed" = no ] || unheard=
-        if [ -n "$unheard" ] && [ "$waited" -lt "$hung" ]; then
+        if is_replica_awaited; then
             # Behind a network partition no replica is elected. So the time for that begins only now.
             reached_at=$waited
-            say "a replica may have taken over, but these do not answer and no other master can tell:$unheard; waiting for at most $hung s"
+            say "a replica may have taken over, but these do not answer and no other master can tell:$unheard; $way_out"
         elif [ -n "$heirs" ] && [ $((waited - reached_at)) -lt "$patience" ]; then
             say "the last writes may be missing on this volume, and$heirs has them: waiting until it is the master, for at most $patience s"
         else
@@ -580,8 +579,8 @@ may_start() {
         say "the keys in memory are lost: waiting for these, which may still have them:$missing"
     elif has_dump && [ -n "$loaders" ]; then
         say "the dump here may be outdated, and$loaders is loading its own: waiting until it has finished"
-    elif has_dump && [ -n "$unheard" ] && [ "$waited" -lt "$hung" ]; then
-        say "the dump here may be outdated, and$unheard does not answer: waiting for at most $hung s"
+    elif has_dump && is_replica_awaited; then
+        say "the dump here may be outdated, and$unheard does not answer; $way_out"
     else
         # By now, hosts that nodes.conf does not know count as not existing.
         known=
@@ -594,13 +593,27 @@ may_start() {
         elif [ -z "$known" ]; then
             decision=emptied
             return 0
-        elif [ "$(cat /etc/slotwise/pod/start-empty 2>/dev/null)" = "$my_id" ]; then
+        elif has_permission; then
             decision=resigned
             return 0
         fi
         say "the keys in memory are lost, and only$known may have them: waiting for it; to give the keys up and start empty: kubectl annotate pod $POD_NAME slotwise.dev/start-empty=$my_id"
     fi
     return 1
+}
+
+has_permission() {
+    [ "$(cat /etc/slotwise/pod/start-empty 2>/dev/null)" = "$my_id" ]
+}
+
+# Whether a silent replica keeps this server from starting with its files. Sets $way_out, which the operator reads.
+is_replica_awaited() {
+    [ -n "$unheard" ] || return 1
+    way_out="waiting for $hung s, as a server that hangs is restarted by then"
+    [ "$waited" -ge "$hung" ] || return 0
+    way_out="to give newer keys up and start from this volume:"
+    way_out="$way_out kubectl annotate pod $POD_NAME slotwise.dev/start-empty=$my_id"
+    ! has_permission
 }
 
 # Only the first five processes count: a replica that dies whenever it loads must not keep the shard down.

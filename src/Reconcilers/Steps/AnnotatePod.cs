@@ -3,8 +3,8 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>Sets an annotation of a pod.</summary>
-public sealed record AnnotatePod(ObjectReference Pod, string Name, string Value, string Description, StepOutcome Done)
+/// <summary>Sets an annotation of a pod; null removes it.</summary>
+public sealed record AnnotatePod(ObjectReference Pod, string Name, string? Value, string Description, StepOutcome Done)
     : IObjectStep
 {
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
@@ -15,10 +15,21 @@ public sealed record AnnotatePod(ObjectReference Pod, string Name, string Value,
 
     public void Project(ProjectedCluster cluster)
     {
+        if (Value is null)
+        {
+            cluster.Change(Pod.Name, node => node.Pod = node.Pod with
+            {
+                Metadata = node.Pod.Metadata with
+                {
+                    Annotations = ProjectedObjects.With(node.Pod.Metadata.Annotations, [new(Name, null)]),
+                },
+            });
+        }
+
         if (Name == ClusterMetadata.CredentialsAnnotation)
         {
             // The kubelet brings the files, and the probe reports their stamp.
-            var title = $"{{title}} {{listen-addr}} {{server-mode}} files {Value.Split(' ')[0]}";
+            var title = $"{{title}} {{listen-addr}} {{server-mode}} files {Value?.Split(' ')[0]}";
             cluster.Change(Pod.Name, node =>
                 node.Config = ProjectedObjects.With(node.Config, [new(VolumeReport.Directive, title)]));
         }

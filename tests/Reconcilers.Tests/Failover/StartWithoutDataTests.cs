@@ -13,6 +13,9 @@ namespace Slotwise.Reconcilers.Tests.Failover;
 public sealed class StartWithoutDataTests
 {
     const string Starts = "let orders-0-0 start without its keys";
+    const string FromVolume = "let orders-0-0 start from its volume";
+    const string Dump = StartWithoutData.OffersVolume;
+    const string WholeFile = $"{StartWithoutData.FearsTakeover} {Dump}";
 
     static readonly RuleTable Table = new(StartWithoutData.Plan)
     {
@@ -33,6 +36,25 @@ public sealed class StartWithoutDataTests
             AtGate().Server("orders-0-0", server => server.Slots = SlotSet.Empty)
         },
         { "volumes may be brought back", AtGate(storage: "1Gi") },
+        { "the only replica of the only shard hangs", Alone("the keys in memory are lost", storage: null) },
+        { "a replica that hangs may have more than the dump", Alone(Dump) },
+        {
+            "only the gate does not reach the replica",
+            Alone(Dump).Server("orders-0-1", replica => (replica.WhyNoAnswer, replica.Info["db0"]) = (null, "keys=1"))
+        },
+        { "that replica has ended", Alone(Dump).Ended("orders-0-1"), FromVolume },
+        { "the file is whole, and nobody took over", Alone(WholeFile), FromVolume },
+        { "the replica was asked to take over", Alone(WholeFile).Failover("orders-0-1", "orders-0-0", 300) },
+        {
+            "the replica took over and ended, but its volume may be brought back",
+            Alone(WholeFile).Ended("orders-0-1")
+                .Server("orders-0-1", server => server.Noted = note => note with { IsMaster = true })
+        },
+        {
+            "the server has started",
+            Given.Cluster(3).Pod("orders-0-0", WithPermission),
+            "let orders-0-0 wait at its next start"
+        },
         {
             "volumes may be brought back, but lost slots are to be served",
             AtGate(storage: "1Gi").MadeFrom(spec => spec with
@@ -54,6 +76,11 @@ public sealed class StartWithoutDataTests
         .Pod("orders-0-0", pod => pod with { IsAtGate = true })
         .Server("orders-0-1", replica => replica.Exists = false)
         .Host("host-1", host => isHostGone ? null : host);
+
+    static Given Alone(string words, string? storage = "1Gi") => Given.Cluster(1, replicas: 1, storage)
+        .Ended("orders-0-0")
+        .Pod("orders-0-0", pod => pod with { IsAtGate = true, WhyNoAnswer = $"{words}={new GivenServer(0, 0).Id}" })
+        .Silent("orders-0-1");
 
     /// <summary>The replica's host is there, and another pod has the name of its pod.</summary>
     static Given Replaced(double secondsAgo) => AtGate(isHostGone: false)

@@ -1,3 +1,5 @@
+using Slotwise.Reconcilers.Failover;
+
 namespace Slotwise.Reconcilers.Tests.Observed;
 
 /// <summary>
@@ -15,16 +17,21 @@ static class GateSituations
     const string ForLastCopy = "may have them";
     const string ForNewerCopy = "the dump here may be outdated";
     const string ForLastWrites = "the last writes may be missing";
-    const string ForTakeover = "a replica may have taken over";
+    const string ForTakeover = StartWithoutData.FearsTakeover;
+    const string ForPermission = StartWithoutData.OffersVolume;
     const string ForFollower = "was at this address";
     const string ForNewOwner = "does not follow it yet";
 
     static readonly string[] Waits =
-        [ForHeir, ForAnswers, ForLastCopy, ForNewerCopy, ForLastWrites, ForTakeover, ForFollower, ForNewOwner];
+    [
+        ForPermission, ForHeir, ForAnswers, ForLastCopy, ForNewerCopy, ForLastWrites, ForTakeover, ForFollower,
+        ForNewOwner,
+    ];
 
     static readonly GateSituation InMemory = new(AppendFsync: null);
     static readonly GateSituation EverySecond = new("everysec");
     static readonly GateSituation Always = new("always");
+    static readonly GateSituation LongAlone = Always with { Sibling = Sibling.Gone, OutlastsAHang = true };
     static readonly GateSituation NewAtService = InMemory with { HasService = true, Volume = VolumeState.Empty };
 
     static readonly SortedDictionary<string, (GateSituation Situation, GateAnswer Answer)> Table =
@@ -62,6 +69,9 @@ static class GateSituations
             ["file: the replica hangs"] = (Always with { Sibling = Sibling.Hangs }, new(ForTakeover, null)),
             ["file: the replica hangs, and another master answers"] =
                 (Always with { Sibling = Sibling.Hangs, Shards = 2 }, new(null, "redis.conf with keys")),
+            ["file: the replica stays away"] = (LongAlone, new(ForPermission, null)),
+            ["file: the replica stays away, and is given up"] =
+                (LongAlone with { MayStartEmpty = true }, new(ForTakeover, "redis.conf with keys")),
             ["outdated file: the replica has the keys"] =
                 (Always with { Volume = VolumeState.Outdated }, new(ForHeir, null)),
             ["outdated file: the replica falls silent"] =
@@ -70,6 +80,11 @@ static class GateSituations
                 (Always with { Volume = VolumeState.Outdated, Sibling = Sibling.Hangs }, new(ForNewerCopy, null)),
             ["outdated file: the replica is gone"] =
                 (Always with { Volume = VolumeState.Outdated, Sibling = Sibling.Gone }, new(ForNewerCopy, null)),
+            ["outdated file: the replica stays away"] =
+                (LongAlone with { Volume = VolumeState.Outdated }, new(ForPermission, null)),
+            ["outdated file: the replica stays away, and is given up"] = (
+                LongAlone with { Volume = VolumeState.Outdated, MayStartEmpty = true },
+                new(ForNewerCopy, "redis-restored.conf with keys")),
             ["outdated file: there is no replica"] = (
                 Always with { Volume = VolumeState.Outdated, Sibling = Sibling.None },
                 new(null, "redis-restored.conf with keys")),
@@ -165,6 +180,9 @@ sealed record GateSituation(string? AppendFsync)
 
     /// <summary>Whether its pod is annotated with <c>slotwise.dev/start-empty</c>.</summary>
     public bool MayStartEmpty { get; init; }
+
+    /// <summary>Whether the gate is watched for longer than it lets a server hang.</summary>
+    public bool OutlastsAHang { get; init; }
 
     public int Replicas => Sibling == Sibling.None ? 0 : 1;
 

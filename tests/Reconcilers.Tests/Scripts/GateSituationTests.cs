@@ -40,6 +40,12 @@ public sealed class GateSituationTests
             await pod.AllowEmptyStartAsync(id);
         }
 
+        if (situation.OutlastsAHang)
+        {
+            var hurried = ConfigMaps.Scripts.Files[ConfigMaps.GateScript].Replace("hung=180", "hung=12");
+            cluster.Write($"{pod.Name}/config", [(ConfigMaps.GateScript, hurried)]);
+        }
+
         var answer = new GateAnswer(null, null);
         await pod.StartAsync();
         await Eventually.HoldsAsync($"the gate answers {expected}", async () =>

@@ -85,6 +85,8 @@ public sealed class StartGate
 
     Volume Data => _start.Volumes[ClusterNames.DataVolume];
 
+    bool HasPermission => _start.ReadFile("pod", "start-empty") == _was!.MyId.ToString();
+
     bool WasMaster => _was is { IsMaster: true, Slots.IsEmpty: false };
 
     /// <summary>Whether its file has everything but the last second.</summary>
@@ -202,10 +204,10 @@ public sealed class StartGate
 
         if (WasMaster && LoadsEverything)
         {
-            if (unheard.Count > 0 && waited < Hung)
+            if (unheard.Count > 0 && FindWayOut(waited) is { } wayOut)
             {
                 _reachedAt = waited;
-                return Say($"a replica may have taken over, but these do not answer and no other master can tell: {string.Join(' ', unheard)}");
+                return Say($"a replica may have taken over, but these do not answer and no other master can tell: {string.Join(' ', unheard)}; {wayOut}");
             }
 
             return heirs.Count == 0 || waited - _reachedAt >= (_timeout * 2) + Election || Say($"the last writes may be missing on this volume, and {string.Join(' ', heirs)} has them");
@@ -218,6 +220,11 @@ public sealed class StartGate
 
         return !WasMaster || MayStartEmpty(missing, loaders.Count > 0, waited, out decision);
     }
+
+    /// <summary>How the wait for a silent replica ends; null if it has ended.</summary>
+    string? FindWayOut(TimeSpan waited) => waited < Hung ? "waiting"
+        : HasPermission ? null
+        : $"to start from this volume: {ClusterMetadata.StartEmptyAnnotation}={_was!.MyId}";
 
     void RecallSilentReplicas(TimeSpan waited, params List<string>[] holders)
     {
@@ -239,9 +246,10 @@ public sealed class StartGate
             return Say($"the keys in memory are lost: waiting for these, which may still have them: {string.Join(' ', missing)}");
         }
 
-        if (HasDump && (isLoading || (waited < Hung && missing.Exists(_inquiry.IsUnheard))))
+        var wayOut = isLoading ? "it loads" : missing.Exists(_inquiry.IsUnheard) ? FindWayOut(waited) : null;
+        if (HasDump && wayOut is not null)
         {
-            return Say($"the dump here may be outdated, and {string.Join(' ', missing)} may have more");
+            return Say($"the dump here may be outdated, and {string.Join(' ', missing)} may have more; {wayOut}");
         }
 
         var known = missing.Where(_inquiry.Follows).ToList();
@@ -251,7 +259,7 @@ public sealed class StartGate
             return true;
         }
 
-        if (_start.ReadFile("pod", "start-empty") == _was!.MyId.ToString())
+        if (HasPermission)
         {
             decision = "resigned";
             return true;

@@ -83,6 +83,7 @@ public sealed class StartGateTests
             world.Hang(sibling);
         }
 
+        world.Wait(situation.OutlastsAHang ? 200 : 0);
         Assert.Equal(expected, Watch(world, server));
     }
 

@@ -170,6 +170,7 @@ public sealed class LostShardTests
         world.Settle();
         world.Forget(slots);
         world.AssertWhole(3, 1);
+        Assert.Null(Permission());
 
         string? Permission() => world.Pod(master.Name).Metadata.Annotations?.GetValueOrDefault("slotwise.dev/start-empty");
     }
