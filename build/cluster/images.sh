@@ -49,6 +49,8 @@ T
 provide_images() {
     local name missing=()
     for name; do
+        [[ $name != localhost/modules/* || $store/names/$name -nt ${BASH_SOURCE[0]%/*}/module.c ]] \
+            || rm -f "$store/names/$name"
         [ -z "${REFRESH:-}" ] && [ -e "$store/names/$(whole_name "$name")" ] || missing+=("$name")
     done
     [ ${#missing[@]} -eq 0 ] || with_store get_images "${missing[@]}"

@@ -3,10 +3,12 @@
  *
  *   NAME.ADD key   counts, from the module's first argument on
  *   NAME.GET key   reads the counter
- *   NAME.INDEX n   sets the number of indexes in INFO, where the search modules report theirs
+ *   NAME.INDEX n   keeps one index, named after the digit n, or none for 0
+ *   FT._LIST       lists that index, if NAME is "search"; INFO counts it, as the search modules do
  *
  * With the second argument "aux", the module writes data of its own into every dump. */
 #include <stddef.h>
+#include <string.h>
 
 #ifndef ENTRY
 #define ENTRY RedisModule_OnLoad
@@ -29,6 +31,8 @@
     X(int, ModuleTypeSetValue, void *, void *, void *) \
     X(int, StringToLongLong, void *, long long *) \
     X(int, ReplyWithLongLong, void *, long long) \
+    X(int, ReplyWithArray, void *, long) \
+    X(int, ReplyWithSimpleString, void *, const char *) \
     X(int, WrongArity, void *) \
     X(int, ReplicateVerbatim, void *) \
     X(void, SaveSigned, void *, long long) \
@@ -49,7 +53,7 @@ struct methods {
 };
 
 static void *type;
-static long long first = 1, indexes;
+static long long first = 1, index_name;
 
 static void *new_counter(long long count) {
     long long *counter = Alloc(sizeof *counter);
@@ -79,14 +83,19 @@ static int get(void *context, void **words, int count) {
     return OK;
 }
 
-static int set_indexes(void *context, void **words, int count) {
-    if (count != 2 || StringToLongLong(words[1], &indexes) != OK) return WrongArity(context);
-    return ReplyWithLongLong(context, indexes);
+static int set_index(void *context, void **words, int count) {
+    if (count != 2 || StringToLongLong(words[1], &index_name) != OK) return WrongArity(context);
+    return ReplyWithLongLong(context, index_name);
+}
+
+static int list_indexes(void *context, void **words, int count) {
+    ReplyWithArray(context, index_name != 0);
+    return index_name ? ReplyWithSimpleString(context, (char[]){'0' + index_name, 0}) : OK;
 }
 
 static void report(void *info, int has_crashed) {
     InfoAddSection(info, "indexes");
-    InfoAddFieldLongLong(info, "number_of_indexes", indexes);
+    InfoAddFieldLongLong(info, "number_of_indexes", index_name != 0);
 }
 
 int ENTRY(void *context, void **arguments, int count) {
@@ -100,7 +109,8 @@ int ENTRY(void *context, void **arguments, int count) {
     type = CreateDataType(context, TYPE, 0, &methods);
     CreateCommand(context, NAME ".add", add, "write deny-oom", 1, 1, 1);
     CreateCommand(context, NAME ".get", get, "readonly", 1, 1, 1);
-    CreateCommand(context, NAME ".index", set_indexes, "", 0, 0, 0);
+    CreateCommand(context, NAME ".index", set_index, "", 0, 0, 0);
+    if (strcmp(NAME, "search") == 0) CreateCommand(context, "FT._LIST", list_indexes, "readonly", 0, 0, 0);
     RegisterInfoFunc(context, report);
 
     /* Redis 7.0 has no categories for modules. */

@@ -20,9 +20,15 @@ public static class ModuleMoves
     /// Keys that move one by one leave their indexes behind, and searches would miss them (RediSearch #5811). Only the
     /// migration of Redis 8.4 and later carries the definitions.
     /// </summary>
-    public static Refusal? Refuse(Member source, Member target, SlotMoveMethod method)
+    public static Refusal? Refuse(Member source, Member target, SlotMoveMethod method) =>
+        target.Server.Info.SearchIndexes < source.Server.Info.SearchIndexes
+            ? ExplainMissingIndex(source, target, method)
+            : null;
+
+    /// <summary>Null where the target needs no index before the move.</summary>
+    public static Refusal? ExplainMissingIndex(Member source, Member target, SlotMoveMethod method)
     {
-        if (method == SlotMoveMethod.RedisTask || target.Server.Info.SearchIndexes >= source.Server.Info.SearchIndexes)
+        if (method == SlotMoveMethod.RedisTask || source.Server.Info.SearchIndexes == 0)
         {
             return null;
         }

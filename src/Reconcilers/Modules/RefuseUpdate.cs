@@ -19,10 +19,9 @@ public static class RefuseUpdate
             return null;
         }
 
-        var isNewImage = templates.All(template => PodTemplates.RedisOf(template)?.Image != view.Spec.Image);
+        var isNewImage = templates.All(template => PodTemplates.WantedImageOf(template) != view.Spec.Image);
         var areNewLines = templates.All(template => ModuleLines.Of(template.Spec) != modules.Lines);
-        var mayLack = modules.Files.Count > 0 && templates.All(template => !HasTag(template, view.Spec.Image));
-        if (view.Spec.ReplicasPerShard == 0 && (areNewLines || mayLack))
+        if (view.Spec.ReplicasPerShard == 0 && (areNewLines || (isNewImage && modules.Files.Count > 0)))
         {
             return new Refusal(
                 "ModuleNeedsReplica",
@@ -38,8 +37,4 @@ public static class RefuseUpdate
                 + $"{view.Spec.Image} may lack. Finish the removal, or put the module back into spec.modules")
             : null;
     }
-
-    /// <summary>A webhook may have changed the image's registry, or added its digest.</summary>
-    static bool HasTag(V1PodTemplateSpec template, string image) =>
-        $"/{PodTemplates.RedisOf(template)?.Image}@".Contains($"/{image.Split('/')[^1]}@", StringComparison.Ordinal);
 }

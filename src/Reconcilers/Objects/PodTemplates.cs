@@ -18,6 +18,9 @@ public static class PodTemplates
     /// <summary>Marks a template with <see cref="TemplateExtras.LeavesUserOpen"/>.</summary>
     public const string UserAnnotation = $"{ClusterMetadata.AnnotationPrefix}user";
 
+    /// <summary>On a template with modules: <c>spec.image</c>, which a webhook may replace in the container.</summary>
+    const string ImageAnnotation = $"{ClusterMetadata.AnnotationPrefix}image";
+
     /// <summary>Names directories for the cluster autoscaler that do not keep a pod on its host.</summary>
     public const string EvictableVolumes = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
 
@@ -36,6 +39,11 @@ public static class PodTemplates
             [ClusterMetadata.TemplateAnnotation] = WithScriptSet(
                 ContentHash.Of(CanonicalTemplate.Of(FirstVersion(cluster, extras))), extras.ScriptSet),
         };
+        if (ModuleLines.Of(own.Spec).Length > 0)
+        {
+            stamped[ImageAnnotation] = cluster.Spec.Image;
+        }
+
         return Merge(cluster, own with { Metadata = own.Metadata with { Annotations = stamped } });
     }
 
@@ -74,6 +82,9 @@ public static class PodTemplates
     /// <summary>The stamp of a pod or a template; null where there is none.</summary>
     public static string? StampOf(V1ObjectMeta? metadata) =>
         metadata?.Annotations?.GetValueOrDefault(ClusterMetadata.TemplateAnnotation);
+
+    public static string? WantedImageOf(V1PodTemplateSpec template) =>
+        template.Metadata?.Annotations?.GetValueOrDefault(ImageAnnotation) ?? RedisOf(template)?.Image;
 
     /// <summary>The container of the server; null in a template that has none.</summary>
     public static V1Container? RedisOf(V1PodTemplateSpec template) =>

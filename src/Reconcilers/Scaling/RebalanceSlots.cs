@@ -151,6 +151,7 @@ public static class RebalanceSlots
             NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
             AllowEviction = view.AllowsEviction,
             Reshapes = true,
+            WithoutIndexes = ModuleMoves.ExplainMissingIndex(source, target, method),
             Reason = SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing
                 ? "the slots are spread unevenly"
                 : Phrases.Shards(view),

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
@@ -45,6 +46,9 @@ public sealed record MoveSlots(
     /// <summary>Whether new moves start, to reshape the cluster; false if only interrupted ones are finished.</summary>
     public bool Reshapes { get; init; }
 
+    /// <summary>What to say if the target lacks a search index of the source; null where that cannot be.</summary>
+    public Refusal? WithoutIndexes { get; init; }
+
     public string Reason { get; init; } = "an earlier move was interrupted";
 
     public int Stage => Reshapes ? Stages.Reshaping : Stages.Redis;
@@ -55,6 +59,11 @@ public sealed record MoveSlots(
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
+        if (await IndexComparison.RefuseAsync(this, context, cancellationToken) is { } refusal)
+        {
+            return refusal;
+        }
+
         var (source, doubt) = await OpenAsync(Source.Server, context, cancellationToken);
         if (source is null)
         {

@@ -7,6 +7,8 @@ public static class ModuleCommands
     public static RedisCommand<IReadOnlyList<(string Name, string Path)>> List { get; } =
         new(reply => [.. reply.Items.ToArray().Select(ReadModule)], "MODULE", "LIST");
 
+    public static RedisCommand<IReadOnlyList<string>> SearchIndexes { get; } = new(Replies.Texts, "FT._LIST");
+
     public static RedisCommand<IReadOnlyList<string>> CommandsOf(string module) =>
         new(Replies.Texts, "COMMAND", "LIST", "FILTERBY", "MODULE", module);
 

@@ -107,6 +107,8 @@ public sealed class ModuleTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         if (image == Bundle)
         {
             await cluster.WaitForConditionAsync("Stalled", "WouldLoseIndexes", "--use-coordinator");
+            await cluster.CliAsync(["-h", (await cluster.AddressesAsync())[1], "SEARCH.INDEX", "2"]);
+            await cluster.WaitForConditionAsync("Stalled", "WouldLoseIndexes", "missing index is 1");
             Assert.Contains("0\n", await cluster.AskAllAsync("DBSIZE"));
             await cluster.AskAllAsync("SEARCH.INDEX", "1");
         }

@@ -1,0 +1,34 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Slots;
+
+/// <summary>Compares the names of search indexes before keys move. A pass sees only how many a server has.</summary>
+static class IndexComparison
+{
+    static readonly TimeSpan CompareAgainAfter = TimeSpan.FromSeconds(10);
+
+    /// <summary>Why the keys must stay; null if they may move.</summary>
+    public static async Task<StepOutcome?> RefuseAsync(MoveSlots move, StepContext context, CancellationToken token)
+    {
+        if (move.WithoutIndexes is not { } refusal)
+        {
+            return null;
+        }
+
+        if (await ListAsync(move.Source) is not { } needed || await ListAsync(move.Target) is not { } present)
+        {
+            return StepOutcome.Skipped($"{move.Source} or {move.Target} was replaced");
+        }
+
+        var message = $"{refusal.Message}. The first missing index is ";
+        return needed.Except(present).Order(StringComparer.Ordinal).FirstOrDefault() is { } index
+            ? StepOutcome.Refused(message + index, refusal.Reason) with { StandsFor = CompareAgainAfter }
+            : null;
+
+        async Task<IReadOnlyList<string>?> ListAsync(NodeReference node) =>
+            await context.AskWithBorrowedRightAsync(node.Server, ModuleCommands.SearchIndexes, token) is { } reply
+                ? ModuleCommands.SearchIndexes.Read(reply)
+                : null;
+    }
+}
