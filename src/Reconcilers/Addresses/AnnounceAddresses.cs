@@ -32,7 +32,8 @@ public static class AnnounceAddresses
 
         // New connections would disturb the handover of a pod that ends.
         return service is null || !state.IsWanted || member.Pod.IsTerminating ? RuleResult.Nothing
-            : member.IsSettledAt(service) ? ReportClosedBus(view, member) with { Waits = AwaitNews(view, member) }
+            : member.IsSettledAt(service) && !view.Observation.UnreachedServices.ContainsKey(member.Id)
+                ? ReportClosedBus(view, member) with { Waits = AwaitNews(view, member) }
             : Settle(view, member, state.Services[member.Pod.Name]);
     }
 

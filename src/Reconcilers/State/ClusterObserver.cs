@@ -10,6 +10,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
 {
     readonly Lazy<DateTimeOffset> _watchedSince = new(time.GetUtcNow);
     readonly StrayKeySearch _strayKeys = new(time);
+    readonly ServiceChecks _services = new();
 
     /// <summary>
     /// Since when this operator is at work: its first observation, unless set otherwise. Time as a standby does not
@@ -96,13 +97,13 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var keys = details.CountKeysAsync(isComplete);
         var unknownNodes = details.AskUnknownNodesAsync(key, doors);
         var missingBytes = details.MeasureMissingBytesAsync();
-        var unreachedServices = details.TryServicesAsync(cluster, TriesServices ? objects.Services : []);
+        var unreached = _services.FindUnreachedAsync(observation, TriesServices ? objects.Services : [], details);
         observation = observation with
         {
             Keys = await keys,
             UnknownNodes = await unknownNodes,
             MissingBytes = await missingBytes,
-            UnreachedServices = await unreachedServices,
+            UnreachedServices = await unreached,
         };
         return observation.HadAllSlotsAssigned ? await _strayKeys.AddToAsync(observation, details) : observation;
     }
@@ -112,6 +113,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
     {
         Gateways.Forget(cluster);
         _strayKeys.Forget(cluster);
+        _services.Forget(cluster);
     }
 
     internal static SortedDictionary<string, T?> ReadNamed<T>(INamedObjects<T> cache, IEnumerable<NamespacedName> names)

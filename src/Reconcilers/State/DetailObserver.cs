@@ -26,9 +26,6 @@ sealed class DetailObserver(
     /// </summary>
     static readonly TimeSpan OffsetsTimeout = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>A new Service often leads nowhere for a second, and the next pass tries again.</summary>
-    static readonly TimeSpan ServiceTimeout = TimeSpan.FromMilliseconds(300);
-
     static readonly RedisCommand<RedisInfo> WhoAreYou = ServerCommands.Info("server");
 
     readonly List<Member> _members = Member.Of(pods);
@@ -175,31 +172,21 @@ sealed class DetailObserver(
         }
     }
 
-    /// <summary>Tries the Services of members that are not settled, and returns the reason for each failure.</summary>
-    public async Task<IReadOnlyDictionary<NodeId, string>> TryServicesAsync(
-        RedisCluster cluster, IReadOnlyList<V1Service> services)
+    /// <summary>Why the address does not lead to the member; null if it does.</summary>
+    public async Task<string?> TryAddressAsync(Member member, string address, TimeSpan timeout)
     {
-        var byPod = PodServices.Find(cluster, cluster.Spec.AnnouncesServices ? services : []);
-        return ByNode(await Task.WhenAll(
-            from member in _members
-            let address = byPod.GetValueOrDefault(member.Pod.Name)?.Spec!.ClusterIP
-            where address is not null && !member.IsSettledAt(address)
-            select TryServiceAsync(member, member.Reference.Endpoint with { Host = address })));
-    }
-
-    async Task<(NodeId Member, string Why)?> TryServiceAsync(Member member, RedisEndpoint service)
-    {
+        var endpoint = member.Reference.Endpoint with { Host = address };
         try
         {
-            await using var session = await redis.OpenAsync(service, credentials, ServiceTimeout, cancellationToken);
-            var replies = await session.ExecuteAsync([WhoAreYou], ServiceTimeout, cancellationToken);
+            await using var session = await redis.OpenAsync(endpoint, credentials, timeout, cancellationToken);
+            var replies = await session.ExecuteAsync([WhoAreYou], timeout, cancellationToken);
             return WhoAreYou.Read(replies[0]).RunId == member.Server.Info.RunId
                 ? null
-                : (member.Id, $"another server answers at {service}");
+                : $"another server answers at {endpoint}";
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
-            return (member.Id, e.Message);
+            return e.Message;
         }
     }
 

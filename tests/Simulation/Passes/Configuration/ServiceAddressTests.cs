@@ -140,6 +140,28 @@ public sealed class ServiceAddressTests
     }
 
     [Fact]
+    public void Running_servers_announce_their_pods_while_their_Services_stay_broken()
+    {
+        var world = ClusterCase.Formed(2, 1, WithServices);
+        var servers = world.Servers;
+        world.Run(70);
+
+        var routes = world.Network.Services.ToList();
+        routes.ForEach(route => world.Network.Services[route.Key] = route.Value with { Pod = null });
+        world.Run(30);
+        Assert.All(servers, server => Assert.True(AnnouncesService(server)));
+        world.Run(45);
+        Assert.DoesNotContain(servers, AnnouncesService);
+        Assert.Equal("ServiceUnreachable", world.Condition("Stalled").Reason);
+        world.AssertServed();
+
+        routes.ForEach(route => world.Network.Services[route.Key] = route.Value);
+        world.Settle();
+        Assert.All(servers, server => Assert.True(AnnouncesService(server)));
+        world.AssertNoKeyLost();
+    }
+
+    [Fact]
     public void A_new_cluster_names_the_field_where_gossip_does_not_pass_Services()
     {
         var world = new ClusterCase();
@@ -184,8 +206,8 @@ public sealed class ServiceAddressTests
         // Restarted nodes connect anew, and a new one has to be introduced.
         world.End(world.Replica(0));
         world.Delete<V1Pod>(world.Replica(1).Name);
+        world.WaitUntil(() => world.Servers.Any(server => server.Cluster.Find(master.View.Id) is { Ip: "" }));
         world.Wait(20);
-        Assert.Contains(world.Servers, server => server.Cluster.Find(master.View.Id) is { Ip: "" });
         world.Settle();
 
         Assert.Single(stranger.Cluster.Nodes);
