@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Users;
@@ -33,6 +34,15 @@ static class CredentialCheck
                 renew);
         }
 
+        if (exam.View.Spec.Tls is { CertManager: null } && FindUncertifiedAddress(exam.View) is { } address)
+        {
+            yield return new(
+                Urgency.Note,
+                Name,
+                $"the certificate lacks {address}, the address of the Service, which ioredis checks by default",
+                "add that address to the certificate, or give ioredis the host as tls.servername");
+        }
+
         if (OpenAuth.Explain(exam.View.Spec) is { } open)
         {
             yield return new(Urgency.Warning, Name, open, OpenAuth.Remedy);
@@ -42,5 +52,18 @@ static class CredentialCheck
         {
             yield return new(Urgency.Note, Name, until, "give all clients the new password before then");
         }
+    }
+
+    static string? FindUncertifiedAddress(ClusterView view)
+    {
+        var seen = view.Observation;
+        var service = seen.Objects.Services.FirstOrDefault(service => service.Metadata.Name == seen.Key.Name);
+        if (service?.Spec?.ClusterIP is not { Length: > 0 } address || TlsState.Of(view).Certificate is not { } used)
+        {
+            return null;
+        }
+
+        using var certificate = X509Certificate2.CreateFromPem(used.Certificate);
+        return certificate.MatchesHostname(address, allowCommonName: false) ? null : address;
     }
 }
