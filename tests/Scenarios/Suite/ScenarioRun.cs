@@ -148,8 +148,8 @@ sealed class ScenarioRun : IAsyncDisposable
         }
     });
 
-    /// <summary>Waits until every pod of the cluster is another one than before.</summary>
-    public Task AssertAllReplacedAsync(IReadOnlyList<Member> before, TimeSpan within) => EventuallyAsync("every pod is a new one", within, async () =>
+    /// <summary>Waits until every pod of the cluster is a new one. An operator that is killed works only half the time.</summary>
+    public Task AssertAllReplacedAsync(IReadOnlyList<Member> before, TimeSpan within) => EventuallyAsync("every pod is a new one", within * (_case.IsOperatorKilled ? 2 : 1), async () =>
     {
         var old = (await PodsAsync(Cluster, CancellationToken.None)).Where(pod => before.Any(member => member.Uid == pod.Metadata.Uid)).Select(pod => pod.Metadata.Name).ToList();
         return old.Count == 0 ? null : $"{string.Join(", ", old)} are not; {string.Join("; ", (await Cluster.ConditionsAsync()).Values)}";

@@ -19,7 +19,13 @@ sealed class WantedShardsStay : WalkLaw
         {
             if (!now.TryGetValue(name, out var present) || present.Item1 != was.Uid)
             {
-                yield return $"{name} was removed, and is wanted";
+                // For larger volumes a StatefulSet is recreated, and its pods stay.
+                var staying = view.Pods.Count(pod => pod.Metadata is { DeletionTimestamp: null, Name: { } its }
+                    && its.StartsWith($"{name}-", StringComparison.Ordinal));
+                if (staying < was.Replicas)
+                {
+                    yield return $"{name} was removed, and is wanted";
+                }
             }
             else if (present.Item2 && !was.IsDraining)
             {
