@@ -73,6 +73,7 @@ public static class Rules
 
         // Before other nodes hear of a server: they would redirect clients to "?".
         AnnounceServers.PlanHostnames,
+        KeepHostnames.Plan,
 
         // Before introductions, which spread a new address, and before replicas ask a new master for a copy.
         AnnounceAddresses.Plan,

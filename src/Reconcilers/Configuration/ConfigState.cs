@@ -57,9 +57,10 @@ public sealed class ConfigState
     /// <summary>The maxmemory that the servers should have, in bytes; 0 for no limit.</summary>
     public long MaxMemory => DirectiveText.Amount(Wanted.GetValueOrDefault(MemoryLimit.Directive) ?? "") ?? 0;
 
-    /// <summary>Whether clients are to be sent to hostnames, or a gateway of another release may need them.</summary>
-    public bool KeepsHostnames =>
-        RedisConfig.RedirectsToHostnames(Wanted) || _view.Spec is { IsExposed: true, Access.Gateway.Image: not null };
+    /// <summary>Whether clients need hostnames, or a gateway of another release may need them.</summary>
+    public bool KeepsHostnames => RedisConfig.RedirectsToHostnames(Wanted)
+        || KeepHostnames.AreKept(_view)
+        || _view.Spec is { IsExposed: true, Access.Gateway.Image: not null };
 
     /// <summary>A gate of an earlier release needs hostnames too, for as long as it may run.</summary>
     public bool WantsHostnames => KeepsHostnames || ScriptState.Of(_view).NeedHostnames;

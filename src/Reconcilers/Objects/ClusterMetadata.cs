@@ -96,6 +96,9 @@ public static class ClusterMetadata
     /// <summary>On the ConfigMap: what the servers said about directives.</summary>
     public const string DirectivesAnnotation = "slotwise.dev/directives";
 
+    /// <summary>On the ConfigMap: whether a client needed the hostnames of an earlier release (yes or no).</summary>
+    public const string HostnamesAnnotation = "slotwise.dev/hostnames";
+
     /// <summary>On the ConfigMap: the hash of each set of scripts, and which sets are untried.</summary>
     public const string ScriptsAnnotation = "slotwise.dev/scripts";
 

@@ -27,24 +27,32 @@ public static class SpecWarnings
     }
 
     /// <summary>Only for real servers: those of a forecast always have hostnames.</summary>
-    public static IEnumerable<Condition> FindEndingHostnames(ClusterView view)
+    public static IEnumerable<Condition> FindAboutHostnames(ClusterView view)
     {
-        if (view.Spec is { Announce: null, Tls: null }
-            && view.Members.Count > 0 && view.Members.All(member => member.Server.Myself.Hostname.Length > 0)
-            && !ConfigState.Of(view).KeepsHostnames)
+        const string Remedy = "set spec.announce to ServiceAddresses, or to PodAddresses if no client is Lettuce";
+        if (KeepHostnames.AreKept(view))
+        {
+            yield return new(
+                SpecWarning,
+                true,
+                "HostnamesKept",
+                "servers go on announcing hostnames, as a client seems to be Lettuce. StackExchange.Redis with its "
+                + $"defaults then loses replaced pods: {Remedy}");
+        }
+        else if (KeepHostnames.AreEnding(view))
         {
             yield return new(
                 SpecWarning,
                 true,
                 "HostnamesEnding",
-                "servers announce hostnames, and their successors will not. Lettuce without periodic refresh then "
-                + "loses replaced pods: set spec.announce to ServiceAddresses, or to PodAddresses if no client minds");
+                "servers announce hostnames, and their successors will not, unless the operator finds Lettuce "
+                + $"connected at its first look. Lettuce with its defaults needs them: {Remedy}");
         }
     }
 
     /// <summary>The condition, which is present only while there is a warning.</summary>
     public static IEnumerable<Condition> Judge(ClusterView view) =>
-        Find(view).Concat(FindEndingHostnames(view)).ToList() is [var first, ..] all
+        Find(view).Concat(FindAboutHostnames(view)).ToList() is [var first, ..] all
             ? [first with { Message = Join(all.Select(warning => warning.Message)) }]
             : [];
 

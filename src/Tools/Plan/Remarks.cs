@@ -2,7 +2,6 @@ using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
-using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Users;
@@ -34,7 +33,7 @@ static class Remarks
             yield break;
         }
 
-        foreach (var warning in SpecWarnings.Find(last).Concat(SpecWarnings.FindEndingHostnames(first)))
+        foreach (var warning in SpecWarnings.Find(last).Concat(SpecWarnings.FindAboutHostnames(first)))
         {
             yield return $"{warning.Message}.";
         }

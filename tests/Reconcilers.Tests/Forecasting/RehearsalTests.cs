@@ -40,6 +40,14 @@ public sealed class RehearsalTests
         Assert.Contains("KeyTooLarge: split the key", Assert.Single(Foresee(given).Remarks), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Hostnames_that_are_about_to_end_are_told()
+    {
+        var upgraded = Given.Cluster(3).MadeFrom(spec => spec with { Announce = null });
+
+        Assert.Contains("Lettuce", Assert.Single(Foresee(upgraded).Remarks), StringComparison.Ordinal);
+    }
+
     static Forecast Foresee(Given given)
     {
         var (observation, passes) = (given.Build().Observation, 100);

@@ -48,6 +48,31 @@ public sealed class AnnouncementTests
     }
 
     [Fact]
+    public void An_upgraded_cluster_that_Lettuce_uses_keeps_its_hostnames_until_the_user_chooses()
+    {
+        var world = ClusterCase.Formed(2, 1, scripts: ReleasedScripts.Second);
+        world.Master(1).ClientLibrary = "Lettuce";
+        world.Scripts = ConfigMaps.Scripts;
+
+        Restart("1");
+        Restart("2");
+        Assert.All(world.Servers, server => Assert.NotEmpty(HostnameOf(server)));
+        Assert.Equal("HostnamesKept", world.Condition("SpecWarning").Reason);
+
+        world.Change(spec => spec with { Announce = AnnouncedAddresses.PodAddresses });
+        Restart("3");
+        Assert.All(world.Servers, server => Assert.Empty(HostnameOf(server)));
+
+        void Restart(string request)
+        {
+            var old = world.Servers;
+            world.Annotate(RedisClusterAnnotations.Restart, request);
+            world.RunUntil(() => !world.Servers.Intersect(old).Any(), within: 300);
+            world.Settle();
+        }
+    }
+
+    [Fact]
     public void The_warning_about_hostnames_ends_when_the_user_chooses_addresses()
     {
         var world = ClusterCase.Formed(1, 1, scripts: ReleasedScripts.Second);

@@ -126,7 +126,7 @@ sealed class ClientSession(ServerProcess server)
             return RespValue.Error("NOAUTH Authentication required.");
         }
 
-        if (User == Reconcilers.Objects.Credentials.OperatorUser)
+        if (User == Reconcilers.Objects.Credentials.OperatorUser && server.Users?.HasSelectorFor(User, name) != true)
         {
             OperatorAcl.Demand(name);
         }

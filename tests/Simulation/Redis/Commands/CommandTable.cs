@@ -54,6 +54,7 @@ static class CommandTable
             "ACL LIST" => RespValue.Array([.. server.Users?.List(server.Profile).Select(RespValue.Text) ?? []]),
             "ACL SETUSER" => server.Users?.Set(command.ArgumentText(2), [.. Texts(command, 3)]) is { } error ? RespValue.Error(error) : RespValue.Ok,
             "ACL DELUSER" => RespValue.Integer(server.Users?.Delete(Texts(command, 2)) ?? 0),
+            "CLIENT LIST" => RespValue.Text($"id=1 resp=3 lib-name={server.ClientLibrary}\n"),
             "ACL WHOAMI" => RespValue.Text("default"),
             "COMMAND INFO" => DescribeCommands(server, command),
             "FUNCTION LIST" => RespValue.Array([.. keys.Functions.Select(library => RespValue.Text(library))]),

@@ -86,6 +86,9 @@ public sealed class ServerProcess
 
     internal ServerData Data { get; }
 
+    /// <summary>The library that CLIENT LIST names.</summary>
+    internal string ClientLibrary { get; set; } = "";
+
     /// <summary>The ACL users; null where everybody is let in.</summary>
     internal ServerUsers? Users { get; private set; }
 

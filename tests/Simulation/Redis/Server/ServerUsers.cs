@@ -53,6 +53,9 @@ public sealed class ServerUsers
     public bool AllowsAcl(string name, string command) =>
         _users.GetValueOrDefault(name) is { } user && (user.Rules.Contains("+@all") || user.Rules.Contains($"+{command.Replace(' ', '|').ToLowerInvariant()}"));
 
+    public bool HasSelectorFor(string name, string command) =>
+        _users.GetValueOrDefault(name)?.Rules is [.., ['(', ..] last] && last == $"(+{command.Replace(' ', '|')})";
+
     /// <summary>ACL SETUSER: all of the words, or none.</summary>
     /// <returns>The error; null for none.</returns>
     public string? Set(string name, IReadOnlyList<string> words)
@@ -76,6 +79,9 @@ public sealed class ServerUsers
                     break;
                 case ['#', ..]:
                     user = user with { Login = [.. user.Login.Where(other => other != NoPassword), word] };
+                    break;
+                case "clearselectors":
+                    user = user with { Rules = [.. user.Rules.Where(rule => rule[0] != '(')] };
                     break;
                 case "+no-such-command":
                     return $"ERR Error in ACL SETUSER modifier '{word}': Unknown command or category name in ACL";
