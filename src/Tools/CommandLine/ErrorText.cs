@@ -1,4 +1,3 @@
-using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Configuration;
 using Slotwise.Kubernetes.LeaderElection;
 

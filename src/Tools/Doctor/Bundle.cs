@@ -1,9 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Client;
 using Slotwise.Kubernetes.Json;
-using Slotwise.Reconcilers.State;
 using Slotwise.Tools.Doctor.Diagnosis;
 using Slotwise.Tools.Live;
 

@@ -1,7 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
-using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Tools.Doctor;
 

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Slotwise.Reconcilers.State;
 using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Tools.Doctor;

@@ -1,4 +1,3 @@
-using Slotwise.Reconcilers.State;
 using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Tools.Doctor;

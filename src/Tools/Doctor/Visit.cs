@@ -1,4 +1,3 @@
-using Slotwise.Kubernetes.Api;
 using Slotwise.Tools.Doctor.Diagnosis;
 using Slotwise.Tools.Live;
 

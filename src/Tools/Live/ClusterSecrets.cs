@@ -1,6 +1,4 @@
-using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Client;
-using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Tools.Live;
 

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Slotwise.Kubernetes.Api;
-using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Tools.Live;
 

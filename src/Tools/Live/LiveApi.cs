@@ -1,4 +1,3 @@
-using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Client;
 using Slotwise.Kubernetes.Configuration;
 

@@ -1,6 +1,4 @@
-using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Cache;
-using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Tools.Live;
 

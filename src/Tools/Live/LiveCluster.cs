@@ -1,5 +1,4 @@
 using Slotwise.Kubernetes.Configuration;
-using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Tools.Live;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Tools.Live;
 

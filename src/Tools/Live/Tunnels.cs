@@ -1,5 +1,4 @@
 using System.Net;
-using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Client;
 
 namespace Slotwise.Tools.Live;

@@ -1,9 +1,7 @@
 using System.Text.Json.Nodes;
-using Slotwise.Kubernetes.Api;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
-using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Storage;
 using Slotwise.Tools.Live;

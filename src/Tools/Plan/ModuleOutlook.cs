@@ -1,6 +1,5 @@
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
-using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Tools.Plan;

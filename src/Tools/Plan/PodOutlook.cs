@@ -1,8 +1,6 @@
-using Slotwise.Kubernetes.Api;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
-using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Tools.Plan;

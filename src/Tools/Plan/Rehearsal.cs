@@ -5,7 +5,6 @@ using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
-using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Trials;

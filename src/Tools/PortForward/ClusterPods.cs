@@ -1,6 +1,4 @@
 using System.Net;
-using Slotwise.Kubernetes.Api;
-using Slotwise.Reconcilers.State;
 using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.PortForward;

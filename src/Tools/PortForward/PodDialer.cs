@@ -3,8 +3,6 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
-using Slotwise.Kubernetes.Api;
-using Slotwise.Reconcilers.State;
 using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.PortForward;

@@ -1,5 +1,3 @@
-using Slotwise.Kubernetes.Api;
-using Slotwise.Reconcilers.State;
 using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Status;

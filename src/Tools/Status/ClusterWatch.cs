@@ -1,4 +1,3 @@
-using Slotwise.Kubernetes.Api;
 using Spectre.Console;
 
 namespace Slotwise.Tools.Status;

@@ -1,4 +1,3 @@
-using Slotwise.Reconcilers.State;
 using Slotwise.Redis.SlotMoves;
 using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 

@@ -2,7 +2,6 @@ using Slotwise.Entities.Validation;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
-using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Users;
 using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 

@@ -1,5 +1,4 @@
 using Slotwise.Reconcilers;
-using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;

@@ -1,5 +1,4 @@
 using Slotwise.Reconcilers.Masters;
-using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 

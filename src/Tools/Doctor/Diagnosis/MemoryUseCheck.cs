@@ -1,5 +1,3 @@
-using Slotwise.Reconcilers.State;
-
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
 /// <summary>Keys fit into maxmemory, and servers into their pods.</summary>

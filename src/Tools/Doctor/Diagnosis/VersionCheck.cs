@@ -1,5 +1,4 @@
 using Slotwise.Reconcilers.Rollout;
-using Slotwise.Reconcilers.State;
 using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;

@@ -1,4 +1,3 @@
-using Slotwise.Reconcilers.State;
 using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
