@@ -10,7 +10,6 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
 {
     readonly Lazy<DateTimeOffset> _watchedSince = new(time.GetUtcNow);
     readonly StrayKeySearch _strayKeys = new(time);
-    readonly ServiceChecks _services = new();
 
     /// <summary>
     /// Since when this operator is at work: its first observation, unless set otherwise. Time as a standby does not
@@ -23,6 +22,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
     }
 
     public GatewayObserver Gateways { get; init; } = new(caches);
+
+    public ServiceChecks Services { get; init; } = new();
 
     /// <summary>The scripts that this operator brings.</summary>
     public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
@@ -97,7 +98,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var keys = details.CountKeysAsync(isComplete);
         var unknownNodes = details.AskUnknownNodesAsync(key, doors);
         var missingBytes = details.MeasureMissingBytesAsync();
-        var unreached = _services.FindUnreachedAsync(observation, TriesServices ? objects.Services : [], details);
+        var unreached = Services.FindUnreachedAsync(observation, TriesServices ? objects.Services : [], details);
         observation = observation with
         {
             Keys = await keys,
@@ -113,7 +114,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
     {
         Gateways.Forget(cluster);
         _strayKeys.Forget(cluster);
-        _services.Forget(cluster);
+        Services.Forget(cluster);
     }
 
     internal static SortedDictionary<string, T?> ReadNamed<T>(INamedObjects<T> cache, IEnumerable<NamespacedName> names)

@@ -4,7 +4,7 @@ namespace Slotwise.Reconcilers.State;
 /// Tries whether the Service of each pod leads to its server. Open connections outlast a Service that breaks, so gossip
 /// does not tell that new clients fail. If this memory is lost, a fault is found a minute later.
 /// </summary>
-sealed class ServiceChecks
+public sealed class ServiceChecks
 {
     /// <summary>For a Service that works. Each try costs a connection.</summary>
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(20);
@@ -24,7 +24,7 @@ sealed class ServiceChecks
     readonly SortedDictionary<NamespacedName, SortedDictionary<string, Try>> _last = [];
 
     /// <summary>The members that must not announce their Service, each with the reason.</summary>
-    public async Task<IReadOnlyDictionary<NodeId, string>> FindUnreachedAsync(
+    internal async Task<IReadOnlyDictionary<NodeId, string>> FindUnreachedAsync(
         ClusterObservation seen, IReadOnlyList<V1Service> services, DetailObserver details)
     {
         var byPod = PodServices.Find(seen.Cluster, seen.Cluster.Spec.AnnouncesServices ? services : []);
@@ -65,7 +65,7 @@ sealed class ServiceChecks
     }
 
     /// <summary>Returns what was known of the cluster.</summary>
-    public SortedDictionary<string, Try>? Forget(NamespacedName cluster)
+    internal SortedDictionary<string, Try>? Forget(NamespacedName cluster)
     {
         lock (_lock)
         {
@@ -73,5 +73,5 @@ sealed class ServiceChecks
         }
     }
 
-    public sealed record Try(DateTimeOffset At, string? Why, int Failures);
+    internal sealed record Try(DateTimeOffset At, string? Why, int Failures);
 }

@@ -32,6 +32,7 @@ sealed partial class ClusterCase
     const double ShortestPause = 0.05;
 
     readonly SeededPasswords _passwords;
+    readonly ServiceChecks _serviceChecks = new();
     readonly ResultsByCluster _results = new();
     Process? _process;
     SortedSet<string>? _deaths;
@@ -134,7 +135,12 @@ sealed partial class ClusterCase
         var log = new TraceLog(Simulator, Operator);
         var controller = new RedisClusterController(
             Caches,
-            new ClusterObserver(Caches, nodes, process.Time) { WatchedSince = WatchedSince, Scripts = Scripts },
+            new ClusterObserver(Caches, nodes, process.Time)
+            {
+                WatchedSince = WatchedSince,
+                Scripts = Scripts,
+                Services = _serviceChecks,
+            },
             new WatchedApi(Kubernetes.Api.Connect(process, Operator), BeforeWrite, AfterWrite) { IsFirstRelease = IsFirstRelease, Asking = Admit },
             nodes,
             _passwords,
