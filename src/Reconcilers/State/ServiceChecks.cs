@@ -2,7 +2,7 @@ namespace Slotwise.Reconcilers.State;
 
 /// <summary>
 /// Tries whether the Service of each pod leads to its server. Open connections outlast a Service that breaks, so gossip
-/// does not tell that new clients fail. If this memory is lost, a fault is found a minute later.
+/// does not tell that new clients fail. If this memory is lost, the count of failures begins anew.
 /// </summary>
 public sealed class ServiceChecks
 {
