@@ -74,6 +74,19 @@ public sealed class TlsState
         && Goal is { } goal
         && !_files.IsValid(goal.Certificate, _view.Observation.At);
 
+    /// <summary>
+    /// Whether the renewal is overdue, and servers will refuse the operator once the certificate has ended.
+    /// </summary>
+    public bool WillLockOut =>
+        _view.Spec.Tls is { Mode: TlsMode.Required, ClientCertificates: ClientCertificates.Required }
+        && Goal is { } goal
+        && _files.IsValid(goal.Certificate, _view.Observation.At)
+        && !_files.IsValid(goal.Certificate, _view.Observation.At + OverdueWithin);
+
+    /// <summary>A tenth of the certificate's life, and at most a day. cert-manager renews with a third left.</summary>
+    TimeSpan OverdueWithin =>
+        TimeSpan.FromDays(Math.Min(1, (Certificate?.Until - Certificate?.From)?.TotalDays / 10 ?? 1));
+
     public bool StartsEncrypted => Config?.Settings is not null;
 
     /// <summary>Whether a pod may still have the file before this one.</summary>

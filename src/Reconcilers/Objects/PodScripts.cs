@@ -27,5 +27,9 @@ public sealed class PodScripts(SortedDictionary<string, string> files)
     public bool KnowServices { get; } =
         files.GetValueOrDefault(ConfigMaps.GateScript, "").Contains("services_of", StringComparison.Ordinal);
 
+    /// <summary>Whether the probe gives new roots to a server whose certificate has ended.</summary>
+    public bool KnowNewRoots =>
+        files.GetValueOrDefault(ConfigMaps.ProbeScript, "").Contains("trust_new_roots", StringComparison.Ordinal);
+
     public PodScripts With(string script, string text) => new(new(files, StringComparer.Ordinal) { [script] = text });
 }

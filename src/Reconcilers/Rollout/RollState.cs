@@ -95,8 +95,9 @@ public sealed class RollState
     {
         var scripts = ScriptState.Of(view);
         var stamp = PodTemplates.StampOf(PatternOf(view, extras).Metadata)!;
-        var number = scripts.Choose(number =>
-            scripts.PodsAndTemplates.Any(made => stamps.Of(made) == PodTemplates.WithScriptSet(stamp, number)));
+        var number = scripts.Choose(
+            set => scripts.PodsAndTemplates.Any(made => stamps.Of(made) == PodTemplates.WithScriptSet(stamp, set)),
+            needsNewRoots: TlsState.Of(view).WillLockOut);
         return extras with { ScriptSet = number };
     }
 

@@ -61,7 +61,8 @@ public sealed class ScriptState
     /// the operator's own scripts, which is also how they replace scripts that never worked.
     /// </summary>
     /// <param name="exists">Whether a pod or a StatefulSet has the template with the set of this number.</param>
-    public int Choose(Func<int, bool> exists)
+    /// <param name="needsNewRoots">Whether only the probe may soon be able to bring servers a certificate.</param>
+    public int Choose(Func<int, bool> exists, bool needsNewRoots)
     {
         var needsTls = _observation.Cluster.Spec.Tls is not null;
 
@@ -71,6 +72,7 @@ public sealed class ScriptState
             || exists(Wanted.First(IsOwn).Number);
         var kept = Wanted.Where(set => !needsBusProtection || set.Scripts.KnowBusProtection)
             .Where(set => !_observation.Cluster.Spec.AnnouncesServices || set.Scripts.KnowServices)
+            .Where(set => !needsNewRoots || set.Scripts.KnowNewRoots)
             .LastOrDefault(set => !set.IsUntried && (!needsTls || set.Scripts.KnowTls) && exists(set.Number));
         return (kept ?? Wanted.First(IsOwn)).Number;
     }

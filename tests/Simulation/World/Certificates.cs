@@ -27,6 +27,9 @@ static class Certificates
     public const string ShortLived = "short-lived";
     public const string Expired = "expired";
 
+    /// <summary>It ends after twelve minutes, which is enough for a rolling update.</summary>
+    public const string Overdue = "overdue";
+
     /// <summary>Of their lives 34 and 32 percent are left.</summary>
     public const string OverAThirdLeft = "over-a-third-left";
     public const string UnderAThirdLeft = "under-a-third-left";
@@ -51,6 +54,7 @@ static class Certificates
         Issue(Fatal, root: 2, Start.AddDays(90)),
         Issue(ShortLived, root: 1, Start.AddMinutes(5)),
         Issue(Expired, root: 1, Start.AddMinutes(-5)),
+        Issue(Overdue, root: 1, Start.AddMinutes(12)),
         Issue(OverAThirdLeft, root: 1, Start.AddDays(34.0 / 66)),
         Issue(UnderAThirdLeft, root: 1, Start.AddDays(32.0 / 68)),
         Issue(OfNamesakeRoot, root: 1, Start.AddDays(90), rootSerial: 2),

@@ -7,6 +7,9 @@ sealed class WantedShardsStay : WalkLaw
 {
     Dictionary<string, (string Uid, bool IsDraining, int Replicas)> _before = [];
 
+    /// <summary>The pods that each missing StatefulSet has left behind.</summary>
+    readonly Dictionary<string, List<string?>> _missed = [];
+
     public override IEnumerable<string> Judge(WorldView view)
     {
         var now = view.Sets.ToDictionary(
@@ -20,9 +23,8 @@ sealed class WantedShardsStay : WalkLaw
             if (!now.TryGetValue(name, out var present) || present.Item1 != was.Uid)
             {
                 // For larger volumes a StatefulSet is recreated, and its pods stay.
-                var staying = view.Pods.Count(pod => pod.Metadata is { DeletionTimestamp: null, Name: { } its }
-                    && its.StartsWith($"{name}-", StringComparison.Ordinal));
-                if (staying < was.Replicas)
+                _missed[name] = PodsOf(view, name);
+                if (_missed[name].Count < was.Replicas)
                 {
                     yield return $"{name} was removed, and is wanted";
                 }
@@ -36,5 +38,26 @@ sealed class WantedShardsStay : WalkLaw
                 yield return $"{name} shall run {present.Item3} pods, and more are wanted";
             }
         }
+
+        // The garbage collector may delete the pods only after the StatefulSet was first missed.
+        foreach (var (name, pods) in _missed.ToList())
+        {
+            if (now.ContainsKey(name))
+            {
+                _missed.Remove(name);
+            }
+            else if (pods.Except(PodsOf(view, name)).Any())
+            {
+                yield return $"{name} was removed with its pods, and is wanted";
+            }
+        }
     }
+
+    static List<string?> PodsOf(WorldView view, string set) =>
+    [
+        .. from pod in view.Pods
+           where pod.Metadata.DeletionTimestamp is null
+           where pod.Metadata.Name!.StartsWith($"{set}-", StringComparison.Ordinal)
+           select pod.Metadata.Uid,
+    ];
 }

@@ -87,6 +87,24 @@ public sealed class StartGateTests
         Assert.Equal(expected, Watch(world, server));
     }
 
+    [Fact]
+    public void The_operator_opens_the_gate_of_a_master_whose_replica_is_gone()
+    {
+        var world = ClusterCase.Formed(1, 1, ClusterCase.WithVolumes);
+        world.Wait(10);
+        var (master, replica) = (world.Master(0), world.Replica(0));
+        world.CutOff(replica);
+        master.Kill();
+        world.Wait(400);
+        Assert.True(world.Containers.FindGate(master.Address)!.IsWaiting);
+
+        world.RunUntil(() => world.Servers.Any(server => server.Name == master.Name), within: 200);
+        world.Wait(5);
+
+        Assert.Contains(world.Events, line => line.StartsWith("Warning ReplicaGivenUp", StringComparison.Ordinal));
+        Assert.Equal(200, world.Server(master.Name).View.Keys.Count);
+    }
+
     static void ChangeSibling(ClusterCase world, ServerProcess sibling, Sibling change, NodeId killed)
     {
         switch (change)
