@@ -11,6 +11,7 @@ COPY config/crd/ config/crd/
 COPY tools/RangeGenerator/ tools/RangeGenerator/
 COPY src/Kubernetes/ src/Kubernetes/
 COPY src/Redis/ src/Redis/
+COPY src/Data/ src/Data/
 COPY src/Entities/ src/Entities/
 COPY src/Reconcilers/ src/Reconcilers/
 COPY src/Gateway/ src/Gateway/
@@ -18,7 +19,8 @@ COPY src/Tools/ src/Tools/
 COPY src/Operator/ src/Operator/
 RUN build/program.sh /program $TARGETARCH
 
-FROM mcr.microsoft.com/dotnet/runtime-deps:${DOTNET}-noble-chiseled
+# "extra" has the time zones, which schedules of backups need.
+FROM mcr.microsoft.com/dotnet/runtime-deps:${DOTNET}-noble-chiseled-extra
 LABEL org.opencontainers.image.title="slotwise" \
       org.opencontainers.image.description="Runs Redis Clusters on Kubernetes" \
       org.opencontainers.image.licenses="MIT"

@@ -14,9 +14,9 @@ SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/
 DOTNET_BUILD = dotnet build --no-restore --nologo -v quiet -c $(CONFIGURATION)
 
 .PHONY: help demo cluster cluster-down setup restore build lint manifests downloads clean unit test test-all smoke \
-	conformance end-to-end availability secured families clients scenarios simulate mutants walks soak \
+	conformance end-to-end availability secured families clients backups scenarios simulate mutants walks soak \
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
-	bench-footprint bench-moves bench-growth bench-local
+	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore
 
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
@@ -110,6 +110,14 @@ clients: setup ## six client libraries (SERVER=IMAGE, BY_NAME=1)
 	@$(DOTNET_BUILD) tests/EndToEnd
 	@IMAGES=$(or $(SERVER),redis:7.0) build/end-to-end.sh 2400 tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -explicit only -class "*.ClientEventTests" -class "*.DefaultClientTests"
 
+backups: setup ## backups and restores, with real stores
+	@build/stores.sh
+	@$(DOTNET_BUILD) tests/Data.Tests
+	@$(DOTNET_BUILD) tests/EndToEnd
+	@tests/Data.Tests/bin/$(CONFIGURATION)/net10.0/Slotwise.Data.Tests -noLogo -noColor -explicit only
+	@IMAGES="redis:7.0 redis:8.8 valkey/valkey:9.1" build/end-to-end.sh 1800 \
+		tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -namespace Slotwise.EndToEnd.Backups
+
 scenarios: setup ## faults under load (SCENARIO=, SHAPE=, OPERATOR=)
 	@$(DOTNET_BUILD) tests/Scenarios
 	@build/scenarios.sh
@@ -180,6 +188,14 @@ bench-moves: setup ## slot moves
 bench-growth: setup ## how the cost of moves grows
 	@$(DOTNET_BUILD) bench/Bench
 	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench growth
+
+bench-backup: setup ## a backup, beside redis-cli
+	@$(DOTNET_BUILD) bench/Bench
+	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench backup
+
+bench-restore: setup ## a restore, beside redis-cli
+	@$(DOTNET_BUILD) bench/Bench
+	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench restore
 
 bench-local: restore ## localkube
 	@$(DOTNET_BUILD) bench/Bench

@@ -6,6 +6,7 @@ cd "$(dirname "$0")/.."
 
 sample=config/samples/rediscluster.yaml
 application=samples/counter/deployment.yaml
+backup=config/samples/backup
 cluster=$(sed -n 's/^  name: //p' $sample)
 slotwise=(kubectl exec -n slotwise-system deploy/slotwise)
 [ ! -t 0 ] || slotwise+=(-it)
@@ -15,9 +16,12 @@ fail() { echo "demo: $*" >&2; exit 1; }
 run() { printf '\n==> %s\n' "$*"; "$@"; }
 
 ! kubectl get -f $sample > /dev/null 2>&1 || fail "there is a RedisCluster $cluster in this cluster already: delete it first, or use another cluster"
+[ -z "$(kubectl get -f $backup --ignore-not-found -o name)" ] ||
+    fail "objects of $backup are in this cluster already: use another cluster"
 remove() {
     [ -n "${KEPT_CLUSTER:-}" ] || return 0
     [ -z "${has_application:-}" ] || kubectl delete -f $application --ignore-not-found > /dev/null
+    kubectl delete -f $backup --ignore-not-found --wait=false > /dev/null
     kubectl delete -f $sample --ignore-not-found --timeout=120s > /dev/null
     kubectl wait pods -l "slotwise.dev/cluster=$cluster" --for=delete --timeout=120s > /dev/null
 }
@@ -37,6 +41,18 @@ password="kubectl get secret $cluster-auth -o go-template='{{.data.password | ba
 set="kubectl exec -i $cluster-0-0 -- redis-cli -c --askpass set hello world"
 printf '\n==> %s |\n    %s\n' "$password" "$set"
 eval "$password" | $set
+
+run kubectl patch -f $sample --type merge -p '{"spec":{"backup":{"store":{"volume":{"claimName":"orders-backups"}}}}}'
+run kubectl create -f $backup || fail "$backup was refused"
+run "${slotwise[@]}" status orders-copy -n default --until-ready --timeout 180 || {
+    kubectl describe redisbackups
+    fail "the backup did not come back"
+}
+run kubectl get redisbackups
+answer=$(run kubectl exec orders-copy-0-0 -- redis-cli -c get hello)
+echo "$answer"
+[[ $answer == *world ]] || fail "the copy lacks the key"
+kubectl delete -f $backup/restore.yaml > /dev/null
 
 # The application's image is made here, so only a Kubernetes on this machine gets it.
 context=$(kubectl config current-context)

@@ -63,7 +63,10 @@ use_theirs() {
         esac || fail "context $context did not take the operator's image"
     fi
     kubectl get namespace $namespace > /dev/null 2>&1 || undo+=("kubectl delete namespace $namespace --ignore-not-found --timeout=120s")
-    kubectl get crd redisclusters.redis.slotwise.dev > /dev/null 2>&1 || undo+=("kubectl delete crd redisclusters.redis.slotwise.dev --ignore-not-found --timeout=120s")
+    for definition in $(basename -s .yaml config/crd/*.yaml); do
+        kubectl get crd "$definition" > /dev/null 2>&1 ||
+            undo+=("kubectl delete crd $definition --ignore-not-found --timeout=120s")
+    done
     export KEPT_CLUSTER=yes
     undo+=("helm uninstall slotwise -n $namespace --ignore-not-found --wait")
 }

@@ -9,7 +9,7 @@ workers=2
 apart="Scenarios Smoke"     # have a command of their own
 alone="Reconcilers.Tests.Scripts EndToEnd EndToEnd.Rest"       # take both processors: share the machine with nobody
 background=Simulation    # has a clock of its own, so it can do with the processor time that all others leave
-# Which tests of a project. What is left out here and has no Rest is run by make availability and make conformance.
+# Which tests of a project. What is left out here and has no Rest is run by make availability, make backups and make conformance.
 rest=(    # what takes longer, of Slotwise.EndToEnd
     Walks.SpecWalkTests Scaling.ScalingTests Scaling.ScalingCrashTests Scaling.RevertTests Trouble.OperatorCrashTests Trouble.ApiTroubleTests RecreationTests
     Install.ChartLifeTests Install.ChartValuesTests Install.GitOpsTests Install.AutoscalingTests
@@ -38,7 +38,7 @@ part() {
         # These compare the model with real servers, in real time.
         Simulation.Differential) echo "-namespace Slotwise.$1" ;;
         EndToEnd)
-            printf -- "-namespace- Slotwise.EndToEnd.%s " Availability Large Mistakes Platform Schema
+            printf -- "-namespace- Slotwise.EndToEnd.%s " Availability Backups Large Mistakes Platform Schema
             printf -- "-class- Slotwise.EndToEnd.%s " "${rest[@]}"
             ;;
         EndToEnd.Rest) printf -- "-class Slotwise.EndToEnd.%s " "${rest[@]}" 'Mistakes.*' ;;
@@ -134,6 +134,7 @@ solution=Operator.sln
 if [ "$*" = unit ]; then
     projects=(Reconcilers.Tests.Unit Kubernetes.Tests Entities.Tests Redis.Tests.Unit Operator.Tests.Unit)
     solution=tests/Unit.slnf
+    export RunAnalyzers=false    # they double the time of a build, and make lint runs them
 elif [ ${#projects[@]} -eq 0 ]; then
     unset KUBECONFIG    # all tests run on clusters of their own, whatever somebody works on
     for project in tests/*/*.csproj; do

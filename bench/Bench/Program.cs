@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Slotwise.Bench;
+using Slotwise.Bench.Backups;
 using Slotwise.Bench.Footprint;
 using Slotwise.Bench.Form;
 using Slotwise.Bench.Forward;
@@ -20,6 +21,9 @@ switch (args)
     case not ["ready" or "scale" or "outage", ..] when Security.IsOn:
         Console.Error.WriteLine("SECURED=1: only ready, scale and outage run with a password and TLS: leave it out");
         return 2;
+    case ["backup" or "restore"]:
+        await BackupBenchmark.RunAsync(isRestore: args[0] == "restore", stop.Token);
+        return 0;
     case ["form"]:
         await FormBenchmark.RunAsync(stop.Token);
         return 0;
@@ -62,7 +66,7 @@ switch (args)
         await LocalBenchmark.RunAsync(stop.Token);
         return 0;
     default:
-        Console.Error.WriteLine("usage: Bench form|ready|scale|idle [pod]|footprint [one]|moves [empty|keys|big|atomic]|forward|growth|gateway|outage [RUNS]|addresses|local");
+        Console.Error.WriteLine("usage: Bench backup|restore|form|ready|scale|idle [pod]|footprint [one]|moves [empty|keys|big|atomic]|forward|growth|gateway|outage [RUNS]|addresses|local");
         return 2;
 }
 

@@ -179,11 +179,11 @@ T
 )
 
 # What programs need that were built here: the lowest layer of their images, made once.
-libraries=$cache/layers/libraries.tar
+libraries=$cache/layers/libraries-and-zones.tar
 make_libraries() {
     [ ! -e "$libraries" ] || return 0
     mkdir -p "$(dirname "$libraries")"
-    mmdebstrap --quiet --variant=extract --include=libc6,libgcc-s1,libstdc++6,libssl3,zlib1g,ca-certificates bookworm - > "$libraries.new" && mv "$libraries.new" "$libraries"
+    mmdebstrap --quiet --variant=extract --include=libc6,libgcc-s1,libstdc++6,libssl3,zlib1g,ca-certificates,tzdata bookworm - > "$libraries.new" && mv "$libraries.new" "$libraries"
 }
 
 # A program of this machine and all that lies beside it, over libraries, and over this machine's .NET if it needs that. It runs without rights.

@@ -2080,6 +2080,380 @@ spec:
                           - cidr
                     maxItems: 64
                     x-kubernetes-list-type: atomic
+              backup:
+                description: Backups of one moment for all shards. A change restarts no server.
+                type: object
+                properties:
+                  store:
+                    description: Where backups go. Set one of volume, s3 and azure.
+                    type: object
+                    properties:
+                      volume:
+                        description: A PersistentVolumeClaim. It goes with its namespace, and its backups may go with it.
+                        type: object
+                        properties:
+                          claimName:
+                            description: A claim in the cluster's namespace.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                        required:
+                        - claimName
+                      s3:
+                        description: A bucket of S3, or of a store that is compatible with it.
+                        type: object
+                        properties:
+                          bucket:
+                            description: The bucket's name. The bucket has to exist.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                          endpoint:
+                            description: The URL of a store other than Amazon's, such as https://minio.example.com:9000.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                          region:
+                            description: The bucket's region. By default, that of the pod's identity, or else us-east-1.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                          pathStyle:
+                            description: Whether the bucket is in the path, and not in the hostname. By default true with an endpoint.
+                            type: boolean
+                          credentialsSecret:
+                            description: A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without it, the Job uses the identity of job.serviceAccountName.
+                            type: object
+                            properties:
+                              name:
+                                description: The Secret's name.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                            required:
+                            - name
+                          caSecret:
+                            description: 'A Secret with the key ca.crt: the roots to trust instead of the public ones.'
+                            type: object
+                            properties:
+                              name:
+                                description: The Secret's name.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                            required:
+                            - name
+                        required:
+                        - bucket
+                      azure:
+                        description: A container of Azure Blob Storage.
+                        type: object
+                        properties:
+                          container:
+                            description: The container's name. The container has to exist.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                          credentialsSecret:
+                            description: A Secret with the key AZURE_STORAGE_CONNECTION_STRING, which has an account key or a SAS.
+                            type: object
+                            properties:
+                              name:
+                                description: The Secret's name.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                            required:
+                            - name
+                        required:
+                        - container
+                        - credentialsSecret
+                      prefix:
+                        description: The folder in the volume, bucket or container. Clusters may share one.
+                        type: string
+                        minLength: 0
+                        maxLength: 200
+                      encryptionSecret:
+                        description: 'The key that encrypts the files. Keep a copy elsewhere: no backup can be read without its key.'
+                        type: object
+                        properties:
+                          name:
+                            description: The Secret's name.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                          key:
+                            description: The key in the Secret's data.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            default: password
+                        required:
+                        - name
+                  schedule:
+                    description: Five fields of cron, such as "0 3 * * *". Without it, only a RedisBackup makes a backup.
+                    type: string
+                    minLength: 1
+                    maxLength: 200
+                  timeZone:
+                    description: The zone of the schedule, such as Europe/Berlin. By default UTC.
+                    type: string
+                    minLength: 1
+                    maxLength: 64
+                  keep:
+                    description: A backup stays while either limit keeps it, and the newest always. Without limits, all stay.
+                    type: object
+                    properties:
+                      last:
+                        description: So many of the newest backups.
+                        type: integer
+                        format: int32
+                        minimum: 1
+                        maximum: 10000
+                      days:
+                        description: The backups of so many days.
+                        type: integer
+                        format: int32
+                        minimum: 1
+                        maximum: 36500
+                  job:
+                    description: The pod that makes a backup.
+                    type: object
+                    properties:
+                      image:
+                        description: An image of Slotwise. By default, the operator's own.
+                        type: string
+                        minLength: 1
+                        maxLength: 1024
+                      serviceAccountName:
+                        description: The service account whose identity reaches the store. It needs no rights in Kubernetes.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                      resources:
+                        description: By default, the pod requests 100m, and has 128Mi and 12Mi for each shard beyond three.
+                        type: object
+                        properties:
+                          limits:
+                            description: 'Amounts that the container must not exceed, such as memory: 1Gi.'
+                            type: object
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                              minimum: 0
+                              maximum: 9007199254740991
+                              maxLength: 64
+                              pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                              maxItems: 0
+                              maxProperties: 0
+                              not:
+                                enum:
+                                - true
+                                - false
+                                - []
+                                - {}
+                          requests:
+                            description: 'Amounts that the scheduler sets aside, such as cpu: 100m.'
+                            type: object
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                              minimum: 0
+                              maximum: 9007199254740991
+                              maxLength: 64
+                              pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                              maxItems: 0
+                              maxProperties: 0
+                              not:
+                                enum:
+                                - true
+                                - false
+                                - []
+                                - {}
+                required:
+                - store
+              restoreFrom:
+                description: Fills a new cluster before clients may use it, from a backup of any number of shards or from RDB files. It has no effect on a cluster that exists, or whose volumes have keys.
+                type: object
+                properties:
+                  backup:
+                    description: A RedisBackup in this namespace.
+                    type: string
+                    minLength: 1
+                    maxLength: 253
+                  store:
+                    description: Where the backup or the files lie. Set one of volume, s3 and azure.
+                    type: object
+                    properties:
+                      volume:
+                        description: A PersistentVolumeClaim. It goes with its namespace, and its backups may go with it.
+                        type: object
+                        properties:
+                          claimName:
+                            description: A claim in the cluster's namespace.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                        required:
+                        - claimName
+                      s3:
+                        description: A bucket of S3, or of a store that is compatible with it.
+                        type: object
+                        properties:
+                          bucket:
+                            description: The bucket's name. The bucket has to exist.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                          endpoint:
+                            description: The URL of a store other than Amazon's, such as https://minio.example.com:9000.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                          region:
+                            description: The bucket's region. By default, that of the pod's identity, or else us-east-1.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                          pathStyle:
+                            description: Whether the bucket is in the path, and not in the hostname. By default true with an endpoint.
+                            type: boolean
+                          credentialsSecret:
+                            description: A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without it, the Job uses the identity of job.serviceAccountName.
+                            type: object
+                            properties:
+                              name:
+                                description: The Secret's name.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                            required:
+                            - name
+                          caSecret:
+                            description: 'A Secret with the key ca.crt: the roots to trust instead of the public ones.'
+                            type: object
+                            properties:
+                              name:
+                                description: The Secret's name.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                            required:
+                            - name
+                        required:
+                        - bucket
+                      azure:
+                        description: A container of Azure Blob Storage.
+                        type: object
+                        properties:
+                          container:
+                            description: The container's name. The container has to exist.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                          credentialsSecret:
+                            description: A Secret with the key AZURE_STORAGE_CONNECTION_STRING, which has an account key or a SAS.
+                            type: object
+                            properties:
+                              name:
+                                description: The Secret's name.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                            required:
+                            - name
+                        required:
+                        - container
+                        - credentialsSecret
+                      prefix:
+                        description: The folder in the volume, bucket or container. Clusters may share one.
+                        type: string
+                        minLength: 0
+                        maxLength: 200
+                      encryptionSecret:
+                        description: 'The key that encrypts the files. Keep a copy elsewhere: no backup can be read without its key.'
+                        type: object
+                        properties:
+                          name:
+                            description: The Secret's name.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                          key:
+                            description: The key in the Secret's data.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            default: password
+                        required:
+                        - name
+                  id:
+                    description: A backup in the store, as slotwise backup list shows it, or latest.
+                    type: string
+                    minLength: 1
+                    maxLength: 100
+                  cluster:
+                    description: Whose latest backup is meant, where the store has those of several clusters.
+                    type: string
+                    minLength: 1
+                    maxLength: 40
+                  files:
+                    description: 'RDB files in the store: plain, gzipped or packed with zstd. The first file that has a key wins.'
+                    type: array
+                    items:
+                      type: string
+                    maxItems: 500
+                    x-kubernetes-list-type: atomic
+                  job:
+                    description: The pod that restores.
+                    type: object
+                    properties:
+                      image:
+                        description: An image of Slotwise. By default, the operator's own.
+                        type: string
+                        minLength: 1
+                        maxLength: 1024
+                      serviceAccountName:
+                        description: The service account whose identity reaches the store. It needs no rights in Kubernetes.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                      resources:
+                        description: By default, the pod requests 100m, and has 128Mi and 12Mi for each shard beyond three.
+                        type: object
+                        properties:
+                          limits:
+                            description: 'Amounts that the container must not exceed, such as memory: 1Gi.'
+                            type: object
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                              minimum: 0
+                              maximum: 9007199254740991
+                              maxLength: 64
+                              pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                              maxItems: 0
+                              maxProperties: 0
+                              not:
+                                enum:
+                                - true
+                                - false
+                                - []
+                                - {}
+                          requests:
+                            description: 'Amounts that the scheduler sets aside, such as cpu: 100m.'
+                            type: object
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                              minimum: 0
+                              maximum: 9007199254740991
+                              maxLength: 64
+                              pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                              maxItems: 0
+                              maxProperties: 0
+                              not:
+                                enum:
+                                - true
+                                - false
+                                - []
+                                - {}
             required:
             - shards
             - image
@@ -2129,7 +2503,7 @@ spec:
                 type: integer
                 format: int64
               conditions:
-                description: "Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one host or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed."
+                description: "Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one host or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed. With backup also BackupOverdue, and with restoreFrom also Restored."
                 type: array
                 items:
                   description: A condition as kstatus and kubectl wait read it.
@@ -2229,6 +2603,10 @@ spec:
                     maxLength: 253
                 required:
                 - name
+              lastBackupTime:
+                description: When the last good backup was taken.
+                type: string
+                format: date-time
               operation:
                 description: What is being done; absent when nothing is.
                 type: object

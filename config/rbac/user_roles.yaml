@@ -9,7 +9,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [redis.slotwise.dev]
-    resources: [redisclusters, redisclusters/scale]
+    resources: [redisclusters, redisclusters/scale, redisbackups]
     verbs: [create, delete, deletecollection, get, list, patch, update, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -21,5 +21,5 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [redis.slotwise.dev]
-    resources: [redisclusters, redisclusters/scale]
+    resources: [redisclusters, redisclusters/scale, redisbackups]
     verbs: [get, list, watch]

@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Addresses;
+using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Failover;
@@ -199,6 +200,8 @@ public static class Rules
         Change(view, plan);
 
         // After all others, so that what these refuse or wait for holds none of the others back.
+        plan.Add(RestoreCluster.Plan(view, isSettled: plan.Build() is { Steps: [], Waits: [] }));
+        plan.Add(ServeJobs.Plan(view));
         plan.Add(ReportIncompleteImage.ForVolumes(view));
         plan.Add(PublishBinding.Plan(view));
         plan.Add(ProvideServices.Plan(view));
@@ -218,7 +221,8 @@ public static class Rules
     {
         // Reported only if it holds something back: a new operator waits for its first checks too.
         if (plan.Hold is null
-            && WaitForAddresses.Plan(view) is { Waits.Count: > 0 } awaited
+            && (ServeJobs.FindHold(view) is { } job ? RuleResult.Of(job) : WaitForAddresses.Plan(view))
+                is { Waits.Count: > 0 } awaited
             && Changing.Concat(Improving).Any(rule => rule(view) is not { Steps: [], Waits: [] }))
         {
             plan.Add(awaited);

@@ -25,6 +25,9 @@ public sealed class LaptopTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         Assert.Contains("in sync", await RunAsync("status"));
         Assert.Contains("1,000 of 1,000 keys", await RunAsync("check"));
         await RunAsync("plan");
+        var folder = Path.Combine(Kubernetes.Directory, ns.Name);
+        await cluster.WriteKeysAsync(100);
+        Assert.Contains("100 keys", await RunAsync("backup", "create", "--to", folder));
 
         // The load ends with 0 only if it could read every write back, also from new pods.
         var load = RunAsync("load", "--seconds", "15", "--rate", "100");

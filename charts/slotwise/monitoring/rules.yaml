@@ -132,6 +132,15 @@ groups:
           summary: "The certificate of {{ $labels.namespace }}/{{ $labels.rediscluster }} ends soon or is unusable."
           runbook_url: docs/operations.md#slotwisecertificateexpiring
 
+      - alert: SlotwiseBackupOverdue
+        expr: rediscluster:slotwise_cluster_condition:last{condition="BackupOverdue"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last good backup of {{ $labels.namespace }}/{{ $labels.rediscluster }} is too old."
+          runbook_url: docs/operations.md#slotwisebackupoverdue
+
       # Longer than a load balancer takes.
       - alert: SlotwiseNotExposed
         expr: rediscluster:slotwise_cluster_condition:last{condition="Exposed"} == 0

@@ -23,7 +23,20 @@ public sealed record ResourceKind(KubernetesKind Kind, JsonTypeInfo Json, string
         ],
     };
 
-    public static readonly IReadOnlyList<ResourceKind> All = [Clusters];
+    public static readonly ResourceKind Backups = new(KubernetesKind.Of<RedisBackup>(), RedisBackup.JsonTypeInfo, "rdb")
+    {
+        Columns =
+        [
+            ("Cluster", "string", ".spec.cluster"),
+            ("State", "string", ".status.state"),
+            ("Consistent", "boolean", ".status.consistent"),
+            ("Keys", "integer", ".status.keys"),
+            ("Size", "string", ".status.size"),
+            ("Duration", "string", ".status.duration"),
+        ],
+    };
+
+    public static readonly IReadOnlyList<ResourceKind> All = [Clusters, Backups];
 
     public IReadOnlyList<ValidationRule> Rules { get; init; } = [];
 

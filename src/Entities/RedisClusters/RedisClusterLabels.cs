@@ -18,6 +18,12 @@ public static class RedisClusterLabels
     /// <summary>On the objects of spec.access: the cluster's name. The gateway's pods have it instead of <see cref="Cluster"/>.</summary>
     public const string Gateway = "slotwise.dev/gateway";
 
+    /// <summary>On Jobs and their pods, instead of <see cref="Cluster"/>: the cluster's name.</summary>
+    public const string Job = "slotwise.dev/job";
+
+    /// <summary>On each RedisBackup that a schedule has made: the cluster's name.</summary>
+    public const string Scheduled = "slotwise.dev/scheduled";
+
     /// <summary>Recommended label; always <see cref="NameValue"/>.</summary>
     public const string Name = "app.kubernetes.io/name";
 

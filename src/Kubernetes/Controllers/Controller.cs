@@ -78,6 +78,9 @@ public sealed partial class Controller<T>(
         });
     }
 
+    /// <summary>Holds the first pass back until these informers are complete too.</summary>
+    public void WaitFor(IEnumerable<IInformer> informers) => _informers.AddRange(informers);
+
     /// <summary>Waits for the informers, which run elsewhere. Passes that run when it is cancelled end first.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {

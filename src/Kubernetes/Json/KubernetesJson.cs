@@ -18,6 +18,7 @@ namespace Slotwise.Kubernetes.Json;
 [JsonSerializable(typeof(V1ResourceQuota))]
 [JsonSerializable(typeof(V1StatefulSet))]
 [JsonSerializable(typeof(V1Deployment))]
+[JsonSerializable(typeof(V1Job))]
 [JsonSerializable(typeof(V1PodDisruptionBudget))]
 [JsonSerializable(typeof(V1NetworkPolicy))]
 [JsonSerializable(typeof(V1Certificate))]

@@ -1,3 +1,4 @@
+using Slotwise.Tools.Backups;
 using Slotwise.Tools.Check;
 using Slotwise.Tools.CommandLine;
 using Slotwise.Tools.Doctor;
@@ -27,6 +28,9 @@ static class SlotwiseCommand
             DoctorCommand.Build(),
             LoadCommand.Build(),
             PortForwardCommand.Build(),
+            BackupCommand.Build(),
+            ImportCommand.Build(),
+            JobCommand.Build(),
             CrdCommand.Build(),
             VersionCommand.Build(),
         };
@@ -56,6 +60,7 @@ static class SlotwiseCommand
             command += args[command].Contains('=', StringComparison.Ordinal) ? 1 : 2;
         }
 
-        return command < args.Length ? [args[command], .. args[..command], .. args[(command + 1)..]] : args;
+        var end = command + (args.ElementAtOrDefault(command) == "backup" ? 2 : 1);
+        return end <= args.Length ? [.. args[command..end], .. args[..command], .. args[end..]] : args;
     }
 }

@@ -21,4 +21,14 @@ sealed record HostedKind(
 /// <summary>What the controllers of all kinds share.</summary>
 sealed record KindServices(
     OperatorOptions Options, OperatorPlace Place, KubernetesClient Kubernetes, RedisConnectionPool Redis,
-    RouteChecks Routes, EventRecorder Events, OperatorTelemetry? Telemetry, ILoggerFactory Loggers, TimeProvider Time);
+    RouteChecks Routes, EventRecorder Events, OperatorTelemetry? Telemetry, ILoggerFactory Loggers, TimeProvider Time)
+{
+    public OwnImage Image { get; } = new(Kubernetes, new(Options.Kubernetes.Namespace, Environment.MachineName), Time);
+
+    public ClusterInformers Clusters => field ??= new(Kubernetes, Options.Namespaces, Time, Random.Shared, Log);
+
+    public JobInformers Jobs =>
+        field ??= new(Kubernetes, Options.Namespaces, Time, Random.Shared, Log) { FindImage = Image.TryFind };
+
+    ILogger Log => Loggers.CreateLogger("Slotwise.Informers");
+}

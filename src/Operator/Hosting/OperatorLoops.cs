@@ -42,7 +42,8 @@ sealed partial class OperatorLoops(
     /// Only the first kind decides about readiness. After an upgrade of the image alone, a newer kind lacks its CRD or
     /// its rights. Its controller then waits for its caches, and all others work.
     /// </summary>
-    public static readonly IReadOnlyList<Func<KindServices, HostedKind>> AllKinds = [RedisClusterHosting.Host];
+    public static readonly IReadOnlyList<Func<KindServices, HostedKind>> AllKinds =
+        [RedisClusterHosting.Host, RedisBackupHosting.Host];
 
     public IReadOnlyList<Func<KindServices, HostedKind>> Kinds { get; init; } = AllKinds;
 

@@ -12,12 +12,10 @@ static class RedisClusterHosting
     public static HostedKind Host(KindServices services)
     {
         var (options, place, api, redis, routes, events, telemetry, loggers, time) = services;
-        var informers = new ClusterInformers(
-            api, options.Namespaces, time, Random.Shared, loggers.CreateLogger("Slotwise.Informers"));
+        var (informers, image, jobs) = (services.Clusters, services.Image, services.Jobs);
         var (caches, log) = (informers.Caches, loggers.CreateLogger<RedisClusterController>());
-        var image = new OwnImage(api, new(options.Kubernetes.Namespace, Environment.MachineName), time);
         var gateways = new GatewayObserver(caches, routes, image.TryFind);
-        var observer = new ClusterObserver(caches, redis, time) { Gateways = gateways, Place = place };
+        var observer = new ClusterObserver(caches, redis, time) { Gateways = gateways, Jobs = jobs, Place = place };
         var passes = new RedisClusterController(
             caches, observer, api, redis, new RandomPasswordSource(), events, time, log)
         {
@@ -27,6 +25,7 @@ static class RedisClusterHosting
             passes, RedisClusterController.Options, time, loggers.CreateLogger<Controller<RedisCluster>>());
         informers.Attach(controller);
         routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
+        jobs.Changed += cluster => controller.Queue.Add(cluster);
 
         // A kubelet tells a second later that a process ended, and clients wait for a new master.
         redis.OnLost = uid =>

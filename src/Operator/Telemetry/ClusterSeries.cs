@@ -14,7 +14,7 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
     const string ShardLabel = "shard";
 
     /// <summary>More than a status has.</summary>
-    const int MaxConditions = 14;
+    const int MaxConditions = 16;
 
     static readonly (string Cause, MasterChange Change)[] Failovers =
         [("process_ended", MasterChange.ProcessEnded), ("pod_deleted", MasterChange.PodDeleted), ("unreachable", MasterChange.Unreachable)];
@@ -48,6 +48,8 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         ByShard("memory_limit", "Memory that the master of a shard may use.", shard => shard.MemoryLimit),
         new("slotwise.cluster.not_whole", "s", "Time since all slots were served and all nodes were ready; 0 while they are.", (cluster, now) =>
             [(null, cluster.NotWholeSince is { } since ? Math.Max(1, (long)(now - since).TotalSeconds) : 0)]),
+        new("slotwise.cluster.backup_age", "s", "Time since the last good backup was taken.", (cluster, now) =>
+            cluster.LastBackupTime is { } taken ? [(null, (long)(now - taken).TotalSeconds)] : []),
     ];
 
     public bool IsCounter { get; init; }

@@ -83,7 +83,7 @@ public static class MemoryLimit
             && RedisConfig.MemoryLimit(PodTemplates.RedisOf(template)?.Resources) is null
         select LimitOf(pod)).Min();
 
-    static decimal? LimitOf(PodObservation pod) => RedisConfig.MemoryLimit(
+    public static decimal? LimitOf(PodObservation pod) => RedisConfig.MemoryLimit(
         pod.Pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer)?.Resources);
 
     static string Describe(ClusterView view, decimal limit, string consequence)

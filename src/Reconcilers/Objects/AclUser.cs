@@ -18,6 +18,12 @@ public sealed record AclUser(string Name, string Login, string Rules)
     /// <summary>What the operator gives the user <see cref="Default"/>.</summary>
     public const string AllRules = "~* &* +@all";
 
+    /// <summary>
+    /// What that user has during a restore. The rights stay: a server replays its append-only file with them, and
+    /// would drop transactions in silence (redis #14541).
+    /// </summary>
+    public const string SwitchedOff = $"{AllRules} off";
+
     /// <summary>Newer servers add this word to every user; it is what all versions do anyway.</summary>
     const string Sanitize = "sanitize-payload";
 

@@ -13,11 +13,20 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     /// <summary>The key of the Secret; there is none where no login is old.</summary>
     public const string OldLoginsKey = "old-logins";
 
+    /// <summary>The key of the Secret with <see cref="RestoreResult"/>.</summary>
+    public const string RestoreKey = "restore";
+
     /// <summary>Everybody may do everything, as in every cluster whose spec never said anything else.</summary>
     public static readonly ClientUsers Open = new([new(AclUser.Default, AclUser.NoPassword, AclUser.AllRules)], []);
 
     /// <summary>Which modules these users may call.</summary>
     public ModuleStages Modules { get; init; } = ModuleStages.None;
+
+    /// <summary>Clients may do nothing until the restore has ended. So no other note has to say that it runs.</summary>
+    public bool AwaitRestore => Find(AclUser.Default)?.Rules == AclUser.SwitchedOff;
+
+    /// <summary>How the restore has ended, as a <see cref="JobReport"/>; null where there was none.</summary>
+    public string? RestoreResult { get; init; }
 
     /// <summary>The text under <see cref="OldLoginsKey"/>.</summary>
     public string OldLoginsText => string.Concat(OldLogins.Select(old =>
@@ -36,7 +45,11 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
 
         var users = file.Split('\n').Select(AclUser.Parse).OfType<AclUser>().Where(user => !Credentials.IsOwn(user));
         var old = (Credentials.Read(secret, OldLoginsKey) ?? "").Split('\n').Select(OldLogin.Parse).OfType<OldLogin>();
-        return new ClientUsers([.. users], [.. old]) { Modules = ModuleStages.Read(secret) };
+        return new ClientUsers([.. users], [.. old])
+        {
+            Modules = ModuleStages.Read(secret),
+            RestoreResult = Credentials.Read(secret, RestoreKey),
+        };
     }
 
     /// <summary>
@@ -48,7 +61,7 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     public static bool AreManaged(RedisClusterSpec spec, ClientUsers? before) =>
         spec.Auth is not null
         || spec.Users.Count > 0
-        || before is { Modules.Text.Length: > 0 }
+        || before is { Modules.Text.Length: > 0 } or { RestoreResult: not null }
         || (before is not null && (before.OldLogins.Count > 0 || !before.Users.SequenceEqual(Open.Users)));
 
     /// <summary>The same with a password for a new cluster, whose clients have none yet.</summary>

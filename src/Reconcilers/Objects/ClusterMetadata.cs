@@ -138,6 +138,12 @@ public static class ClusterMetadata
     /// <summary>On the StatefulSet of a shard: since when the API server refuses a pod that the shard lacks.</summary>
     public const string PodRefusedAnnotation = "slotwise.dev/pod-refused";
 
+    /// <summary>On a RedisBackup: its <see cref="JobReport"/>.</summary>
+    public const string ResultAnnotation = "slotwise.dev/result";
+
+    /// <summary>On the Job of a restore: what it was made from. A correction starts another Job.</summary>
+    public const string MadeFromAnnotation = "slotwise.dev/made-from";
+
     /// <summary>On pods whose servers serve, while the Service of clients cannot go by the readiness of pods.</summary>
     public const string ServingLabel = "slotwise.dev/serving";
 

@@ -15,6 +15,12 @@ public static class Credentials
     /// <summary>The user of the exporters. Only clusters with exporters have it.</summary>
     public const string ExporterUser = "slotwise-exporter";
 
+    /// <summary>The user of backups. Only clusters with <c>spec.backup</c> have it.</summary>
+    public const string BackupUser = "slotwise-backup";
+
+    /// <summary>The user of a restore, until that has ended.</summary>
+    public const string RestoreUser = "slotwise-restore";
+
     public const string ExporterPasswordKey = "exporter-password";
     public const string OperatorPasswordKey = "operator-password";
     public const string ReplicationPasswordKey = "replication-password";
@@ -73,9 +79,22 @@ public static class Credentials
     /// <summary>The gateway faces strangers, so its own login is good for nothing but finding the servers.</summary>
     const string GatewayRules = "resetchannels -@all +ping +cluster|nodes";
 
+    const string BackupRules =
+        "resetchannels -@all +info +cluster|nodes +cluster|info +client|pause +client|unpause +replconf +psync";
+
+    /// <summary>The commands after RESTORE build a large value in parts.</summary>
+    const string RestoreRules =
+        "~* resetchannels -@all +ping +info +cluster|nodes +cluster|info +config|get "
+        + "+function|list +function|dump +function|load +function|delete +restore "
+        + "+exists +multi +exec +append +rpush +sadd +hset +zadd +strlen +llen +scard +hlen +zcard "
+        + "+expire +pexpireat +persist +renamenx +unlink";
+
     /// <summary>The users that only some clusters have, with their rules, in the order of the ACL file.</summary>
     public static readonly IReadOnlyList<AclUser> OptionalUsers =
-        [new(ExporterUser, "", ExporterRules), new(GatewaySettings.User, "", GatewayRules)];
+    [
+        new(ExporterUser, "", ExporterRules), new(GatewaySettings.User, "", GatewayRules),
+        new(BackupUser, "", BackupRules), new(RestoreUser, "", RestoreRules),
+    ];
 
     /// <summary>The Secret with these passwords, generated now or taken from the existing Secret.</summary>
     public static V1Secret BuildSecret(
@@ -121,6 +140,11 @@ public static class Credentials
         if (clients.OldLogins.Count > 0)
         {
             data[ClientUsers.OldLoginsKey] = Encoding.UTF8.GetBytes(clients.OldLoginsText);
+        }
+
+        if (clients.RestoreResult is { } result)
+        {
+            data[ClientUsers.RestoreKey] = Encoding.UTF8.GetBytes(result);
         }
 
         if (clients.Modules != ModuleStages.None)

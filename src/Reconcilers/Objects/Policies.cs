@@ -29,8 +29,10 @@ public static class Policies
                 MatchLabels = Label(NamespaceLabel, operatorNamespace ?? cluster.Metadata.NamespaceProperty!),
             },
         };
+        V1NetworkPolicyPeer[] jobs =
+            cluster.Spec is { Backup: null, RestoreFrom: null } ? [] : [PodsWith(JobObjects.Selector(cluster))];
         IReadOnlyList<V1NetworkPolicyPeer>? clients = given?.Clients is { } named
-            ? [operators, members, PodsWith(GatewayObjects.Selector(cluster)), .. named]
+            ? [operators, members, PodsWith(GatewayObjects.Selector(cluster)), .. jobs, .. named]
             : null;
         int[] servers = [ClusterPorts.Data, ClusterPorts.Gate, ClusterPorts.Tls];
         int[] exporter = cluster.Spec.Metrics is { Enabled: true } metrics ? [metrics.Port] : [];

@@ -59,6 +59,11 @@ public sealed record ApplyCredentials(
             : Clients;
         if (live is not null && live.Metadata.ResourceVersion != ObservedVersion)
         {
+            if (clients.AwaitRestore != (ClientUsers.Read(live)?.AwaitRestore == true))
+            {
+                return StepOutcome.Skipped($"Secret {metadata.Name} says more about the restore than the plan knew");
+            }
+
             // A module's next stage follows only from the stage that the plan saw.
             clients = clients with { Modules = ModuleStages.Read(live) };
         }

@@ -30,7 +30,8 @@ public sealed class ClusterInformers
         _all.Add(hosts);
         _attachments.Add(controller => controller.WatchRelated(hosts, FindClustersOn));
 
-        Action<RedisCluster?, RedisCluster?>? followNames = null;
+        Action<RedisCluster?, RedisCluster?>? followNames =
+            (old, current) => ClusterChanged?.Invoke(NamespacedName.Of((current ?? old)!));
         var secrets = AddNamed(NamedSecretValues.InformersOf, NamedSecretValues.OptionsOf);
         var certificates = AddNamed<V1Certificate>(ClusterCaches.CertificatesOf);
         var gateways = AddNamed<V1Deployment>(ClusterCaches.GatewaysOf);
@@ -125,6 +126,9 @@ public sealed class ClusterInformers
     }
 
     public ClusterCaches Caches { get; }
+
+    /// <summary>For the controllers of other kinds.</summary>
+    public Action<NamespacedName>? ClusterChanged { get; set; }
 
     public IReadOnlyList<IInformer> All => _all;
 

@@ -61,6 +61,9 @@ public sealed record ClusterObservation
 
     public GatewayObservation Gateway { get; init; } = GatewayObservation.Unread;
 
+    /// <summary>Null while they have not been read, and where a command observes.</summary>
+    public JobObservation? Jobs { get; init; }
+
     /// <summary>The Secret with the passwords of the operator and of replication; null if there is none yet.</summary>
     public V1Secret? CredentialsSecret => FindCredentials(Cluster, Objects);
 
@@ -92,6 +95,9 @@ public sealed record ClusterObservation
     /// <summary>Why the Service of a member's pod does not lead to that member, by its node id.</summary>
     public IReadOnlyDictionary<NodeId, string> UnreachedServices { get; init; } =
         new SortedDictionary<NodeId, string>();
+
+    /// <summary>The marks of half a restore; null unless a restore runs and the masters have answered.</summary>
+    public IReadOnlyList<RestoreMark>? RestoreMarks { get; init; }
 
     /// <summary>Nodes that members know and that run in none of the cluster's pods.</summary>
     public IReadOnlyList<UnknownNode> UnknownNodes { get; init; } = [];

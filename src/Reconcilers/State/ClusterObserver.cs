@@ -23,6 +23,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
 
     public GatewayObserver Gateways { get; init; } = new(caches);
 
+    public JobInformers? Jobs { get; init; }
+
     public ServiceChecks Services { get; init; } = new();
 
     /// <summary>The scripts that this operator brings.</summary>
@@ -60,7 +62,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             .. arePasswordsEdited ? [Credentials.MasterLoginDirective] : Array.Empty<string>(),
         ];
         var config = ServerCommands.ConfigGet(directives);
-        var listsUsers = ClientUsers.AreManaged(cluster.Spec, ClientUsers.Read(secret))
+        var clients = ClientUsers.Read(secret);
+        var listsUsers = ClientUsers.AreManaged(cluster.Spec, clients)
             || arePasswordsEdited
             || Credentials.OptionalUsers.Any(user => Credentials.InUse(secret, user.Name) is not null);
         var published = PublishedRoutes.Of(cluster, objects);
@@ -89,6 +92,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             Doors = doors,
             Published = published,
             Gateway = Gateways.Observe(cluster, published),
+            Jobs = Jobs?.Read(key, cluster.Spec),
             NamedSecrets = caches.NamedSecrets(cluster),
             Certificates = ReadNamed(caches.Certificates, ClusterCaches.CertificatesOf(cluster)),
         };
@@ -105,6 +109,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             UnknownNodes = await unknownNodes,
             MissingBytes = await missingBytes,
             UnreachedServices = await unreached,
+            RestoreMarks = clients is { AwaitRestore: true } ? await details.ReadRestoreMarksAsync() : null,
         };
         return observation.HadAllSlotsAssigned ? await _strayKeys.AddToAsync(observation, details) : observation;
     }

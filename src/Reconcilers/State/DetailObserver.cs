@@ -190,6 +190,21 @@ sealed class DetailObserver(
         }
     }
 
+    /// <summary>Null if a master does not answer.</summary>
+    public async Task<IReadOnlyList<RestoreMark>?> ReadRestoreMarksAsync()
+    {
+        try
+        {
+            var marks = await Task.WhenAll(_members.Where(member => member.Server.IsMaster)
+                .Select(master => Ask(master).ExecuteAsync(RestoreMark.Read, CountTimeout, cancellationToken)));
+            return [.. marks.OfType<RestoreMark>()];
+        }
+        catch (RedisException)
+        {
+            return null;
+        }
+    }
+
     IRedisNode Ask(Member member) =>
         redis.Get(member.Reference.Endpoint, member.Reference.PodUid, credentials);
 

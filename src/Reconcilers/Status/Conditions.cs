@@ -29,6 +29,8 @@ public static class Conditions
     public const string CertificateExpiring = "CertificateExpiring";
     public const string Exposed = "Exposed";
     public const string SpecWarning = "SpecWarning";
+    public const string BackupOverdue = "BackupOverdue";
+    public const string Restored = "Restored";
 
     /// <summary>How many messages a condition quotes before it only counts the others.</summary>
     const int MaxMessages = 3;
@@ -63,6 +65,7 @@ public static class Conditions
             .. JudgeVolumes(view),
             .. JudgePassword(view),
             .. JudgeTls(view),
+            .. BackupConditions.Judge(view),
             .. ExposedCondition.Judge(view, outcomes, Find(view, Exposed)),
         ];
         return [.. verdicts.Select(verdict => Stamp(view, verdict))];
@@ -78,6 +81,7 @@ public static class Conditions
         var isServing = readyNodes == wantedNodes
             && view is { IsFormed: true, AllAgreeOnRoles: true }
             && view.Members.All(member => member.Server.Cluster.IsOk)
+            && !RestoreState.Of(view).WasClosed
             && !refusals.Exists(refusal => refusal.HidesKeys);
         var progress = Progress.Describe(view);
         if (isServing && progress is null)

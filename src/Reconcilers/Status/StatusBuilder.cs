@@ -52,6 +52,7 @@ public static class StatusBuilder
                 ? new RedisEndpoint(first.Host!, first.Port).ToString()
                 : null,
             Binding = PublishBinding.Find(view) is { } secret ? new() { Name = secret.Metadata.Name! } : null,
+            LastBackupTime = BackupConditions.LastTime(view),
             Operation = BuildOperation(view),
         };
     }

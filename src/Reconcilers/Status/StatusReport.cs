@@ -24,7 +24,7 @@ public static class StatusReport
         Status = status,
     };
 
-    /// <summary>The events for changes of Ready, Stalled, SpecWarning, PasswordRequired and Exposed.</summary>
+    /// <summary>The events for changes of conditions.</summary>
     public static IEnumerable<(EventType Type, string Reason, string Note)> Transitions(
         RedisClusterStatus? before,
         RedisClusterStatus after)
@@ -41,7 +41,7 @@ public static class StatusReport
             yield return (EventType.Warning, "NotReady", $"The cluster is no longer ready: {ready.Message}");
         }
 
-        foreach (var type in (string[])[Conditions.Stalled, Conditions.SpecWarning])
+        foreach (var type in (string[])[Conditions.Stalled, Conditions.SpecWarning, Conditions.BackupOverdue])
         {
             if (Find(after, type) is { Status: "True" } trouble && Find(before, type)?.Message != trouble.Message)
             {

@@ -73,6 +73,8 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
             V1ConfigMap => this.Applies(view, Desired, "pods read their settings from it"),
             V1PodDisruptionBudget when ClusterMetadata.ShardOf(Desired.Metadata) is not null =>
                 this.Applies(view, Desired, Phrases.ShapeOf(view, Desired)),
+            V1Secret when Desired.Metadata.Name == JobSecret.NameOf(view.Observation.Key.Name) =>
+                action with { Reason = "spec.backup" },
             V1PodDisruptionBudget or V1Secret or V1Deployment => action with { Reason = "spec.access" },
             V1Certificate => action with { Reason = "spec.tls" },
             _ => action,

@@ -32,6 +32,8 @@ public sealed record ClusterFigures
     /// <summary>Since when slots or nodes are missing; null while none are.</summary>
     public required DateTimeOffset? NotWholeSince { get; init; }
 
+    public DateTimeOffset? LastBackupTime { get; init; }
+
     public required IReadOnlyList<ShardFigures> Shards { get; init; }
 
     public required MoveCounts Moved { get; init; }
@@ -66,6 +68,7 @@ public sealed record ClusterFigures
             NotWholeSince = isWhole ? null
                 : before is null ? NotReadySince(status) ?? view.Observation.At
                 : before.NotWholeSince ?? view.Observation.At,
+            LastBackupTime = status.LastBackupTime,
             Shards = ShardFigures.After(earlier, view),
             Moved = (before?.Moved ?? MoveCounts.None).After(earlier, view, outcomes),
             MasterChanges =

@@ -24,9 +24,9 @@ public static class ManageUsers
             return RuleResult.Of(access.Problems);
         }
 
-        // A server that refuses has no exporter, so only the users of clients and of the gateway need this.
+        // A server that refuses has no exporter, so only the users of clients, gateway and backups need this.
         var steps = new List<IStep>();
-        var needsUsers = access.IsManaged || view.Spec.IsExposed;
+        var needsUsers = access.IsManaged || view.Spec.IsExposed || view.Spec.Backup is not null;
         foreach (var member in view.Members.Where(member => needsUsers && member.Server.RefusesUsers))
         {
             steps.Add(new AllowManagingUsers(member.Reference, Credentials.OwnUsers(secret)[0]));

@@ -18,6 +18,8 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
         Of(view, Credentials.ExporterUser, HasExporters(view), () =>
             view.Members.All(HasCommandLog) ? " +commandlog|len" : ""),
         Of(view, GatewaySettings.User, view.Spec.IsExposed, () => ""),
+        Of(view, Credentials.BackupUser, view.Spec.Backup is not null, () => ""),
+        Of(view, Credentials.RestoreUser, RestoreState.Of(view).IsClosed, () => ""),
     ];
 
     static OptionalUser Of(ClusterView view, string name, bool isWanted, Func<string> moreRules)

@@ -16,7 +16,10 @@ public static class PublishBinding
 {
     public static RuleResult Plan(ClusterView view)
     {
-        if (view.Members.Count == 0 || IsNameTaken(view) || ChoosePassword(view) is not { } password)
+        if (view.Members.Count == 0
+            || RestoreState.Of(view).WasClosed
+            || IsNameTaken(view)
+            || ChoosePassword(view) is not { } password)
         {
             return RuleResult.Nothing;
         }

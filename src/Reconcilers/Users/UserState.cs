@@ -25,7 +25,8 @@ public sealed class UserState
         var secret = view.Observation.CredentialsSecret;
         _before = ClientUsers.Read(secret);
         Readings = RuleReadings.Of(secret);
-        IsManaged = ClientUsers.AreManaged(view.Spec, _before);
+        var restore = RestoreState.Of(view);
+        IsManaged = restore.IsClosed || ClientUsers.AreManaged(view.Spec, _before);
         var optional = OptionalUser.AllOf(view);
         (Users, Surplus) = ([.. optional.SelectMany(one => one.Users)], [.. optional.SelectMany(one => one.Surplus)]);
         OptionalLogins = [.. optional.Select(one => one.Kept).OfType<string>()];
@@ -35,8 +36,9 @@ public sealed class UserState
             return;
         }
 
-        List<AclUser> clients = [WithOldLogins(AclUser.Default, ReadDefaultLogin(), AclUser.AllRules)];
-        foreach (var user in view.Spec.Users)
+        var rules = restore.IsClosed ? AclUser.SwitchedOff : AclUser.AllRules;
+        List<AclUser> clients = [WithOldLogins(AclUser.Default, ReadDefaultLogin(), rules)];
+        foreach (var user in restore.IsClosed ? [] : view.Spec.Users)
         {
             var login = ReadLogin(user.Name, user.PasswordSecrets, $"spec.users[{user.Name}].passwordSecrets");
             clients.Add(WithOldLogins(user.Name, login, string.Join(' ', new AclUser("", "", user.Rules).RuleWords)));
@@ -45,7 +47,10 @@ public sealed class UserState
         OldLogin[] deleted = [.. FindDeleted(clients)];
         Surplus = [.. deleted.Select(user => user.User), .. Surplus];
         File = new ClientUsers(
-            [.. clients.Select(InFile).OfType<AclUser>()], [.. _oldLogins, .. deleted, .. FindNew(clients)]);
+            [.. clients.Select(InFile).OfType<AclUser>()], [.. _oldLogins, .. deleted, .. FindNew(clients)])
+        {
+            RestoreResult = restore.Result?.ToJson(),
+        };
         Users = [.. Credentials.OwnUsers(secret), .. Users, .. clients];
     }
 
@@ -185,9 +190,9 @@ public sealed class UserState
         const string Field = "spec.auth.passwordSecret";
         switch (_view.Spec.Auth)
         {
-            case null:
+            case null when _before is not null || _view.Spec.Users.Count > 0:
                 return KnownLogin(AclUser.Default);
-            case { Enabled: false }:
+            case null or { Enabled: false }:
                 return new SortedSet<string>(StringComparer.Ordinal) { AclUser.NoPassword };
             case { PasswordSecret: { } given }:
                 return ReadLogin(AclUser.Default, [given], Field);

@@ -77,6 +77,13 @@ public sealed class RedisConnection : IRedisSession
         return await ExecuteAsync(commands, deadline);
     }
 
+    /// <summary>The bare connection, for data that are too large for a command. No batch can follow.</summary>
+    public Stream TakeStream()
+    {
+        _isClosed = true;
+        return _stream;
+    }
+
     /// <summary>A batch in flight fails.</summary>
     public ValueTask DisposeAsync()
     {

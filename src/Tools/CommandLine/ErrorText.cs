@@ -1,3 +1,4 @@
+using Slotwise.Data;
 using Slotwise.Kubernetes.Configuration;
 using Slotwise.Kubernetes.LeaderElection;
 
@@ -13,6 +14,7 @@ static class ErrorText
     public static string? TryDescribe(Exception error) => error switch
     {
         UserErrorException or KubernetesConfigurationException or KubernetesUnreachableException or LeadershipLostException => OneLine(error.Message),
+        TransferException => OneLine(error.Message),
         KubernetesApiException { IsUnauthorized: true } =>
             $"the API server does not accept the credentials of the kubeconfig; are they expired? It says: {OneLine(error.Message)}",
         KubernetesApiException { IsForbidden: true } => $"the API server does not allow it: {OneLine(error.Message)}",

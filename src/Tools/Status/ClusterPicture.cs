@@ -79,6 +79,8 @@ sealed record PodPicture(string Name, int Shard, bool IsReady, string? Trouble, 
     /// <summary>Its place in its shard, as its name says.</summary>
     public int Ordinal => int.TryParse(Name[(Name.LastIndexOf('-') + 1)..], System.Globalization.CultureInfo.InvariantCulture, out var ordinal) ? ordinal : 0;
 
+    public long? MemoryLimit { get; init; }
+
     public IReadOnlyList<ClusterNode> Table { get; init; } = [];
 
     /// <summary>Where its Redis node listens; null until it has an address.</summary>

@@ -68,7 +68,10 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
     {
         var name = pod.Metadata.Name ?? "";
         var isReady = pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) ?? false;
-        var picture = new PodPicture(name, ClusterMetadata.ShardOf(pod.Metadata) ?? -1, isReady, Trouble(pod), Node: null);
+        var picture = new PodPicture(name, ClusterMetadata.ShardOf(pod.Metadata) ?? -1, isReady, Trouble(pod), Node: null)
+        {
+            MemoryLimit = (long?)RedisConfig.MemoryLimit(PodTemplates.RedisOf(new() { Spec = pod.Spec })?.Resources),
+        };
         if (doors is null || pod.Status?.PodIP is not { Length: > 0 } address)
         {
             return picture;

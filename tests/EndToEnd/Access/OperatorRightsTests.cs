@@ -1,3 +1,4 @@
+using Slotwise.EndToEnd.Backups;
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.Entities;
 using Slotwise.Operator.Tests.Install;
@@ -14,6 +15,9 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
         ["create /persistentvolumeclaims"] = "asked only about a pod that stays missing, as in AdmissionTests",
         ["patch events.k8s.io/events"] = "the same event is only counted for ten minutes",
         ["update redis.slotwise.dev/redisclusters/finalizers"] = "no request: admission asks for it where OwnerReferencesPermissionEnforcement is on",
+        ["update redis.slotwise.dev/redisbackups/finalizers"] = "the same",
+        ["create redis.slotwise.dev/redisbackups"] = "a schedule takes minutes, as in BackupTests",
+        ["delete redis.slotwise.dev/redisbackups"] = "the same",
     };
 
     [Fact]
@@ -71,11 +75,13 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
         await Kubernetes.LocalkubeAsync("kill", master, "-n", ns.Name);
     }
 
-    /// <summary>The objects of spec.access come and go.</summary>
+    /// <summary>The objects of spec.access and the Job of a backup come and go.</summary>
     static async Task ExposeAsync(TestNamespace ns)
     {
         var cluster = ns.Cluster("exposed");
-        await cluster.ApplyAsync(1, 0, "access: {type: NodePort, gateway: {replicas: 1}}");
+        await cluster.ApplyAsync(1, 0, "access: {type: NodePort, gateway: {replicas: 1}}", BackupTest.ToClaim);
+        await BackupTest.CreateClaimAsync(cluster);
+        await BackupTest.BackUpAsync(cluster, "once");
         await cluster.WaitForConditionAsync("Exposed", "Exposed");
         await cluster.ChangeAsync("\"access\": null");
     }

@@ -46,6 +46,7 @@ public static class OperatorRights
         new("", "services", ["delete", .. Apply]),
         new("apps", "deployments", ["delete", .. Apply]),
         new("apps", "statefulsets", ["create", "delete", "get", "list", "patch", "watch"]),
+        new("batch", "jobs", ["create", "delete", .. Read]),
         new("cert-manager.io", "certificates", Apply),
         new("events.k8s.io", "events", ["create", "patch"]),
         new("networking.k8s.io", "networkpolicies", Apply),
@@ -81,7 +82,8 @@ public static class OperatorRights
     static AccessRule[] ForOwn(string group, string plural) =>
     [
         // "get" is for people who run "slotwise status" in the operator's pod, which can reach every server.
-        new(group, plural, ["get", .. Read]),
+        // A schedule makes and removes RedisBackups, and each gets its result as a note.
+        new(group, plural, plural == "redisbackups" ? ["create", "delete", "patch", .. Read] : ["get", .. Read]),
 
         // Owner references that block the owner's deletion need it where OwnerReferencesPermissionEnforcement is on, as
         // on OpenShift.

@@ -266,6 +266,22 @@ tests:
               runbook_url: docs/operations.md#slotwisecertificateexpiring
       - {eval_time: 40m, alertname: SlotwiseCertificateExpiring, exp_alerts: []}
 
+  - name: A backup is overdue, until the next one succeeds
+    interval: 1m
+    input_series:
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="BackupOverdue"}
+        values: 0x19 1x19 0x10
+    alert_rule_test:
+      - {eval_time: 34m, alertname: SlotwiseBackupOverdue, exp_alerts: []}
+      - eval_time: 35m
+        alertname: SlotwiseBackupOverdue
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, condition: BackupOverdue, severity: warning}
+            exp_annotations:
+              summary: The last good backup of shop/orders is too old.
+              runbook_url: docs/operations.md#slotwisebackupoverdue
+      - {eval_time: 40m, alertname: SlotwiseBackupOverdue, exp_alerts: []}
+
   - name: Load balancers take four minutes, and later an address leads elsewhere
     interval: 1m
     input_series:

@@ -34,7 +34,7 @@ public sealed partial class ConditionsPageTests
     static readonly string[] PassedOn =
     [
         "ChangeTemplate.cs: reason", "Conditions.cs: outcome.Event ?? \"Refused\"", "MasterReplacement.cs: reason",
-        "NewValue.cs: failure.Reason",
+        "NewValue.cs: failure.Reason", "RedisBackupController.cs: reason", "RestoreCluster.cs: reason",
         "Plan.cs: reason", "Progress.cs: kind.ToString()", "RebalanceSlots.cs: kind.ToString()",
         "RecordOperation.cs: kind.ToString()", "RecoverUnclaimedSlots.cs: reason", "RecreateStatefulSets.cs: Reason",
         "RedisClusterController.cs: outcome.Event ?? \"Refused\"", "RedisClusterController.cs: reason",

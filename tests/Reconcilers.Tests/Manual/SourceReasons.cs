@@ -16,6 +16,12 @@ static partial class SourceReasons
     [
         ("AdoptEndingPods.cs", ["StatefulSet"]),
         ("AnnounceAddresses.cs", ["Service"]),
+        ("BackupStatus.cs", ["Ready", "Reconciling", "Stalled", "Failed"]),
+        ("JobObjects.cs", ["FallbackToLogsOnError", "Never", "OnRootMismatch", "RuntimeDefault"]),
+        ("JobObservation.cs", ["Succeeded", "Failed", "False", "Complete", "True"]),
+        ("JobSecret.cs", ["Opaque"]),
+        ("JobSteps.cs", ["Background"]),
+        ("RedisBackupController.cs", ["Backup"]),
         ("ModuleTypes.cs", ["ReJSON"]),
         ("PodServices.cs", ["None", "ClusterIP"]),
         ("CanonicalTemplate.cs", ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"]),
@@ -70,7 +76,8 @@ static partial class SourceReasons
     public static IEnumerable<string> All() => Sources
         .SelectMany(source => WordsIn(source.Code)
             .Except(NoReasons.Where(entry => entry.File == source.File).SelectMany(entry => entry.Words)))
-        .Union(Operations);
+        .Union(Operations)
+        .Union(Enum.GetNames<Data.Failure>());
 
     /// <summary>The strings that are one CamelCase word, apart from the declarations of condition types.</summary>
     public static IEnumerable<string> WordsIn(string code) =>

@@ -11,4 +11,5 @@ namespace Slotwise.Entities.Json;
     UseStringEnumConverter = true,
     Converters = [typeof(TimeConverter)])]
 [JsonSerializable(typeof(RedisCluster))]
+[JsonSerializable(typeof(RedisBackup))]
 public sealed partial class RedisClusterJson : JsonSerializerContext;

@@ -145,6 +145,15 @@ public sealed record RedisClusterSpec
     /// </summary>
     public RedisClusterNetworkPolicy? NetworkPolicy { get; init; }
 
+    /// <summary>Backups of one moment for all shards. A change restarts no server.</summary>
+    public RedisClusterBackup? Backup { get; init; }
+
+    /// <summary>
+    /// Fills a new cluster before clients may use it, from a backup of any number of shards or from RDB files. It has
+    /// no effect on a cluster that exists, or whose volumes have keys.
+    /// </summary>
+    public RedisClusterRestore? RestoreFrom { get; init; }
+
     /// <summary>Whether clients outside shall reach the servers.</summary>
     [JsonIgnore]
     public bool IsExposed => Access is { Type: not AccessType.Internal };

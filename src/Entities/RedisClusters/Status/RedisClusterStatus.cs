@@ -11,6 +11,7 @@ public sealed record RedisClusterStatus
     /// failure can take the majority of masters: with 1 or 2 shards, or when one host or zone holds a majority. With storage also VolumeNearlyFull, which is
     /// True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and
     /// CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed.
+    /// With backup also BackupOverdue, and with restoreFrom also Restored.
     /// </summary>
     [ListMap("type")]
     public IReadOnlyList<V1Condition> Conditions { get; init => field = value ?? []; } = [];
@@ -52,6 +53,9 @@ public sealed record RedisClusterStatus
     /// accepts its login.
     /// </summary>
     public SecretReference? Binding { get; init; }
+
+    /// <summary>When the last good backup was taken.</summary>
+    public DateTimeOffset? LastBackupTime { get; init; }
 
     /// <summary>What is being done; absent when nothing is.</summary>
     public RedisClusterOperation? Operation { get; init; }

@@ -25,6 +25,7 @@ public static class RedisClusterValidation
             .. ResourceRules.Check("spec.resources", resource.Spec.Resources),
             .. PodTemplateRules.Check(resource.Spec.PodTemplate),
             .. ModuleRules.Check(resource.Spec.Modules),
+            .. BackupRules.Check(resource.Spec),
             .. NetworkPolicyRules.Check(resource.Spec.NetworkPolicy),
             .. resource.Spec.Metrics is { Enabled: true } metrics ? CheckExporter(resource.Spec, metrics) : [],
         ];

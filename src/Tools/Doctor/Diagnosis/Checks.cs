@@ -14,6 +14,7 @@ public static class Checks
         (PodCheck.FindPastTrouble, false),
         (PersistenceCheck.Find, false),
         (VolumeCheck.Find, false),
+        (BackupAgeCheck.Find, false),
         (MemoryUseCheck.Find, false),
         (CredentialCheck.Find, false),
         (ExposureCheck.Find, false),

@@ -1,0 +1,150 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.Backups;
+
+/// <summary>Makes one backup: the cut, a file for each shard, the reading back, and last the manifest.</summary>
+public sealed class Backup(ServerList servers, IStore store, string ns, BackupOwner owner)
+{
+    static readonly TimeSpan CleansUpWithin = TimeSpan.FromSeconds(15);
+
+    public EncryptionKey? Key { get; init; }
+
+    /// <summary>A backup from a terminal: retention leaves it alone, and another may be written beside it.</summary>
+    public bool IsPinned { get; init; }
+
+    public TransferProgress Progress { get; } = new();
+
+    /// <summary>What went wrong beside the backup.</summary>
+    public List<string> Warnings { get; } = [];
+
+    string Start => $"{owner.Name}-";
+
+    public async Task<Manifest> RunAsync(CancellationToken token)
+    {
+        // Before any server is disturbed: the store must answer, and half backups may have filled it.
+        var abandoned = DateTimeOffset.UtcNow.AddDays(IsPinned ? -1 : 0);
+        await Workers.RetryAsync(() => Task.FromResult(store.List(Start, token).Any()), Progress, token);
+        CleanUp(id => id.StartedAt < abandoned);
+        return await Workers.RetryAsync(() => TryAsync(token), Progress, token);
+    }
+
+    async Task<Manifest> TryAsync(CancellationToken token)
+    {
+        var id = new BackupId(owner, DateTimeOffset.UtcNow, IsPinned).ToString();
+        try
+        {
+            var manifest = await BackupCheck.VerifyAsync(store, await CopyAsync(id, token), Key, Progress, token);
+            var json = JsonSerializer.SerializeToUtf8Bytes(manifest, ManifestJson.Default.Manifest);
+            store.Write($"{id}/{Manifest.FileName}", json.Length, file => file.Write(json), token);
+            return new BackupCatalogue(store, token).List($"{id}/", onBroken: error => throw error).SingleOrDefault()
+                ?? throw new TransferException(Failure.StoreUnavailable, $"{store.Place} has lost {id}: try again");
+        }
+        catch (Exception error) when (error is TransferException or OperationCanceledException)
+        {
+            CleanUp(other => other.ToString() == id);
+            token.ThrowIfCancellationRequested();
+            throw;
+        }
+    }
+
+    async Task<Manifest> CopyAsync(string id, CancellationToken token)
+    {
+        await using var cluster = await ConnectedCluster.OpenAsync(servers, Progress, token);
+        using var cut = new Cut(cluster, token);
+        Progress.Begin("waiting for servers to fork");
+        await cut.MakeAsync();
+
+        // All at once: each fork lives until it is read, and gives up on a reader that stalls.
+        Progress.Begin("copying");
+        var copying = Workers.RunAsync([.. cut.Snapshots.Index()], int.MaxValue, CopyShard, token);
+        if (await FindShortOfMemoryAsync(cut, copying, token) is { } server)
+        {
+            cut.Dispose();
+            await Task.WhenAny(copying);
+            throw new TransferException(
+                Failure.NoMemoryForFork,
+                $"writes during the copy brought {server} close to its limit: raise spec.resources.limits.memory, "
+                + "or lower spec.maxMemoryPercent");
+        }
+
+        return new Manifest
+        {
+            Format = Manifest.CurrentFormat,
+            Id = id,
+            Namespace = ns,
+            Cluster = owner.Name,
+            TakenAt = cut.At,
+            Consistent = cut.WhyInexact is null,
+            WhyInconsistent = cut.WhyInexact,
+            PauseMilliseconds = Math.Round(cut.LongestPause.TotalMilliseconds, 1),
+            Encrypted = Key is not null,
+            Shards = await copying,
+        };
+
+        ShardFile CopyShard((int Index, Snapshot Item) one, CancellationToken stop) =>
+            Copy(id, one.Index, cluster.Shards[one.Index].Node.Slots, one.Item, stop);
+    }
+
+    ShardFile Copy(string id, int index, SlotSet slots, Snapshot snapshot, CancellationToken token)
+    {
+        var (file, info, size) = ($"shard-{index}.rdb.zst{(Key is null ? "" : ".enc")}", snapshot.Server.Info, 0L);
+        using var closing = token.Register(snapshot.Dispose);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        store.Write($"{id}/{file}", info.UsedMemory * 2, Write, token);
+        var server = info.IsValkey ? $"valkey {info.ValkeyVersion}" : $"redis {info.RedisVersion}";
+        var (sha256, (history, offset)) = (Convert.ToHexStringLower(hash.GetCurrentHash()), snapshot.Place);
+        return new ShardFile(file, slots.ToString(), server, history!, offset, size, sha256, info.KeyCount);
+
+        void Write(Stream stored)
+        {
+            using var counted = new Sink(bytes =>
+            {
+                stored.Write(bytes);
+                hash.AppendData(bytes);
+                size += bytes.Length;
+                Progress.AddBytes(bytes.Length);
+            });
+            Packing.Pack(new ChunkReader(snapshot.Read()), counted, Key);
+        }
+    }
+
+    /// <summary>Watches the forks until the copy ends. Ending a fork is better than the end of its server.</summary>
+    static async Task<Server?> FindShortOfMemoryAsync(Cut cut, Task copying, CancellationToken token)
+    {
+        while (await Task.WhenAny(copying, Task.Delay(250, CancellationToken.None)) != copying)
+        {
+            // A server that does not answer fails its own copy, unless that copy is complete.
+            var checks = cut.Sources.Select(source => CopySources.IsShortOfMemoryAsync(source, token)).ToList();
+            await Task.WhenAny(copying, Task.WhenAll(checks));
+            if (checks.FindIndex(check => check.IsCompletedSuccessfully && check.Result) is >= 0 and var index)
+            {
+                return cut.Sources[index];
+            }
+        }
+
+        return null;
+    }
+
+    void CleanUp(Func<BackupId, bool> isAbandoned)
+    {
+        using var limit = new CancellationTokenSource(CleansUpWithin);
+        var catalogue = new BackupCatalogue(store, limit.Token);
+        try
+        {
+            catalogue.Folders(Start)
+                .FindAll(folder => IsOurs(folder.Key) && !BackupCatalogue.HasManifest(folder))
+                .ForEach(catalogue.Delete);
+            store.AbortUploads(Start, file => BackupId.Parse(file) is { } id && IsOurs(id), limit.Token);
+        }
+        catch (Exception error) when (error is TransferException or OperationCanceledException)
+        {
+            Warnings.Add($"half a backup may be left over: {error.Message}");
+        }
+
+        bool IsOurs(BackupId id) => owner.Owns(id) && id.IsPinned == IsPinned && isAbandoned(id);
+    }
+}

@@ -1,0 +1,62 @@
+using System.Diagnostics;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Backups;
+
+/// <summary>Which server of a shard makes its copy, and when that server is ready for it.</summary>
+static class CopySources
+{
+    static readonly TimeSpan CatchesUpWithin = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan ChildEndsWithin = TimeSpan.FromMinutes(10);
+
+    public static Server Choose(Shard shard)
+    {
+        var servers =
+            shard.Replicas.Where(replica => replica.Info.IsMasterLinkUp).DefaultIfEmpty(shard.Master).ToList();
+        return servers.Find(server => !(NeededToFork(server) > server.Address.MemoryLimit))
+            ?? throw new TransferException(
+                Failure.NoMemoryForFork,
+                $"{servers[0]} needs {ByteText.Of(NeededToFork(servers[0]))} to fork, and may use "
+                + $"{ByteText.Of(servers[0].Address.MemoryLimit!.Value)}: raise spec.resources.limits.memory");
+    }
+
+    /// <summary>Waits until the source can fork at once, and has every write from before the backup.</summary>
+    public static async Task AwaitAsync(Shard shard, Server source, CancellationToken token)
+    {
+        for (var waited = Stopwatch.StartNew(); await HasChildAsync(source, token); await Task.Delay(50, token))
+        {
+            if (waited.Elapsed > ChildEndsWithin)
+            {
+                throw new TransferException(
+                    Failure.ClusterUnavailable,
+                    $"{source} has been saving its keys for {ChildEndsWithin.TotalMinutes} minutes: check its volume");
+            }
+        }
+
+        if (source != shard.Master && !await shard.TryCatchUpAsync(source, CatchesUpWithin, token))
+        {
+            throw new TransferException(
+                Failure.Interrupted,
+                $"{source} is over {CatchesUpWithin.TotalSeconds} s behind its master: see slotwise doctor");
+        }
+    }
+
+    /// <summary>Whether the pages that the fork has copied bring the server close to its limit.</summary>
+    public static async Task<bool> IsShortOfMemoryAsync(Server source, CancellationToken token)
+    {
+        var info = await source.AskAsync(ServerCommands.Info("memory", "persistence"), token);
+        return info["rdb_bgsave_in_progress"] == "1"
+            && Bytes(info, "used_memory_rss") + Bytes(info, "current_cow_size") > source.Address.MemoryLimit * 0.95;
+    }
+
+    /// <summary>A fork copies the pages that change meanwhile. A tenth of them is assumed.</summary>
+    static long NeededToFork(Server server) => Bytes(server.Info, "used_memory_rss") + (server.Info.UsedMemory / 10);
+
+    static long Bytes(RedisInfo info, string field) => long.TryParse(info[field], out var bytes) ? bytes : 0;
+
+    static async Task<bool> HasChildAsync(Server server, CancellationToken token)
+    {
+        var info = await server.AskAsync(ServerCommands.Info("persistence"), token);
+        return info["rdb_bgsave_in_progress"] == "1" || info["aof_rewrite_in_progress"] == "1";
+    }
+}

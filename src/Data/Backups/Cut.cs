@@ -1,0 +1,124 @@
+using System.Diagnostics;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Backups;
+
+/// <summary>
+/// Has all shards fork at one moment of the cluster's history. The proof needs no clock: all masters show the same
+/// offsets in two rounds, so they had these offsets together, and every copy names its master's offset. The pause of
+/// writes only makes that likely.
+/// </summary>
+sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposable
+{
+    /// <summary>Servers end the pause by themselves, so a backup that dies holds nobody up.</summary>
+    const int PauseMilliseconds = 40;
+
+    const int Attempts = 10;
+
+    static readonly RedisCommand Pause = new("CLIENT", "PAUSE", PauseMilliseconds, "WRITE");
+    static readonly RedisCommand Unpause = new("CLIENT", "UNPAUSE");
+
+    /// <summary>The server that copies each shard.</summary>
+    public IReadOnlyList<Server> Sources { get; } = [.. cluster.Shards.Select(CopySources.Choose)];
+
+    public Snapshot[] Snapshots { get; private set; } = [];
+
+    public DateTimeOffset At { get; private set; }
+
+    /// <summary>Why the copies are of different moments; null if they are of one.</summary>
+    public string? WhyInexact { get; private set; }
+
+    /// <summary>The longest time from asking for a pause to asking for its end.</summary>
+    public TimeSpan LongestPause { get; private set; }
+
+    public async Task MakeAsync()
+    {
+        var isForked = false;
+        for (var attempt = 0; attempt < Attempts && cluster.Shards.Count > 1 && !isForked; attempt++)
+        {
+            await PrepareAsync(after: TimeSpan.FromMilliseconds(100 * attempt));
+            WhyInexact = await TryInPauseAsync();
+            isForked = WhyInexact is null;
+        }
+
+        if (!isForked)
+        {
+            await PrepareAsync(after: TimeSpan.Zero);
+            await ForkAsync();
+        }
+
+        await cluster.AssertUnchangedAsync(token);
+    }
+
+    public void Dispose() => Array.ForEach(Snapshots, snapshot => snapshot.Dispose());
+
+    static (string?, long) PlaceOf(RedisInfo info) => (info.ReplicationId, info.MasterOffset);
+
+    async Task PrepareAsync(TimeSpan after)
+    {
+        Dispose();
+        await Task.Delay(after, token);
+        await Task.WhenAll(
+            cluster.Shards.Zip(Sources, (shard, source) => CopySources.AwaitAsync(shard, source, token)));
+        Snapshots = await Task.WhenAll(Sources.Select(async source =>
+            await Snapshot.PrepareAsync(await cluster.ConnectAgainAsync(source, token), token)));
+        await cluster.AssertUnchangedAsync(token);
+        At = DateTimeOffset.UtcNow;
+    }
+
+    async Task<string?> TryInPauseAsync()
+    {
+        var (paused, limit) = (Stopwatch.StartNew(), Task.Delay(PauseMilliseconds, CancellationToken.None));
+        var forking = TryForkTogetherAsync(limit);
+        await Task.WhenAny(forking, limit);
+        var ends = cluster.Shards.Select(shard => shard.Master.RunAsync(Unpause, token)).ToList();
+        LongestPause = paused.Elapsed > LongestPause ? paused.Elapsed : LongestPause;
+        await Task.WhenAll([forking, .. ends]);
+        return await forking;
+    }
+
+    async Task<string?> TryForkTogetherAsync(Task limit)
+    {
+        var places = await Task.WhenAll(cluster.Shards.Select(async shard =>
+        {
+            var replies = await shard.Master.SendAsync([Pause, Shard.Replication], Server.AnswerWithin, token);
+            shard.Master.Check(Pause.Name, replies[0]);
+            return PlaceOf(Shard.Replication.Read(shard.Master.Check("INFO", replies[1])));
+        }));
+        var checks = cluster.Shards.Select(shard => shard.Master).Index().Union(Sources.Index())
+            .Select(async one => await ReachesAsync(one.Item, places[one.Index], limit) ? null : one.Item);
+        if ((await Task.WhenAll(checks)).OfType<Server>().FirstOrDefault() is { } late)
+        {
+            return $"{late} did not come to rest within the pause of {PauseMilliseconds} ms";
+        }
+
+        // A master that never had a replica counts no offsets. It gets a new id here, and passes the next attempt.
+        await ForkAsync();
+        return Snapshots.Where((snapshot, index) => snapshot.Place != places[index]).FirstOrDefault() is { } other
+            ? $"{other.Server} did not fork within the pause of {PauseMilliseconds} ms"
+            : null;
+    }
+
+    async Task<bool> ReachesAsync(Server server, (string?, long) place, Task limit)
+    {
+        while (PlaceOf(await server.AskAsync(Shard.Replication, token)) != place)
+        {
+            if (limit.IsCompleted || server.Info.IsMaster)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    Task ForkAsync()
+    {
+        Array.ForEach(Snapshots, snapshot => snapshot.Request());
+        return Task.Factory.StartNew(
+            () => Array.ForEach(Snapshots, snapshot => snapshot.AwaitFork()),
+            token,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+    }
+}

@@ -1,0 +1,82 @@
+using System.Diagnostics;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Backups;
+
+/// <summary>A server's copy of its keys, read as a replica reads it.</summary>
+sealed class Snapshot(BulkConnection connection) : IDisposable
+{
+    const int MarkLength = 40;
+
+    /// <summary>A rewrite of the append-only file postpones the fork, and a copy by disk is written first.</summary>
+    static readonly TimeSpan BeginsWithin = TimeSpan.FromMinutes(30);
+
+    public Server Server => connection.Server;
+
+    /// <summary>The place in the master's history that the copy has.</summary>
+    public (string? ReplicationId, long Offset) Place { get; private set; }
+
+    public static async Task<Snapshot> PrepareAsync(Server server, CancellationToken token)
+    {
+        await server.RunAsync(new("REPLCONF", "capa", "eof", "rdb-only", 1), token);
+        if (server.Info.ValkeyVersion is { } version)
+        {
+            // Without it, Valkey 9 writes an older format and breaks off at a field's TTL. Valkey 7 refuses it.
+            await server.SendAsync([new("REPLCONF", "version", version)], Server.AnswerWithin, token);
+        }
+
+        return new Snapshot(new BulkConnection(server, batchSize: 64, token));
+    }
+
+    public void Request()
+    {
+        connection.WriteCommand("PSYNC", "?", -1);
+        connection.Flush();
+    }
+
+    /// <summary>The server answers right before it forks.</summary>
+    public void AwaitFork()
+    {
+        var line = ReadLine();
+        Place = line.Split(' ') is ["+FULLRESYNC", var id, var offset]
+            ? (id, long.Parse(offset, CultureInfo.InvariantCulture))
+            : throw Server.Refusal("PSYNC", line.TrimStart('-'));
+    }
+
+    /// <summary>The RDB file, in pieces.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> Read()
+    {
+        var (line, buffer) = (ReadLine(), new byte[128 << 10]);
+        return line.StartsWith("$EOF:", StringComparison.Ordinal)
+            ? ReadUntil(Encoding.ASCII.GetBytes(line[5..]), buffer)
+            : line[0] == '$' && long.TryParse(line[1..], out var length) ? connection.ReadExactly(length, buffer)
+            : throw Server.Refusal("PSYNC", line.TrimStart('-'));
+    }
+
+    public void Dispose() => connection.Dispose();
+
+    IEnumerable<ReadOnlyMemory<byte>> ReadUntil(byte[] mark, byte[] buffer)
+    {
+        for (var held = 0; !buffer.AsSpan(0, held).SequenceEqual(mark);)
+        {
+            var filled = held + connection.Read(buffer.AsSpan(held));
+            held = Math.Min(filled, MarkLength);
+            yield return buffer.AsMemory(0, filled - held);
+            buffer.AsSpan(filled - held, held).CopyTo(buffer);
+        }
+    }
+
+    /// <summary>A server sends empty lines while its reader has to wait.</summary>
+    string ReadLine()
+    {
+        for (var waited = Stopwatch.StartNew(); waited.Elapsed < BeginsWithin;)
+        {
+            if (connection.ReadLine() is { IsEmpty: false } line)
+            {
+                return Encoding.UTF8.GetString(line);
+            }
+        }
+
+        throw Server.Refusal("PSYNC", $"no copy began within {BeginsWithin.TotalMinutes} minutes");
+    }
+}

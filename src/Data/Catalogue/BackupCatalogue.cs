@@ -1,0 +1,124 @@
+using System.Text.Json;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.Catalogue;
+
+/// <summary>The backups in a store. The store is the only record of them.</summary>
+public sealed class BackupCatalogue(IStore store, CancellationToken token)
+{
+    public const string Latest = "latest";
+
+    const int LargestManifest = 4 << 20;
+
+    /// <summary>The whole backups whose ids begin so, the oldest first.</summary>
+    /// <param name="onBroken">Gets the error of each backup that has a manifest, and cannot be used.</param>
+    public IEnumerable<Manifest> List(string start, Action<TransferException> onBroken)
+    {
+        foreach (var folder in Folders(start).Where(HasManifest))
+        {
+            Manifest manifest;
+            try
+            {
+                manifest = Read(folder.Key.ToString());
+                AssertWhole(manifest, folder);
+            }
+            catch (TransferException error) when (error.Reason == Failure.BadFile)
+            {
+                onBroken(error);
+                continue;
+            }
+
+            yield return manifest;
+        }
+    }
+
+    /// <summary>A broken latest backup is an error: only the user may settle for an older one.</summary>
+    /// <param name="cluster">Whose latest backup is meant; null if the store has those of one cluster.</param>
+    public Manifest Find(string id, string? cluster = null)
+    {
+        var found = Folders(id == Latest ? cluster ?? "" : id).Where(HasManifest).Select(folder => folder.Key)
+            .Where(one => id == Latest ? one.Owner.Name == (cluster ?? one.Owner.Name) : one.ToString() == id)
+            .ToList();
+        if (found.Count == 0)
+        {
+            throw new TransferException(
+                Failure.NoSuchBackup,
+                $"{store.Place} has no backup {id}{(cluster is null ? "" : $" of {cluster}")}: "
+                + "check the prefix, and see slotwise backup list");
+        }
+
+        var newest = found.AsEnumerable().Reverse().DistinctBy(one => one.Owner).ToList();
+        var backup = Read($"{newest[0]}");
+
+        // Predecessors are no rivals. Nor is a terminal, which does not know the lineage of a restored cluster.
+        var isClear = newest.Skip(1).All(one =>
+            (newest[0].Owner.Follows(one) || ((one.IsPinned || newest[0].IsPinned)
+                && one.Owner with { Lineage = newest[0].Owner.Lineage } == newest[0].Owner))
+            && Read($"{one}").Namespace == backup.Namespace);
+        return isClear ? backup : throw new TransferException(
+            Failure.NoSuchBackup,
+            $"{store.Place} has backups of {newest.Count} clusters, so latest is ambiguous: name the cluster, or "
+            + $"an id. The latest ones are {string.Join(", ", newest.Take(5))}");
+    }
+
+    /// <summary>Reads the manifest in a folder. The folder's name counts as the id, as people rename copies.</summary>
+    public Manifest Read(string folder)
+    {
+        var name = $"{folder}/{Manifest.FileName}";
+        using var text = store.Read(new StoredFile(name, store.SizeOf(name, token)), token);
+        try
+        {
+            var left = LargestManifest;
+            using var json = JsonDocument.Parse(new Source(buffer =>
+                text.Read(buffer) is var count && (left -= count) > 0 ? count : throw new JsonException("too large")));
+            if (json.RootElement.GetProperty("format").GetInt32() is not Manifest.CurrentFormat and var format)
+            {
+                throw new TransferException(Failure.BadFile, $"{name} has format {format}: use a newer Slotwise");
+            }
+
+            var manifest = json.Deserialize(ManifestJson.Default.Manifest)!;
+            return IsSound(manifest) ? manifest with { Id = folder } : throw new JsonException("wrong files or slots");
+        }
+        catch (Exception error)
+            when (error is JsonException or FormatException or InvalidOperationException or KeyNotFoundException)
+        {
+            throw TransferException.Damaged("is no valid manifest", error).In(name);
+        }
+    }
+
+    internal static bool HasManifest(IEnumerable<StoredFile> folder) => folder.Any(IsManifest);
+
+    internal List<IGrouping<BackupId, StoredFile>> Folders(string start) =>
+    [
+        .. from file in store.List(start, token)
+           let id = BackupId.Parse(file.Name)
+           where id is not null && file.Name.Contains('/', StringComparison.Ordinal)
+           group file by id into folder
+           orderby folder.Key.StartedAt
+           select folder,
+    ];
+
+    /// <summary>The manifest goes first, so that half a backup is never offered.</summary>
+    internal void Delete(IEnumerable<StoredFile> folder)
+    {
+        foreach (var file in folder.OrderByDescending(IsManifest))
+        {
+            store.Delete(file.Name, token);
+        }
+    }
+
+    static bool IsManifest(StoredFile file) => file.Name.EndsWith($"/{Manifest.FileName}", StringComparison.Ordinal);
+
+    static bool IsSound(Manifest manifest) =>
+        manifest.Shards.All(shard => shard is not null && !shard.File.AsSpan().ContainsAny('/', '\\', '\0'))
+        && manifest.Shards.Aggregate(SlotSet.Empty, (all, shard) => all.Union(SlotSet.Parse(shard.Slots))).IsFull;
+
+    static void AssertWhole(Manifest manifest, IEnumerable<StoredFile> folder)
+    {
+        var files = manifest.Shards.Select(shard => new StoredFile($"{manifest.Id}/{shard.File}", shard.Bytes));
+        if (files.Except(folder).FirstOrDefault() is { } missing)
+        {
+            throw TransferException.Damaged("is missing, or has another size").In(missing.Name);
+        }
+    }
+}

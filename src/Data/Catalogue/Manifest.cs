@@ -1,0 +1,62 @@
+using System.Text.Json.Serialization;
+
+namespace Slotwise.Data.Catalogue;
+
+/// <summary>What a backup consists of. It is written last. docs/backup-format.md describes each field.</summary>
+public sealed record Manifest
+{
+    public const string FileName = "manifest.json";
+    public const int CurrentFormat = 1;
+
+    public required int Format { get; init; }
+
+    public required string Id { get; init; }
+
+    public required string Namespace { get; init; }
+
+    public required string Cluster { get; init; }
+
+    public required DateTimeOffset TakenAt { get; init; }
+
+    public required bool Consistent { get; init; }
+
+    public string? WhyInconsistent { get; init; }
+
+    public double PauseMilliseconds { get; init; }
+
+    public bool Encrypted { get; init; }
+
+    public required IReadOnlyList<ShardFile> Shards { get; init; }
+
+    public long Keys => Shards.Sum(shard => shard.Keys);
+
+    public long Bytes => Shards.Sum(shard => shard.Bytes);
+
+    public Verification Verified => Shards.Min(shard => shard.Verified);
+}
+
+/// <summary>The RDB file of one shard. Size and hash are those of the stored bytes.</summary>
+public sealed record ShardFile(
+    string File, string Slots, string Server, string ReplicationId, long Offset, long Bytes, string Sha256, long Keys)
+{
+    public Verification Verified { get; init; }
+}
+
+public enum Verification
+{
+    /// <summary>The checksums match, and the reader does not know the format.</summary>
+    Checksums,
+
+    /// <summary>The checksums match, and every record parses.</summary>
+    Records,
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    UseStringEnumConverter = true,
+    WriteIndented = true)]
+[JsonSerializable(typeof(Manifest[]))]
+public sealed partial class ManifestJson : JsonSerializerContext;

@@ -1,0 +1,62 @@
+using System.Security.Cryptography;
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.Catalogue;
+
+/// <summary>An RDB file in a store: a plain one, or one of a backup.</summary>
+public sealed record RdbFile(IStore Store, StoredFile Stored, EncryptionKey? Key)
+{
+    /// <summary>Keys of other slots do not count: they were on their way, or left over from a move.</summary>
+    internal SlotSet Slots { get; private init; } = SlotSet.Full;
+
+    string? Sha256 { get; init; }
+
+    public static RdbFile Find(IStore store, string name, EncryptionKey? key, CancellationToken token) =>
+        new(store, new StoredFile(name, store.SizeOf(name, token)), key);
+
+    public static RdbFile[] AllOf(IStore store, Manifest backup, EncryptionKey? key, CancellationToken token) =>
+    [
+        .. backup.Shards.Select(shard => Find(store, $"{backup.Id}/{shard.File}", key, token) with
+        {
+            Slots = SlotSet.Parse(shard.Slots),
+            Sha256 = shard.Sha256,
+        }),
+    ];
+
+    /// <summary>Reads the unpacked bytes. Whoever reads to the end has checked the manifest's hash.</summary>
+    internal T Read<T>(Func<Stream, T> read, TransferProgress? progress, CancellationToken token)
+    {
+        using var hash = Sha256 is null ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        using var stored = Store.Read(Stored, token);
+        using var plain = Packing.Unpack(new Source(ReadStored), Key);
+        try
+        {
+            return read(plain);
+        }
+        catch (TransferException error) when (error.Reason is not (Failure.StoreRefused or Failure.StoreUnavailable))
+        {
+            throw error.In(Stored.Name);
+        }
+
+        int ReadStored(Span<byte> buffer)
+        {
+            token.ThrowIfCancellationRequested();
+            var count = stored.Read(buffer);
+            hash?.AppendData(buffer[..count]);
+            progress?.AddBytes(count);
+            return count > 0 || hash is null || Convert.ToHexStringLower(hash.GetCurrentHash()) == Sha256
+                ? count
+                : throw TransferException.Damaged("has another checksum than its manifest says");
+        }
+    }
+
+    internal T ReadKeys<T>(Func<RdbReader, T> read, TransferProgress? progress, CancellationToken token) => Read(
+        plain =>
+        {
+            using var reader = new RdbReader(plain);
+            return read(reader);
+        },
+        progress,
+        token);
+}

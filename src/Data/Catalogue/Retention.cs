@@ -1,0 +1,30 @@
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.Catalogue;
+
+/// <summary>Which backups stay: those that either limit keeps. Without a limit, all stay.</summary>
+public sealed record Retention(int? Last, int? Days)
+{
+    /// <summary>Deletes a cluster's old backups, but never its newest one or its newest consistent one.</summary>
+    /// <returns>When the newest deleted backup was taken; null if none was deleted.</returns>
+    public DateTimeOffset? Apply(IStore store, BackupOwner owner, DateTimeOffset now, CancellationToken token)
+    {
+        if (Last is null && Days is null)
+        {
+            return null;
+        }
+
+        // Broken backups neither count nor go, as a later release may have written them. Nor do those of a wrong clock.
+        var catalogue = new BackupCatalogue(store, token);
+        var own = catalogue.List($"{owner.Name}-", onBroken: _ => { })
+            .Where(one => BackupId.Parse(one.Id) is { IsPinned: false } id && owner.Owns(id) && one.TakenAt <= now)
+            .Select(one => (one.Id, one.TakenAt, one.Consistent))
+            .ToList();
+        var expired = own.SkipLast(Last ?? 1)
+            .Except([own.FindLast(one => one.Consistent)])
+            .Where(one => now - one.TakenAt > TimeSpan.FromDays(Days ?? 0))
+            .ToList();
+        expired.ForEach(one => catalogue.Folders($"{one.Id}/").ForEach(catalogue.Delete));
+        return expired.Count > 0 ? expired[^1].TakenAt : null;
+    }
+}

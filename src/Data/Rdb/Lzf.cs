@@ -1,0 +1,51 @@
+using System.Buffers;
+
+namespace Slotwise.Data.Rdb;
+
+/// <summary>Unpacks LZF through a small window. Libraries need the whole string, which may have 512 MiB.</summary>
+static class Lzf
+{
+    /// <summary>Three bytes stand for at most 264.</summary>
+    public const int BestRatio = 88;
+
+    const int Window = 8 << 10;
+    const int LongestRun = 264;
+
+    public static TransferException Damaged() => TransferException.Damaged("has a string that cannot be unpacked");
+
+    public static void Unpack(RdbInput input, long packed, long plain, Stream to)
+    {
+        var output = ArrayPool<byte>.Shared.Rent(8 * Window);
+        var end = 0;
+        while (packed > 0 && end <= plain)
+        {
+            var control = input.ReadByte();
+            if (control < 32)
+            {
+                input.Take(control + 1).CopyTo(output.AsSpan(end));
+                (end, packed) = (end + control + 1, packed - control - 2);
+            }
+            else
+            {
+                var isLong = control >> 5 == 7;
+                var length = (control >> 5) + 2 + (isLong ? input.ReadByte() : 0);
+                var from = end - 1 - (((control & 31) << 8) | input.ReadByte());
+                packed -= from < 0 ? throw Damaged() : isLong ? 3 : 2;
+                while (length-- > 0)
+                {
+                    output[end++] = output[from++];
+                }
+            }
+
+            if (end > output.Length - LongestRun)
+            {
+                to.Write(output, 0, end - Window);
+                output.AsSpan(end - Window, Window).CopyTo(output);
+                (plain, end) = (plain - (end - Window), Window);
+            }
+        }
+
+        to.Write(output, 0, packed == 0 && end == plain ? end : throw Damaged());
+        ArrayPool<byte>.Shared.Return(output);
+    }
+}

@@ -1,0 +1,170 @@
+using System.IO.Hashing;
+
+namespace Slotwise.Data.Rdb;
+
+/// <summary>The numbers and strings of an RDB file, through one buffer. No length decides what is allocated.</summary>
+sealed class RdbInput(Stream stream)
+{
+    /// <summary>The longest key, function library or packed value that is held in memory.</summary>
+    public const int LongestHeld = 16 << 20;
+
+    public static readonly Crc64ParameterSet Crc = Crc64ParameterSet.Create(0xad93d23594c935a9, 0, 0, true);
+
+    const byte FirstInteger = 0xc0;
+    const byte Compressed = 0xc3;
+
+    readonly byte[] _buffer = new byte[64 << 10];
+    readonly Crc64 _crc = new(Crc);
+    int _at;
+    int _end;
+    int _echoed;
+
+    /// <summary>Gets every byte that is read while it is set.</summary>
+    public Stream? Echo
+    {
+        get;
+        set
+        {
+            field?.Write(_buffer.AsSpan(_echoed.._at));
+            (field, _echoed) = (value, _at);
+        }
+    }
+
+    /// <summary>The strings that were read since this was last set.</summary>
+    public StringSizes Sizes { get; set; }
+
+    public byte ReadByte() => _at < _end ? _buffer[_at++] : Take(1)[0];
+
+    public long ReadInt64() => BinaryPrimitives.ReadInt64LittleEndian(Take(8));
+
+    /// <summary>A few bytes, valid until the next read.</summary>
+    public ReadOnlySpan<byte> Take(int count)
+    {
+        if (_end - _at < count && !TryFill(count))
+        {
+            throw TransferException.Damaged("is cut short");
+        }
+
+        _at += count;
+        return _buffer.AsSpan(_at - count, count);
+    }
+
+    public ulong ReadNumber() => ReadNumber(ReadByte());
+
+    public void SkipNumbers(int count)
+    {
+        while (count-- > 0)
+        {
+            ReadNumber();
+        }
+    }
+
+    public void SkipString() => CopyString(to: null, ulong.MaxValue);
+
+    /// <summary>Replaces the content of the buffer with the next string.</summary>
+    public ReadOnlySpan<byte> ReadString(MemoryStream buffer)
+    {
+        buffer.SetLength(0);
+        CopyString(buffer, LongestHeld);
+        return buffer.Written();
+    }
+
+    /// <summary>Decodes the next string, piece by piece.</summary>
+    public void CopyString(Stream? to, ulong longest)
+    {
+        var first = ReadByte();
+        if (first is >= FirstInteger and < Compressed)
+        {
+            var number = Listpack.ReadSigned(Take(1 << (first - FirstInteger)));
+            to?.Write(Listpack.TextOf(number));
+            Sizes = Sizes.With(4);
+            return;
+        }
+
+        var stored = first == Compressed ? ReadNumber() : ReadNumber(first);
+        var length = first == Compressed ? ReadNumber() : stored;
+        if (length > longest)
+        {
+            throw Unknown($"a key or packed value of {length:N0} bytes");
+        }
+
+        if (length / Lzf.BestRatio > stored)
+        {
+            throw Lzf.Damaged();
+        }
+
+        Sizes = Sizes.With((long)length);
+        if (first == Compressed && to is not null)
+        {
+            Lzf.Unpack(this, (long)stored, (long)length, to);
+            return;
+        }
+
+        while (stored > 0)
+        {
+            var piece = Take((int)Math.Min(stored, (ulong)Math.Max(1, _end - _at)));
+            to?.Write(piece);
+            stored -= (ulong)piece.Length;
+        }
+    }
+
+    /// <summary>Reads and checks the checksum. A server with rdbchecksum off writes zero.</summary>
+    public void ReadChecksum()
+    {
+        var computed = ChecksumSoFar();
+        if ((ulong)ReadInt64() is not 0 and var stored && stored != computed)
+        {
+            throw TransferException.Damaged("has a wrong checksum");
+        }
+    }
+
+    public ulong ChecksumSoFar()
+    {
+        TryFill(0);
+        return _crc.GetCurrentHashAsUInt64();
+    }
+
+    /// <summary>The next bytes, or fewer where the file ends.</summary>
+    public ReadOnlySpan<byte> TakeUpTo(int count) => Take(TryFill(count) ? count : _end - _at);
+
+    /// <summary>Reads to the end, as only the checksum tells an unknown format from damage.</summary>
+    public TransferException Unknown(string what)
+    {
+        Echo = null;
+        while (TryFill(9))
+        {
+            _at = _end - 8;
+        }
+
+        ReadChecksum();
+        return new TransferException(
+            Failure.UnknownFormat,
+            $"the file has {what}, which Slotwise cannot read: restore it by spec.restoreFrom, into a cluster whose "
+            + "image can load it");
+    }
+
+    ulong ReadNumber(byte first) => first switch
+    {
+        < 0x40 => first,
+        < 0x80 => (ulong)(((first & 0x3f) << 8) | ReadByte()),
+        0x80 => BinaryPrimitives.ReadUInt32BigEndian(Take(4)),
+        0x81 => BinaryPrimitives.ReadUInt64BigEndian(Take(8)),
+        _ => throw Unknown($"the encoding {first}"),
+    };
+
+    bool TryFill(int count)
+    {
+        Echo?.Write(_buffer.AsSpan(_echoed.._at));
+        _crc.Append(_buffer.AsSpan(0, _at));
+        _buffer.AsSpan(_at.._end).CopyTo(_buffer);
+        (_end, _at, _echoed) = (_end - _at, 0, 0);
+        _end += stream.ReadAtLeast(_buffer.AsSpan(_end), Math.Max(0, count - _end), throwOnEndOfStream: false);
+        return _end >= count;
+    }
+}
+
+/// <summary>Some strings, by their unpacked lengths.</summary>
+readonly record struct StringSizes(long Count, long Bytes, long Longest)
+{
+    public StringSizes With(long length) => new(Count + 1, Bytes + length, Math.Max(Longest, length));
+}

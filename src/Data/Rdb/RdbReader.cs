@@ -1,0 +1,160 @@
+namespace Slotwise.Data.Rdb;
+
+/// <summary>
+/// Goes through the keys of an RDB file. After each key, the caller reads or skips the value in <see cref="Input"/>.
+/// </summary>
+sealed class RdbReader : IDisposable
+{
+    /// <summary><c>redis-cli --rdb -</c> leaves the mark of the transfer's end behind the file.</summary>
+    const int MarkLength = 40;
+
+    readonly MemoryStream _key = new();
+    readonly RdbVersion _version;
+
+    public RdbReader(Stream stream)
+    {
+        Input = new RdbInput(stream);
+        var header = Input.TakeUpTo(9);
+        var digits = header.StartsWith("REDIS"u8) ? header[5..] : header.StartsWith("VALKEY"u8) ? header[6..] : [];
+        _version = int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? new RdbVersion(number)
+            : throw new TransferException(
+                Failure.BadFile, "this is no RDB file: name a dump.rdb, as SAVE or redis-cli --rdb writes it");
+    }
+
+    enum Opcode : byte
+    {
+        ValkeySlotImport = 243,
+        SlotSizes = 244,
+        Function = 245,
+        ModuleData = 247,
+        IdleTime = 248,
+        Frequency = 249,
+        Property = 250,
+        TableSizes = 251,
+        ExpiryInMilliseconds = 252,
+        ExpiryInSeconds = 253,
+        Database = 254,
+        End = 255,
+    }
+
+    public RdbInput Input { get; }
+
+    /// <summary>The place of the key in the file, from 1.</summary>
+    public long Number { get; private set; }
+
+    public ReadOnlySpan<byte> Key => _key.Written();
+
+    public RdbType Type { get; private set; }
+
+    public KeyTimes Times { get; private set; }
+
+    public ulong Database { get; private set; }
+
+    /// <summary>What the server used when it wrote the file; null in old files.</summary>
+    public long? UsedMemory { get; private set; }
+
+    /// <summary>Gets the source of each function library.</summary>
+    public Action<byte[]>? OnFunction { get; set; }
+
+    /// <summary>Gets the id of each module that has saved data outside of keys.</summary>
+    public Action<ulong>? OnModuleData { get; set; }
+
+    /// <summary>Tells this file from others, once all keys are read.</summary>
+    public ulong Checksum { get; private set; }
+
+    /// <summary>False at the end of the file, whose checksum is right then.</summary>
+    public bool NextKey()
+    {
+        Times = default;
+        var code = Input.ReadByte();
+        while (TryReadOpcode((Opcode)code))
+        {
+            code = Input.ReadByte();
+        }
+
+        if ((Opcode)code == Opcode.End)
+        {
+            ReadEnd();
+            return false;
+        }
+
+        Type = _version.TypeOf(code) ?? throw Input.Unknown($"type {code} of RDB version {_version.Number}");
+        Input.ReadString(_key);
+        Input.Sizes = default;
+        Number++;
+        return true;
+    }
+
+    public void SkipValue() => RdbValues.Skip(Input, Type);
+
+    public void Dispose() => _key.Dispose();
+
+    bool TryReadOpcode(Opcode code)
+    {
+        switch (code)
+        {
+            case Opcode.Database:
+                Database = Input.ReadNumber();
+                break;
+            case Opcode.ExpiryInSeconds:
+                Times = Times with { Expiry = Listpack.ReadSigned(Input.Take(4)) * 1000 };
+                break;
+            case Opcode.ExpiryInMilliseconds:
+                Times = Times with { Expiry = Input.ReadInt64() };
+                break;
+            case Opcode.Frequency:
+                Times = Times with { Frequency = Input.ReadByte() };
+                break;
+            case Opcode.IdleTime:
+                Times = Times with { IdleSeconds = (long)Input.ReadNumber() };
+                break;
+            case Opcode.TableSizes or Opcode.SlotSizes:
+                Input.SkipNumbers(code == Opcode.TableSizes ? 2 : 3);
+                break;
+            case Opcode.Property:
+                var isMemory = Input.ReadString(_key).SequenceEqual("used-mem"u8);
+                UsedMemory = long.TryParse(Input.ReadString(_key), out var used) && isMemory ? used : UsedMemory;
+                break;
+            case Opcode.Function:
+                var source = Input.ReadString(_key);
+                OnFunction?.Invoke(source.ToArray());
+                break;
+            case Opcode.ModuleData:
+                var module = RdbValues.SkipModule(Input);
+                OnModuleData?.Invoke(module);
+                break;
+            case Opcode.ValkeySlotImport when _version.IsValkey:
+                Input.SkipString();
+                for (var ranges = Input.ReadNumber(); ranges > 0; ranges--)
+                {
+                    Input.SkipNumbers(2);
+                }
+
+                break;
+            default:
+                return false;
+        }
+
+        return true;
+    }
+
+    void ReadEnd()
+    {
+        Checksum = Input.ChecksumSoFar();
+        if (_version.Number >= 5)
+        {
+            Input.ReadChecksum();
+        }
+
+        if (Input.TakeUpTo(MarkLength + 1) is not ([] or ({ Length: MarkLength } and [not (byte)'*', ..])))
+        {
+            throw new TransferException(
+                Failure.BadFile,
+                "more data follow the end of the RDB, as in an append-only file: load it into a server, and use SAVE");
+        }
+    }
+}
+
+/// <summary>When a key expires, in milliseconds since 1970, and what eviction knows of its use.</summary>
+readonly record struct KeyTimes(long? Expiry, long? IdleSeconds = null, long? Frequency = null);

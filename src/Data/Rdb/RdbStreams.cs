@@ -1,0 +1,80 @@
+namespace Slotwise.Data.Rdb;
+
+/// <summary>Reads a stream. Each version only adds fields, so an older one is the echo without those fields.</summary>
+static class RdbStreams
+{
+    const int IdLength = 16;
+
+    public static void Read(RdbInput input, RdbType type, RdbType echoed)
+    {
+        Repeat(input, () =>
+        {
+            input.SkipString();
+            input.SkipString();
+        });
+        input.SkipNumbers(type == RdbType.Stream1 ? 3 : 8);
+        Repeat(input, ReadGroup);
+        Since(RdbType.Stream4, () => SkipProducers(input));
+
+        void ReadGroup()
+        {
+            input.SkipString();
+            input.SkipNumbers(type == RdbType.Stream1 ? 2 : 3);
+            Repeat(input, () =>
+            {
+                input.Take(IdLength + sizeof(long));
+                input.SkipNumbers(1);
+            });
+            Repeat(input, ReadConsumer);
+            Since(RdbType.Stream5, () => Repeat(input, ReadReleasedEntry));
+        }
+
+        void ReadConsumer()
+        {
+            input.SkipString();
+            input.ReadInt64();
+            Since(RdbType.Stream3, () => input.ReadInt64());
+            Repeat(input, () => input.Take(IdLength));
+        }
+
+        // Other servers would crash on a pending entry that has no consumer.
+        void ReadReleasedEntry() => input.Take(echoed == type ? IdLength : throw new TransferException(
+            Failure.UnsupportedData,
+            "a stream has entries that XNACK has released: restore into Redis 8.8 or later, or claim them first"));
+
+        void Since(RdbType version, Action read)
+        {
+            if (type >= version)
+            {
+                var echo = input.Echo;
+                input.Echo = echoed >= version ? echo : null;
+                read();
+                input.Echo = echo;
+            }
+        }
+    }
+
+    /// <summary>What XADD with IDMP remembers for some minutes.</summary>
+    static void SkipProducers(RdbInput input)
+    {
+        input.SkipNumbers(2);
+        Repeat(input, () =>
+        {
+            input.SkipString();
+            Repeat(input, () =>
+            {
+                input.SkipString();
+                input.SkipNumbers(2);
+            });
+        });
+        input.SkipNumbers(2);
+    }
+
+    static void Repeat(RdbInput input, Action read)
+    {
+        for (var left = input.ReadNumber(); left > 0; left--)
+        {
+            read();
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores;
+
+/// <summary>Brings the keys of one file to the owners of their slots.</summary>
+sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replaces, CancellationToken token)
+    : IDisposable
+{
+    readonly KeyWriter?[] _bySlot = new KeyWriter?[SlotSet.SlotCount];
+    readonly List<KeyWriter> _writers = [];
+    readonly MemoryStream _payload = new();
+    long _pingedAt = Environment.TickCount64;
+
+    /// <summary>Connects at the first key: most files have keys for a few of the masters.</summary>
+    public KeyWriter For(int slot)
+    {
+        // A file in the order of slots leaves writers idle, and a server with the directive timeout would close those.
+        if (Environment.TickCount64 - _pingedAt > 1000)
+        {
+            _writers.ForEach(writer => writer.Ping());
+            _pingedAt = Environment.TickCount64;
+        }
+
+        return _bySlot[slot] ?? Connect(slot);
+    }
+
+    /// <returns>How many keys the cluster had already.</returns>
+    public long WriteAll(Survey survey, RdbReader reader, TransferProgress progress)
+    {
+        while (reader.NextKey())
+        {
+            if (survey.SlotOf(reader, target) is { } slot)
+            {
+                Write(For(slot), reader.Key, reader.Times, survey, reader);
+                progress.AddKey();
+            }
+            else
+            {
+                reader.SkipValue();
+            }
+        }
+
+        return reader.Checksum == survey.Checksum ? Finish() : throw Changed();
+    }
+
+    /// <summary>
+    /// Has a server load one value of each module's type. With an expiry in the past, no key appears.
+    /// </summary>
+    /// <returns>The first type that the server refuses; null if it takes all.</returns>
+    public string? FindRefusedModule(Survey survey, RdbReader reader)
+    {
+        var key = Encoding.ASCII.GetBytes($"slotwise-probe:{Guid.NewGuid():N}");
+        foreach (var (module, number) in survey.FirstOfModule.OrderBy(first => first.Value))
+        {
+            while (reader.NextKey() && reader.Number < number)
+            {
+                reader.SkipValue();
+            }
+
+            try
+            {
+                Write(For(SlotHash.Of(key)), key, new KeyTimes(Expiry: 1), survey, reader);
+                Finish();
+            }
+            catch (TransferException error) when (error.Message.Contains("Bad data format", StringComparison.Ordinal))
+            {
+                return RdbValues.NameOfModule(module);
+            }
+        }
+
+        return null;
+    }
+
+    /// <returns>How many keys the cluster had already.</returns>
+    public long Finish()
+    {
+        _writers.ForEach(writer => writer.Drain());
+        return _writers.Sum(writer => writer.Kept);
+    }
+
+    public void Dispose() => _writers.ForEach(writer => writer.Dispose());
+
+    static TransferException Changed() => TransferException.Damaged("has changed since it was checked");
+
+    void Write(KeyWriter writer, ReadOnlySpan<byte> key, KeyTimes times, Survey survey, RdbReader reader)
+    {
+        if (!survey.LargeValues.TryGetValue(reader.Number, out var length))
+        {
+            _payload.SetLength(0);
+            RdbPayloads.Copy(reader, target.Version, _payload);
+
+            // Old servers left empty collections behind. A server that loads the file skips those too.
+            if (_payload.Written() is not [not (byte)RdbType.String, 0])
+            {
+                writer.Begin(key, times, _payload.Length);
+                writer.Write(_payload.Written());
+                writer.End(times);
+            }
+        }
+        else if (length is { } known)
+        {
+            writer.Begin(key, times, known);
+            WriteLongPayload(writer, reader, known);
+            writer.End(times);
+            writer.Drain();
+        }
+        else
+        {
+            new ValueInParts(writer, reader).Write();
+        }
+    }
+
+    /// <summary>Bytes beyond the announced length would be taken for commands.</summary>
+    void WriteLongPayload(KeyWriter writer, RdbReader reader, long left)
+    {
+        using var payload = new Sink(bytes => writer.Write((left -= bytes.Length) >= 0 ? bytes : throw Changed()));
+        RdbPayloads.Copy(reader, target.Version, payload);
+        if (left > 0)
+        {
+            throw Changed();
+        }
+    }
+
+    KeyWriter Connect(int slot)
+    {
+        var shard = cluster.Shards.First(shard => shard.Node.Slots.Contains(slot));
+        var server = shard.Master.ConnectAgainAsync(token).GetAwaiter().GetResult();
+        var batchSize = Math.Min(64 << 10, (4 << 20) / cluster.Shards.Count);
+        _writers.Add(new KeyWriter(new BulkConnection(server, batchSize, token), target.Version, replaces));
+        foreach (var owned in shard.Node.Slots)
+        {
+            _bySlot[owned] = _writers[^1];
+        }
+
+        return _writers[^1];
+    }
+}

@@ -1,0 +1,165 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores;
+
+/// <summary>
+/// Brings RDB files into a running cluster. It keeps no note of its place: after an interruption it goes through the
+/// files again, and servers skip the keys that they have. That also repairs what a failover has lost.
+/// </summary>
+public sealed class Import(ServerList servers)
+{
+    static readonly TimeSpan ReplicasFollowWithin = TimeSpan.FromMinutes(5);
+
+    public bool Replaces { get; init; }
+
+    /// <summary>Whether keys are written though they may not fit.</summary>
+    public bool AllowsEviction { get; init; }
+
+    public Loader? Loader { get; init; }
+
+    public TransferProgress Progress { get; } = new();
+
+    internal ServerList Servers => servers;
+
+    public Task<ImportResult> RunAsync(IReadOnlyList<RdbFile> files, CancellationToken token)
+    {
+        CheckedFiles? found = null;
+        return Workers.RetryAsync(TryAsync, Progress, token);
+
+        async Task<ImportResult> TryAsync()
+        {
+            found ??= await CheckAsync(files, countsPresentKeys: true, token);
+            await using var cluster = await ConnectedCluster.OpenAsync(servers, Progress, token);
+            return await WriteAsync(cluster, found, token);
+        }
+    }
+
+    internal async Task<CheckedFiles> CheckAsync(
+        IReadOnlyList<RdbFile> files, bool countsPresentKeys, CancellationToken token)
+    {
+        await using var cluster = await ConnectedCluster.OpenAsync(servers, Progress, token);
+        var target = await Target.ReadAsync(cluster, token);
+        Progress.Begin("checking", files.Sum(file => file.Stored.Size));
+        var surveys = await Workers.RunAsync(files, Loader is null ? Workers.Readers : 1, Check, token);
+        foreach (var shard in AllowsEviction ? [] : cluster.Shards)
+        {
+            AssertFits(shard, surveys, countsPresentKeys);
+        }
+
+        return new CheckedFiles(target, surveys);
+
+        Survey Check(RdbFile file, CancellationToken stop)
+        {
+            try
+            {
+                var survey = file.ReadKeys(reader => Survey.Read(file, reader, target), Progress, stop);
+                using var writer = new ClusterWriter(cluster, target, replaces: false, stop);
+                return survey.FirstOfModule.Count > 0
+                    && file.ReadKeys(reader => writer.FindRefusedModule(survey, reader), null, stop) is { } type
+                    ? throw new TransferException(
+                        Failure.UnsupportedData,
+                        $"{file.Stored.Name} has values of the module type {type}, which these servers cannot load: "
+                        + "add that module, or a newer version of it, to spec.modules")
+                    : survey;
+            }
+            catch (TransferException error) when (error.Reason == Failure.UnknownFormat && Loader is not null)
+            {
+                return Loader.SurveyAsync(file, stop).GetAwaiter().GetResult();
+            }
+        }
+    }
+
+    internal async Task<ImportResult> WriteAsync(ConnectedCluster cluster, CheckedFiles files, CancellationToken token)
+    {
+        var (target, surveys) = files;
+        Progress.Begin("writing", files.Bytes, files.Keys);
+        var functions = surveys.SelectMany(survey => survey.Functions).DistinctBy(Convert.ToBase64String).ToList();
+        await Task.WhenAll(cluster.Shards.Select(shard => LoadFunctionsAsync(shard.Master, functions, token)));
+
+        // Where files may have the same key, their order decides.
+        var slots = new HashSet<int>();
+        var areApart = surveys.All(survey => !survey.NeedsLoader && survey.Memory.Keys.All(slots.Add));
+        var writing = Workers.RunAsync(surveys, areApart ? Workers.Readers : 1, Write, token);
+        await cluster.KeepAliveAsync(writing, token);
+        var kept = (await writing).Sum();
+        var confirming = Task.WhenAll(cluster.Shards.Select(shard => ConfirmAsync(shard, token)));
+        await cluster.KeepAliveAsync(confirming, token);
+        var troubles = await confirming;
+
+        // Last and for all at once: keys count only if the masters that took them are still the masters.
+        await cluster.AssertUnchangedAsync(token);
+        var modules = surveys.SelectMany(survey => survey.ModuleData).Distinct().Select(module =>
+            $"what module {module} keeps outside of keys, such as indexes, is not restored: create it again");
+        return new ImportResult(
+            files.Keys - kept,
+            kept,
+            surveys.Sum(survey => survey.Expired),
+            functions.Count,
+            files.Bytes,
+            [.. troubles.OfType<string>(), .. modules]);
+
+        long Write(Survey survey, CancellationToken stop)
+        {
+            using var writer = new ClusterWriter(cluster, target, Replaces, stop);
+            return survey.NeedsLoader
+                ? Loader!.WriteAllAsync(survey, writer, Progress, stop).GetAwaiter().GetResult()
+                : survey.File.ReadKeys(reader => writer.WriteAll(survey, reader, Progress), Progress, stop);
+        }
+    }
+
+    static void AssertFits(Shard shard, Survey[] surveys, bool countsPresentKeys)
+    {
+        var info = shard.Master.Info;
+        var needed = surveys.Sum(survey => shard.Node.Slots.Sum(survey.Memory.GetValueOrDefault));
+        var limit = info.MaxMemory > 0 ? info.MaxMemory : shard.Master.Address.MemoryLimit;
+        if (limit - (countsPresentKeys ? info.UsedMemory : 0) is { } room && needed > room)
+        {
+            throw NoRoom($"{shard.Master} would get about {ByteText.Of(needed)}, and has room for "
+                + ByteText.Of(Math.Max(0, room)));
+        }
+    }
+
+    static TransferException NoRoom(string cause) => new(
+        Failure.DoesNotFit,
+        $"{cause}: raise spec.resources.limits.memory or spec.shards, or accept the risk (--allow-eviction, or the "
+        + "annotation slotwise.dev/allow-eviction=true)");
+
+    async Task LoadFunctionsAsync(Server master, List<byte[]> functions, CancellationToken token)
+    {
+        foreach (var code in functions)
+        {
+            RedisCommand load = Replaces ? new("FUNCTION", "LOAD", "REPLACE", code) : new("FUNCTION", "LOAD", code);
+            var reply = (await master.SendAsync([load], Server.AnswerWithin, token))[0];
+            if (reply.ErrorText.Split(' ') is not ["ERR", "Library", .., "already", "exists"])
+            {
+                master.Check("a function library", reply);
+            }
+        }
+    }
+
+    /// <summary>Waits until replicas have the keys, and checks that the master has evicted none.</summary>
+    /// <returns>A warning, or null.</returns>
+    async Task<string?> ConfirmAsync(Shard shard, CancellationToken token)
+    {
+        var followed = await Task.WhenAll(
+            shard.Replicas.Select(replica => shard.TryCatchUpAsync(replica, ReplicasFollowWithin, token)));
+        var stats = await shard.Master.AskAsync(ServerCommands.Info("stats"), token);
+        var evicted = $"{shard.Master} has evicted keys";
+        return stats["evicted_keys"] != shard.Master.Info["evicted_keys"]
+                ? AllowsEviction ? evicted : throw NoRoom(evicted)
+            : followed.Contains(false) ? $"a replica of {shard.Master} does not have the keys yet"
+            : null;
+    }
+}
+
+sealed record CheckedFiles(Target Target, Survey[] Surveys)
+{
+    public long Keys => Surveys.Sum(survey => survey.Keys);
+
+    public long Bytes => Surveys.Sum(survey => survey.File.Stored.Size);
+}
+
+/// <param name="Kept">Keys that the cluster had already: its own, of an earlier file, or of an earlier attempt.</param>
+public sealed record ImportResult(
+    long Written, long Kept, long Expired, int Functions, long Bytes, IReadOnlyList<string> Warnings);

@@ -1,0 +1,86 @@
+using System.IO.Hashing;
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores;
+
+/// <summary>
+/// Sends RESTORE commands to one master, and reads the replies while later commands are on their way.
+/// </summary>
+sealed class KeyWriter(BulkConnection connection, RdbVersion version, bool replaces) : IDisposable
+{
+    public const int FooterLength = 10;
+
+    const int MostUnanswered = 8192;
+
+    readonly Crc64 _crc = new(RdbInput.Crc);
+    int _unanswered;
+
+    /// <summary>For other commands, after <see cref="Drain"/>.</summary>
+    public BulkConnection Connection => connection;
+
+    public bool Replaces => replaces;
+
+    /// <summary>Keys that the master had already, and has kept.</summary>
+    public long Kept { get; set; }
+
+    /// <param name="length">Of the payload, without its footer.</param>
+    public void Begin(ReadOnlySpan<byte> key, KeyTimes times, long length)
+    {
+        var hasUse = (times.Frequency ?? times.IdleSeconds) is not null;
+        connection.BeginCommand(4 + (times.Expiry is null ? 0 : 1) + (replaces ? 1 : 0) + (hasUse ? 2 : 0));
+        connection.WriteArgument("RESTORE"u8);
+        connection.WriteArgument(key);
+        connection.WriteArgument(times.Expiry ?? 0);
+        connection.BeginArgument(length + FooterLength);
+        _crc.Reset();
+    }
+
+    public void Write(ReadOnlySpan<byte> payload)
+    {
+        _crc.Append(payload);
+        connection.Write(payload);
+    }
+
+    public void End(KeyTimes times)
+    {
+        Span<byte> checksum = stackalloc byte[sizeof(ulong)];
+        Write([(byte)version.Number, (byte)(version.Number >> 8)]);
+        BinaryPrimitives.WriteUInt64LittleEndian(checksum, _crc.GetCurrentHashAsUInt64());
+        connection.Write(checksum);
+        connection.EndArgument();
+        connection.Write(times.Expiry is null ? [] : "$6\r\nABSTTL\r\n"u8);
+        connection.Write(replaces ? "$7\r\nREPLACE\r\n"u8 : []);
+        if ((times.Frequency ?? times.IdleSeconds) is { } use)
+        {
+            connection.WriteArgument(times.Frequency is null ? "IDLETIME"u8 : "FREQ"u8);
+            connection.WriteArgument(use);
+        }
+
+        if (++_unanswered >= MostUnanswered)
+        {
+            Drain(until: MostUnanswered * 3 / 4);
+        }
+    }
+
+    public void Ping()
+    {
+        connection.WriteCommand("PING");
+        _unanswered++;
+        Drain(until: MostUnanswered);
+    }
+
+    public void Drain(int until = 0)
+    {
+        for (connection.Flush(); _unanswered > until; _unanswered--)
+        {
+            if (connection.ReadLine() is [not (byte)'+', .. var error])
+            {
+                Kept += error.StartsWith("BUSYKEY"u8) ? 1
+                    : throw connection.Server.Refusal("a key", Encoding.UTF8.GetString(error));
+            }
+        }
+    }
+
+    public void Dispose() => connection.Dispose();
+}

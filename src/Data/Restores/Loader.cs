@@ -1,0 +1,169 @@
+using System.Diagnostics;
+using System.IO.Hashing;
+using System.Runtime.CompilerServices;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.Restores;
+
+/// <summary>
+/// A spare server of the cluster's own image. It loads files that the reader does not understand, and gives their keys
+/// back by DUMP.
+/// </summary>
+/// <param name="directory">Where the server finds its dump.rdb.</param>
+public sealed class Loader(RedisEndpoint endpoint, string directory)
+{
+    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan LoadsWithin = TimeSpan.FromHours(1);
+
+    /// <summary>Ends the server, so that its pod can end.</summary>
+    public async Task StopAsync(CancellationToken token)
+    {
+        try
+        {
+            await using var server = await Server.ConnectAsync(Address, token);
+            await server.RunAsync(new("SHUTDOWN", "NOSAVE"), token);
+        }
+        catch (TransferException)
+        {
+            // A server that ends does not answer.
+        }
+    }
+
+    ServerAddress Address => new("the loader", endpoint, Login: null, MemoryLimit: null);
+
+    internal async Task<Survey> SurveyAsync(RdbFile file, CancellationToken token)
+    {
+        await using var server = await ConnectAsync(token);
+        var survey = new Survey(file) { NeedsLoader = true, Checksum = await LoadAsync(server, file, null, token) };
+        var databases = (await server.AskAsync(ServerCommands.Info("keyspace"), token)).KeysByDatabase;
+        if (databases.Keys.FirstOrDefault(number => number > 0) is > 0 and var other)
+        {
+            throw Survey.OtherDatabase((ulong)other).In(file.Stored.Name);
+        }
+
+        foreach (var library in (await server.RunAsync(new("FUNCTION", "LIST", "WITHCODE"), token)).Items)
+        {
+            library.TryGetEntry("library_code", out var code);
+            survey.Functions.Add(code.Bytes.ToArray());
+        }
+
+        await foreach (var keys in ScanAsync(server, file, token))
+        {
+            var sizes =
+                await server.SendAsync([.. keys.Select(ServerCommands.MemoryUsage)], Server.AnswerWithin, token);
+            foreach (var (slot, size) in keys.Select(key => SlotHash.Of(key)).Zip(sizes))
+            {
+                size.TryGetInteger(out var bytes);
+                survey.Memory[slot] = survey.Memory.GetValueOrDefault(slot) + bytes;
+                survey.Keys++;
+            }
+        }
+
+        return survey;
+    }
+
+    /// <returns>How many keys the cluster had already.</returns>
+    internal async Task<long> WriteAllAsync(
+        Survey survey, ClusterWriter writers, TransferProgress progress, CancellationToken token)
+    {
+        await using var server = await ConnectAsync(token);
+        await LoadAsync(server, survey.File, progress, token);
+        using var values = new BulkConnection(await server.ConnectAgainAsync(token), 16 << 10, token);
+        var buffer = new byte[64 << 10];
+        await foreach (var keys in ScanAsync(server, survey.File, token))
+        {
+            foreach (var key in keys)
+            {
+                values.WriteCommand("PEXPIRETIME", key);
+                values.WriteCommand("DUMP", key);
+            }
+
+            values.Flush();
+            foreach (var key in keys)
+            {
+                Pass(values, key, writers.For(SlotHash.Of(key)), buffer);
+                progress.AddKey();
+            }
+        }
+
+        return writers.Finish();
+    }
+
+    static void Pass(BulkConnection values, byte[] key, KeyWriter writer, byte[] buffer)
+    {
+        var times = new KeyTimes(values.ReadNumber("PEXPIRETIME") is > 0 and var expiry ? expiry : null);
+        if (values.ReadNumber("DUMP") - KeyWriter.FooterLength is > 0 and { } length)
+        {
+            writer.Begin(key, times, length);
+            foreach (var piece in values.ReadExactly(length, buffer))
+            {
+                writer.Write(piece.Span);
+            }
+
+            writer.End(times);
+            new Source(values.Read).ReadExactly(buffer, 0, KeyWriter.FooterLength + "\r\n".Length);
+        }
+    }
+
+    static async IAsyncEnumerable<List<byte[]>> ScanAsync(
+        Server server, RdbFile file, [EnumeratorCancellation] CancellationToken token)
+    {
+        var cursor = "0";
+        do
+        {
+            (cursor, var keys) = await server.AskAsync(ModuleCommands.Scan(cursor, 100), token);
+            yield return [.. keys.Select(
+                key => key.Bytes.ToArray()).Where(key => file.Slots.Contains(SlotHash.Of(key)))];
+        }
+        while (cursor != "0");
+    }
+
+    async Task<Server> ConnectAsync(CancellationToken token)
+    {
+        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(200, token))
+        {
+            try
+            {
+                return await Server.ConnectAsync(Address, token);
+            }
+            catch (TransferException) when (waited.Elapsed < StartsWithin)
+            {
+                // Its image may still be on its way.
+            }
+        }
+    }
+
+    /// <returns>A checksum of the file.</returns>
+    async Task<ulong> LoadAsync(Server server, RdbFile file, TransferProgress? progress, CancellationToken token)
+    {
+        var hash = new XxHash3();
+        using var folder = new DirectoryStore(directory);
+        folder.Write("dump.rdb", 0, dump => file.Read(plain => Copy(plain, dump), progress, token), token);
+        try
+        {
+            server.Check("it", (await server.SendAsync([new("DEBUG", "RELOAD", "NOSAVE")], LoadsWithin, token))[0]);
+            return hash.GetCurrentHashAsUInt64();
+        }
+        catch (TransferException error)
+        {
+            throw new TransferException(
+                Failure.UnsupportedData,
+                $"{file.Stored.Name}: neither Slotwise nor a server of spec.image can load the file: use the image and "
+                + "the modules that wrote it, with a memory limit that holds the whole file",
+                error);
+        }
+
+        bool Copy(Stream plain, Stream dump)
+        {
+            plain.CopyTo(new Sink(bytes =>
+            {
+                hash.Append(bytes);
+                dump.Write(bytes);
+            }));
+            return true;
+        }
+    }
+}

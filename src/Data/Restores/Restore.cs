@@ -1,0 +1,96 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.Restores;
+
+/// <summary>
+/// Fills a new cluster, once. Every master has a <see cref="RestoreMark"/> from before its first key until after the
+/// last. So keys without a mark are never written to, and half a restore goes on only with its own source.
+/// </summary>
+public sealed class Restore(Import import, IStore store, EncryptionKey? key)
+{
+    /// <summary>
+    /// The source that this process has begun to write. A master may fail while the marks are removed.
+    /// </summary>
+    string? _begun;
+
+    /// <summary>The backup, or <c>latest</c> until that is resolved. Null for plain files.</summary>
+    public string? Id { get; set; }
+
+    /// <summary>Whose latest backup is meant.</summary>
+    public string? Cluster { get; init; }
+
+    public IReadOnlyList<string> Files { get; init; } = [];
+
+    /// <returns>Null if the cluster has keys of its own, and was left alone.</returns>
+    public Task<ImportResult?> RunAsync(CancellationToken token) =>
+        Workers.RetryAsync(() => TryAsync(token), import.Progress, token);
+
+    async Task<ImportResult?> TryAsync(CancellationToken token)
+    {
+        var (hasKeys, begun) = await LookAsync(token);
+        if (hasKeys && begun is null)
+        {
+            return null;
+        }
+
+        var id = Id == BackupCatalogue.Latest && BackupId.Parse(begun ?? "") is not null ? begun : Id;
+        var backup = id is null ? null : new BackupCatalogue(store, token).Find(id, Cluster);
+        Id = backup?.Id;
+        var files = await import.CheckAsync(
+            backup is null
+                ? [.. Files.Select(name => RdbFile.Find(store, name, key, token))]
+                : RdbFile.AllOf(store, backup, key, token),
+            countsPresentKeys: false,
+            token);
+        var source = Id ?? $"files-{files.Surveys.Aggregate(0UL, (all, one) => (all * 31) + one.Checksum):x16}";
+
+        // Again, as the check may have taken an hour.
+        (hasKeys, begun) = await LookAsync(token);
+        if (hasKeys && begun != source)
+        {
+            return begun is null ? null : throw new TransferException(
+                Failure.SourceChanged,
+                $"the cluster holds a part of {begun}, and {source} is another source: put spec.restoreFrom back, or "
+                + "restore into a cluster of another name");
+        }
+
+        _begun = source;
+        var result = await WriteAsync(files, new RestoreMark(source, 0, files.Keys, 0, files.Bytes, 0), token);
+        return backup is { Consistent: false }
+            ? result with { Warnings = [.. result.Warnings, "the shards of this backup are of different moments"] }
+            : result;
+    }
+
+    /// <summary>Whether there are keys, and the source of the restore that wrote them.</summary>
+    async Task<(bool HasKeys, string? Source)> LookAsync(CancellationToken token)
+    {
+        await using var cluster = await ConnectedCluster.OpenAsync(import.Servers, import.Progress, token);
+        var marks = await Task.WhenAll(cluster.Shards.Select(shard => shard.Master.AskAsync(RestoreMark.Read, token)));
+        var hasKeys = cluster.Shards.Any(shard => shard.Master.Info.KeyCount > 0);
+        return (hasKeys, hasKeys ? marks.OfType<RestoreMark>().FirstOrDefault()?.Source ?? _begun : null);
+    }
+
+    async Task<ImportResult> WriteAsync(CheckedFiles files, RestoreMark mark, CancellationToken token)
+    {
+        await using var cluster = await ConnectedCluster.OpenAsync(import.Servers, import.Progress, token);
+        await Task.WhenAll(cluster.Shards.Select(shard => shard.Master.RunAsync(mark.Write, token)));
+        var (writing, progress) = (import.WriteAsync(cluster, files, token), import.Progress);
+        while (await Task.WhenAny(writing, Task.Delay(1000, CancellationToken.None)) != writing)
+        {
+            // Only a report: if the master is in trouble, the writing fails.
+            var left = (long)(progress.TimeLeft?.TotalSeconds ?? 0);
+            var now = mark with { Keys = progress.Keys, Bytes = progress.Bytes, SecondsLeft = left };
+            await Task.WhenAny(cluster.Shards[0].Master.RunAsync(now.Write, token));
+        }
+
+        var result = await writing;
+        foreach (var shard in cluster.Shards)
+        {
+            await shard.Master.RunAsync(RestoreMark.Remove, token);
+        }
+
+        return result;
+    }
+}

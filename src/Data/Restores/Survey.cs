@@ -1,0 +1,114 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Rdb;
+
+namespace Slotwise.Data.Restores;
+
+/// <summary>What the first reading of a file has found. Nothing is written before all files have passed it.</summary>
+sealed class Survey(RdbFile file)
+{
+    /// <summary>A longer payload is not held in memory. Its length is noted, as RESP sends the length first.</summary>
+    public const int LongestHeld = 1 << 20;
+
+    public RdbFile File => file;
+
+    /// <summary>Whether only a server can read the file.</summary>
+    public bool NeedsLoader { get; init; }
+
+    public long Keys { get; set; }
+
+    public long Expired { get; private set; }
+
+    public ulong Checksum { get; set; }
+
+    /// <summary>An estimate of the memory that each slot will take.</summary>
+    public Dictionary<int, long> Memory { get; } = [];
+
+    public List<byte[]> Functions { get; } = [];
+
+    /// <summary>The modules that have saved data outside of keys, such as search indexes.</summary>
+    public SortedSet<string> ModuleData { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The number of the first key of each module's type.</summary>
+    public Dictionary<ulong, long> FirstOfModule { get; } = [];
+
+    /// <summary>The length of each long payload, by its key's number; null for a value that goes in parts.</summary>
+    public Dictionary<long, long?> LargeValues { get; } = [];
+
+    public static TransferException OtherDatabase(ulong number) => new(
+        Failure.UnsupportedData,
+        $"the file has keys in database {number}, and a cluster has only database 0: load the file into a server, "
+        + "MOVE or delete those keys, and use SAVE");
+
+    public static Survey Read(RdbFile file, RdbReader reader, Target target)
+    {
+        var (survey, length) = (new Survey(file), 0L);
+        var (memory, memoryOfAll) = (new long[SlotSet.SlotCount], 0L);
+        using var counter = new Sink(bytes => length += bytes.Length);
+        reader.OnFunction = survey.Functions.Add;
+        reader.OnModuleData = id => survey.ModuleData.Add(RdbValues.NameOfModule(id));
+        for (; reader.NextKey(); memoryOfAll += Estimate(reader, length))
+        {
+            length = 0;
+            if (survey.SlotOf(reader, target) is not { } slot)
+            {
+                survey.Expired += reader.Times.Expiry <= target.Now ? 1 : 0;
+                reader.SkipValue();
+                continue;
+            }
+
+            if (RdbPayloads.Copy(reader, target.Version, counter) is { } module)
+            {
+                survey.FirstOfModule.TryAdd(module, reader.Number);
+            }
+
+            survey.NoteLength(reader, length, target);
+            survey.Keys++;
+            memory[slot] += Estimate(reader, length);
+        }
+
+        // The server's own figure includes its buffers, so it only caps the estimate. Modules allow no estimate.
+        var share = reader.UsedMemory > 0 ? (double)reader.UsedMemory / Math.Max(1, memoryOfAll) : 1;
+        foreach (var (slot, bytes) in memory.Index().Where(slot => slot.Item > 0))
+        {
+            survey.Memory[slot] = (long)(bytes * Math.Min(share, survey.FirstOfModule.Count > 0 ? 10 : 1));
+        }
+
+        survey.Checksum = reader.Checksum;
+        return survey;
+    }
+
+    /// <summary>Null for a key that stays away.</summary>
+    public int? SlotOf(RdbReader reader, Target target) =>
+        SlotHash.Of(reader.Key) is var slot && (reader.Times.Expiry <= target.Now || !file.Slots.Contains(slot)) ? null
+        : reader.Database == 0 ? slot
+        : throw OtherDatabase(reader.Database);
+
+    /// <summary>Table entries and headers, and the quarter by which the allocator may round sizes up.</summary>
+    static long Estimate(RdbReader reader, long payload)
+    {
+        var sizes = reader.Input.Sizes;
+        var perString = reader.Type switch
+        {
+            RdbType.SortedSet or RdbType.SortedSetWithTextScores => 112,
+            RdbType.String => 8,
+            _ => 48,
+        };
+        return (reader.Times.Expiry is null ? 80 : 120)
+            + (sizes.Count * perString)
+            + ((reader.Key.Length + Math.Max(sizes.Bytes, payload)) * 5 / 4);
+    }
+
+    void NoteLength(RdbReader reader, long length, Target target)
+    {
+        if (ValueInParts.Suits(reader.Type, reader.Input.Sizes))
+        {
+            target.AssertTakes(reader.Input.Sizes.Longest);
+            LargeValues[reader.Number] = null;
+        }
+        else if (length > LongestHeld)
+        {
+            target.AssertTakes(length + KeyWriter.FooterLength);
+            LargeValues[reader.Number] = length;
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores;
+
+/// <summary>What all masters of a cluster can take.</summary>
+/// <param name="LongestValue">The longest argument of a command.</param>
+/// <param name="Now">The servers' clock, in milliseconds since 1970.</param>
+sealed record Target(RdbVersion Version, long LongestValue, long Now)
+{
+    public static async Task<Target> ReadAsync(ConnectedCluster cluster, CancellationToken token)
+    {
+        var all = await Task.WhenAll(cluster.Shards.Select(async shard =>
+        {
+            // Every payload ends with the server's version of the format, and a checksum.
+            var payload = await shard.Master.AskAsync(ServerCommands.FunctionDump, token);
+            return BinaryPrimitives.ReadUInt16LittleEndian(payload.AsSpan(^10));
+        }));
+        var first = cluster.Shards[0].Master;
+        var limits = await first.AskAsync(
+            ServerCommands.ConfigGet("proto-max-bulk-len", "client-query-buffer-limit"), token);
+        return new Target(
+            new RdbVersion(all.Min()),
+            limits.Values.Min(limit => long.Parse(limit, CultureInfo.InvariantCulture)),
+            first.Info.ClockMilliseconds ?? 0);
+    }
+
+    public void AssertTakes(long length)
+    {
+        if (length > LongestValue)
+        {
+            throw new TransferException(
+                Failure.UnsupportedData,
+                $"a value has {ByteText.Of(length)}, and servers take {ByteText.Of(LongestValue)} at once: "
+                + "raise proto-max-bulk-len and client-query-buffer-limit in spec.config");
+        }
+    }
+}

@@ -1,0 +1,110 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+
+namespace Slotwise.Data.Servers;
+
+/// <summary>Connections to a cluster in which every slot has one master, by that master's own word.</summary>
+sealed class ConnectedCluster : IAsyncDisposable
+{
+    /// <summary>Long enough for a failover, and for a batch of slots that is on its way.</summary>
+    static readonly TimeSpan SettlesWithin = TimeSpan.FromSeconds(60);
+
+    readonly ConcurrentBag<Server> _opened = [];
+    TransferException? _failure;
+
+    /// <summary>By their first slots.</summary>
+    public IReadOnlyList<Shard> Shards { get; private set; } = [];
+
+    public static async Task<ConnectedCluster> OpenAsync(
+        ServerList servers, TransferProgress progress, CancellationToken token)
+    {
+        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(500, token))
+        {
+            var cluster = new ConnectedCluster();
+            if (await cluster.FindProblemAsync(await servers(token), token) is not { } problem)
+            {
+                return cluster;
+            }
+
+            await cluster.DisposeAsync();
+            if (cluster is { Shards: [], _failure: { Reason: Failure.ServerRefused } refusal })
+            {
+                throw refusal;
+            }
+
+            progress.Begin($"waiting, as {problem}");
+            if (waited.Elapsed > SettlesWithin)
+            {
+                var remedy = cluster._failure?.Message ?? "try again when the cluster is Ready";
+                throw new TransferException(
+                    Failure.ClusterUnavailable, $"{problem}, after {SettlesWithin.TotalSeconds} s: {remedy}");
+            }
+        }
+    }
+
+    /// <summary>Another connection to a server, which ends with this object at the latest.</summary>
+    public async Task<Server> ConnectAgainAsync(Server server, CancellationToken token)
+    {
+        var again = await server.ConnectAgainAsync(token);
+        _opened.Add(again);
+        return again;
+    }
+
+    public Task AssertUnchangedAsync(CancellationToken token) =>
+        Task.WhenAll(Shards.Select(shard => shard.AssertUnchangedAsync(token)));
+
+    /// <summary>Until the work ends: servers with the directive timeout, and proxies, close idle connections.</summary>
+    public async Task KeepAliveAsync(Task work, CancellationToken token)
+    {
+        while (await Task.WhenAny(work, Task.Delay(1000, CancellationToken.None)) != work)
+        {
+            await Task.WhenAny(work, Task.WhenAll(_opened.Select(one => one.RunAsync(ServerCommands.Ping, token))));
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var server in _opened)
+        {
+            await server.DisposeAsync();
+        }
+    }
+
+    async Task<string?> FindProblemAsync(IReadOnlyList<ServerAddress> addresses, CancellationToken token)
+    {
+        var answers = await Task.WhenAll(addresses.Select(address => TryAskAsync(address, token)));
+        var nodes = answers.OfType<(Server Server, ClusterNode Node)>().DistinctBy(one => one.Node.Id).ToList();
+        Shards =
+        [
+            .. from master in nodes
+               where master.Node is { IsMaster: true, Slots.IsEmpty: false }
+               where !master.Server.Info.IsLoading
+               orderby master.Node.Slots.First()
+               let replicas = nodes.Where(one => one.Node.MasterId == master.Node.Id).Select(one => one.Server)
+               select new Shard(master.Server, master.Node, [.. replicas]),
+        ];
+        var missing = Shards.Aggregate(SlotSet.Full, (slots, shard) => slots.Except(shard.Node.Slots));
+        return !missing.IsEmpty ? $"no master answers for {missing.Count} slots"
+            : Shards.Sum(shard => shard.Node.Slots.Count) > SlotSet.SlotCount ? "two masters claim a slot"
+            : nodes.Exists(one => one.Node.IsMaster && Shard.HasOpenSlots(one.Node)) ? "slots are moving"
+            : null;
+    }
+
+    async Task<(Server, ClusterNode)?> TryAskAsync(ServerAddress address, CancellationToken token)
+    {
+        try
+        {
+            var server = await Server.ConnectAsync(address, token);
+            _opened.Add(server);
+            var node = (await server.AskAsync(ClusterCommands.Nodes, token)).Myself!;
+
+            // A master that is cut off, or has just restarted, may have been replaced.
+            return node.IsMaster && !(await server.AskAsync(ClusterCommands.Info, token)).IsOk ? null : (server, node);
+        }
+        catch (TransferException error)
+        {
+            _failure = error;
+            return null;
+        }
+    }
+}

@@ -1,0 +1,115 @@
+namespace Slotwise.Data.Servers;
+
+/// <summary>How one server of a cluster is reached.</summary>
+/// <param name="MemoryLimit">What its container may use; null without a limit.</param>
+public sealed record ServerAddress(string Name, RedisEndpoint Endpoint, RedisCredentials? Login, long? MemoryLimit);
+
+/// <summary>Lists the servers of a cluster as they are now.</summary>
+public delegate Task<IReadOnlyList<ServerAddress>> ServerList(CancellationToken token);
+
+/// <summary>
+/// One connection to a server, and so to one process. Failures are a <see cref="TransferException"/>.
+/// </summary>
+sealed class Server(ServerAddress address, RedisConnection connection) : IAsyncDisposable
+{
+    /// <summary>A server answers late while it forks or loads a large value.</summary>
+    public static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(60);
+
+    static readonly RedisConnectionOptions Options = new()
+    {
+        ConnectTimeout = TimeSpan.FromSeconds(3),
+        CommandTimeout = TimeSpan.FromSeconds(10),
+    };
+
+    public ServerAddress Address => address;
+
+    /// <summary>What the server said when the connection was made.</summary>
+    public RedisInfo Info { get; private set; } = RedisInfo.Parse("");
+
+    public static async Task<Server> ConnectAsync(ServerAddress address, CancellationToken token)
+    {
+        Server? server = null;
+        try
+        {
+            server = new(address, await RedisConnection.ConnectAsync(address.Endpoint, address.Login, Options, token));
+            server.Info = await server.AskAsync(ServerCommands.Info(), token);
+            return Interlocked.Exchange(ref server, null);
+        }
+        catch (RedisAuthenticationException error)
+        {
+            throw new TransferException(Failure.ServerRefused, $"{address.Name} refuses the login: check it", error);
+        }
+        catch (RedisException error)
+        {
+            throw Lost(address.Name, error);
+        }
+        finally
+        {
+            await (server?.DisposeAsync() ?? ValueTask.CompletedTask);
+        }
+    }
+
+    public static TransferException Lost(string name, Exception error) => new(
+        Failure.Interrupted, $"{name} does not answer ({error.Message}): try again when the cluster is Ready", error);
+
+    /// <summary>Another connection to the same process.</summary>
+    public async Task<Server> ConnectAgainAsync(CancellationToken token)
+    {
+        var again = await ConnectAsync(address, token);
+        if (again.Info.RunId == Info.RunId)
+        {
+            return again;
+        }
+
+        await again.DisposeAsync();
+        throw new TransferException(Failure.Interrupted, $"{this} has restarted: try again");
+    }
+
+    public async Task<T> AskAsync<T>(RedisCommand<T> command, CancellationToken token) =>
+        command.Read(await RunAsync(command, token));
+
+    public async Task<RespValue> RunAsync(RedisCommand command, CancellationToken token) =>
+        Check(command.Name, (await SendAsync([command], AnswerWithin, token))[0]);
+
+    /// <summary>An error is a reply like any other here.</summary>
+    public async Task<IReadOnlyList<RespValue>> SendAsync(
+        RedisCommand[] commands, TimeSpan timeout, CancellationToken token)
+    {
+        try
+        {
+            return await connection.ExecuteAsync(commands, timeout, token);
+        }
+        catch (RedisException error)
+        {
+            throw Lost(address.Name, error);
+        }
+    }
+
+    public RespValue Check(string what, RespValue reply) =>
+        reply.IsError ? throw Refusal(what, reply.ErrorText) : reply;
+
+    public TransferException Refusal(string what, string error)
+    {
+        var (reason, remedy) = error.Split(' ')[0] switch
+        {
+            "MOVED" or "ASK" or "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "READONLY" or "NOMASTERLINK" or "BUSY"
+                or "MASTERDOWN" or "NOREPLICAS" => (Failure.Interrupted, "try again when the cluster is Ready"),
+            "OOM" => (Failure.DoesNotFit, "give the cluster more memory or more shards"),
+            "NOPERM" or "NOAUTH" => (Failure.ServerRefused, "log in as a user with that right"),
+            _ => (Failure.ServerRefused, "see that server's log"),
+        };
+        return new TransferException(reason, $"{this} refuses {what} ({error}): {remedy}");
+    }
+
+    /// <summary>The bare connection, for bulk data. No command may be sent by this object afterwards.</summary>
+    public Stream TakeStream()
+    {
+        var stream = connection.TakeStream();
+        stream.ReadTimeout = stream.WriteTimeout = (int)AnswerWithin.TotalMilliseconds;
+        return stream;
+    }
+
+    public ValueTask DisposeAsync() => connection.DisposeAsync();
+
+    public override string ToString() => address.Name;
+}

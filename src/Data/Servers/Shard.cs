@@ -1,0 +1,41 @@
+using System.Diagnostics;
+
+namespace Slotwise.Data.Servers;
+
+/// <summary>A master with slots, its own line of CLUSTER NODES, and its replicas that answer.</summary>
+sealed record Shard(Server Master, ClusterNode Node, IReadOnlyList<Server> Replicas)
+{
+    public static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
+
+    public static bool HasOpenSlots(ClusterNode node) => node.Migrating.Count + node.Importing.Count > 0;
+
+    /// <summary>Fails if the master has lost its role or a slot, even for a moment.</summary>
+    public async Task AssertUnchangedAsync(CancellationToken token)
+    {
+        var now = (await Master.AskAsync(ClusterCommands.Nodes, token)).Myself!;
+        if (!now.IsMaster || now.Slots != Node.Slots || now.ConfigEpoch != Node.ConfigEpoch || HasOpenSlots(now))
+        {
+            throw new TransferException(
+                Failure.Interrupted,
+                $"the role or slots of {Master} have changed: try again when the cluster is Ready");
+        }
+    }
+
+    /// <summary>Waits until a replica has all that the master has now; false if that takes too long.</summary>
+    public async Task<bool> TryCatchUpAsync(Server replica, TimeSpan within, CancellationToken token)
+    {
+        var goal = await Master.AskAsync(Replication, token);
+        for (var waited = Stopwatch.StartNew(); waited.Elapsed < within; await Task.Delay(10, token))
+        {
+            var has = await replica.AskAsync(Replication, token);
+            if (has.IsMasterLinkUp && has.ReplicationId == goal.ReplicationId && has.ReplicaOffset >= goal.MasterOffset)
+            {
+                return true;
+            }
+
+            await AssertUnchangedAsync(token);
+        }
+
+        return false;
+    }
+}

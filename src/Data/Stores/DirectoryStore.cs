@@ -1,0 +1,100 @@
+namespace Slotwise.Data.Stores;
+
+/// <summary>A directory of this machine, or of a mounted volume.</summary>
+sealed class DirectoryStore(string root) : IStore
+{
+    public string Place => root;
+
+    public IEnumerable<StoredFile> List(string start, CancellationToken token) => Call<List<StoredFile>>(() =>
+    [
+        .. from folder in Directory.Exists(root) ? new DirectoryInfo(root).GetDirectories() : []
+           where folder.Name.StartsWith(start.Split('/')[0], StringComparison.Ordinal)
+           from file in FilesIn(folder)
+           let name = $"{folder.Name}/{file.Name}"
+           where name.StartsWith(start, StringComparison.Ordinal)
+           select new StoredFile(name, file.Length),
+    ]);
+
+    public long SizeOf(string name, CancellationToken token) => Call(() =>
+    {
+        using var file = File.OpenRead(Path.Combine(root, name));
+        return file.CanSeek ? file.Length : throw new IOException($"{name} is a pipe, and has to be read twice");
+    });
+
+    public Stream Read(StoredFile file, CancellationToken token) => new ChunkReader(ReadChunks(file.Name));
+
+    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) => Call(() =>
+    {
+        var path = Path.Combine(root, name);
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
+        options.Share = FileShare.Delete;
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead;
+        }
+
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        using var file = new FileStream($"{path}.part", options);
+        write(file);
+        file.Flush(flushToDisk: true);
+        File.Move(file.Name, path, overwrite: true);
+
+        // .NET cannot flush a directory. Journalling file systems commit the new name with the file.
+        file.Flush(flushToDisk: true);
+        return true;
+    });
+
+    public void Delete(string name, CancellationToken token) => Call(() =>
+    {
+        var file = new FileInfo(Path.Combine(root, name));
+        file.Delete();
+        if (!file.Directory!.EnumerateFileSystemInfos().Any())
+        {
+            file.Directory.Delete();
+        }
+
+        return true;
+    });
+
+    public void Dispose()
+    {
+    }
+
+    /// <summary>A volume has lost+found, and another cluster may be deleting a folder.</summary>
+    static FileInfo[] FilesIn(DirectoryInfo folder)
+    {
+        try
+        {
+            return Array.FindAll(folder.GetFiles(), file => file.Exists);
+        }
+        catch (Exception error) when (error is UnauthorizedAccessException or DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    IEnumerable<ReadOnlyMemory<byte>> ReadChunks(string name)
+    {
+        using var file = Call(() => File.OpenRead(Path.Combine(root, name)));
+        var chunk = new byte[64 << 10];
+        for (int count; (count = Call(() => file.Read(chunk))) > 0;)
+        {
+            yield return chunk.AsMemory(0, count);
+        }
+    }
+
+    static T Call<T>(Func<T> call)
+    {
+        try
+        {
+            return call();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new TransferException(
+                Failure.StoreRefused,
+                $"{error.Message.TrimEnd('.')}: check the path, its permissions and the free space",
+                error);
+        }
+    }
+}

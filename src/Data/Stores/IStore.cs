@@ -1,0 +1,30 @@
+namespace Slotwise.Data.Stores;
+
+/// <summary>
+/// A place for files, whose names have slashes. Calls block, and fail with a <see cref="TransferException"/>.
+/// </summary>
+public interface IStore : IDisposable
+{
+    /// <summary>For messages.</summary>
+    string Place { get; }
+
+    /// <summary>The files whose names begin so.</summary>
+    IEnumerable<StoredFile> List(string start, CancellationToken token);
+
+    long SizeOf(string name, CancellationToken token);
+
+    Stream Read(StoredFile file, CancellationToken token);
+
+    /// <summary>The file gets its name only once it is whole and durable.</summary>
+    /// <param name="largestSize">Decides how large the parts of an upload are.</param>
+    void Write(string name, long largestSize, Action<Stream> write, CancellationToken token);
+
+    void Delete(string name, CancellationToken token);
+
+    /// <summary>Frees what killed writers have left outside of all files.</summary>
+    void AbortUploads(string start, Func<string, bool> isAbandoned, CancellationToken token)
+    {
+    }
+}
+
+public sealed record StoredFile(string Name, long Size);

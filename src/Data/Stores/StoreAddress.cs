@@ -1,0 +1,39 @@
+namespace Slotwise.Data.Stores;
+
+/// <summary>Where a store is. Its credentials come from the environment, under their usual names.</summary>
+/// <param name="Place">A directory, <c>s3://BUCKET/PREFIX</c> or <c>azure://CONTAINER/PREFIX</c>.</param>
+public sealed record StoreAddress(string Place)
+{
+    /// <summary>Whether S3 has the bucket in the path. By default it has, with an endpoint of the user's.</summary>
+    public bool? IsPathStyle { get; init; }
+
+    public Func<string, string?> Environment { get; init; } = System.Environment.GetEnvironmentVariable;
+
+    public IStore Open()
+    {
+        if (Place.Split("://", 2) is not [var scheme, var rest])
+        {
+            return Place.Length > 0 ? new DirectoryStore(Place) : throw Refuse("the place is empty");
+        }
+
+        var parts = rest.Split('/', StringSplitOptions.RemoveEmptyEntries);
+        if (parts.Length == 0 || parts.Any(part => part is "." or ".."))
+        {
+            throw Refuse($"{Place} lacks a bucket, or has . or .. in its prefix");
+        }
+
+        var prefix = string.Concat(parts.Skip(1).Select(part => $"{part}/"));
+        return scheme switch
+        {
+            "s3" => new S3Store(this, parts[0], prefix),
+            "azure" => new AzureStore(this, parts[0], prefix),
+            _ => throw Refuse($"{scheme}:// is no store"),
+        };
+    }
+
+    /// <summary>A variable without the line break that editors add; null if it is empty.</summary>
+    internal string? Find(string variable) => Environment(variable)?.Trim() is { Length: > 0 } value ? value : null;
+
+    static TransferException Refuse(string cause) =>
+        new(Failure.StoreRefused, $"{cause}: name a directory, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX");
+}

@@ -1,0 +1,63 @@
+using System.Security.Cryptography;
+
+namespace Slotwise.Data.Streams;
+
+/// <summary>
+/// The user's secret, from which each file gets a key of its own. docs/backup-format.md has the format.
+/// </summary>
+public sealed class EncryptionKey
+{
+    internal const int HeaderLength = 40;
+    internal const int ChunkLength = 64 << 10;
+    internal const int TagLength = 16;
+
+    const int Iterations = 600_000;
+
+    readonly byte[] _secret;
+    readonly Lock _lock = new();
+
+    /// <summary>Stretching is slow by design, so the files of one backup share it.</summary>
+    (byte[] Salt, byte[] Key)? _stretched;
+
+    /// <param name="secret">Line breaks at its end do not count, as editors add them.</param>
+    public EncryptionKey(ReadOnlySpan<byte> secret)
+    {
+        _secret = secret.TrimEnd("\r\n"u8).ToArray();
+        if (_secret.Length == 0)
+        {
+            throw new TransferException(
+                Failure.WrongKey, "the encryption key is empty: make one with openssl rand -base64 32");
+        }
+    }
+
+    internal static ReadOnlySpan<byte> Magic => "SLOTENC1"u8;
+
+    internal static byte[] NonceOf(long chunk)
+    {
+        var nonce = new byte[12];
+        BinaryPrimitives.WriteInt64BigEndian(nonce.AsSpan(4), chunk);
+        return nonce;
+    }
+
+    internal byte[] NewHeader()
+    {
+        lock (_lock)
+        {
+            _stretched ??= Stretch(RandomNumberGenerator.GetBytes(16));
+            return [.. Magic, .. _stretched.Value.Salt, .. RandomNumberGenerator.GetBytes(16)];
+        }
+    }
+
+    internal AesGcm CipherOf(byte[] header)
+    {
+        lock (_lock)
+        {
+            var salt = header[8..24];
+            _stretched = _stretched is { } known && known.Salt.SequenceEqual(salt) ? known : Stretch(salt);
+            return new AesGcm(HMACSHA256.HashData(_stretched.Value.Key, header), TagLength);
+        }
+    }
+
+    (byte[], byte[]) Stretch(byte[] salt) =>
+        (salt, Rfc2898DeriveBytes.Pbkdf2(_secret, salt, Iterations, HashAlgorithmName.SHA256, 32));
+}

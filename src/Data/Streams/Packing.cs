@@ -1,0 +1,127 @@
+using System.IO.Compression;
+using System.Security.Cryptography;
+using ZstdSharp;
+using ZstdSharp.Unsafe;
+using static Slotwise.Data.Streams.EncryptionKey;
+
+namespace Slotwise.Data.Streams;
+
+/// <summary>Packs and encrypts files, and opens them by their first bytes.</summary>
+static class Packing
+{
+    const int BufferLength = 128 << 10;
+
+    /// <summary>Level 3 was slower on RDB files, and no smaller.</summary>
+    const int Level = 1;
+
+    /// <summary>32 MiB. A file's header must not decide how much memory a reader takes.</summary>
+    const int LargestWindowLog = 25;
+
+    public static void Pack(Stream plain, Stream packed, EncryptionKey? key)
+    {
+        if (key is null)
+        {
+            Compress(plain, packed);
+            return;
+        }
+
+        var header = key.NewHeader();
+        using var cipher = key.CipherOf(header);
+        var (sealedChunk, number) = (new byte[ChunkLength + TagLength], 0L);
+        using var chunks = new ChunkWriter(ChunkLength, chunk =>
+        {
+            var output = sealedChunk.AsSpan(0, chunk.Count + TagLength);
+            cipher.Encrypt(NonceOf(number++), chunk, output[..^TagLength], output[^TagLength..]);
+            packed.Write(output);
+        });
+        packed.Write(header);
+        Compress(plain, chunks);
+        chunks.EndChunk();
+    }
+
+    /// <summary>Reads a file that is plain, gzipped, packed with zstd, or a backup's encrypted file.</summary>
+    public static Stream Unpack(Stream packed, EncryptionKey? key) => new ChunkReader(Open(packed, key));
+
+    static void Compress(Stream plain, Stream packed)
+    {
+        using var compressor = new Compressor(Level);
+        compressor.SetParameter(ZSTD_cParameter.ZSTD_c_checksumFlag, 1);
+
+        // Closing writes the end of the frame, which must not follow a failure.
+        var output = new CompressionStream(packed, compressor);
+        plain.CopyTo(output, BufferLength);
+        output.Dispose();
+    }
+
+    static IEnumerable<ReadOnlyMemory<byte>> Open(Stream packed, EncryptionKey? key)
+    {
+        var first = new byte[Magic.Length];
+        var seen = new MemoryStream(first, 0, packed.ReadAtLeast(first, first.Length, throwOnEndOfStream: false));
+        var whole = new Source(buffer => seen.Position < seen.Length ? seen.Read(buffer) : packed.Read(buffer));
+        using Stream plain = first switch
+        {
+            [0x1f, 0x8b, ..] => new GZipStream(whole, CompressionMode.Decompress),
+            [0x28, 0xb5, 0x2f, 0xfd, ..] => Decompress(whole),
+            _ when Magic.SequenceEqual(first) => Decompress(new ChunkReader(Decrypt(whole, key))),
+            _ => whole,
+        };
+        var chunk = new byte[BufferLength];
+        for (int count; (count = ReadChecked(plain, chunk)) > 0;)
+        {
+            yield return chunk.AsMemory(0, count);
+        }
+    }
+
+    static DecompressionStream Decompress(Stream packed)
+    {
+        var plain = new DecompressionStream(packed, leaveOpen: false);
+        plain.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, LargestWindowLog);
+        return plain;
+    }
+
+    static int ReadChecked(Stream plain, byte[] chunk)
+    {
+        try
+        {
+            return plain.Read(chunk);
+        }
+        catch (Exception error) when (error is ZstdException or InvalidDataException or EndOfStreamException)
+        {
+            throw TransferException.Damaged($"cannot be unpacked ({error.Message})", error);
+        }
+    }
+
+    static IEnumerable<ReadOnlyMemory<byte>> Decrypt(Stream encrypted, EncryptionKey? key)
+    {
+        var (header, input, output) =
+            (new byte[HeaderLength], new byte[ChunkLength + TagLength], new byte[ChunkLength]);
+        encrypted.ReadExactly(header);
+        using var cipher = key?.CipherOf(header) ?? throw WrongKey("the file is encrypted, and no key is given");
+        for (var (number, count) = (0L, ChunkLength); count == ChunkLength; number++)
+        {
+            count = encrypted.ReadAtLeast(input, input.Length, throwOnEndOfStream: false) - TagLength;
+            if (count < 0)
+            {
+                throw TransferException.Damaged("is cut short");
+            }
+
+            try
+            {
+                var tag = input.AsSpan(count, TagLength);
+                cipher.Decrypt(NonceOf(number), input.AsSpan(0, count), tag, output.AsSpan(0, count));
+            }
+            catch (AuthenticationTagMismatchException)
+            {
+                throw number == 0
+                    ? WrongKey("the encryption key does not fit, or the file's beginning is damaged")
+                    : TransferException.Damaged("has changed since it was encrypted");
+            }
+
+            yield return output.AsMemory(0, count);
+        }
+    }
+
+    static TransferException WrongKey(string cause) => new(
+        Failure.WrongKey,
+        $"{cause}: give the key that the backup was made with (store.encryptionSecret, or --encryption-key-file)");
+}

@@ -1,0 +1,35 @@
+namespace Slotwise.Data;
+
+/// <summary>Why a backup or a restore has failed. The message names the cause and the remedy, and no secret.</summary>
+public sealed class TransferException(Failure reason, string message, Exception? cause = null)
+    : Exception(message, cause)
+{
+    public Failure Reason => reason;
+
+    /// <summary>Whether another attempt may succeed without the user.</summary>
+    public bool MayPass => reason is Failure.Interrupted or Failure.StoreUnavailable;
+
+    public static TransferException Damaged(string how, Exception? cause = null) =>
+        new(Failure.BadFile, $"the file {how}: copy it again, or use another one", cause);
+
+    /// <summary>The same failure, with the name of the file or server.</summary>
+    public TransferException In(string place) => new(reason, $"{place}: {Message}", this);
+}
+
+/// <summary>The names are reasons of conditions.</summary>
+public enum Failure
+{
+    BadFile,
+    UnknownFormat,
+    WrongKey,
+    NoSuchBackup,
+    StoreRefused,
+    StoreUnavailable,
+    ClusterUnavailable,
+    ServerRefused,
+    Interrupted,
+    NoMemoryForFork,
+    DoesNotFit,
+    UnsupportedData,
+    SourceChanged,
+}

@@ -1,0 +1,61 @@
+using System.Runtime.ExceptionServices;
+
+namespace Slotwise.Data;
+
+/// <summary>Runs the work on files. That work blocks, which keeps its parsers simple and quick.</summary>
+static class Workers
+{
+    /// <summary>How many files are read at a time. Each reader holds a few megabytes.</summary>
+    public const int Readers = 3;
+
+    const int Attempts = 4;
+
+    /// <summary>Works on threads of its own. The first failure stops the others, and is thrown.</summary>
+    public static async Task<TResult[]> RunAsync<T, TResult>(
+        IReadOnlyList<T> items, int atOnce, Func<T, CancellationToken, TResult> work, CancellationToken token)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
+        var results = new TResult[items.Count];
+        var taken = -1;
+        ExceptionDispatchInfo? failure = null;
+        await Task.WhenAll(Enumerable.Range(0, Math.Min(atOnce, items.Count)).Select(_ => Task.Factory.StartNew(
+            Work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+        token.ThrowIfCancellationRequested();
+        failure?.Throw();
+        return results;
+
+        void Work()
+        {
+            try
+            {
+                for (int next; !stop.IsCancellationRequested
+                    && (next = Interlocked.Increment(ref taken)) < items.Count;)
+                {
+                    results[next] = work(items[next], stop.Token);
+                }
+            }
+            catch (Exception error)
+            {
+                Interlocked.CompareExchange(ref failure, ExceptionDispatchInfo.Capture(error), null);
+                stop.Cancel();
+            }
+        }
+    }
+
+    /// <summary>Repeats work that a failover or a store's outage has interrupted.</summary>
+    public static async Task<T> RetryAsync<T>(Func<Task<T>> work, TransferProgress progress, CancellationToken token)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await work();
+            }
+            catch (TransferException error) when (error.MayPass && attempt < Attempts)
+            {
+                progress.Begin($"trying again, after: {error.Message}");
+                await Task.Delay(TimeSpan.FromSeconds(attempt * attempt), token);
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+namespace Slotwise.Entities;
+
+/// <summary>Where backups lie. Set one of volume, s3 and azure.</summary>
+public sealed record BackupStore
+{
+    /// <summary>A PersistentVolumeClaim. It goes with its namespace, and its backups may go with it.</summary>
+    public BackupVolume? Volume { get; init; }
+
+    /// <summary>A bucket of S3, or of a store that is compatible with it.</summary>
+    public BackupBucket? S3 { get; init; }
+
+    /// <summary>A container of Azure Blob Storage.</summary>
+    public BackupContainer? Azure { get; init; }
+
+    /// <summary>The folder in the volume, bucket or container. Clusters may share one.</summary>
+    [StringLength(200)]
+    public string? Prefix { get; init; }
+
+    /// <summary>
+    /// The key that encrypts the files. Keep a copy elsewhere: no backup can be read without its key.
+    /// </summary>
+    public SecretKeyReference? EncryptionSecret { get; init; }
+}
+
+/// <summary>A volume for backups.</summary>
+public sealed record BackupVolume
+{
+    /// <summary>A claim in the cluster's namespace.</summary>
+    [StringLength(253, MinimumLength = 1)]
+    public required string ClaimName { get; init; }
+}
+
+/// <summary>A bucket for backups.</summary>
+public sealed record BackupBucket
+{
+    /// <summary>The bucket's name. The bucket has to exist.</summary>
+    [StringLength(63, MinimumLength = 1)]
+    public required string Bucket { get; init; }
+
+    /// <summary>The URL of a store other than Amazon's, such as https://minio.example.com:9000.</summary>
+    [StringLength(253, MinimumLength = 1)]
+    public string? Endpoint { get; init; }
+
+    /// <summary>The bucket's region. By default, that of the pod's identity, or else us-east-1.</summary>
+    [StringLength(63, MinimumLength = 1)]
+    public string? Region { get; init; }
+
+    /// <summary>Whether the bucket is in the path, and not in the hostname. By default true with an endpoint.</summary>
+    public bool? PathStyle { get; init; }
+
+    /// <summary>
+    /// A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without it, the Job uses the identity of
+    /// job.serviceAccountName.
+    /// </summary>
+    public SecretReference? CredentialsSecret { get; init; }
+
+    /// <summary>A Secret with the key ca.crt: the roots to trust instead of the public ones.</summary>
+    public SecretReference? CaSecret { get; init; }
+}
+
+/// <summary>A container for backups.</summary>
+public sealed record BackupContainer
+{
+    /// <summary>The container's name. The container has to exist.</summary>
+    [StringLength(63, MinimumLength = 1)]
+    public required string Container { get; init; }
+
+    /// <summary>A Secret with the key AZURE_STORAGE_CONNECTION_STRING, which has an account key or a SAS.</summary>
+    public required SecretReference CredentialsSecret { get; init; }
+}

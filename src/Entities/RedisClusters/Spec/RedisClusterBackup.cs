@@ -1,0 +1,58 @@
+using Cronos;
+
+namespace Slotwise.Entities;
+
+/// <summary>Where backups go, when they are made, and which stay.</summary>
+public sealed record RedisClusterBackup
+{
+    /// <summary>Where backups go. Set one of volume, s3 and azure.</summary>
+    public required BackupStore Store { get; init; }
+
+    /// <summary>Five fields of cron, such as "0 3 * * *". Without it, only a RedisBackup makes a backup.</summary>
+    [StringLength(200, MinimumLength = 1)]
+    public string? Schedule { get; init; }
+
+    /// <summary>The zone of the schedule, such as Europe/Berlin. By default UTC.</summary>
+    [StringLength(64, MinimumLength = 1)]
+    public string? TimeZone { get; init; }
+
+    /// <summary>A backup stays while either limit keeps it, and the newest always. Without limits, all stay.</summary>
+    public BackupsToKeep? Keep { get; init; }
+
+    /// <summary>The pod that makes a backup.</summary>
+    public JobSettings? Job { get; init; }
+
+    /// <summary>The schedule's first time after that one; null without a valid schedule.</summary>
+    public DateTimeOffset? NextAfter(DateTimeOffset time) => Schedule is not null
+        && CronExpression.TryParse(Schedule, out var cron)
+        && TimeZoneInfo.TryFindSystemTimeZoneById(TimeZone ?? "UTC", out var zone)
+            ? cron.GetNextOccurrence(time, zone)?.ToUniversalTime()
+            : null;
+}
+
+/// <summary>Which backups stay.</summary>
+public sealed record BackupsToKeep
+{
+    /// <summary>So many of the newest backups.</summary>
+    [Range(1, 10000)]
+    public int? Last { get; init; }
+
+    /// <summary>The backups of so many days.</summary>
+    [Range(1, 36500)]
+    public int? Days { get; init; }
+}
+
+/// <summary>The pod of a Job that carries keys.</summary>
+public sealed record JobSettings
+{
+    /// <summary>An image of Slotwise. By default, the operator's own.</summary>
+    [StringLength(1024, MinimumLength = 1)]
+    public string? Image { get; init; }
+
+    /// <summary>The service account whose identity reaches the store. It needs no rights in Kubernetes.</summary>
+    [StringLength(253, MinimumLength = 1)]
+    public string? ServiceAccountName { get; init; }
+
+    /// <summary>By default, the pod requests 100m, and has 128Mi and 12Mi for each shard beyond three.</summary>
+    public V1ResourceRequirements? Resources { get; init; }
+}

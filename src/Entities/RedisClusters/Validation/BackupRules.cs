@@ -1,0 +1,98 @@
+using Cronos;
+
+namespace Slotwise.Entities.Validation;
+
+/// <summary>The rules of <c>spec.backup</c> and <c>spec.restoreFrom</c>.</summary>
+static class BackupRules
+{
+    const string PathRule = "must be a path inside the store, without . or .. and in at most 200 characters";
+
+    public static IEnumerable<FieldError> Check(RedisClusterSpec spec) =>
+    [
+        .. spec.Backup is { } backup ? CheckSchedule(backup).Concat(CheckStore("spec.backup.store", backup.Store)) : [],
+        .. spec.RestoreFrom is { } source ? CheckSource(source) : [],
+        .. spec.RestoreFrom?.Store is { } store ? CheckStore("spec.restoreFrom.store", store) : [],
+        .. ResourceRules.Check("spec.backup.job.resources", spec.Backup?.Job?.Resources),
+        .. ResourceRules.Check("spec.restoreFrom.job.resources", spec.RestoreFrom?.Job?.Resources),
+    ];
+
+    static IEnumerable<FieldError> CheckSchedule(RedisClusterBackup backup)
+    {
+        const string Field = "spec.backup.schedule";
+        if (backup.TimeZone is { } zone && !TimeZoneInfo.TryFindSystemTimeZoneById(zone, out _))
+        {
+            yield return new("spec.backup.timeZone", zone, "is no time zone: write it as Europe/Berlin, or UTC");
+        }
+        else if (backup.Schedule is { } schedule)
+        {
+            if (schedule == "@every_second" || !CronExpression.TryParse(schedule, out _))
+            {
+                yield return new(
+                    Field, schedule, "must have five fields (minute, hour, day, month, weekday), as in 0 3 * * *");
+            }
+            else if (schedule.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                is [_, _, [not ('*' or '?'), ..], _, [not ('*' or '?'), ..]])
+            {
+                yield return new(Field, schedule, "names days and weekdays, which crons read differently: name one");
+            }
+            else if (backup.NextAfter(DateTimeOffset.UnixEpoch) is null)
+            {
+                yield return new(Field, schedule, "never fires: name a day that exists, or remove the schedule");
+            }
+        }
+    }
+
+    static IEnumerable<FieldError> CheckSource(RedisClusterRestore source)
+    {
+        if (source is not ({ Backup: not null, Store: null, Id: null, Files: null }
+            or { Backup: null, Store: not null, Id: not null, Files: null }
+            or { Backup: null, Store: not null, Id: null, Files.Count: > 0 }))
+        {
+            var given = NamesOf(
+                ("backup", source.Backup), ("store", source.Store), ("id", source.Id), ("files", source.Files));
+            yield return new("spec.restoreFrom", given, "needs one source: backup, store with id, or store with files");
+        }
+
+        foreach (var (index, file) in (source.Files ?? []).Index())
+        {
+            if (file is "" or ['/', ..] || !IsInside(file))
+            {
+                yield return new($"spec.restoreFrom.files[{index}]", file[..Math.Min(200, file.Length)], PathRule);
+            }
+        }
+    }
+
+    static IEnumerable<FieldError> CheckStore(string field, BackupStore store)
+    {
+        var kinds = NamesOf(("volume", store.Volume), ("s3", store.S3), ("azure", store.Azure));
+        if (kinds is not ("volume" or "s3" or "azure"))
+        {
+            yield return new(field, kinds, "needs exactly one of volume, s3 and azure");
+        }
+
+        if (store.Prefix is { } prefix && !IsInside(prefix))
+        {
+            yield return new($"{field}.prefix", prefix, PathRule);
+        }
+
+        if ((store.S3?.Bucket ?? store.Azure?.Container) is { } name && name.AsSpan().ContainsAny("/: "))
+        {
+            var place = store.S3 is null ? "azure.container" : "s3.bucket";
+            yield return new($"{field}.{place}", name, "must be a name alone: put a folder into prefix");
+        }
+
+        if (store.S3?.Endpoint is { } endpoint && !(Uri.TryCreate(endpoint, UriKind.Absolute, out var uri)
+            && uri is { Scheme: "http" or "https", UserInfo: "", Query: "" }))
+        {
+            // Without what may be a credential.
+            var shown = endpoint.Split('@')[^1].Split('?')[0];
+            yield return new($"{field}.s3.endpoint", shown, "must be a URL without a login, such as https://HOST:9000");
+        }
+    }
+
+    static bool IsInside(string path) =>
+        path.Length <= 200 && !path.Any(char.IsControl) && !path.Split('/').Any(part => part is "." or "..");
+
+    static string NamesOf(params (string Name, object? Value)[] fields) =>
+        string.Join(", ", fields.Where(field => field.Value is not null).Select(field => field.Name));
+}

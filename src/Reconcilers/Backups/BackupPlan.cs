@@ -1,0 +1,175 @@
+using Slotwise.Entities.Validation;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Backups;
+
+/// <summary>What one pass does about the backups of one cluster. Backups run one at a time, the oldest first.</summary>
+public sealed class BackupPlan
+{
+    /// <summary>Of the RedisBackups that a schedule has made. The store, and not these, is the catalogue.</summary>
+    const int MostCompleted = 30;
+    const int MostFailed = 3;
+
+    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(10);
+
+    /// <summary>The cache of pods may be behind that of Jobs.</summary>
+    static readonly TimeSpan ReportsWithin = TimeSpan.FromSeconds(30);
+
+    readonly JobObservation _seen;
+    readonly DateTimeOffset _now;
+    readonly List<(RedisBackup Resource, JobReport? Report)> _backups;
+
+    /// <param name="cluster">Null where there is none of that name.</param>
+    /// <param name="secret">The cluster's <see cref="JobSecret"/>.</param>
+    public BackupPlan(
+        string name, RedisCluster? cluster, V1Secret? secret, JobObservation seen, DateTimeOffset now, bool isOpenShift)
+    {
+        (_seen, _now, _backups) = (seen, now, [.. seen.Backups.Select(backup => (backup, JobReport.Of(backup)))]);
+        var open = _backups.Where(one => one is (Resource: { Metadata.DeletionTimestamp: null }, Report: null))
+            .Select(one => one.Resource)
+            .ToList();
+        if (seen.Find(JobObjects.BackupName(name)) is { } run)
+        {
+            Current = open.Find(backup => run.Job.Metadata.IsControlledBy(backup.Metadata.Uid));
+            Follow(run);
+        }
+        else if (open is [var first, ..])
+        {
+            Current = first;
+            Message = TryStart(name, cluster, secret, isOpenShift);
+        }
+        else if (cluster is not null && Credentials.Read(secret, Credentials.BackupUser) is not null)
+        {
+            Schedule(cluster, secret!.Metadata.CreationTimestamp!.Value);
+        }
+
+        var awaitsCluster = LookAgain is null && cluster?.Spec.Backup?.Schedule is not null;
+        LookAgain = open.Count > 0 || awaitsCluster || Steps.Count > 0 ? TimeSpan.FromSeconds(2) : LookAgain;
+        RemoveOldResources();
+    }
+
+    public List<IObjectStep> Steps { get; } = [];
+
+    public TimeSpan? LookAgain { get; private set; }
+
+    /// <summary>The backup whose turn it is.</summary>
+    public RedisBackup? Current { get; }
+
+    public bool IsRunning { get; private set; }
+
+    /// <summary>What that backup does or waits for.</summary>
+    public string Message { get; private set; } = "";
+
+    /// <summary>Whether retention has deleted the files. It spares the newest consistent backup.</summary>
+    public bool HasExpired(StoredBackup backup) => _backups.Exists(later => later.Report?.Backup is { } other
+        && other.DeletedUpTo >= backup.TakenAt
+        && (other.Consistent || !backup.Consistent)
+        && other.Identity == backup.Identity
+        && other.Store with { EncryptionSecret = null } == backup.Store with { EncryptionSecret = null });
+
+    static bool IsScheduled(RedisBackup backup) =>
+        backup.Metadata.Labels?.ContainsKey(RedisClusterLabels.Scheduled) == true;
+
+    /// <summary>The Job goes only when the cache shows its result, so that no backup is made twice.</summary>
+    void Follow(JobRun run)
+    {
+        IsRunning = run.IsRunning || run.Report is not null;
+        Message = run.Report is { MayPass: true } failed ? $"the Job tries again, after: {failed.Message}"
+            : IsRunning ? $"Job {run.Job.Metadata.Name} runs, and its log tells how far it is"
+            : run.Trouble;
+        var hasFailed = _now - run.EndedAt > ReportsWithin || (!run.IsRunning && _now - run.ChangedAt > StartsWithin);
+        if (Current is null)
+        {
+            Steps.Add(new RemoveJob(ObjectReference.Of(run.Job)));
+        }
+        else if (hasFailed || run.Report is { MayPass: false })
+        {
+            Steps.Add(new NoteResult(ObjectReference.Of(Current), run.Report ?? new("JobFailed", run.Trouble)));
+        }
+    }
+
+    string TryStart(string name, RedisCluster? cluster, V1Secret? secret, bool isOpenShift)
+    {
+        if (cluster?.Spec.Backup is not { } spec)
+        {
+            return cluster is null
+                ? $"spec.cluster: there is no RedisCluster {name} in this namespace: correct the name"
+                : $"RedisCluster {name} has no store: set its spec.backup.store";
+        }
+
+        // A mistake elsewhere in the spec must not stop backups.
+        RedisClusterValidation.TryValidate(cluster, out var errors);
+        var settings = _seen.Complete(spec.Job);
+        var error = errors.FirstOrDefault(one => one.Field.StartsWith("spec.backup", StringComparison.Ordinal));
+        var obstacle = error switch
+        {
+            not null => $"RedisCluster {name}: {error}",
+            _ when settings is null =>
+                "the operator runs in no pod: name an image of Slotwise in spec.backup.job.image",
+            _ when Credentials.Read(secret, Credentials.BackupUser) is null =>
+                $"RedisCluster {name} is not ready for its first backup: see its conditions",
+            _ => _seen.HasLivePod(_now) ? "the pod of an earlier Job is still ending" : null,
+        };
+        if (obstacle is null)
+        {
+            var task = new JobTask(cluster.Metadata.NamespaceProperty!, name, spec.Store)
+            {
+                ClusterCreatedAt = cluster.Metadata.CreationTimestamp!.Value,
+                Keep = _seen.MayBeRead ? null : spec.Keep,
+            };
+            Steps.Add(new CreateOnce<V1Job>(JobObjects.Build(cluster, Current!, task, settings!, isOpenShift)));
+        }
+
+        return obstacle ?? $"Job {JobObjects.BackupName(name)} starts";
+    }
+
+    /// <summary>Missed times are made up for by one backup. Times that passed during a backup are skipped.</summary>
+    void Schedule(RedisCluster cluster, DateTimeOffset since)
+    {
+        var times = from one in _backups
+                    where IsScheduled(one.Resource)
+                    let stored = one.Report?.Backup
+                    select stored?.TakenAt.AddSeconds(stored.Seconds) ?? one.Resource.Metadata.CreationTimestamp!.Value;
+        var (name, last) = (cluster.Metadata.Name!, times.Append(since).Max());
+
+        // Those times are of other clocks, which may be behind. So a time whose name is taken has had its backup.
+        var due = cluster.Spec.Backup?.NextAfter(last);
+        while (due is { } time && _backups.Exists(one => one.Resource.Metadata.Name == NameAt(time)))
+        {
+            due = cluster.Spec.Backup!.NextAfter(time);
+        }
+
+        LookAgain = due is null ? null : TimeSpan.FromSeconds(Math.Clamp((due.Value - _now).TotalSeconds, 1, 600));
+        if (due <= _now)
+        {
+            // Without an owner: a backup is needed most when its cluster is gone.
+            var metadata = new V1ObjectMeta
+            {
+                Name = NameAt(due.Value),
+                NamespaceProperty = cluster.Metadata.NamespaceProperty,
+                Labels = new SortedDictionary<string, string> { [RedisClusterLabels.Scheduled] = name },
+            };
+            Steps.Add(new CreateOnce<RedisBackup>(new() { Metadata = metadata, Spec = new() { Cluster = name } }));
+        }
+
+        string NameAt(DateTimeOffset time) => $"{name}-{time:yyyyMMdd-HHmm}";
+    }
+
+    void RemoveOldResources()
+    {
+        // First as a note, since the RedisBackup that tells of the deletion goes too.
+        var expired = _backups.FindAll(one => one.Report?.Backup is { } stored && HasExpired(stored));
+        Steps.AddRange(expired.Where(one => !IsScheduled(one.Resource)).Select(one => new NoteResult(
+            ObjectReference.Of(one.Resource),
+            new JobReport(JobReport.Expired, "spec.backup.keep has deleted the files"))));
+        var ended = _backups.FindAll(one => IsScheduled(one.Resource) && one.Report is not null);
+        var old = ended.Where(one => one.Report!.Backup is null).SkipLast(MostFailed)
+            .Union(ended.Where(one => one.Report!.Backup is not null).SkipLast(MostCompleted))
+
+            // The newest one tells when the next is due.
+            .Union(ended.SkipLast(1).Intersect(expired))
+            .Select(one => ObjectReference.Of(one.Resource));
+        Steps.AddRange(old.Select(one => new DeleteObject<RedisBackup>(one.Namespace, one.Name, one.Uid)));
+    }
+}

@@ -1,0 +1,49 @@
+namespace Slotwise.Reconcilers.Backups;
+
+/// <summary>The status of a RedisBackup.</summary>
+public static class BackupStatus
+{
+    /// <param name="refusal">What the API server said to the Job; null if it agreed.</param>
+    public static RedisBackupStatus Of(RedisBackup backup, BackupPlan plan, string? refusal, DateTimeOffset now)
+    {
+        var report = JobReport.Of(backup);
+        var stored = report?.Backup;
+        var (state, message) = report switch
+        {
+            null when backup.Metadata.Uid != plan.Current?.Metadata.Uid => ("Pending", "an earlier backup comes first"),
+            null => (plan.IsRunning ? "Running" : "Pending", refusal ?? plan.Message),
+            _ when report.Reason == JobReport.Expired || (stored is not null && plan.HasExpired(stored)) =>
+                (JobReport.Expired, "spec.backup.keep has deleted the files"),
+            _ => (stored is null ? "Failed" : JobReport.Completed, report.Message),
+        };
+        return new RedisBackupStatus
+        {
+            ObservedGeneration = backup.Metadata.Generation,
+            Conditions =
+            [
+                Condition("Ready", state == JobReport.Completed),
+                .. report is null ? [Condition("Reconciling", true)] : Array.Empty<V1Condition>(),
+                .. state == "Failed" ? [Condition("Stalled", true)] : Array.Empty<V1Condition>(),
+            ],
+            State = state,
+            Id = stored?.Id,
+            TakenAt = stored?.TakenAt,
+            Consistent = stored?.Consistent,
+            Verified = stored?.Verified,
+            Keys = stored?.Keys,
+            Size = stored is null ? null : ByteText.Of(stored.Bytes),
+            Duration = stored is null ? null : $"{stored.Seconds}s",
+        };
+
+        V1Condition Condition(string type, bool isTrue) => new()
+        {
+            Type = type,
+            Status = $"{isTrue}",
+            ObservedGeneration = backup.Metadata.Generation,
+            Reason = state == "Failed" ? report!.Reason : state,
+            Message = message,
+            LastTransitionTime = backup.Status?.Conditions
+                .FirstOrDefault(old => old.Type == type && old.Status == $"{isTrue}")?.LastTransitionTime ?? now,
+        };
+    }
+}

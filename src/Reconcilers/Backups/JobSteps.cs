@@ -1,0 +1,52 @@
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Backups;
+
+/// <summary>Creates a Job or a RedisBackup. Its name keeps a repeated step from making a second one.</summary>
+public sealed record CreateOnce<T>(T Desired) : IObjectStep, IRepair
+    where T : class, IKubernetesObject<T>
+{
+    public string Description => $"create {Desired.Kind} {Desired.Metadata.Name}";
+
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await api.CreateAsync(Desired, cancellationToken);
+            return StepOutcome.Done("Created", $"created {Desired.Kind} {Desired.Metadata.Name}");
+        }
+        catch (KubernetesApiException e) when (e.IsAlreadyExists)
+        {
+            return StepOutcome.Skipped($"{Desired.Kind} {Desired.Metadata.Name} exists already");
+        }
+    }
+}
+
+/// <summary>Deletes a Job with its pods, which Kubernetes would leave running by default.</summary>
+public sealed record RemoveJob(ObjectReference Job) : IObjectStep, IRepair
+{
+    public string Description => $"delete Job {Job}";
+
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    {
+        var options = new DeleteOptions { PreconditionUid = Job.Uid, PropagationPolicy = "Background" };
+        await api.DeleteAsync<V1Job>(Job.Namespace, Job.Name, options, cancellationToken);
+        return new StepOutcome(StepResult.Done, $"deleted Job {Job}");
+    }
+}
+
+/// <summary>Notes on a RedisBackup how it has ended.</summary>
+public sealed record NoteResult(ObjectReference Backup, JobReport Report) : IObjectStep, IRepair
+{
+    public string Description => $"note on RedisBackup {Backup}: {Report.Reason}";
+
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    {
+        var note = (Report with { Resource = Backup.Name }).ToJson();
+        await Backup.NoteAsync<RedisBackup>(api, ClusterMetadata.ResultAnnotation, note, cancellationToken);
+        return Report.Backup is { Consistent: var isConsistent }
+            ? StepOutcome.Done("BackedUp", $"RedisBackup {Backup}: {Report.Message}") with { IsWarning = !isConsistent }
+            : Report.Reason == JobReport.Expired ? new StepOutcome(StepResult.Done, Description)
+            : StepOutcome.Done("BackupFailed", $"RedisBackup {Backup}: {Report.Message}") with { IsWarning = true };
+    }
+}

@@ -1,0 +1,117 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Backups;
+
+/// <summary>Keeps a Job at work on a cluster that is closed for its restore. Another Job can always go on.</summary>
+public static class RestoreCluster
+{
+    const string Field = "spec.restoreFrom";
+
+    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan TriesAgainAfter = TimeSpan.FromMinutes(5);
+
+    /// <param name="isSettled">Whether the cluster has the shape that its spec asks for.</param>
+    public static RuleResult Plan(ClusterView view, bool isSettled)
+    {
+        var state = RestoreState.Of(view);
+        if (state.Orphans.Count > 0)
+        {
+            return RuleResult.Of(Remove(state.Orphans));
+        }
+
+        if (!state.IsClosed)
+        {
+            // The Job's report is needed until the Secret has it.
+            var opening = state.WasClosed || IsOpening(view) ? Wait("clients are being let in") : RuleResult.Nothing;
+            return opening with { Steps = Remove(state.WasClosed ? [] : state.Runs) };
+        }
+
+        if (view.Spec.RestoreFrom is not { } source)
+        {
+            var end = view.Observation.RestoreMarks is [_, ..]
+                ? Refuse("HalfRestored", "was removed in the middle of the restore: put it back, or delete the cluster")
+                : Wait("the restore is being cancelled");
+            return end with { Steps = Remove(state.Runs) };
+        }
+
+        if (view.Observation.Jobs is not { } jobs)
+        {
+            return Wait("Jobs and RedisBackups are being read; if this lasts, install this release's CRDs and roles");
+        }
+
+        var backup = jobs.Source is null ? null : JobReport.Of(jobs.Source);
+        if (source.Backup is { } name && backup?.Backup is null)
+        {
+            return jobs.Source is not null && backup is null
+                ? Wait($"RedisBackup {name} is not complete yet")
+                : Refuse("NoSuchBackup", $"RedisBackup {name} {(backup is null ? "does not exist" : "has no files")}: "
+                    + "name one that kubectl get redisbackups shows as Completed, or a store and an id");
+        }
+
+        var (key, notes) = (view.Observation.Key, view.Observation.Cluster.Metadata.Annotations);
+        var task = new JobTask(key.Namespace, key.Name, source.Store ?? backup!.Backup!.Store)
+        {
+            Source = new JobSource(source.Id ?? backup?.Backup!.Id, source.Cluster, source.Files ?? []),
+            AllowsEviction = notes?.GetValueOrDefault(RedisClusterAnnotations.AllowEviction) == "true",
+        };
+        return jobs.Complete(source.Job) is { } settings
+            ? KeepJob(view, task, settings, isSettled)
+            : Refuse("JobImageUnknown", $"the operator runs in no pod: name an image of Slotwise in {Field}.job.image");
+    }
+
+    /// <summary>Keys, bytes and the time left; null before the first key.</summary>
+    public static string? DescribeProgress(ClusterView view) =>
+        view.Observation.RestoreMarks?.MaxBy(mark => mark.Bytes) is { } mark
+            ? $"{mark.Keys:N0} of {mark.TotalKeys:N0} keys and {ByteText.Of(mark.Bytes)} of "
+                + $"{ByteText.Of(mark.TotalBytes)} are restored{(mark.Bytes > 0 ? $", {mark.SecondsLeft} s left" : "")}"
+            : null;
+
+    static RuleResult KeepJob(ClusterView view, JobTask task, JobSettings settings, bool isSettled)
+    {
+        var (seen, runs) = (view.Observation, RestoreState.Of(view).Runs);
+        var madeFrom = $"{seen.Cluster.Metadata.Generation} {task.AllowsEviction} {task.Source!.Id} {settings.Image}";
+        if (runs is not [var run, ..])
+        {
+            var secret = JobSecret.Find(seen.Key.Name, seen.Objects.Secrets);
+            return isSettled && Credentials.Read(secret, Credentials.RestoreUser) is not null
+                && seen.RestoreMarks is not null && !seen.Jobs!.HasLivePod(seen.At)
+                ? Start(task)
+                : Wait("the restore waits for the cluster");
+        }
+
+        var isOutdated =
+            run.Job.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.MadeFromAnnotation) != madeFrom;
+        var answer = run switch
+        {
+            { Report.Reason: "UnknownFormat" } when !isOutdated => Start(task with { HasLoader = true }),
+            { IsRunning: true } => Wait(DescribeProgress(view) ?? "the files are being checked"),
+            { Report: { } report } when !isOutdated => Refuse(report.Reason, report.Message),
+            _ when seen.At - run.ChangedAt > StartsWithin && !isOutdated => Refuse("JobFailed", run.Trouble),
+            _ => Wait(run.Trouble),
+        };
+        var isOver = isOutdated || seen.At - (run.EndedAt ?? (run.IsRunning ? null : run.ChangedAt)) > TriesAgainAfter;
+        return answer with { Steps = [.. answer.Steps, .. Remove(runs.Skip(isOver ? 0 : 1))] };
+
+        RuleResult Start(JobTask started)
+        {
+            var job = JobObjects.Build(seen.Cluster, seen.Cluster, started, settings, seen.Place?.IsOpenShift == true);
+            var notes = new SortedDictionary<string, string> { [ClusterMetadata.MadeFromAnnotation] = madeFrom };
+            job = job with { Metadata = job.Metadata with { Annotations = notes } };
+            return Wait($"Job {job.Metadata.Name} starts") with { Steps = [new CreateOnce<V1Job>(job)] };
+        }
+    }
+
+    /// <summary>The user of the restore leaves the Secret only after it has left all servers.</summary>
+    static bool IsOpening(ClusterView view) =>
+        Credentials.InUse(view.Observation.CredentialsSecret, Credentials.RestoreUser) is not null;
+
+    static IStep[] Remove(IEnumerable<JobRun> runs) =>
+        [.. runs.Select(run => new RemoveJob(ObjectReference.Of(run.Job)))];
+
+    static RuleResult Wait(string message) =>
+        RuleResult.Of(new Wait("Restoring", message, TimeSpan.FromSeconds(2)) { HoldsReady = true });
+
+    static RuleResult Refuse(string reason, string message) => RuleResult.Refuse(reason, $"{Field}: {message}");
+}

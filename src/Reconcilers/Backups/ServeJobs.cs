@@ -1,0 +1,64 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Configuration;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Backups;
+
+/// <summary>What a cluster does for the Jobs of backups and restores: it lets them in, and keeps still.</summary>
+public static class ServeJobs
+{
+    /// <summary>
+    /// After its cut a backup needs only its servers, so a slow store must not hold a change for long.
+    /// </summary>
+    static readonly TimeSpan BackupHoldsFor = TimeSpan.FromHours(1);
+
+    /// <summary>Keeps the <see cref="JobSecret"/> current.</summary>
+    public static RuleResult Plan(ClusterView view)
+    {
+        var seen = view.Observation;
+        var live = JobSecret.Find(seen.Key.Name, seen.Objects.Secrets);
+        var user = RestoreState.Of(view).WasClosed ? Credentials.RestoreUser
+            : view.Spec.Backup is not null ? Credentials.BackupUser
+            : null;
+        if ((user is null && live is null) || !seen.WasFormed || view.Members.Count == 0)
+        {
+            return RuleResult.Nothing;
+        }
+
+        var door = view.Members[0].Reference.Endpoint;
+        var pods = from shard in Enumerable.Range(0, view.Spec.Shards)
+                   from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+                   select new JobServer(
+                       ClusterNames.Pod(seen.Key.Name, shard, ordinal),
+                       (long?)RedisConfig.MemoryLimit(view.Spec.Resources));
+        var present = seen.Pods.Select(pod => new JobServer(pod.Name, (long?)MemoryLimit.LimitOf(pod)));
+        var servers = new JobServers(
+            door.Port,
+            door.Tls is { } tls ? tls with { ServerName = null } : null,
+            [.. present.UnionBy(pods, pod => pod.Name).OrderBy(pod => pod.Name, StringComparer.Ordinal)]);
+        var secret = JobSecret.Build(seen.Cluster, live, servers, user is null ? null : FindLogin(view, user, live));
+        return ObjectApplier.IsApplied(secret, live) ? RuleResult.Nothing
+            : RuleResult.Of([new ApplyObject<V1Secret>(secret, seen.Cluster.Metadata.Uid!)]);
+    }
+
+    /// <summary>
+    /// Why no slot may move and no working pod be replaced now; null if they may. Healing never waits.
+    /// </summary>
+    public static Wait? FindHold(ClusterView view) =>
+        RestoreState.Of(view).Runs.Any(run => run.IsRunning)
+            ? new Wait("Restoring", "changes wait for the restore", TimeSpan.FromSeconds(5))
+        : view.Observation.Jobs?.Find(JobObjects.BackupName(view.Observation.Key.Name)) is { IsRunning: true } backup
+            && view.Observation.At - backup.Job.Metadata.CreationTimestamp < BackupHoldsFor
+            ? new Wait("BackingUp", "changes wait for the running backup, at most an hour", TimeSpan.FromSeconds(5))
+        : null;
+
+    /// <summary>The first Job starts only when servers know its user.</summary>
+    static RedisCredentials? FindLogin(ClusterView view, string user, V1Secret? live) =>
+        Credentials.InUse(view.Observation.CredentialsSecret, user) is { } password
+        && (Credentials.Read(live, user) is not null
+            || view.Members.All(member => member.Server.Users?.Any(known => known.Name == user) == true))
+            ? new RedisCredentials(user, password)
+            : null;
+}

@@ -1,0 +1,91 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>What a Job is to do: a restore if it has a source, and else a backup.</summary>
+public sealed record JobTask(string Namespace, string Cluster, BackupStore Store)
+{
+    public const string Variable = "SLOTWISE_TASK";
+
+    public DateTimeOffset ClusterCreatedAt { get; init; }
+
+    public BackupsToKeep? Keep { get; init; }
+
+    public JobSource? Source { get; init; }
+
+    public bool AllowsEviction { get; init; }
+
+    public bool HasLoader { get; init; }
+}
+
+/// <summary>As in <see cref="RedisClusterRestore"/>.</summary>
+public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string> Files);
+
+/// <summary>The last words of a Job's container, which may have 4 KiB. A RedisBackup keeps them as a note.</summary>
+public sealed record JobReport(string Reason, string Message)
+{
+    public const string Completed = "Completed";
+    public const string Expired = "Expired";
+    public const string Restored = "Restored";
+
+    public static readonly JobReport KeysFound =
+        new("KeysFound", "the cluster had keys already, so nothing was restored");
+
+    /// <summary>Whether the Job's next pod may succeed where this one has failed.</summary>
+    public bool MayPass { get; init; }
+
+    public StoredBackup? Backup { get; init; }
+
+    /// <summary>
+    /// The RedisBackup that has this note. A copy of its manifest under another name is a new backup.
+    /// </summary>
+    public string? Resource { get; init; }
+
+    public static JobReport? Parse(string? text)
+    {
+        try
+        {
+            return text is ['{', ..] ? JsonSerializer.Deserialize(text, JobJson.Default.JobReport) : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Null until the backup has ended. A note, unlike a status, comes back with a restored namespace.
+    /// </summary>
+    public static JobReport? Of(RedisBackup backup) =>
+        Parse(backup.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.ResultAnnotation)) is { } report
+        && report.Resource == backup.Metadata.Name ? report : null;
+
+    public string ToJson() => JsonSerializer.Serialize(this, JobJson.Default.JobReport);
+}
+
+/// <summary>A backup that was read back.</summary>
+/// <param name="Identity">See <see cref="JobSecret.IdentityOf"/>.</param>
+public sealed record StoredBackup(
+    string Id, BackupStore Store, string Identity, DateTimeOffset TakenAt, long Keys, long Bytes, int Seconds)
+{
+    public bool Consistent { get; init; }
+
+    public string? Verified { get; init; }
+
+    /// <summary>When the newest backup was taken that retention deleted after this one.</summary>
+    public DateTimeOffset? DeletedUpTo { get; init; }
+}
+
+/// <summary>How a Job reaches the servers. Its pod has no rights in Kubernetes.</summary>
+public sealed record JobServers(int Port, RedisTls? Tls, IReadOnlyList<JobServer> Pods);
+
+public sealed record JobServer(string Name, long? MemoryLimit);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(JobTask))]
+[JsonSerializable(typeof(JobReport))]
+[JsonSerializable(typeof(JobServers))]
+public sealed partial class JobJson : JsonSerializerContext;

@@ -1,0 +1,105 @@
+using System.Text.Json;
+using Slotwise.Entities.Json;
+using Slotwise.Kubernetes.Controllers;
+using Slotwise.Kubernetes.Events;
+using Slotwise.Reconcilers.Backups;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers;
+
+/// <summary>One pass over all RedisBackups of a cluster. Its key names the cluster, as backups take turns.</summary>
+public sealed class RedisBackupController(
+    ClusterCaches caches,
+    JobInformers jobs,
+    IKubernetesApi api,
+    OperatorPlace place,
+    IEventRecorder events,
+    TimeProvider time) : IEntityController<RedisBackup>
+{
+    static readonly TimeSpan AfterRefusal = TimeSpan.FromSeconds(30);
+
+    static readonly ApplyOptions Status =
+        new() { FieldManager = RedisClusterLabels.FieldManager, Subresource = "status" };
+
+    public async Task<ReconcileResult> ReconcileAsync(NamespacedName key, CancellationToken cancellationToken)
+    {
+        var cluster = caches.Clusters.Get(key) is { Metadata.DeletionTimestamp: null } found ? found : null;
+        if (jobs.Read(key, cluster?.Spec) is not { } seen)
+        {
+            return new ReconcileResult(TimeSpan.FromSeconds(1));
+        }
+
+        var secrets =
+            caches.Secrets.OwnedBy(key).Where(secret => secret.Metadata.IsControlledBy(cluster?.Metadata.Uid));
+        var now = time.GetUtcNow();
+        seen = seen with
+        {
+            MayBeRead = cluster?.Spec.Backup?.Keep is not null
+                && caches.Clusters.List().Any(other => MayRestoreFrom(other, cluster, now)),
+        };
+        var plan = new BackupPlan(key.Name, cluster, JobSecret.Find(key.Name, secrets), seen, now, place.IsOpenShift);
+        string? refusal = null;
+        foreach (var step in plan.Steps)
+        {
+            var outcome = await ExecuteAsync(step, cancellationToken);
+            var isRefused = outcome.Result == StepResult.Refused;
+            refusal ??= isRefused ? outcome.Message : null;
+            if (cluster is not null && outcome.Event is { } reason && (isRefused || step is NoteResult))
+            {
+                var type = outcome.IsWarning || isRefused ? EventType.Warning : EventType.Normal;
+                events.Record(cluster, type, reason, "Backup", outcome.Message);
+            }
+        }
+
+        foreach (var backup in seen.Backups)
+        {
+            await ReportAsync(backup, BackupStatus.Of(backup, plan, refusal, now), cancellationToken);
+        }
+
+        return new ReconcileResult(refusal is null ? plan.LookAgain : AfterRefusal);
+    }
+
+    /// <summary>Only on its first day, as a stalled restore must not fill the store.</summary>
+    static bool MayRestoreFrom(RedisCluster other, RedisCluster source, DateTimeOffset now) =>
+        other.Spec.RestoreFrom is { } from
+        && (from.Store == source.Spec.Backup!.Store
+            || other.Metadata.NamespaceProperty == source.Metadata.NamespaceProperty)
+        && other.Status?.Binding is null
+        && now - other.Metadata.CreationTimestamp < TimeSpan.FromDays(1);
+
+    static string ToJson(RedisBackupStatus? status) =>
+        JsonSerializer.Serialize(status!, RedisClusterJson.Default.RedisBackupStatus);
+
+    async Task<StepOutcome> ExecuteAsync(IObjectStep step, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await step.ExecuteAsync(api, cancellationToken);
+        }
+        catch (KubernetesApiException e)
+        {
+            return LiveObjects.Explain(e, step.Description);
+        }
+    }
+
+    async Task ReportAsync(RedisBackup backup, RedisBackupStatus status, CancellationToken cancellationToken)
+    {
+        if (ToJson(status) == ToJson(backup.Status))
+        {
+            return;
+        }
+
+        var (ns, name, uid) = ObjectReference.Of(backup);
+        var metadata = new V1ObjectMeta { Name = name, NamespaceProperty = ns, Uid = uid };
+        try
+        {
+            await api.ApplyAsync(
+                new RedisBackup { Metadata = metadata, Spec = null!, Status = status }, Status, cancellationToken);
+        }
+        catch (KubernetesApiException e) when (e.IsNotFound || e.IsConflict)
+        {
+            // It was deleted meanwhile.
+        }
+    }
+}

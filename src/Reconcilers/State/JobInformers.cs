@@ -1,0 +1,69 @@
+using Microsoft.Extensions.Logging;
+using Slotwise.Kubernetes.Cache;
+
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>
+/// The caches of backups, Jobs and the Jobs' pods, each by its cluster. No pass over a RedisCluster waits for them, as
+/// an operator may lack their CRD or rights.
+/// </summary>
+public sealed class JobInformers
+{
+    readonly List<IInformer> _all = [];
+    readonly CombinedCache<RedisBackup> _backups;
+    readonly CombinedCache<V1Job> _jobs;
+    readonly CombinedCache<V1Pod> _pods;
+
+    public JobInformers(
+        IKubernetesApi api, IReadOnlyList<string> namespaces, TimeProvider time, Random random, ILogger logger)
+    {
+        const string Label = RedisClusterLabels.Job;
+        _backups = Add<RedisBackup>(selector: null, backup => backup.Spec.Cluster, transform: null);
+        _jobs =
+            Add<V1Job>(Label, job => job.Metadata.Labels?.GetValueOrDefault(Label), job => job with { Spec = null });
+        _pods =
+            Add<V1Pod>(Label, pod => pod.Metadata.Labels?.GetValueOrDefault(Label), pod => pod with { Spec = null });
+
+        CombinedCache<T> Add<T>(string? selector, Func<T, string?> clusterOf, Func<T, T>? transform)
+            where T : class, IKubernetesObject<T>
+        {
+            var options = new InformerOptions<T>
+            {
+                LabelSelector = selector,
+                Transform = transform,
+                OwnerOf = obj => new(obj.Metadata.NamespaceProperty!, clusterOf(obj) ?? ""),
+            };
+            var informers = namespaces.DefaultIfEmpty()
+                .Select(ns => new Informer<T>(api, options with { Namespace = ns }, time, random, logger))
+                .ToList();
+            informers.ForEach(one => one.AddHandler((old, now) => Changed?.Invoke(one.OwnerOf((now ?? old)!)!.Value)));
+            _all.AddRange(informers);
+            return new CombinedCache<T>(informers);
+        }
+    }
+
+    /// <summary>Gets the cluster of each object that has changed.</summary>
+    public Action<NamespacedName>? Changed { get; set; }
+
+    public required OperatorImageFinder FindImage { get; init; }
+
+    public IReadOnlyList<IInformer> All => _all;
+
+    /// <summary>Null while the caches are incomplete.</summary>
+    public JobObservation? Read(NamespacedName key, RedisClusterSpec? spec)
+    {
+        string? image = null;
+        var needsImage = spec is { Backup: not null } or { RestoreFrom: not null };
+        if (!_all.TrueForAll(informer => informer.HasSynced) || (needsImage && !FindImage(key, out image)))
+        {
+            return null;
+        }
+
+        return new JobObservation([.. _backups.OwnedBy(key).OrderBy(one => one.Metadata.CreationTimestamp)], image)
+        {
+            Jobs = _jobs.OwnedBy(key),
+            Pods = _pods.OwnedBy(key),
+            Source = spec?.RestoreFrom?.Backup is { } name ? _backups.Get(new(key.Namespace, name)) : null,
+        };
+    }
+}

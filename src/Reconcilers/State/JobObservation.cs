@@ -1,0 +1,71 @@
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>The backups and Jobs of one cluster.</summary>
+/// <param name="Backups">The oldest first.</param>
+/// <param name="OperatorImage">Null for an operator that runs in no pod.</param>
+public sealed record JobObservation(IReadOnlyList<RedisBackup> Backups, string? OperatorImage)
+{
+    public IReadOnlyList<V1Job> Jobs { get; init; } = [];
+
+    public IReadOnlyList<V1Pod> Pods { get; init; } = [];
+
+    /// <summary>The RedisBackup that <c>spec.restoreFrom</c> names.</summary>
+    public RedisBackup? Source { get; init; }
+
+    /// <summary>Whether another cluster may be restoring one of these backups, which must stay then.</summary>
+    public bool MayBeRead { get; init; }
+
+    public JobRun? Find(string name) => Jobs.FirstOrDefault(job => job.Metadata.Name == name) is { } job
+        ? new JobRun(job, [.. Pods.Where(pod => pod.Metadata.IsControlledBy(job.Metadata.Uid))])
+        : null;
+
+    /// <summary>Whether any pod may still be at work. A lost host's pod is not waited for beyond its grace.</summary>
+    public bool HasLivePod(DateTimeOffset now) =>
+        Pods.Any(pod => pod.Status?.Phase is not ("Succeeded" or "Failed") && !(pod.Metadata.DeletionTimestamp < now));
+
+    /// <summary>The settings with an image; null if none is known.</summary>
+    public JobSettings? Complete(JobSettings? given) =>
+        (given?.Image ?? OperatorImage) is { } image ? (given ?? new()) with { Image = image } : null;
+}
+
+/// <summary>A Job with its pods. Kubernetes replaces a pod that was killed.</summary>
+public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
+{
+    /// <summary>What the last pod said that said anything.</summary>
+    public JobReport? Report =>
+        Containers.Select(one => JobReport.Parse(one?.State?.Terminated?.Message)).OfType<JobReport>().LastOrDefault();
+
+    /// <summary>A deleted pod does not count: on a lost host, it seems to run for ever.</summary>
+    public bool IsRunning =>
+        Pods.Any(pod => pod.Metadata.DeletionTimestamp is null && ContainerOf(pod)?.State?.Running is not null);
+
+    /// <summary>When Kubernetes gave the Job up, or saw it complete; null before.</summary>
+    public DateTimeOffset? EndedAt => End?.LastTransitionTime;
+
+    /// <summary>When the last pod was made or ended, or else when the Job was made.</summary>
+    public DateTimeOffset? ChangedAt => Pods.Select(pod => pod.Metadata.CreationTimestamp)
+        .Concat(Containers.Select(container => container?.State?.Terminated?.FinishedAt))
+        .Concat(Pods.Select(pod => pod.Metadata.DeletionTimestamp))
+        .Append(Job.Metadata.CreationTimestamp)
+        .Max();
+
+    /// <summary>Why no pod runs, in the words of Kubernetes.</summary>
+    public string Trouble => $"Job {Job.Metadata.Name}: " + Containers.LastOrDefault()?.State switch
+    {
+        { Terminated.Reason: "OOMKilled" } => "its pod ran out of memory: raise job.resources.limits.memory",
+        { Terminated: { } end } => $"its pod ended with exit code {end.ExitCode} {end.Message?.Split('\n')[0]}".Trim(),
+        { Waiting: { } wait } => wait.Message ?? "its pod is being created; its events tell of volumes",
+        _ => End?.Message
+            ?? Pods.SelectMany(pod => pod.Status?.Conditions ?? []).LastOrDefault(one => one.Status == "False")?.Message
+            ?? "it has no pod yet; its events tell of quotas and service accounts",
+    };
+
+    V1Condition? End =>
+        Job.Status?.Conditions?.FirstOrDefault(one => one is { Type: "Failed" or "Complete", Status: "True" });
+
+    IEnumerable<V1ContainerStatus?> Containers =>
+        Pods.OrderBy(pod => pod.Metadata.CreationTimestamp).Select(ContainerOf);
+
+    static V1ContainerStatus? ContainerOf(V1Pod pod) =>
+        pod.Status?.ContainerStatuses?.FirstOrDefault(container => container.Name == JobObjects.Container);
+}

@@ -1,0 +1,89 @@
+using Slotwise.Data;
+using Slotwise.Data.Backups;
+using Slotwise.Data.Catalogue;
+using Slotwise.Tools.Status;
+
+namespace Slotwise.Tools.Backups;
+
+/// <summary><c>slotwise backup</c>. Listing and verifying need only the store, and no Kubernetes.</summary>
+static class BackupCommand
+{
+    public static Command Build() =>
+        new("backup", "Creates, lists and verifies backups") { Create(), List(), Verify() };
+
+    static Command Create()
+    {
+        var (cluster, options) = (new ClusterArgument(), new TransferOptions());
+        var to =
+            new Option<string>("--to") { Description = TransferOptions.Places, HelpName = "STORE", Required = true };
+        var command = new Command("create", "Copies all shards at one moment, and reads the copy back") { to };
+        cluster.AddTo(command);
+        options.AddTo(command).SetAction(async (result, token) =>
+        {
+            using var store = options.Open(result, result.GetRequiredValue(to));
+            await using var pictures = await cluster.OpenAsync(result, token);
+            var resource = (await pictures.ReadAsync(token)).Resource;
+            var (name, createdAt) = (NamespacedName.Of(resource), resource.Metadata.CreationTimestamp!.Value);
+            var owner = BackupOwner.Of(name.Name, JobSecret.IdentityOf(resource, live: null), createdAt);
+            var backup = new Backup(TransferOptions.ServersOf(pictures), store, name.Namespace, owner)
+            {
+                Key = options.FindKey(result),
+                IsPinned = true,
+            };
+            var made = await TransferView.ShowAsync(backup.Progress, () => backup.RunAsync(token));
+            backup.Warnings.ForEach(result.InvocationConfiguration.Error.WriteLine);
+            options.Print(result, made, ManifestJson.Default.Manifest, TransferOptions.Describe);
+        });
+        return command;
+    }
+
+    static Command List()
+    {
+        var (place, options) = (StoreArgument(), new TransferOptions());
+        var command = new Command("list", "Lists the whole backups in a store, the oldest first") { place };
+        options.AddTo(command).SetAction((result, token) =>
+        {
+            using var store = options.Open(result, result.GetRequiredValue(place));
+            var errors = result.InvocationConfiguration.Error;
+            var all = new BackupCatalogue(store, token).List("", broken => errors.WriteLine(broken.Message));
+            options.Print(result, [.. all], ManifestJson.Default.ManifestArray, Table);
+            return Task.CompletedTask;
+        });
+        return command;
+    }
+
+    static Command Verify()
+    {
+        var (place, options) = (StoreArgument(), new TransferOptions());
+        var id = new Argument<string>("ID") { Description = "The backup", DefaultValueFactory = _ => "latest" };
+        var command = new Command("verify", "Reads a backup back: its checksums and every record") { place, id };
+        options.AddTo(command).SetAction(async (result, token) =>
+        {
+            using var store = options.Open(result, result.GetRequiredValue(place));
+            var (progress, key) = (new TransferProgress(), options.FindKey(result));
+            var backup = new BackupCatalogue(store, token).Find(result.GetRequiredValue(id));
+            var read = await TransferView.ShowAsync(
+                progress, () => BackupCheck.VerifyAsync(store, backup, key, progress, token));
+            options.Print(result, read, ManifestJson.Default.Manifest, TransferOptions.Describe);
+        });
+        return command;
+    }
+
+    static Argument<string> StoreArgument() => new("STORE") { Description = TransferOptions.Places };
+
+    static string Table(Manifest[] backups)
+    {
+        string[][] rows =
+        [
+            ["ID", "NAMESPACE", "SHARDS", "KEYS", "SIZE", "CONSISTENT", "VERIFIED", "ENCRYPTED"],
+            .. backups.Select(one => new[]
+            {
+                one.Id, one.Namespace, $"{one.Shards.Count}", $"{one.Keys}", ByteText.Of(one.Bytes),
+                $"{one.Consistent}", $"{one.Verified}", $"{one.Encrypted}",
+            }),
+        ];
+        var widths = rows[0].Select((_, column) => rows.Max(row => row[column].Length) + 3).ToList();
+        var lines = rows.Select(row => string.Concat(row.Zip(widths, (cell, width) => cell.PadRight(width))).TrimEnd());
+        return backups.Length == 0 ? "There are no backups there." : string.Join('\n', lines);
+    }
+}

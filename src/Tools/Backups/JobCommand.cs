@@ -1,0 +1,152 @@
+using System.Diagnostics;
+using System.Text.Json;
+using Slotwise.Data;
+using Slotwise.Data.Backups;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Restores;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Stores;
+using Slotwise.Data.Streams;
+
+namespace Slotwise.Tools.Backups;
+
+/// <summary>What runs in the pod of a Job. A pod that is killed reports nothing, and Kubernetes replaces it.</summary>
+static class JobCommand
+{
+    /// <summary>Kubernetes cuts a longer report, which could not be parsed then.</summary>
+    const int LongestReport = 4000;
+
+    public static Command Build()
+    {
+        var command = new Command("job", "Runs a backup or a restore for the operator") { Hidden = true };
+        command.SetAction(async (result, token) =>
+        {
+            var text = Environment.GetEnvironmentVariable(JobTask.Variable)
+                ?? throw new UserErrorException("this runs only in the operator's Jobs: use slotwise backup or import");
+            var (report, code) = await RunAsync(JsonSerializer.Deserialize(text, JobJson.Default.JobTask)!, token);
+            await result.InvocationConfiguration.Output.WriteLineAsync($"{report.Reason}: {report.Message}");
+            while (report.ToJson().Length > LongestReport && report.Message.Length > 0)
+            {
+                report = report with { Message = report.Message[..(report.Message.Length / 2)] };
+            }
+
+            await File.WriteAllTextAsync("/dev/termination-log", report.ToJson(), CancellationToken.None);
+            return code;
+        });
+        return command;
+    }
+
+    static async Task<(JobReport, int ExitCode)> RunAsync(JobTask task, CancellationToken token)
+    {
+        var loader =
+            task.HasLoader ? new Loader(new("127.0.0.1", ClusterPorts.Data), JobObjects.LoaderDirectory) : null;
+        try
+        {
+            using var store = AddressOf(task.Store).Open();
+            var work = task.Source is null ? BackUpAsync(task, store, token) : RestoreAsync(task, store, loader, token);
+            return (await work, 0);
+        }
+        catch (TransferException error)
+        {
+            token.ThrowIfCancellationRequested();
+            var mayPass = error.MayPass || error.Reason == Failure.ClusterUnavailable;
+            return (new JobReport($"{error.Reason}", error.Message) { MayPass = mayPass }, 1);
+        }
+        finally
+        {
+            await (loader?.StopAsync(CancellationToken.None) ?? Task.CompletedTask);
+        }
+    }
+
+    static async Task<JobReport> BackUpAsync(JobTask task, IStore store, CancellationToken token)
+    {
+        var (identity, took) = (ReadSecret(JobSecret.IdentityKey), Stopwatch.StartNew());
+        var servers = ServersOf(task, Credentials.BackupUser);
+        var owner = BackupOwner.Of(task.Cluster, identity, task.ClusterCreatedAt);
+        var backup = new Backup(servers, store, task.Namespace, owner) { Key = FindKey(task.Store) };
+
+        // Also before the copy, so that a lower spec.backup.keep frees a full store.
+        var deletedUpTo = DeleteOld();
+        var made = await TransferView.ShowAsync(backup.Progress, () => backup.RunAsync(token));
+        var seconds = (int)Math.Ceiling(took.Elapsed.TotalSeconds);
+        var stored = new StoredBackup(made.Id, task.Store, identity, made.TakenAt, made.Keys, made.Bytes, seconds)
+        {
+            Consistent = made.Consistent,
+            Verified = $"{made.Verified}",
+            DeletedUpTo = DeleteOld() ?? deletedUpTo,
+        };
+        var message = string.Join("; ", backup.Warnings.Distinct().Prepend(TransferOptions.Describe(made)));
+        return new JobReport(JobReport.Completed, message) { Backup = stored };
+
+        DateTimeOffset? DeleteOld()
+        {
+            try
+            {
+                return new Retention(task.Keep?.Last, task.Keep?.Days)
+                    .Apply(store, owner, DateTimeOffset.UtcNow, token);
+            }
+            catch (TransferException error)
+            {
+                backup.Warnings.Add($"old backups may be left over: {error.Message}");
+                return null;
+            }
+        }
+    }
+
+    static async Task<JobReport> RestoreAsync(JobTask task, IStore store, Loader? loader, CancellationToken token)
+    {
+        var servers = ServersOf(task, Credentials.RestoreUser);
+        var import = new Import(servers) { AllowsEviction = task.AllowsEviction, Loader = loader };
+        var restore = new Restore(import, store, FindKey(task.Store))
+        {
+            Id = task.Source!.Id,
+            Cluster = task.Source.Cluster,
+            Files = task.Source.Files,
+        };
+        return await TransferView.ShowAsync(import.Progress, () => restore.RunAsync(token)) is { } result
+            ? new JobReport(JobReport.Restored, $"{restore.Id ?? "the files"}: {TransferOptions.Describe(result)}")
+            : JobReport.KeysFound;
+    }
+
+    static StoreAddress AddressOf(BackupStore store)
+    {
+        var root = store.S3 is { } s3 ? $"s3://{s3.Bucket}"
+            : store.Azure is { } azure ? $"azure://{azure.Container}"
+            : JobObjects.StoreDirectory;
+        return new StoreAddress($"{root}/{store.Prefix}")
+        {
+            IsPathStyle = store.S3?.PathStyle,
+            Environment = name => name switch
+            {
+                "AWS_ENDPOINT_URL" => store.S3?.Endpoint,
+                "AWS_REGION" when store.S3?.Region is { } region => region,
+                "AWS_CA_BUNDLE" when store.S3?.CaSecret is not null => JobObjects.RootsFile,
+                _ => Environment.GetEnvironmentVariable(name),
+            },
+        };
+    }
+
+    static EncryptionKey? FindKey(BackupStore store) => store.EncryptionSecret is not { } secret ? null
+        : File.Exists(JobObjects.KeyFile) ? new EncryptionKey(File.ReadAllBytes(JobObjects.KeyFile))
+        : throw new TransferException(
+            Failure.WrongKey,
+            $"store.encryptionSecret: there is no key {secret.Key} in a Secret {secret.Name}: add it");
+
+    /// <summary>Read anew each time, as the kubelet brings new servers, passwords and certificates.</summary>
+    static ServerList ServersOf(JobTask task, string user) => _ =>
+    {
+        var servers = JsonSerializer.Deserialize(ReadSecret(JobSecret.ServersKey), JobJson.Default.JobServers)!;
+        var login = new RedisCredentials(user, ReadSecret(user));
+        return Task.FromResult<IReadOnlyList<ServerAddress>>(
+        [
+            .. from pod in servers.Pods
+               let host = ClusterNames.StableHost(new NamespacedName(task.Namespace, task.Cluster), pod.Name)
+               select new ServerAddress(
+                   pod.Name, new(host, servers.Port) { Tls = servers.Tls }, login, pod.MemoryLimit),
+        ]);
+    };
+
+    static string ReadSecret(string key) => $"{JobObjects.SecretDirectory}/{key}" is var path && File.Exists(path)
+        ? File.ReadAllText(path)
+        : throw new TransferException(Failure.ClusterUnavailable, "the cluster admits this Job no more: see its spec");
+}

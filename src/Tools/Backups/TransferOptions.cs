@@ -1,0 +1,97 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Restores;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Stores;
+using Slotwise.Data.Streams;
+using Slotwise.Tools.Status;
+
+namespace Slotwise.Tools.Backups;
+
+/// <summary>What <c>backup</c> and <c>import</c> share: the way to a store and to servers, and the output.</summary>
+sealed class TransferOptions
+{
+    public const string Places = "A directory, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX";
+
+    const int LongestKey = 1 << 20;
+
+    readonly Option<string?> _keyFile = new("--encryption-key-file")
+    {
+        Description = "A file with the key that encrypts the backup",
+        HelpName = "FILE",
+    };
+
+    readonly Option<bool?> _pathStyle = new("--path-style")
+    {
+        Description = "Whether S3 has the bucket in the path. Default: true with AWS_ENDPOINT_URL",
+    };
+
+    readonly Option<string> _output = new Option<string>("--output", "-o")
+    {
+        Description = "For people or for programs",
+        DefaultValueFactory = _ => "text",
+    }.AcceptOnlyFromAmong("text", "json");
+
+    /// <summary>Servers are asked as an application asks them, directly or through the API server.</summary>
+    public static ServerList ServersOf(ClusterPictures cluster) => async token =>
+    {
+        var (login, picture) = (await cluster.FindClientLoginAsync(token), await cluster.ReadAsync(token));
+        return
+        [
+            .. from pod in picture.Pods
+               where pod.Endpoint is not null
+               select new ServerAddress(pod.Name, picture.Reach(pod.Endpoint!.Value), login, pod.MemoryLimit),
+        ];
+    };
+
+    public static string Describe(Manifest backup) =>
+        $"{backup.Id} has {backup.Keys:N0} keys in {ByteText.Of(backup.Bytes)}, "
+        + (backup.Verified == Verification.Records ? "and every record was read back" : "verified by checksums only")
+        + (backup.Consistent ? "" : $"; its shards are of different moments, as {backup.WhyInconsistent}");
+
+    public static string Describe(ImportResult result) => string.Join("; ", result.Warnings.Prepend(
+        $"{result.Written:N0} keys were written from {ByteText.Of(result.Bytes)}"
+        + (result.Kept > 0 ? $", {result.Kept:N0} were there already and kept" : "")
+        + (result.Expired > 0 ? $", {result.Expired:N0} had expired" : "")));
+
+    public Command AddTo(Command command)
+    {
+        command.Add(_keyFile);
+        command.Add(_pathStyle);
+        command.Add(_output);
+        return command;
+    }
+
+    public IStore Open(ParseResult result, string place) =>
+        new StoreAddress(place) { IsPathStyle = result.GetValue(_pathStyle) }.Open();
+
+    public EncryptionKey? FindKey(ParseResult result)
+    {
+        if (result.GetValue(_keyFile) is not { } path)
+        {
+            return null;
+        }
+
+        try
+        {
+            using var file = new BinaryReader(File.OpenRead(path));
+            return file.ReadBytes(LongestKey + 1) is { Length: <= LongestKey } key
+                ? new EncryptionKey(key)
+                : throw new IOException("it has over 1 MiB");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new UserErrorException($"{_keyFile.Name} {path}: cannot be read: {error.Message}", error);
+        }
+    }
+
+    public void Print<T>(ParseResult result, T value, JsonTypeInfo<T> json, Func<T, string> text) =>
+        result.InvocationConfiguration.Output.WriteLine(
+            result.GetValue(_output) == "json" ? JsonSerializer.Serialize(value, json) : text(value));
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]
+[JsonSerializable(typeof(ImportResult))]
+sealed partial class ImportJson : JsonSerializerContext;

@@ -1,0 +1,27 @@
+using Slotwise.Reconcilers.Status;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>The last good backup is recent, and outlasts the namespace.</summary>
+static class BackupAgeCheck
+{
+    const string Name = "backup";
+
+    public static IEnumerable<Finding> Find(Examination exam)
+    {
+        if (exam.Condition(Conditions.BackupOverdue) is { Status: "True", Message: { } message }
+            && message.Split(": ", 2) is [var problem, var remedy])
+        {
+            yield return new Finding(Urgency.Warning, Name, problem, remedy);
+        }
+
+        if (exam.View.Spec.Backup?.Store.Volume is { ClaimName: var claim })
+        {
+            yield return new Finding(
+                Urgency.Note,
+                Name,
+                $"backups lie on the claim {claim}, which is deleted with its namespace",
+                "give its volume the reclaim policy Retain, or use spec.backup.store.s3 or azure");
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using Slotwise.Data.Servers;
+using Slotwise.Redis;
+using Slotwise.Redis.Tests;
+using Slotwise.Testing;
+
+namespace Slotwise.Data.Tests;
+
+/// <summary>A formed cluster of real servers on loopback.</summary>
+sealed class LocalCluster : IAsyncDisposable
+{
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
+    int _shards;
+
+    /// <summary>The masters, and then their replicas in the same order.</summary>
+    public List<(RedisServer Server, RedisConnection Connection)> Nodes { get; } = [];
+
+    public IEnumerable<RedisConnection> Masters => Nodes.Take(_shards).Select(node => node.Connection);
+
+    public long? MemoryLimit { get; set; }
+
+    /// <param name="server">Such as <c>valkey 9</c>.</param>
+    public static Task<RedisServer> StartServerAsync(string server, params string[] directives) =>
+        RedisServer.StartAsync(
+        ServerPrograms.Find(server.Split(' ')[0], server.Split(' ')[1]).Server,
+        ["--repl-diskless-sync-delay", "0", "--enable-debug-command", "yes", .. directives]);
+
+    public static async Task<LocalCluster> StartAsync(
+        string server, int shards = 1, int replicas = 0, params string[] directives)
+    {
+        var cluster = new LocalCluster { _shards = shards };
+        for (var index = 0; index < shards * (1 + replicas); index++)
+        {
+            var started = await StartServerAsync(server, directives);
+            var connection = await started.ConnectAsync();
+            await connection.ExecuteAsync(ClusterCommands.SetConfigEpoch(index + 1));
+            if (index < shards)
+            {
+                int[] slots = [.. Enumerable.Range(0, SlotSet.SlotCount).Where(slot => cluster.ShardOf(slot) == index)];
+                await connection.ExecuteAsync(ClusterCommands.AddSlotsRange(SlotSet.Of(slots)));
+            }
+
+            foreach (var (other, _) in cluster.Nodes)
+            {
+                await connection.ExecuteAsync(ClusterCommands.Meet("127.0.0.1", other.Endpoint.Port, other.BusPort));
+            }
+
+            cluster.Nodes.Add((started, connection));
+        }
+
+        foreach (var (index, (_, node)) in cluster.Nodes.Index())
+        {
+            await UntilAsync(async () => (await node.ExecuteAsync(ClusterCommands.Info)).IsOk);
+            if (index >= shards)
+            {
+                var master = await cluster.Nodes[index % shards].Connection.ExecuteAsync(ClusterCommands.MyId);
+                await node.ExecuteAsync(ClusterCommands.Replicate(master));
+                await UntilAsync(async () => (await node.ExecuteAsync(ServerCommands.Info())).IsMasterLinkUp);
+            }
+        }
+
+        return cluster;
+    }
+
+    public static async Task UntilAsync(Func<Task<bool>> holds)
+    {
+        using var limit = new CancellationTokenSource(Patience);
+        while (!await holds())
+        {
+            await Task.Delay(20, limit.Token);
+        }
+    }
+
+    public Task<IReadOnlyList<ServerAddress>> ListAsync(CancellationToken token) =>
+        Task.FromResult<IReadOnlyList<ServerAddress>>(
+            [.. Nodes.Select(
+                (node, index) => new ServerAddress($"node-{index}", node.Server.Endpoint, null, MemoryLimit))]);
+
+    public int ShardOf(int slot) => slot * _shards / SlotSet.SlotCount;
+
+    /// <summary>Runs a command whose first argument is a key.</summary>
+    public Task<RespValue> RunAsync(params RedisArgument[] command) =>
+        RunOnAsync(ShardOf(SlotHash.Of(command[1].Bytes.Span)), command);
+
+    public async Task<RespValue> RunOnAsync(int node, params RedisArgument[] command) =>
+        (await Nodes[node].Connection.ExecuteAsync([new RedisCommand(command)], Patience, default))[0].ThrowIfError();
+
+    /// <summary>Writes keys with 100 hexadecimal digits each.</summary>
+    public async Task FillAsync(int keys)
+    {
+        var random = new Random(1);
+        foreach (var batch in Enumerable.Range(0, keys).Select(number => $"key:{number}").Chunk(10_000))
+        {
+            await Task.WhenAll(batch.GroupBy(key => ShardOf(SlotHash.Of(key))).Select(shard =>
+                Nodes[shard.Key].Connection.ExecuteAsync(
+                    [.. shard.Select(key => new RedisCommand("SET", key, random.GetHexString(100)))],
+                    Patience, default)));
+        }
+    }
+
+    public async Task<long> CountAsync() =>
+        (await Task.WhenAll(Masters.Select(master => master.ExecuteAsync(ServerCommands.DbSize)))).Sum();
+
+    public Task FlushAsync() =>
+        Task.WhenAll(Enumerable.Range(0, _shards).Select(shard => RunOnAsync(shard, "FLUSHALL", "SYNC")));
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var (server, connection) in Nodes)
+        {
+            await connection.DisposeAsync();
+            await server.DisposeAsync();
+        }
+    }
+}
