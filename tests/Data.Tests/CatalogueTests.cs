@@ -57,6 +57,32 @@ public sealed class CatalogueTests : IDisposable
     }
 
     [Fact]
+    public async Task A_file_that_the_reader_cannot_parse_is_verified_by_its_checksums()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0");
+        await cluster.RunAsync("SET", new byte[Rdb.RdbInput.LongestHeld + 1], 1);
+
+        var backup = await _store.BackUpAsync(cluster);
+
+        Assert.Equal((Verification.Checksums, 1), (backup.Verified, backup.Keys));
+    }
+
+    [Fact]
+    public async Task Empty_backups_do_not_displace_the_last_one_with_keys()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0");
+        await cluster.FillAsync(1);
+        var full = await _store.BackUpAsync(cluster);
+        await cluster.FlushAsync();
+        await _store.BackUpAsync(cluster);
+        var empty = await _store.BackUpAsync(cluster);
+
+        _store.Keep(1);
+
+        Assert.Equal([full.Id, empty.Id], _store.Ids);
+    }
+
+    [Fact]
     public async Task Half_a_backup_is_not_offered_and_only_its_own_cluster_removes_it()
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");

@@ -73,6 +73,63 @@ public sealed class CutTests : IDisposable
     }
 
     [Fact]
+    public async Task Writes_go_on_when_a_backup_never_ends_its_pause()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0", 2);
+        await cluster.RunOnAsync(1, "ACL", "SETUSER", "default", "-client|unpause");
+
+        // A write between two looks makes the backup pause. Without one, it succeeds and is made again.
+        var making = _store.BackUpAsync(cluster);
+        for (; !making.IsFaulted; making = making.IsCompletedSuccessfully ? _store.BackUpAsync(cluster) : making)
+        {
+            await cluster.RunAsync("INCR", "b");
+            Assert.InRange(Directory.GetDirectories(_store.Root).Length, 0, 5);
+        }
+
+        await TestStore.FailsAsync(Failure.ServerRefused, "CLIENT UNPAUSE", making);
+        Assert.Equal(RespValue.Ok, await cluster.Masters.Last().ExecuteAsync(new RedisCommand("SET", "a", 1)));
+    }
+
+    [Fact]
+    public async Task The_pause_of_an_administrator_outlasts_a_backup()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0", 2, 1);
+        await cluster.RunOnAsync(1, "CLIENT", "PAUSE", 600_000, "WRITE");
+
+        Assert.True((await _store.BackUpAsync(cluster)).Consistent);
+
+        await Assert.ThrowsAsync<RedisTimeoutException>(() =>
+            cluster.Masters.Last().ExecuteAsync([new("SET", "a", 1)], TimeSpan.FromSeconds(0.5), default));
+    }
+
+    [Theory]
+    [InlineData("redis 7.0", "a replica needs a copy")]
+    [InlineData("valkey 9", "a replica needs a copy")]
+    [InlineData("redis 7.0", "is ending")]
+    public async Task A_slow_backup_gives_way(string server, string cause)
+    {
+        await using var cluster = await LocalCluster.StartAsync(server, 1, 0, "--rdb-key-save-delay", "100000");
+        await cluster.FillAsync(5000);
+        using var stop = new CancellationTokenSource();
+        var backup = _store.NewBackup(cluster);
+        var making = backup.RunAsync(stop.Token);
+        await LocalCluster.UntilAsync(() => Task.FromResult(backup.Progress.Phase == "copying"));
+        await cluster.RunAsync("SET", "later", 1);
+        await cluster.RunOnAsync(0, "CONFIG", "SET", "rdb-key-save-delay", 0);
+
+        await using var other = await cluster.Nodes[0].Server.ConnectAsync();
+        var command = cause == "is ending" ? "SHUTDOWN NOSAVE\r\n"u8.ToArray() : "PSYNC ? -1\r\n"u8.ToArray();
+        await other.ExecuteAsync(new RedisCommand("REPLCONF", "listening-port", 6379));
+        await other.TakeStream().WriteAsync(command);
+
+        await LocalCluster.UntilAsync(() => Task.FromResult(backup.Progress.Phase != "copying"));
+        Assert.Contains(cause, backup.Progress.Phase);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => making);
+        Assert.Empty(Directory.GetDirectories(_store.Root));
+    }
+
+    [Fact]
     public async Task A_server_without_memory_for_a_fork_is_not_asked_for_one()
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");

@@ -87,7 +87,7 @@ public sealed class ImportTests : IDisposable
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
         await cluster.FillAsync(40_000);
-        await _store.BackUpAsync(cluster);
+        var backup = await _store.BackUpAsync(cluster);
         var used = (await cluster.Masters.First().ExecuteAsync(ServerCommands.Info())).UsedMemory;
         await cluster.FlushAsync();
 
@@ -97,6 +97,13 @@ public sealed class ImportTests : IDisposable
 
         await cluster.RunOnAsync(0, "CONFIG", "SET", "maxmemory", used * 13 / 10);
         Assert.Equal(40_000, (await _store.RestoreAsync(cluster))!.Written);
+
+        // An import that is run again needs no room for the keys that it has written.
+        Assert.Equal(40_000, (await new Import(cluster.ListAsync).RunAsync(_store.FilesOf(backup), default)).Kept);
+
+        await cluster.FlushAsync();
+        await cluster.RunOnAsync(0, "CONFIG", "SET", "maxmemory", used * 96 / 100, "maxmemory-policy", "allkeys-lru");
+        Assert.Contains("evicted", Assert.Single((await _store.RestoreAsync(cluster))!.Warnings));
     }
 
     [Fact]

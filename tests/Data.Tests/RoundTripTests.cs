@@ -70,7 +70,7 @@ public sealed class RoundTripTests : IDisposable
     public async Task Large_values_come_back_without_a_large_command()
     {
         await using var source = await LocalCluster.StartAsync("redis 8.8");
-        await using var target = await LocalCluster.StartAsync("valkey 9");
+        await using var target = await LocalCluster.StartAsync("valkey 9", 1, 1);
         var random = new Random(1);
         await source.RunAsync("SET", "packed", random.GetItems("aaaaab"u8, 9 << 20), "PXAT", Contents.Future);
         await source.RunAsync("SET", "plain", random.GetHexString(5 << 20));

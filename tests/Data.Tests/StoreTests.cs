@@ -68,6 +68,30 @@ public sealed class StoreTests
         await TestStore.FailsAsync(Failure.StoreRefused, "certificate", store.BackUpAsync(cluster));
     }
 
+    [Theory(Explicit = true)]
+    [InlineData(true, "(507 StorageFull): check the store's health and its free space")]
+    [InlineData(false, "no answer within 50 s")]
+    public void A_full_or_slow_bucket_is_named_without_a_credential(bool answers, string words)
+    {
+        using var server = new StoreServer("seaweedfs");
+        using var standIn = new HttpListener { Prefixes = { $"{server.Endpoint}/" } };
+        standIn.Start();
+        _ = Task.Run(async () =>
+        {
+            while (answers && await standIn.GetContextAsync() is var asked)
+            {
+                var text = $"<Error><Code>StorageFull</Code><Message>{StoreServer.Secret}</Message></Error>";
+                asked.Response.StatusCode = 507;
+                asked.Response.Close(Encoding.UTF8.GetBytes(text), willBlock: true);
+            }
+        });
+
+        var error = Assert.Throws<TransferException>(() => server.Open().Write("file", 1, _ => { }, default));
+
+        Assert.Contains(words, error.Message);
+        Assert.DoesNotContain(StoreServer.Secret, error.ToString());
+    }
+
     [Fact(Explicit = true)]
     public async Task A_pod_exchanges_its_token_for_keys()
     {

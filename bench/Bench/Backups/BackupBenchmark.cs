@@ -18,6 +18,7 @@ static class BackupBenchmark
     public static async Task RunAsync(bool isRestore, CancellationToken token)
     {
         Report.Header();
+        await (isRestore ? Task.CompletedTask : MeasurePausesAsync(token));
         foreach (var (keys, runs) in new[] { (1_000_000, 5), (10_000_000, 1) })
         {
             var folder = Directory.CreateTempSubdirectory("slotwise-bench-").FullName;
@@ -47,10 +48,43 @@ static class BackupBenchmark
         }
     }
 
+    /// <summary>
+    /// The longest write of a client that goes round the shards, from each backup's start to its copy.
+    /// </summary>
+    static async Task MeasurePausesAsync(CancellationToken token)
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 8.8", Shards, replicas: 1);
+        await cluster.FillAsync(300_000);
+        var (folder, longest) = (Directory.CreateTempSubdirectory("slotwise-bench-"), new List<TimeSpan>());
+        using var store = new StoreAddress(folder.FullName).Open();
+        while (longest.Count < 31)
+        {
+            var (backup, waits) = (NewBackup(cluster, store), new List<TimeSpan>());
+            var making = Task.Run(() => backup.RunAsync(token), token);
+            while (!making.IsCompleted && backup.Progress.Bytes == 0)
+            {
+                var time = Stopwatch.StartNew();
+                await cluster.RunAsync("INCR", "abc".Substring(waits.Count % Shards, 1));
+                waits.Add(time.Elapsed);
+            }
+
+            longest.Add((await making).Consistent ? waits.Max() : throw new InvalidOperationException("no cut"));
+        }
+
+        // The first backup compiles the code, which the native program need not do.
+        longest.RemoveAt(0);
+        folder.Delete(recursive: true);
+        Report.Alone("longest write in a backup, median of 30", Report.Median(longest).TotalMilliseconds, "ms");
+        Report.Alone("longest write in 30 backups", longest.Max().TotalMilliseconds, "ms");
+    }
+
+    static Backup NewBackup(LocalCluster cluster, IStore store) =>
+        new(cluster.ListAsync, store, "bench", BackupOwner.Of("orders", "", DateTime.UnixEpoch));
+
     /// <summary>The time until the reading back begins.</summary>
     static async Task<TimeSpan> BackUpAsync(LocalCluster cluster, IStore store, CancellationToken token)
     {
-        var backup = new Backup(cluster.ListAsync, store, "bench", BackupOwner.Of("orders", "", DateTime.UnixEpoch));
+        var backup = NewBackup(cluster, store);
         var (time, making) = (Stopwatch.StartNew(), backup.RunAsync(token));
         await LocalCluster.UntilAsync(() => Task.FromResult(making.IsCompleted || backup.Progress.TotalBytes > 0));
         time.Stop();

@@ -61,14 +61,11 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
         // All at once: each fork lives until it is read, and gives up on a reader that stalls.
         Progress.Begin("copying");
         var copying = Workers.RunAsync([.. cut.Snapshots.Index()], int.MaxValue, CopyShard, token);
-        if (await FindShortOfMemoryAsync(cut, copying, token) is { } server)
+        if (await ForkWatch.WatchAsync(cut.Sources, copying, token) is { } harm)
         {
             cut.Dispose();
             await Task.WhenAny(copying);
-            throw new TransferException(
-                Failure.NoMemoryForFork,
-                $"writes during the copy brought {server} close to its limit: raise spec.resources.limits.memory, "
-                + "or lower spec.maxMemoryPercent");
+            throw harm;
         }
 
         return new Manifest
@@ -110,23 +107,6 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
             });
             Packing.Pack(new ChunkReader(snapshot.Read()), counted, Key);
         }
-    }
-
-    /// <summary>Watches the forks until the copy ends. Ending a fork is better than the end of its server.</summary>
-    static async Task<Server?> FindShortOfMemoryAsync(Cut cut, Task copying, CancellationToken token)
-    {
-        while (await Task.WhenAny(copying, Task.Delay(250, CancellationToken.None)) != copying)
-        {
-            // A server that does not answer fails its own copy, unless that copy is complete.
-            var checks = cut.Sources.Select(source => CopySources.IsShortOfMemoryAsync(source, token)).ToList();
-            await Task.WhenAny(copying, Task.WhenAll(checks));
-            if (checks.FindIndex(check => check.IsCompletedSuccessfully && check.Result) is >= 0 and var index)
-            {
-                return cut.Sources[index];
-            }
-        }
-
-        return null;
     }
 
     void CleanUp(Func<BackupId, bool> isAbandoned)

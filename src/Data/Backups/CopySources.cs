@@ -11,8 +11,9 @@ static class CopySources
 
     public static Server Choose(Shard shard)
     {
-        var servers =
-            shard.Replicas.Where(replica => replica.Info.IsMasterLinkUp).DefaultIfEmpty(shard.Master).ToList();
+        var servers = shard.Replicas.Where(replica => IsExactCopy(replica.Info, shard.Master.Info))
+            .DefaultIfEmpty(shard.Master)
+            .ToList();
         return servers.Find(server => !(NeededToFork(server) > server.Address.MemoryLimit))
             ?? throw new TransferException(
                 Failure.NoMemoryForFork,
@@ -41,18 +42,17 @@ static class CopySources
         }
     }
 
-    /// <summary>Whether the pages that the fork has copied bring the server close to its limit.</summary>
-    public static async Task<bool> IsShortOfMemoryAsync(Server source, CancellationToken token)
-    {
-        var info = await source.AskAsync(ServerCommands.Info("memory", "persistence"), token);
-        return info["rdb_bgsave_in_progress"] == "1"
-            && Bytes(info, "used_memory_rss") + Bytes(info, "current_cow_size") > source.Address.MemoryLimit * 0.95;
-    }
+    public static long Bytes(RedisInfo info, string field) => long.TryParse(info[field], out var bytes) ? bytes : 0;
+
+    /// <summary>During an upgrade, an older replica skips commands that it does not know, and seems in sync.</summary>
+    static bool IsExactCopy(RedisInfo replica, RedisInfo master) =>
+        replica.IsMasterLinkUp && replica.IsValkey == master.IsValkey && VersionOf(replica) >= VersionOf(master);
+
+    static Version? VersionOf(RedisInfo info) =>
+        Version.TryParse(info.ValkeyVersion ?? info.RedisVersion, out var full) ? new(full.Major, full.Minor) : null;
 
     /// <summary>A fork copies the pages that change meanwhile. A tenth of them is assumed.</summary>
     static long NeededToFork(Server server) => Bytes(server.Info, "used_memory_rss") + (server.Info.UsedMemory / 10);
-
-    static long Bytes(RedisInfo info, string field) => long.TryParse(info[field], out var bytes) ? bytes : 0;
 
     static async Task<bool> HasChildAsync(Server server, CancellationToken token)
     {

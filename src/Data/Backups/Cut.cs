@@ -10,7 +10,7 @@ namespace Slotwise.Data.Backups;
 /// </summary>
 sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposable
 {
-    /// <summary>Servers end the pause by themselves, so a backup that dies holds nobody up.</summary>
+    /// <summary>Servers end the pause by themselves, at their next tick, if the backup dies.</summary>
     const int PauseMilliseconds = 40;
 
     const int Attempts = 10;
@@ -37,7 +37,11 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
         for (var attempt = 0; attempt < Attempts && cluster.Shards.Count > 1 && !isForked; attempt++)
         {
             await PrepareAsync(after: TimeSpan.FromMilliseconds(100 * attempt));
-            WhyInexact = await TryInPauseAsync();
+
+            // Messages that scripts publish move the offsets too, and count as no write.
+            WhyInexact = attempt >= Attempts / 2 || await HasWritesAsync()
+                ? await TryInPauseAsync()
+                : await TryForkTogetherAsync([], Task.Delay(PauseMilliseconds, token));
             isForked = WhyInexact is null;
         }
 
@@ -66,10 +70,21 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
         At = DateTimeOffset.UtcNow;
     }
 
+    /// <summary>
+    /// A cluster without writes needs no pause. It may have somebody else's, which UNPAUSE would end.
+    /// </summary>
+    async Task<bool> HasWritesAsync()
+    {
+        const string Changes = "rdb_changes_since_last_save";
+        return (await Task.WhenAll(cluster.Shards.Select(shard => shard.Master).Select(async master =>
+            (await master.AskAsync(ServerCommands.Info("persistence"), token))[Changes] != master.Info[Changes])))
+            .Contains(true);
+    }
+
     async Task<string?> TryInPauseAsync()
     {
         var (paused, limit) = (Stopwatch.StartNew(), Task.Delay(PauseMilliseconds, CancellationToken.None));
-        var forking = TryForkTogetherAsync(limit);
+        var forking = TryForkTogetherAsync([Pause], limit);
         await Task.WhenAny(forking, limit);
         var ends = cluster.Shards.Select(shard => shard.Master.RunAsync(Unpause, token)).ToList();
         LongestPause = paused.Elapsed > LongestPause ? paused.Elapsed : LongestPause;
@@ -77,13 +92,13 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
         return await forking;
     }
 
-    async Task<string?> TryForkTogetherAsync(Task limit)
+    async Task<string?> TryForkTogetherAsync(RedisCommand[] pause, Task limit)
     {
         var places = await Task.WhenAll(cluster.Shards.Select(async shard =>
         {
-            var replies = await shard.Master.SendAsync([Pause, Shard.Replication], Server.AnswerWithin, token);
+            var replies = await shard.Master.SendAsync([.. pause, Shard.Replication], Server.AnswerWithin, token);
             shard.Master.Check(Pause.Name, replies[0]);
-            return PlaceOf(Shard.Replication.Read(shard.Master.Check("INFO", replies[1])));
+            return PlaceOf(Shard.Replication.Read(shard.Master.Check("INFO", replies[^1])));
         }));
         var checks = cluster.Shards.Select(shard => shard.Master).Index().Union(Sources.Index())
             .Select(async one => await ReachesAsync(one.Item, places[one.Index], limit) ? null : one.Item);

@@ -5,7 +5,7 @@ namespace Slotwise.Data.Catalogue;
 /// <summary>Which backups stay: those that either limit keeps. Without a limit, all stay.</summary>
 public sealed record Retention(int? Last, int? Days)
 {
-    /// <summary>Deletes a cluster's old backups, but never its newest one or its newest consistent one.</summary>
+    /// <summary>Deletes a cluster's old backups, except the newest one, consistent one and one with keys.</summary>
     /// <returns>When the newest deleted backup was taken; null if none was deleted.</returns>
     public DateTimeOffset? Apply(IStore store, BackupOwner owner, DateTimeOffset now, CancellationToken token)
     {
@@ -18,10 +18,10 @@ public sealed record Retention(int? Last, int? Days)
         var catalogue = new BackupCatalogue(store, token);
         var own = catalogue.List($"{owner.Name}-", onBroken: _ => { })
             .Where(one => BackupId.Parse(one.Id) is { IsPinned: false } id && owner.Owns(id) && one.TakenAt <= now)
-            .Select(one => (one.Id, one.TakenAt, one.Consistent))
+            .Select(one => (one.Id, one.TakenAt, one.Consistent, one.Keys))
             .ToList();
         var expired = own.SkipLast(Last ?? 1)
-            .Except([own.FindLast(one => one.Consistent)])
+            .Except([own.FindLast(one => one.Consistent), own.FindLast(one => one.Keys > 0)])
             .Where(one => now - one.TakenAt > TimeSpan.FromDays(Days ?? 0))
             .ToList();
         expired.ForEach(one => catalogue.Folders($"{one.Id}/").ForEach(catalogue.Delete));

@@ -127,7 +127,8 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
         var shard = cluster.Shards.First(shard => shard.Node.Slots.Contains(slot));
         var server = shard.Master.ConnectAgainAsync(token).GetAwaiter().GetResult();
         var batchSize = Math.Min(64 << 10, (4 << 20) / cluster.Shards.Count);
-        _writers.Add(new KeyWriter(new BulkConnection(server, batchSize, token), target.Version, replaces));
+        var replicas = shard.Replicas.Count(replica => replica.Info.IsMasterLinkUp);
+        _writers.Add(new KeyWriter(new BulkConnection(server, batchSize, token), target.Version, replicas, replaces));
         foreach (var owned in shard.Node.Slots)
         {
             _bySlot[owned] = _writers[^1];

@@ -29,25 +29,27 @@ public sealed class Import(ServerList servers)
 
         async Task<ImportResult> TryAsync()
         {
-            found ??= await CheckAsync(files, countsPresentKeys: true, token);
+            found ??= await CheckAsync(files, isNewCluster: false, token);
             await using var cluster = await ConnectedCluster.OpenAsync(servers, Progress, token);
             return await WriteAsync(cluster, found, token);
         }
     }
 
     internal async Task<CheckedFiles> CheckAsync(
-        IReadOnlyList<RdbFile> files, bool countsPresentKeys, CancellationToken token)
+        IReadOnlyList<RdbFile> files, bool isNewCluster, CancellationToken token)
     {
         await using var cluster = await ConnectedCluster.OpenAsync(servers, Progress, token);
         var target = await Target.ReadAsync(cluster, token);
         Progress.Begin("checking", files.Sum(file => file.Stored.Size));
-        var surveys = await Workers.RunAsync(files, Loader is null ? Workers.Readers : 1, Check, token);
+        var checking = Workers.RunAsync(files, Loader is null ? Workers.Readers : 1, Check, token);
+        await cluster.KeepAliveAsync(checking, token);
+        var found = new CheckedFiles(target, await checking, isNewCluster);
         foreach (var shard in AllowsEviction ? [] : cluster.Shards)
         {
-            AssertFits(shard, surveys, countsPresentKeys);
+            await MemoryFit.AssertAsync(shard, found, token);
         }
 
-        return new CheckedFiles(target, surveys);
+        return found;
 
         Survey Check(RdbFile file, CancellationToken stop)
         {
@@ -72,7 +74,7 @@ public sealed class Import(ServerList servers)
 
     internal async Task<ImportResult> WriteAsync(ConnectedCluster cluster, CheckedFiles files, CancellationToken token)
     {
-        var (target, surveys) = files;
+        var (target, surveys, _) = files;
         Progress.Begin("writing", files.Bytes, files.Keys);
         var functions = surveys.SelectMany(survey => survey.Functions).DistinctBy(Convert.ToBase64String).ToList();
         await Task.WhenAll(cluster.Shards.Select(shard => LoadFunctionsAsync(shard.Master, functions, token)));
@@ -83,7 +85,7 @@ public sealed class Import(ServerList servers)
         var writing = Workers.RunAsync(surveys, areApart ? Workers.Readers : 1, Write, token);
         await cluster.KeepAliveAsync(writing, token);
         var kept = (await writing).Sum();
-        var confirming = Task.WhenAll(cluster.Shards.Select(shard => ConfirmAsync(shard, token)));
+        var confirming = Task.WhenAll(cluster.Shards.Select(shard => ConfirmAsync(shard, files, token)));
         await cluster.KeepAliveAsync(confirming, token);
         var troubles = await confirming;
 
@@ -108,23 +110,6 @@ public sealed class Import(ServerList servers)
         }
     }
 
-    static void AssertFits(Shard shard, Survey[] surveys, bool countsPresentKeys)
-    {
-        var info = shard.Master.Info;
-        var needed = surveys.Sum(survey => shard.Node.Slots.Sum(survey.Memory.GetValueOrDefault));
-        var limit = info.MaxMemory > 0 ? info.MaxMemory : shard.Master.Address.MemoryLimit;
-        if (limit - (countsPresentKeys ? info.UsedMemory : 0) is { } room && needed > room)
-        {
-            throw NoRoom($"{shard.Master} would get about {ByteText.Of(needed)}, and has room for "
-                + ByteText.Of(Math.Max(0, room)));
-        }
-    }
-
-    static TransferException NoRoom(string cause) => new(
-        Failure.DoesNotFit,
-        $"{cause}: raise spec.resources.limits.memory or spec.shards, or accept the risk (--allow-eviction, or the "
-        + "annotation slotwise.dev/allow-eviction=true)");
-
     async Task LoadFunctionsAsync(Server master, List<byte[]> functions, CancellationToken token)
     {
         foreach (var code in functions)
@@ -140,20 +125,20 @@ public sealed class Import(ServerList servers)
 
     /// <summary>Waits until replicas have the keys, and checks that the master has evicted none.</summary>
     /// <returns>A warning, or null.</returns>
-    async Task<string?> ConfirmAsync(Shard shard, CancellationToken token)
+    async Task<string?> ConfirmAsync(Shard shard, CheckedFiles files, CancellationToken token)
     {
         var followed = await Task.WhenAll(
             shard.Replicas.Select(replica => shard.TryCatchUpAsync(replica, ReplicasFollowWithin, token)));
         var stats = await shard.Master.AskAsync(ServerCommands.Info("stats"), token);
         var evicted = $"{shard.Master} has evicted keys";
         return stats["evicted_keys"] != shard.Master.Info["evicted_keys"]
-                ? AllowsEviction ? evicted : throw NoRoom(evicted)
+                ? AllowsEviction || MemoryFit.IsNewCache(shard, files) ? evicted : throw MemoryFit.NoRoom(evicted)
             : followed.Contains(false) ? $"a replica of {shard.Master} does not have the keys yet"
             : null;
     }
 }
 
-sealed record CheckedFiles(Target Target, Survey[] Surveys)
+sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
 {
     public long Keys => Surveys.Sum(survey => survey.Keys);
 

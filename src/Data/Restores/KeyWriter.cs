@@ -7,14 +7,16 @@ namespace Slotwise.Data.Restores;
 /// <summary>
 /// Sends RESTORE commands to one master, and reads the replies while later commands are on their way.
 /// </summary>
-sealed class KeyWriter(BulkConnection connection, RdbVersion version, bool replaces) : IDisposable
+sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replicas, bool replaces) : IDisposable
 {
     public const int FooterLength = 10;
 
     const int MostUnanswered = 8192;
+    const int MostAhead = 4 << 20;
 
     readonly Crc64 _crc = new(RdbInput.Crc);
     int _unanswered;
+    long _ahead;
 
     /// <summary>For other commands, after <see cref="Drain"/>.</summary>
     public BulkConnection Connection => connection;
@@ -34,6 +36,7 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, bool repla
         connection.WriteArgument(times.Expiry ?? 0);
         connection.BeginArgument(length + FooterLength);
         _crc.Reset();
+        _ahead += key.Length + length + 64;
     }
 
     public void Write(ReadOnlySpan<byte> payload)
@@ -60,6 +63,22 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, bool repla
         if (++_unanswered >= MostUnanswered)
         {
             Drain(until: MostUnanswered * 3 / 4);
+        }
+
+        AwaitReplicas(sent: 0);
+    }
+
+    /// <summary>
+    /// A master buffers what its replicas lack, outside of maxmemory. A dead replica only slows the writer.
+    /// </summary>
+    public void AwaitReplicas(long sent)
+    {
+        if (replicas > 0 && (_ahead += sent) > MostAhead)
+        {
+            connection.WriteCommand("WAIT", replicas, 2000);
+            Drain();
+            connection.ReadNumber("WAIT");
+            _ahead = 0;
         }
     }
 

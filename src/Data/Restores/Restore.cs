@@ -42,7 +42,7 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
             backup is null
                 ? [.. Files.Select(name => RdbFile.Find(store, name, key, token))]
                 : RdbFile.AllOf(store, backup, key, token),
-            countsPresentKeys: false,
+            isNewCluster: true,
             token);
         var source = Id ?? $"files-{files.Surveys.Aggregate(0UL, (all, one) => (all * 31) + one.Checksum):x16}";
 

@@ -9,6 +9,10 @@ sealed class Survey(RdbFile file)
     /// <summary>A longer payload is not held in memory. Its length is noted, as RESP sends the length first.</summary>
     public const int LongestHeld = 1 << 20;
 
+    const int MostSamples = 256;
+
+    long _sampleEvery = 1;
+
     public RdbFile File => file;
 
     /// <summary>Whether only a server can read the file.</summary>
@@ -22,6 +26,9 @@ sealed class Survey(RdbFile file)
 
     /// <summary>An estimate of the memory that each slot will take.</summary>
     public Dictionary<int, long> Memory { get; } = [];
+
+    /// <summary>Some keys, spread evenly over the file.</summary>
+    public List<byte[]> Samples { get; private set; } = [];
 
     public List<byte[]> Functions { get; } = [];
 
@@ -62,7 +69,7 @@ sealed class Survey(RdbFile file)
             }
 
             survey.NoteLength(reader, length, target);
-            survey.Keys++;
+            survey.Count(reader.Key);
             memory[slot] += Estimate(reader, length);
         }
 
@@ -96,6 +103,19 @@ sealed class Survey(RdbFile file)
         return (reader.Times.Expiry is null ? 80 : 120)
             + (sizes.Count * perString)
             + ((reader.Key.Length + Math.Max(sizes.Bytes, payload)) * 5 / 4);
+    }
+
+    void Count(ReadOnlySpan<byte> key)
+    {
+        if (Keys++ % _sampleEvery == 0 && key.Length <= 256)
+        {
+            Samples.Add(key.ToArray());
+        }
+
+        if (Samples.Count == MostSamples)
+        {
+            (Samples, _sampleEvery) = ([.. Samples.Where((_, index) => index % 2 == 0)], _sampleEvery * 2);
+        }
     }
 
     void NoteLength(RdbReader reader, long length, Target target)

@@ -139,6 +139,7 @@ sealed class ValueInParts(KeyWriter writer, RdbReader reader)
             ReadReply();
         }
 
+        writer.AwaitReplicas(_partLength);
         _part.Clear();
         _partLength = 0;
     }

@@ -61,10 +61,13 @@ public sealed class BackupPlan
     /// <summary>What that backup does or waits for.</summary>
     public string Message { get; private set; } = "";
 
-    /// <summary>Whether retention has deleted the files. It spares the newest consistent backup.</summary>
+    /// <summary>
+    /// Whether retention has deleted the files. An inconsistent or empty backup replaces no better one.
+    /// </summary>
     public bool HasExpired(StoredBackup backup) => _backups.Exists(later => later.Report?.Backup is { } other
         && other.DeletedUpTo >= backup.TakenAt
         && (other.Consistent || !backup.Consistent)
+        && (other.Keys > 0 || backup.Keys == 0)
         && other.Identity == backup.Identity
         && other.Store with { EncryptionSecret = null } == backup.Store with { EncryptionSecret = null });
 

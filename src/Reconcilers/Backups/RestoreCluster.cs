@@ -31,7 +31,7 @@ public static class RestoreCluster
         if (view.Spec.RestoreFrom is not { } source)
         {
             var end = view.Observation.RestoreMarks is [_, ..]
-                ? Refuse("HalfRestored", "was removed in the middle of the restore: put it back, or delete the cluster")
+                ? Refuse("HalfRestored", "was removed halfway: put it back, or delete the cluster and its claims")
                 : Wait("the restore is being cancelled");
             return end with { Steps = Remove(state.Runs) };
         }

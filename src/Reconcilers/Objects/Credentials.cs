@@ -85,7 +85,7 @@ public static class Credentials
     /// <summary>The commands after RESTORE build a large value in parts.</summary>
     const string RestoreRules =
         "~* resetchannels -@all +ping +info +cluster|nodes +cluster|info +config|get "
-        + "+function|list +function|dump +function|load +function|delete +restore "
+        + "+function|list +function|dump +function|load +function|delete +wait +restore "
         + "+exists +multi +exec +append +rpush +sadd +hset +zadd +strlen +llen +scard +hlen +zcard "
         + "+expire +pexpireat +persist +renamenx +unlink";
 

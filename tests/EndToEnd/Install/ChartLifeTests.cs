@@ -13,7 +13,8 @@ public sealed class ChartLifeTests(KubernetesFixture kubernetes) : EndToEndTest(
 {
     const string Definition = "redisclusters.redis.slotwise.dev";
 
-    static readonly string DefinitionFile = Path.Combine(Release.Chart, "crds", $"{Definition}.yaml");
+    static readonly string Definitions = Path.Combine(Release.Chart, "crds");
+    static readonly string DefinitionFile = Path.Combine(Definitions, $"{Definition}.yaml");
 
     /// <summary>The tag of an image of the first release that the hosts have. Without one, the first chart runs today's image.</summary>
     static readonly string FirstTag = Environment.GetEnvironmentVariable("SLOTWISE_FIRST_TAG") ?? TodaysTag;
@@ -39,10 +40,11 @@ public sealed class ChartLifeTests(KubernetesFixture kubernetes) : EndToEndTest(
 
         await release.RunAsync("upgrade", [Release.Chart, .. values]);
         await AssertTodaysDefinitionAsync();
+        await Kubernetes.KubectlAsync("get", "-f", Definitions);
         await AssertOperatedAsync(samples: 6);
         await Kubernetes.ApplyAsync(laterManifest);
         Assert.Equal(
-            ["get apiextensions.k8s.io/customresourcedefinitions", "patch apiextensions.k8s.io/customresourcedefinitions"],
+            "create get patch".Split(" ").Select(verb => $"{verb} apiextensions.k8s.io/customresourcedefinitions"),
             await AuditLog.RightsNeededByAsync($"{release.Namespace.OperatorUser}-crd"));
         Assert.DoesNotContain(
             $"{release.Namespace.Name}-slotwise-crd", await Kubernetes.KubectlAsync("get", "clusterroles,clusterrolebindings", "-o", "name"), StringComparison.Ordinal);
@@ -163,12 +165,12 @@ public sealed class ChartLifeTests(KubernetesFixture kubernetes) : EndToEndTest(
         await release.RunAsync("uninstall");
         try
         {
-            await Kubernetes.KubectlAsync("delete", "crd", Definition);
+            await Kubernetes.KubectlAsync("delete", "-f", Definitions);
             await testAsync(release);
         }
         finally
         {
-            await Kubernetes.KubectlAsync("apply", "--server-side", "--force-conflicts", "-f", DefinitionFile);
+            await Kubernetes.KubectlAsync("apply", "--server-side", "--force-conflicts", "-f", Definitions);
         }
     }
 

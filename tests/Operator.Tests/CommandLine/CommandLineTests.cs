@@ -32,7 +32,7 @@ public sealed class CommandLineTests
         var result = await SlotwiseProcess.RunAsync("crd");
 
         Assert.Equal(0, result.ExitCode);
-        Assert.Equal(ResourceKind.Clusters.ReadDefinition(), result.Output);
+        Assert.Equal(string.Join("---\n", ResourceKind.All.Select(kind => kind.ReadDefinition())), result.Output);
     }
 
     [Theory]

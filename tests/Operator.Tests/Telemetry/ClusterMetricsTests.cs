@@ -82,7 +82,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
     [Fact]
     public async Task The_manual_lists_exactly_the_metrics_of_clusters()
     {
-        _telemetry.Clusters.Keep(new NamespacedName("shop", "orders"), Figures);
+        _telemetry.Clusters.Keep(new NamespacedName("shop", "orders"), Figures with { LastBackupTime = DateTime.UtcNow });
 
         var listed = Regex.Matches(Repository.Read("docs/metrics.md"), @"^\| `(slotwise_cluster_\w+)` \|", RegexOptions.Multiline).Select(match => match.Groups[1].Value);
 

@@ -1,0 +1,61 @@
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Backups;
+
+/// <summary>
+/// Ends a copy as soon as it stands in its server's way. A backup can be repeated, and a shard cannot.
+/// </summary>
+static class ForkWatch
+{
+    static readonly RedisCommand<RedisInfo> Info =
+        ServerCommands.Info("server", "memory", "persistence", "replication");
+
+    /// <returns>Why the copy has to end; null once it has ended by itself.</returns>
+    public static async Task<TransferException?> WatchAsync(
+        IReadOnlyList<Server> sources, Task copying, CancellationToken token)
+    {
+        var watches = sources.Select(source => WatchAsync(source, copying, token));
+        await foreach (var watch in Task.WhenEach(watches))
+        {
+            // A server that does not answer fails its own copy, unless that copy is complete.
+            if (watch.IsCompletedSuccessfully && await watch is { } harm)
+            {
+                return harm;
+            }
+        }
+
+        return null;
+    }
+
+    static async Task<TransferException?> WatchAsync(Server source, Task copying, CancellationToken token)
+    {
+        while (await Task.WhenAny(copying, Task.Delay(250, CancellationToken.None)) != copying)
+        {
+            if (FindHarm(source, await source.AskAsync(Info, token)) is { } harm)
+            {
+                return harm;
+            }
+        }
+
+        return null;
+    }
+
+    static TransferException? FindHarm(Server source, RedisInfo info)
+    {
+        // Unlike a replica, the reader names no port.
+        if (!info.Replicas.Any(reader => reader.Port == 0))
+        {
+            return null;
+        }
+
+        var used = CopySources.Bytes(info, "used_memory_rss") + CopySources.Bytes(info, "current_cow_size");
+        return info["shutdown_in_milliseconds"] is not null
+                ? new(Failure.Interrupted, $"{source} is ending: try again when the cluster is Ready")
+            : info.Replicas.Any(replica => replica is { Port: not 0, State: "wait_bgsave" })
+                ? new(Failure.Interrupted, $"a replica needs a copy from {source}: try again when the cluster is Ready")
+            : used > source.Address.MemoryLimit * 0.95
+                ? new(Failure.NoMemoryForFork, $"writes during the copy brought {source} close to its limit: "
+                    + "raise spec.resources.limits.memory, or lower spec.maxMemoryPercent")
+            : null;
+    }
+}

@@ -1,0 +1,119 @@
+using Slotwise.Entities;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Backups;
+using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.Scaling;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Tests.Scaling;
+
+namespace Slotwise.Reconcilers.Tests.Backups;
+
+/// <summary>What a cluster does beside the Jobs of its backups and its restore.</summary>
+public sealed class ClusterJobTests
+{
+    const string Waits = "waits: Restoring";
+    const string Restore = "orders-slotwise-restore";
+
+    static readonly BackupStore Store = new() { Volume = new() { ClaimName = "backups" } };
+
+    static readonly RuleTable Table = new(view => RestoreCluster.Plan(view, isSettled: true))
+    {
+        { "the field is added to a cluster that exists", WantsRestore(Given.Cluster(2)) },
+        { "half a restore has lost its Job", Closed(isHalf: true), $"create Job {Restore}", Waits },
+        { "the Job runs", WithJob(Closed(isHalf: true), Restore), Waits },
+        { "the Job has failed", WithJob(Closed(isHalf: true), Restore, "WrongKey"), "refuses: WrongKey" },
+        {
+            "the Job failed a while ago",
+            WithJob(Closed(isHalf: true), Restore, "WrongKey", minutesAgo: 6),
+            $"delete Job {Restore}",
+            "refuses: WrongKey"
+        },
+        {
+            "the field is removed in the middle",
+            Closed(isHalf: true).Wants(spec => spec with { RestoreFrom = null }),
+            "refuses: HalfRestored"
+        },
+    };
+
+    public static IEnumerable<TheoryDataRow<string>> Rows => Table.Rows;
+
+    [Theory]
+    [MemberData(nameof(Rows))]
+    public void Decides(string situation) => Table.Check(situation);
+
+    [Fact]
+    public void A_cluster_opens_only_for_a_whole_restore_or_for_keys_of_its_own()
+    {
+        Assert.Equal("Restored", ResultOf(WithJob(Closed(isHalf: false), Restore, "Restored")));
+        Assert.Equal("KeysFound", ResultOf(Closed(isHalf: false)));
+        Assert.Null(ResultOf(Closed(isHalf: true)));
+        Assert.Null(ResultOf(WithJob(Closed(isHalf: false), Restore)));
+        Assert.Null(ResultOf(Closed(isHalf: false).Observed(seen => seen with { RestoreMarks = null })));
+        Assert.Null(ResultOf(Closed(isHalf: false).Observed(seen => seen with { Jobs = null })));
+
+        static string? ResultOf(Given given) => RestoreState.Of(given.Build()).Result?.Reason;
+    }
+
+    [Fact]
+    public void A_new_cluster_is_closed_also_where_its_StatefulSets_came_before_its_Secret() => Assert.True(
+        RestoreState.Of(WantsRestore(Given.NewServers(2)).Objects(all => all with { Secrets = [] }).Build()).IsClosed);
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(61, true)]
+    public void Slots_wait_an_hour_for_a_backup(int minutesAgo, bool moves)
+    {
+        var uneven = Given.Cluster(2).Recorded(OperationKind.Rebalancing).Owning(4000, 12384);
+
+        var plan = Rules.Plan(WithJob(uneven, "orders-slotwise-backup", minutesAgo: minutesAgo).Build());
+
+        Assert.Equal(moves, plan.Steps.Any(step => step.MovesSlots));
+    }
+
+    [Fact]
+    public void A_failover_waits_for_no_backup() => Assert.Single(
+        Rules.Plan(WithJob(Given.Cluster(3).Ended("orders-0-0"), "orders-slotwise-backup").Build())
+            .Steps.OfType<PromoteReplica>());
+
+    static Given WantsRestore(Given given) =>
+        given.Wants(spec => spec with { RestoreFrom = new() { Store = Store, Id = "latest" } });
+
+    /// <summary>Its masters have keys.</summary>
+    static Given Closed(bool isHalf) => WantsRestore(Given.Cluster(2)).Observed(seen => seen with
+    {
+        Jobs = new([], "image"),
+        RestoreMarks = isHalf ? [new("source", 1, 2, 1, 2, 1)] : [],
+        Objects = seen.Objects with
+        {
+            Secrets =
+            [
+                Credentials.BuildSecret(seen.Cluster, "a", "b", new([new("default", "", AclUser.SwitchedOff)], [])),
+                JobSecret.Build(seen.Cluster, null, new(6379, null, []), new(Credentials.RestoreUser, "c")),
+            ],
+        },
+    });
+
+    /// <summary>Without a reason, the Job runs.</summary>
+    static Given WithJob(Given given, string name, string? reason = null, int minutesAgo = 0) => given.Observed(seen =>
+    {
+        var job = ClusterMetadata.Owned(seen.Cluster, name) with
+        {
+            Uid = "job",
+            CreationTimestamp = Given.Now.AddMinutes(-minutesAgo),
+            Annotations = new Dictionary<string, string>
+            {
+                [ClusterMetadata.MadeFromAnnotation] = $"{seen.Cluster.Metadata.Generation} False latest image",
+            },
+        };
+        V1ContainerState state =
+            reason is null ? new(Running: new()) : new(Terminated: new(Message: new JobReport(reason, "").ToJson()));
+        var pod = new V1Pod
+        {
+            Metadata = new() { OwnerReferences = [job.OwnerReferences![0] with { Uid = "job" }] },
+            Status = new(ContainerStatuses: [new() { Name = JobObjects.Container, State = state }]),
+        };
+        return seen with { Jobs = new([], "image") { Jobs = [new() { Metadata = job }], Pods = [pod] } };
+    });
+}
