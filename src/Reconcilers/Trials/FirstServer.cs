@@ -18,7 +18,7 @@ public static class FirstServer
             .ToList();
 
         // A trial that was interrupted goes on where it was. The youngest pod has the version that all will have.
-        var replica = untried.Where(member => IsSpare(view, member))
+        var replica = untried.Where(member => IsSpare(view, member) && IsWatched(member))
             .OrderBy(value.Lacking.Contains)
             .ThenByDescending(member => member.Pod.Pod.Metadata.CreationTimestamp)
             .FirstOrDefault();
@@ -29,7 +29,7 @@ public static class FirstServer
 
         // Replicas that are only away are waited for. In an upgrade, masters may be the last of their version.
         var hasReplicas = view.Spec.ReplicasPerShard > 0 && passed.Count == 0;
-        return untried.Where(master => !hasReplicas || HasNothingToLose(view, master))
+        return untried.Where(master => (!hasReplicas || HasNothingToLose(view, master)) && IsWatched(master))
             .OrderBy(value.Lacking.Contains)
             .ThenBy(master => master.Server.Info.KeyCount)
             .FirstOrDefault();
@@ -43,6 +43,9 @@ public static class FirstServer
             && view.Find(master) is { Server.IsMaster: true, Pod.IsTerminating: false }
             && !((view.Observation.At - askedAt)?.Duration() < Election);
     }
+
+    /// <summary>Until its startup probe has passed, no liveness probe would end a server that hangs.</summary>
+    static bool IsWatched(Member member) => member.Pod.Container is not { Started: false };
 
     /// <summary>A new server, which may need the value to become a replica at all.</summary>
     static bool HasNothingToLose(ClusterView view, Member master) =>
