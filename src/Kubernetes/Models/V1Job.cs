@@ -10,6 +10,6 @@ public sealed record V1Job : KubernetesObject<V1Job>, IKubernetesObject<V1Job>
     public V1JobStatus? Status { get; init; }
 }
 
-public sealed record V1JobSpec(V1PodTemplateSpec Template, int? BackoffLimit, long? ActiveDeadlineSeconds);
+public sealed record V1JobSpec(V1PodTemplateSpec? Template, int? BackoffLimit, long? ActiveDeadlineSeconds);
 
 public sealed record V1JobStatus(IReadOnlyList<V1Condition>? Conditions = null);
