@@ -69,7 +69,10 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
         Measure("a new operator, and a hundred shards");
 
         await ApplyAsync(ns, large, shards: 1, Variables(count: 6000, length: 80));
-        await ns.KubectlAsync("delete", "--raw", $"/api/v1/namespaces/{ns.Name}/secrets?labelSelector=passwords");
+
+        // The answer repeats all deleted Secrets, and a slow API server breaks it off after a minute.
+        await Kubernetes.TryKubectlAsync(
+            "", "delete", "--raw", $"/api/v1/namespaces/{ns.Name}/secrets?labelSelector=passwords");
         await large.WaitForConditionAsync("Stalled", "PasswordMissing");
         Measure("all passwords deleted at once");
 
