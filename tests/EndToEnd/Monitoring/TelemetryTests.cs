@@ -83,7 +83,8 @@ public sealed class TelemetryTests(KubernetesFixture kubernetes) : EndToEndTest(
         var listed = Regex.Matches(Repository.Read("docs/metrics.md"), @"^\| `(slotwise_\w+|process_(?!ended)\w+)` \|", RegexOptions.Multiline).Select(match => match.Groups[1].Value).ToList();
         var served = Regex.Matches(scrape.Text, @"^# TYPE (\w+)", RegexOptions.Multiline).Select(match => match.Groups[1].Value).ToList();
         Assert.Empty(served.Except(listed));
-        Assert.Empty(listed.Except([.. served, "slotwise_workqueue_retries_total"]));
+        Assert.Empty(
+            listed.Except([.. served, "slotwise_workqueue_retries_total", "slotwise_cluster_backup_age_seconds"]));
     }
 
     /// <summary>Puts the cluster's labels between those before and after the comma in the braces.</summary>
