@@ -26,12 +26,15 @@ public sealed record ReplacePod(
     NodeReference? Server,
     string Reason) : IStep
 {
+    /// <summary>A budget forgets an eviction after two minutes, and may then allow another one.</summary>
+    static readonly TimeSpan ChargeLasts = TimeSpan.FromSeconds(60);
+
     /// <summary>
-    /// Whether the disruption budget of the shard has to allow it. It does for a pod that works: a drain that evicts
+    /// The disruption budget that has to allow it; null for none. A pod that works has one: a drain that evicts
     /// the master at the same moment would end both, and without volumes all keys would be lost. A pod that does not
     /// work is no loss, and must not wait until others work.
     /// </summary>
-    public bool IsEvicted { get; init; }
+    public string? Budget { get; init; }
 
     /// <summary>The pod that takes its place. The pod stays if the API server would refuse that one.</summary>
     public NewPods? Successor { get; init; }
@@ -62,7 +65,7 @@ public sealed record ReplacePod(
         try
         {
             var options = new DeleteOptions { PreconditionUid = Uid, PreconditionResourceVersion = ResourceVersion };
-            if (!IsEvicted || !await TryEvictAsync(context.Kubernetes, options, cancellationToken))
+            if (Budget is null || !await TryEvictAsync(context, options, cancellationToken))
             {
                 await context.Kubernetes.DeleteAsync<V1Pod>(Namespace, Name, options, cancellationToken);
             }
@@ -122,13 +125,14 @@ public sealed record ReplacePod(
             : null;
     }
 
-    /// <returns>False for a pod with more than one budget, of which Kubernetes evicts none.</returns>
-    async Task<bool> TryEvictAsync(
-        IKubernetesApi kubernetes, DeleteOptions options, CancellationToken cancellationToken)
+    /// <returns>
+    /// False for a pod that may end and that Kubernetes will not evict: it has two budgets, or is charged already.
+    /// </returns>
+    async Task<bool> TryEvictAsync(StepContext context, DeleteOptions options, CancellationToken cancellationToken)
     {
         try
         {
-            await kubernetes.EvictAsync(Namespace, Name, options, cancellationToken);
+            await context.Kubernetes.EvictAsync(Namespace, Name, options, cancellationToken);
             return true;
         }
         catch (KubernetesApiException e)
@@ -136,5 +140,28 @@ public sealed record ReplacePod(
         {
             return false;
         }
+        catch (KubernetesApiException e) when (e.Code == HttpStatusCode.TooManyRequests)
+        {
+            if (await IsChargedAsync(context, cancellationToken))
+            {
+                return false;
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// An eviction first charges the budget, and then deletes the pod. If the operator dies in between, the budget
+    /// counts the pod as gone, and refuses the next eviction of that same pod.
+    /// </summary>
+    async Task<bool> IsChargedAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var budget = await LiveObjects.FindAsync<V1PodDisruptionBudget>(
+            context.Kubernetes, new() { NamespaceProperty = Namespace, Name = Budget }, cancellationToken);
+        return budget?.Status is { DisruptedPods: { } charged } status
+            && status.CurrentHealthy >= status.DesiredHealthy
+            && charged.TryGetValue(Name, out var since)
+            && context.Time.GetUtcNow() - since < ChargeLasts;
     }
 }

@@ -68,10 +68,12 @@ public static class RollSteps
 
             // The budget also counts pods that are to be removed, so it is not asked while there are any. A shard
             // without replicas has no budget of ours.
-            IsEvicted = member is not null
+            Budget = member is not null
                 && pod.IsReady
                 && view.Spec.ReplicasPerShard > 0
-                && shard.Set.Spec?.Replicas <= view.Spec.NodesPerShard,
+                && shard.Set.Spec?.Replicas <= view.Spec.NodesPerShard
+                    ? shard.Set.Metadata.Name
+                    : null,
         };
     }
 }

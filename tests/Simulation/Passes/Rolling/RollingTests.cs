@@ -96,6 +96,26 @@ public sealed class RollingTests
         roll.AssertRolled(1, 1, Roll.New);
     }
 
+    /// <summary>The API server has charged the budget, and its client died before the pod was deleted.</summary>
+    [Theory]
+    [InlineData("orders-0-1", 1)]
+    [InlineData("orders-0-0", 0)]
+    public void An_eviction_that_was_cut_off_lets_only_its_own_pod_end(string charged, int ended)
+    {
+        var roll = new Roll(1, 1);
+        roll.World.Wait(5);
+        var (store, budget) = (roll.World.Kubernetes.Store, roll.World.Caches.DisruptionBudgets.List().Single());
+        var pods = new Dictionary<string, DateTimeOffset> { [charged] = store.Now };
+        store.Write(budget with { Status = budget.Status! with { DisruptionsAllowed = 0, DisruptedPods = pods } });
+
+        roll.SetImage(Roll.New);
+        roll.World.Run(8);
+
+        Assert.Equal(ended, roll.Ended.Count);
+        roll.World.Settle();
+        roll.AssertRolled(1, 1, Roll.New);
+    }
+
     /// <summary>The budget counts the pods that are to go as well. The one that does not work would keep the others from being replaced, and they would keep it from going.</summary>
     [Fact]
     public void Fewer_replicas_and_another_image_do_not_wait_for_each_other()
