@@ -21,6 +21,8 @@ sealed class SettledApi : IAsyncDisposable
     public SettledApi(IKubernetesApi objects, int hosts)
     {
         Serve<RedisCluster>();
+        Serve<RedisBackup>();
+        Serve<V1Job>();
         Serve<V1Pod>();
         Serve<V1Service>();
         Serve<V1ConfigMap>();
@@ -40,7 +42,9 @@ sealed class SettledApi : IAsyncDisposable
         void Serve<T>()
             where T : class, IKubernetesObject<T> => _lists[KubernetesKind.Of<T>().Path(null)] = async context =>
         {
-            var items = (await objects.ListAsync<T>(null, new ListOptions(), context.RequestAborted)).Items.Select(item => JsonSerializer.Serialize(item, T.JsonTypeInfo));
+            var options = new ListOptions { LabelSelector = context.Request.Query["labelSelector"] };
+            var items = (await objects.ListAsync<T>(null, options, context.RequestAborted)).Items
+                .Select(item => JsonSerializer.Serialize(item, T.JsonTypeInfo));
             await context.Response.WriteAsync($$"""{"kind":"List","apiVersion":"v1","metadata":{"resourceVersion":"9"},"items":[{{string.Join(',', items)}}]}""");
         };
     }
