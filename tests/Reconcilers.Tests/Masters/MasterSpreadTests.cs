@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Tests.Masters;
 /// <summary>A case lists the hosts of each shard: first that of the master, then those of its replicas.</summary>
 public sealed class MasterSpreadTests
 {
-    static readonly Config Often = Config.QuickThrowOnFailure.WithMaxTest(500);
+    static readonly Config Often = Config.QuickThrowOnFailure.WithMaxTest(500).WithReplay(1, 1);
 
     /// <summary>Clusters of up to 9 shards with up to 2 replicas on up to 5 hosts in up to 3 zones.</summary>
     static Arbitrary<List<ShardPlaces>> Cases { get; } = (

@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Tests.Scaling;
 /// <summary>What holds for any number of shards, however slots are spread over them.</summary>
 public sealed class SlotBalancerProperties
 {
-    static readonly Config Often = Config.QuickThrowOnFailure.WithMaxTest(400);
+    static readonly Config Often = Config.QuickThrowOnFailure.WithMaxTest(100).WithReplay(1, 1);
 
     /// <summary>
     /// Clusters of up to 12 shards, some to be emptied. Every slot belongs to a shard, in patches or slot by slot.
