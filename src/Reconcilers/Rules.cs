@@ -200,6 +200,7 @@ public static class Rules
         Change(view, plan);
 
         // After all others, so that what these refuse or wait for holds none of the others back.
+        plan.Add(RestoreCluster.NoteOnClaims(view));
         plan.Add(RestoreCluster.Plan(view, isSettled: plan.Build() is { Steps: [], Waits: [] }));
         plan.Add(ServeJobs.Plan(view));
         plan.Add(ReportIncompleteImage.ForVolumes(view));

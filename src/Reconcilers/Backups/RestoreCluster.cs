@@ -30,8 +30,9 @@ public static class RestoreCluster
 
         if (view.Spec.RestoreFrom is not { } source)
         {
-            var end = view.Observation.RestoreMarks is [_, ..]
-                ? Refuse("HalfRestored", "was removed halfway: put it back, or delete the cluster and its claims")
+            var end = view.Observation.RestoreMarks is [var mark, ..]
+                ? Refuse("HalfRestored", $"is missing, and servers hold a part of {mark.Source}: put the field back, "
+                    + "or delete the cluster and its claims")
                 : Wait("the restore is being cancelled");
             return end with { Steps = Remove(state.Runs) };
         }
@@ -60,6 +61,17 @@ public static class RestoreCluster
             ? KeepJob(view, task, settings, isSettled)
             : Refuse("JobImageUnknown", $"the operator runs in no pod: name an image of Slotwise in {Field}.job.image");
     }
+
+    /// <summary>Claims outlast the Secret that keeps clients out, so they carry a note of their own.</summary>
+    public static RuleResult NoteOnClaims(ClusterView view) => RestoreState.Of(view) is var state
+        && (state.IsClosed || (state.Result is not null && !state.WasClosed))
+            ? RuleResult.Of(
+            [
+                .. from claim in view.Observation.Objects.Claims
+                   where RestoreState.MayHoldHalf(claim) != state.IsClosed
+                   select new NoteRestore(ObjectReference.Of(claim), state.IsClosed),
+            ])
+            : RuleResult.Nothing;
 
     /// <summary>Keys, bytes and the time left; null before the first key.</summary>
     public static string? DescribeProgress(ClusterView view) =>

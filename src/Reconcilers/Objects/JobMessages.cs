@@ -29,9 +29,6 @@ public sealed record JobReport(string Reason, string Message)
     public const string Expired = "Expired";
     public const string Restored = "Restored";
 
-    public static readonly JobReport KeysFound =
-        new("KeysFound", "the cluster has keys and no unfinished restore, so it is left as it is");
-
     /// <summary>Whether the Job's next pod may succeed where this one has failed.</summary>
     public bool MayPass { get; init; }
 

@@ -10,7 +10,8 @@ public sealed class RestoreState
     {
         var seen = view.Observation;
         var users = ClientUsers.Read(seen.CredentialsSecret);
-        WasClosed = users?.AwaitRestore ?? (view.Spec.RestoreFrom is not null && !seen.WasFormed);
+        WasClosed = users?.AwaitRestore
+            ?? (!seen.WasFormed && (view.Spec.RestoreFrom is not null || seen.Objects.Claims.Any(MayHoldHalf)));
         JobRun?[] runs = [Find(hasLoader: true), Find(hasLoader: false)];
         Runs = [.. runs.OfType<JobRun>().Where(run => view.IsOurs(run.Job))];
         Orphans = [.. runs.OfType<JobRun>().Where(run => run.Job.Metadata.OwnerReferences is null or [])];
@@ -37,11 +38,13 @@ public sealed class RestoreState
     public static RestoreState Of(ClusterView view) =>
         view.GetOrDerive(nameof(RestoreState), view => new RestoreState(view));
 
+    public static bool MayHoldHalf(V1PersistentVolumeClaim claim) =>
+        claim.Metadata.Annotations?.ContainsKey(ClusterMetadata.RestoringAnnotation) == true;
+
     JobReport? FindEnd(ClusterView view)
     {
         var seen = view.Observation;
-        if (Runs is [{ Report: { } report }, ..]
-            && (report.Reason == JobReport.Restored || report == JobReport.KeysFound))
+        if (Runs is [{ Report: { Reason: JobReport.Restored } report }, ..])
         {
             return report;
         }
@@ -49,7 +52,8 @@ public sealed class RestoreState
         // A master has its mark before its first restored key.
         var mayRun = Runs.Count > 0 || (seen.Jobs?.HasLivePod(seen.At) ?? view.Spec.RestoreFrom is not null);
         return seen.RestoreMarks is not [] || mayRun ? null
-            : view.Masters.Any(master => master.Server.HoldsKeys) ? JobReport.KeysFound
+            : view.Masters.Any(master => master.Server.HoldsKeys)
+                ? new JobReport("KeysFound", "the cluster has keys and no unfinished restore, so it is left as it is")
             : view is { Spec.RestoreFrom: null, IsFormed: true }
                 ? new JobReport("Cancelled", "spec.restoreFrom was removed before any key was written")
             : null;

@@ -85,6 +85,9 @@ sealed partial class ClusterCase
     /// <summary>What the operator reads; it is never behind.</summary>
     public ClusterCaches Caches { get; }
 
+    /// <summary>Null for an operator that lacks the CRD of backups.</summary>
+    public JobInformers? Jobs { get; set; }
+
     /// <summary>Since when the operator says that it works.</summary>
     public DateTimeOffset WatchedSince { get; set; }
 
@@ -133,6 +136,11 @@ sealed partial class ClusterCase
         var nodes = Redis.NodesFor(Operator);
         process.Ended += nodes.Close;
         var log = new TraceLog(Simulator, Operator);
+        var api = new WatchedApi(Kubernetes.Api.Connect(process, Operator), BeforeWrite, AfterWrite)
+        {
+            IsFirstRelease = IsFirstRelease,
+            Asking = Admit,
+        };
         var controller = new RedisClusterController(
             Caches,
             new ClusterObserver(Caches, nodes, process.Time)
@@ -140,8 +148,9 @@ sealed partial class ClusterCase
                 WatchedSince = WatchedSince,
                 Scripts = Scripts,
                 Services = _serviceChecks,
+                Jobs = Jobs,
             },
-            new WatchedApi(Kubernetes.Api.Connect(process, Operator), BeforeWrite, AfterWrite) { IsFirstRelease = IsFirstRelease, Asking = Admit },
+            api,
             nodes,
             _passwords,
             new ListedEvents(Events),
@@ -159,9 +168,20 @@ sealed partial class ClusterCase
         Task<ReconcileResult>? pass = null;
         var ended = new TaskCompletionSource();
         process.Ended += ended.SetResult;
-        process.Start(() => pass = controller.ReconcileAsync(Key, CancellationToken.None));
+        process.Start(() => pass = PassAsync());
         Simulator.Run(() => ended.Task);
         return pass is { IsCompleted: true } ? pass.GetAwaiter().GetResult().RequeueAfter : null;
+
+        async Task<ReconcileResult> PassAsync()
+        {
+            if (Jobs is not null)
+            {
+                await new RedisBackupController(Caches, Jobs, api, new("system"), new ListedEvents([]), process.Time)
+                    .ReconcileAsync(Key, CancellationToken.None);
+            }
+
+            return await controller.ReconcileAsync(Key, CancellationToken.None);
+        }
     }
 
     /// <summary>Time passes, and no operator runs.</summary>

@@ -12,6 +12,9 @@ sealed class ObjectKind
     static readonly Dictionary<Type, ObjectKind> All = new()
     {
         [typeof(RedisCluster)] = Define<RedisCluster>((obj, metadata) => obj with { Metadata = metadata }, hasStatus: true, hasGeneration: true),
+        [typeof(RedisBackup)] = Define<RedisBackup>(
+            (obj, metadata) => obj with { Metadata = metadata }, hasStatus: true, hasGeneration: true),
+        [typeof(V1Job)] = Define<V1Job>((obj, metadata) => obj with { Metadata = metadata }, hasStatus: true),
         [typeof(V1Pod)] = Define<V1Pod>((obj, metadata) => obj with { Metadata = metadata }, hasStatus: true),
         [typeof(V1StatefulSet)] = Define<V1StatefulSet>((obj, metadata) => obj with { Metadata = metadata }, hasStatus: true, hasGeneration: true),
         [typeof(V1PersistentVolumeClaim)] = Define<V1PersistentVolumeClaim>((obj, metadata) => obj with { Metadata = metadata }, hasStatus: true),

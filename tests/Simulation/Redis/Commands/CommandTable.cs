@@ -57,6 +57,12 @@ static class CommandTable
             "CLIENT LIST" => RespValue.Text($"id=1 resp=3 lib-name={server.ClientLibrary}\n"),
             "ACL WHOAMI" => RespValue.Text("default"),
             "COMMAND INFO" => DescribeCommands(server, command),
+            "FUNCTION LIST" when command.Arguments.Length > 3 => RespValue.Array(
+            [
+                .. from code in keys.Functions
+                   where code.StartsWith(command.ArgumentText(3), StringComparison.Ordinal)
+                   select RespValue.Array(RespValue.Text("library_code"), RespValue.Text(code)),
+            ]),
             "FUNCTION LIST" => RespValue.Array([.. keys.Functions.Select(library => RespValue.Text(library))]),
             "FUNCTION DUMP" => RespValue.Text(string.Join(',', keys.Functions)),
             "FUNCTION RESTORE" => RestoreFunctions(server, command),

@@ -1,0 +1,81 @@
+using Slotwise.Entities;
+using Slotwise.Kubernetes.Models;
+
+namespace Slotwise.Simulation.Passes.Backups;
+
+/// <summary>Backups whose Job ends well, badly or never, under an operator that dies at every write.</summary>
+public sealed class BackupJobTests
+{
+    readonly ClusterCase _world = ClusterCase.Formed(2, 1);
+    readonly JobModel _jobs;
+
+    public BackupJobTests()
+    {
+        _jobs = new JobModel(_world);
+        _world.CrashAtEveryWrite();
+        _world.Change(spec => spec with { Backup = new() { Store = new() { Volume = new() { ClaimName = "b" } } } });
+    }
+
+    List<string?> States => [.. _world.Kubernetes.Store.List<RedisBackup>().Select(one => one.Status?.State)];
+
+    [Theory]
+    [InlineData(JobCourse.EndsWell, "Completed", 2)]
+    [InlineData(JobCourse.EndsBadly, "Failed", 1)]
+    [InlineData(JobCourse.NeverStarts, "Failed", 1)]
+    public void Each_backup_is_made_once_and_then_nothing_is_written(JobCourse course, string state, int made)
+    {
+        var servers = _world.Servers;
+        _jobs.Course = course;
+        Ask("first");
+        Ask("second");
+
+        _world.RunUntil(() => States[0] == state, within: 700);
+        _jobs.Course = JobCourse.EndsWell;
+        _world.RunUntil(() => States[1] == "Completed");
+        _world.Run(10);
+        var writes = _world.Writes;
+        _world.Run(30);
+
+        Assert.Equal((made, writes), (_jobs.Finished, _world.Writes));
+        Assert.InRange(_world.Deaths, 10, 100);
+        Assert.Empty(_world.Kubernetes.Store.List<V1Job>());
+        Assert.Equal(servers, _world.Servers);
+        Assert.NotNull(_world.Status.LastBackupTime);
+    }
+
+    [Fact]
+    public void A_backup_that_never_ends_holds_slots_back_and_no_failover()
+    {
+        _jobs.Course = JobCourse.NeverEnds;
+        Ask("endless");
+        _world.RunUntil(() => _jobs.HasBegun);
+
+        _world.Change(spec => spec with { Shards = 1 });
+        var replica = _world.Replica(1);
+        _world.End(_world.Master(1));
+        _world.Run(90);
+
+        Assert.Equal((true, 8192), (replica.View.IsMaster, replica.View.Slots.Count));
+        _world.Delete<RedisBackup>("endless");
+        _world.Settle();
+        _world.AssertShape(1, 1);
+    }
+
+    [Fact]
+    public void One_backup_makes_up_for_the_times_that_no_operator_saw()
+    {
+        _world.Change(spec => spec with { Backup = spec.Backup! with { Schedule = "*/2 * * * *" } });
+        _world.RunUntil(() => States is ["Completed"], within: 200);
+
+        _world.Wait(360);
+        _world.Run(40);
+
+        Assert.Equal(["Completed", "Completed"], States);
+    }
+
+    void Ask(string name) => _world.Create(new RedisBackup
+    {
+        Metadata = new() { Name = name, NamespaceProperty = ClusterCase.Key.Namespace },
+        Spec = new() { Cluster = ClusterCase.Key.Name },
+    });
+}
