@@ -135,6 +135,9 @@ if [ "$*" = unit ]; then
     projects=(Reconcilers.Tests.Unit Kubernetes.Tests Entities.Tests Redis.Tests.Unit Operator.Tests.Unit)
     solution=tests/Unit.slnf
     export RunAnalyzers=false    # they double the time of a build, and make lint runs them
+    # Short runs spend more on profiling and compiling their code than that saves.
+    export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400 DOTNET_TC_CallCountingDelayMs=0
+    export DOTNET_GCgen0size=0x4000000
 elif [ ${#projects[@]} -eq 0 ]; then
     unset KUBECONFIG    # all tests run on clusters of their own, whatever somebody works on
     for project in tests/*/*.csproj; do
