@@ -25,8 +25,8 @@ static class LiveCaches
         var hosts = pods.Concat(gatewayPods).Select(pod => pod.Spec?.NodeName).Concat(noted).Where(host => !string.IsNullOrEmpty(host)).Distinct();
         return new ClusterCaches
         {
-            Clusters = Snapshot<RedisCluster>.Of([cluster]),
-            Pods = Snapshot<V1Pod>.Of(pods),
+            Clusters = Listed<RedisCluster>.Of([cluster]),
+            Pods = Listed<V1Pod>.Of(pods),
             StatefulSets = await sets,
             Secrets = await secrets,
             ConfigMaps = await maps,
@@ -41,10 +41,10 @@ static class LiveCaches
             Hosts = await FindAsync<V1Node>(hosts.Select(host => new NamespacedName("", host!))),
         };
 
-        async Task<Snapshot<T>> ListAsync<T>()
-            where T : class, IKubernetesObject<T> => Snapshot<T>.Of(await api.ListAsync<T>(name, cancellationToken));
+        async Task<Listed<T>> ListAsync<T>()
+            where T : class, IKubernetesObject<T> => Listed<T>.Of(await api.ListAsync<T>(name, cancellationToken));
 
-        async Task<Snapshot<T>> FindAsync<T>(IEnumerable<NamespacedName> names)
+        async Task<Listed<T>> FindAsync<T>(IEnumerable<NamespacedName> names)
             where T : class, IKubernetesObject<T>
         {
             var found = new SortedDictionary<NamespacedName, T?>();
@@ -60,15 +60,15 @@ static class LiveCaches
                 }
             }
 
-            return new Snapshot<T>(found);
+            return new Listed<T>(found);
         }
     }
 
     /// <param name="objects">Null for an object that was asked for and does not exist.</param>
-    sealed class Snapshot<T>(SortedDictionary<NamespacedName, T?> objects) : IObjectCache<T>, INamedObjects<T>
+    sealed class Listed<T>(SortedDictionary<NamespacedName, T?> objects) : IObjectCache<T>, INamedObjects<T>
         where T : class, IKubernetesObject<T>
     {
-        public static Snapshot<T> Of(IEnumerable<T> items) => new(new(items.ToDictionary(item => NamespacedName.Of(item), T? (item) => item)));
+        public static Listed<T> Of(IEnumerable<T> items) => new(new(items.ToDictionary(item => NamespacedName.Of(item), T? (item) => item)));
 
         public T? Get(NamespacedName name) => objects.GetValueOrDefault(name);
 

@@ -4,7 +4,7 @@ namespace Slotwise.Tools.Load;
 sealed class ShardGaps(TimeProvider time)
 {
     readonly Lock _lock = new();
-    readonly SortedDictionary<string, Shard> _shards = new(StringComparer.Ordinal);
+    readonly SortedDictionary<string, Gaps> _shards = new(StringComparer.Ordinal);
 
     /// <summary>The longest so far by shard; one that goes on still is counted until now.</summary>
     public IReadOnlyDictionary<string, TimeSpan> Longest
@@ -30,7 +30,7 @@ sealed class ShardGaps(TimeProvider time)
         {
             if (!_shards.TryGetValue(name, out var shard))
             {
-                _shards.Add(name, shard = new Shard());
+                _shards.Add(name, shard = new Gaps());
             }
 
             shard.Outstanding++;
@@ -59,7 +59,7 @@ sealed class ShardGaps(TimeProvider time)
         }
     }
 
-    TimeSpan Longer(Shard shard)
+    TimeSpan Longer(Gaps shard)
     {
         // a shard that nobody asks any more, because it was removed, keeps nobody waiting
         var gap = shard.WaitingSince is { } since
@@ -68,7 +68,7 @@ sealed class ShardGaps(TimeProvider time)
         return gap > shard.Longest ? gap : shard.Longest;
     }
 
-    sealed class Shard
+    sealed class Gaps
     {
         public int Outstanding { get; set; }
 
