@@ -36,7 +36,7 @@ public sealed class RedisBackupController(
         seen = seen with
         {
             MayBeRead = cluster?.Spec.Backup?.Keep is not null
-                && caches.Clusters.List().Any(other => MayRestoreFrom(other, cluster, now)),
+                && caches.Clusters.List().Any(other => BackupPlan.MayRestoreFrom(other, cluster, now)),
         };
         var plan = new BackupPlan(key.Name, cluster, JobSecret.Find(key.Name, secrets), seen, now, place.IsOpenShift);
         string? refusal = null;
@@ -59,14 +59,6 @@ public sealed class RedisBackupController(
 
         return new ReconcileResult(refusal is null ? plan.LookAgain : AfterRefusal);
     }
-
-    /// <summary>Only on its first day, as a stalled restore must not fill the store.</summary>
-    static bool MayRestoreFrom(RedisCluster other, RedisCluster source, DateTimeOffset now) =>
-        other.Spec.RestoreFrom is { } from
-        && (from.Store == source.Spec.Backup!.Store
-            || other.Metadata.NamespaceProperty == source.Metadata.NamespaceProperty)
-        && other.Status?.Binding is null
-        && now - other.Metadata.CreationTimestamp < TimeSpan.FromDays(1);
 
     static string ToJson(RedisBackupStatus? status) =>
         JsonSerializer.Serialize(status!, RedisClusterJson.Default.RedisBackupStatus);

@@ -26,8 +26,8 @@ public sealed class CatalogueTests : IDisposable
         File.Delete(_store.PathOf(own[2]));
 
         Assert.Null(_store.Keep(null));
-        Assert.Null(_store.Keep(1, days: 1));
-        Assert.Equal(own[0].TakenAt, _store.Keep(2));
+        Assert.Equal(own[0].TakenAt, _store.Keep(1, days: 1)?.Since);
+        Assert.Equal(own[1].TakenAt, _store.Keep(2)?.Since);
         Assert.Equal([namesake.Id, pinned.Id, own[1].Id, own[3].Id], _store.Ids);
 
         _store.Keep(null, days: 1, daysLater: 2);
@@ -77,9 +77,10 @@ public sealed class CatalogueTests : IDisposable
         await _store.BackUpAsync(cluster);
         var empty = await _store.BackUpAsync(cluster);
 
-        _store.Keep(1);
+        Assert.Equal([full.Id], _store.Keep(1)!.Value.Older);
 
         Assert.Equal([full.Id, empty.Id], _store.Ids);
+        await TestStore.FailsAsync(Failure.NoSuchBackup, full.Id, _store.RestoreAsync(cluster));
     }
 
     [Fact]

@@ -82,12 +82,13 @@ public sealed class CutTests : IDisposable
         var making = _store.BackUpAsync(cluster);
         for (; !making.IsFaulted; making = making.IsCompletedSuccessfully ? _store.BackUpAsync(cluster) : making)
         {
-            await cluster.RunAsync("INCR", "b");
+            await cluster.RunAsync("INCR", "a");
             Assert.InRange(Directory.GetDirectories(_store.Root).Length, 0, 5);
         }
 
         await TestStore.FailsAsync(Failure.ServerRefused, "CLIENT UNPAUSE", making);
-        Assert.Equal(RespValue.Ok, await cluster.Masters.Last().ExecuteAsync(new RedisCommand("SET", "a", 1)));
+        var replies = await cluster.Masters.Last().ExecuteAsync([new("SET", "a", 1)], TimeSpan.FromSeconds(1), default);
+        Assert.Equal([RespValue.Ok], replies);
     }
 
     [Fact]
@@ -96,8 +97,13 @@ public sealed class CutTests : IDisposable
         await using var cluster = await LocalCluster.StartAsync("redis 7.0", 2, 1);
         await cluster.RunOnAsync(1, "CLIENT", "PAUSE", 600_000, "WRITE");
 
-        Assert.True((await _store.BackUpAsync(cluster)).Consistent);
+        var making = _store.BackUpAsync(cluster);
+        while (!making.IsCompleted)
+        {
+            await cluster.RunAsync("INCR", "b");
+        }
 
+        Assert.True((await making).Consistent);
         await Assert.ThrowsAsync<RedisTimeoutException>(() =>
             cluster.Masters.Last().ExecuteAsync([new("SET", "a", 1)], TimeSpan.FromSeconds(0.5), default));
     }
@@ -139,6 +145,32 @@ public sealed class CutTests : IDisposable
 
         Assert.Equal("0", (await cluster.Masters.First().ExecuteAsync(ServerCommands.Info()))["total_forks"]);
         Assert.Empty(Directory.GetFileSystemEntries(_store.Root));
+    }
+
+    [Fact]
+    public async Task A_copy_ends_when_writes_bring_its_server_to_the_limit()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0", 1, 0, "--rdb-key-save-delay", "100000");
+        await cluster.FillAsync(5000);
+        cluster.MemoryLimit = 40 << 20;
+        var backup = _store.NewBackup(cluster);
+        var making = backup.RunAsync(default);
+        await LocalCluster.UntilAsync(() => Task.FromResult(backup.Progress.Phase == "copying"));
+
+        await cluster.RunAsync("SET", "large", new byte[40 << 20]);
+
+        await TestStore.FailsAsync(Failure.NoMemoryForFork, "writes during the copy", making);
+    }
+
+    [Fact]
+    public async Task A_replica_that_lags_is_passed_over()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0", 1, 2);
+        await cluster.RunOnAsync(1, "CLIENT", "PAUSE", 600_000, "WRITE");
+        await cluster.FillAsync(100);
+        await cluster.RunOnAsync(0, "WAIT", 1, 0);
+
+        Assert.Equal(100, (await _store.BackUpAsync(cluster)).Keys);
     }
 
     [Fact]

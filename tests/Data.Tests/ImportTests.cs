@@ -121,6 +121,8 @@ public sealed class ImportTests : IDisposable
         var later = await _store.BackUpAsync(source);
 
         await TestStore.FailsAsync(Failure.SourceChanged, later.Id, _store.RestoreAsync(target, later.Id));
+        var other = await _store.NewBackup(source, TestStore.Owner with { Name = "other" }).RunAsync(default);
+        await TestStore.FailsAsync(Failure.SourceChanged, other.Id, _store.RestoreAsync(target, of: "other"));
         await _store.RestoreAsync(target);
         Assert.Equal(1000, await target.CountAsync());
 

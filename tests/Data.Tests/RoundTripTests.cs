@@ -21,11 +21,11 @@ public sealed class RoundTripTests : IDisposable
     {
         await using var source = await LocalCluster.StartAsync(from, shards, 0, "--maxmemory-policy", "allkeys-lfu");
         await using var target = await LocalCluster.StartAsync(to, into);
-        for (var seed = 1; seed <= 2; seed++)
+        for (var seed = 1; seed <= 4; seed++)
         {
-            _store.Key = seed == 1 ? null : new EncryptionKey("secret"u8);
+            _store.Key = seed > 1 ? null : new EncryptionKey("secret"u8);
             await Task.WhenAll(source.FlushAsync(), target.FlushAsync());
-            await Contents.FillAsync(source, seed, hasTtls);
+            await Contents.FillAsync(source, (100 * shards) + (10 * into) + seed, hasTtls);
 
             var backup = await _store.BackUpAsync(source);
             var result = await _store.RestoreAsync(target);
@@ -111,6 +111,25 @@ public sealed class RoundTripTests : IDisposable
 
         Assert.Equal(0, await other.CountAsync());
         Assert.Equal(await Contents.DescribeAsync(source.Masters), await Contents.DescribeAsync(same.Masters));
+    }
+
+    [Fact]
+    public async Task An_older_server_gets_a_stream_without_its_producers_and_none_with_released_entries()
+    {
+        await using var source = await LocalCluster.StartAsync("redis 8.8");
+        await using var target = await LocalCluster.StartAsync("valkey 9");
+        var id = (await source.RunAsync("XADD", "stream", "IDMP", "producer", "first", "*", "field", 1)).AsText()!;
+        await source.RunOnAsync(0, "XGROUP", "CREATE", "stream", "workers", 0);
+        await source.RunOnAsync(0, "XREADGROUP", "GROUP", "workers", "one", "STREAMS", "stream", ">");
+        await _store.BackUpAsync(source);
+        await _store.RestoreAsync(target);
+        Assert.Equal(await Contents.DescribeAsync(source.Masters), await Contents.DescribeAsync(target.Masters));
+
+        await source.RunAsync("XNACK", "stream", "workers", "FAIL", "IDS", 1, id);
+        await _store.BackUpAsync(source);
+        await target.FlushAsync();
+
+        await TestStore.FailsAsync(Failure.UnsupportedData, "XNACK", _store.RestoreAsync(target));
     }
 
     /// <summary>Never write these files anew: every later release must restore them.</summary>

@@ -22,22 +22,25 @@ public sealed class LaptopTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         await cluster.ApplyAsync(2, 1);
         await cluster.WaitUntilReadyAsync();
 
-        Assert.Contains("in sync", await RunAsync("status"));
-        Assert.Contains("1,000 of 1,000 keys", await RunAsync("check"));
-        await RunAsync("plan");
+        Assert.Contains("in sync", await RunAsync("status", "orders"));
+        Assert.Contains("1,000 of 1,000 keys", await RunAsync("check", "orders"));
+        await RunAsync("plan", "orders");
         var folder = Path.Combine(Kubernetes.Directory, ns.Name);
         await cluster.WriteKeysAsync(100);
-        Assert.Contains("100 keys", await RunAsync("backup", "create", "--to", folder));
+        Assert.Contains("100 keys", await RunAsync("backup", "create", "orders", "--to", folder));
+        await cluster.AskAllAsync("FLUSHALL");
+        await RunAsync("import", "orders", Directory.GetDirectories(folder).Single());
+        Assert.Equal(100, await cluster.CountKeysAsync());
 
         // The load ends with 0 only if it could read every write back, also from new pods.
-        var load = RunAsync("load", "--seconds", "15", "--rate", "100");
+        var load = RunAsync("load", "orders", "--seconds", "15", "--rate", "100");
         await Task.Delay(TimeSpan.FromSeconds(5));
         await ns.KubectlAsync("delete", "pod", "orders-0-0");
         await load;
 
         async Task<string> RunAsync(params string[] command)
         {
-            string[] program = [KubernetesFixture.Program, .. command, cluster.Name, "-n", ns.Name];
+            string[] program = [KubernetesFixture.Program, .. command, "-n", ns.Name];
             var result = await Command.RunAsync(
                 Path.Combine(Repository.Root, "build/outside.sh"),
                 ["sh", "-c", OnlyTheApiServer, Kubernetes.Configuration.Server.Host, .. program]);

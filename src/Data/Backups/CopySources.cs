@@ -12,6 +12,8 @@ static class CopySources
     public static Server Choose(Shard shard)
     {
         var servers = shard.Replicas.Where(replica => IsExactCopy(replica.Info, shard.Master.Info))
+            .OrderBy(replica => HasChild(replica.Info))
+            .ThenByDescending(replica => replica.Info.ReplicaOffset)
             .DefaultIfEmpty(shard.Master)
             .ToList();
         return servers.Find(server => !(NeededToFork(server) > server.Address.MemoryLimit))
@@ -54,9 +56,9 @@ static class CopySources
     /// <summary>A fork copies the pages that change meanwhile. A tenth of them is assumed.</summary>
     static long NeededToFork(Server server) => Bytes(server.Info, "used_memory_rss") + (server.Info.UsedMemory / 10);
 
-    static async Task<bool> HasChildAsync(Server server, CancellationToken token)
-    {
-        var info = await server.AskAsync(ServerCommands.Info("persistence"), token);
-        return info["rdb_bgsave_in_progress"] == "1" || info["aof_rewrite_in_progress"] == "1";
-    }
+    static bool HasChild(RedisInfo info) =>
+        info["rdb_bgsave_in_progress"] == "1" || info["aof_rewrite_in_progress"] == "1";
+
+    static async Task<bool> HasChildAsync(Server server, CancellationToken token) =>
+        HasChild(await server.AskAsync(ServerCommands.Info("persistence"), token));
 }

@@ -36,12 +36,11 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
         var isForked = false;
         for (var attempt = 0; attempt < Attempts && cluster.Shards.Count > 1 && !isForked; attempt++)
         {
-            await PrepareAsync(after: TimeSpan.FromMilliseconds(100 * attempt));
+            await PrepareAsync(after: TimeSpan.FromMilliseconds(100 * (attempt + 1)));
 
             // Messages that scripts publish move the offsets too, and count as no write.
-            WhyInexact = attempt >= Attempts / 2 || await HasWritesAsync()
-                ? await TryInPauseAsync()
-                : await TryForkTogetherAsync([], Task.Delay(PauseMilliseconds, token));
+            var counter = attempt < Attempts / 2 ? "rdb_changes_since_last_save" : "master_repl_offset";
+            WhyInexact = await TryInPauseAsync(await FindBusyAsync(counter));
             isForked = WhyInexact is null;
         }
 
@@ -70,32 +69,31 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
         At = DateTimeOffset.UtcNow;
     }
 
-    /// <summary>
-    /// A cluster without writes needs no pause. It may have somebody else's, which UNPAUSE would end.
-    /// </summary>
-    async Task<bool> HasWritesAsync()
+    /// <summary>A master without writes needs no pause. It may have somebody else's, which UNPAUSE would end.</summary>
+    async Task<List<Server>> FindBusyAsync(string counter)
     {
-        const string Changes = "rdb_changes_since_last_save";
-        return (await Task.WhenAll(cluster.Shards.Select(shard => shard.Master).Select(async master =>
-            (await master.AskAsync(ServerCommands.Info("persistence"), token))[Changes] != master.Info[Changes])))
-            .Contains(true);
+        var masters = cluster.Shards.Select(shard => shard.Master).ToList();
+        var info = ServerCommands.Info("persistence", "replication");
+        var now = await Task.WhenAll(masters.Select(master => master.AskAsync(info, token)));
+        return [.. masters.Where((master, index) => now[index][counter] != master.Info[counter])];
     }
 
-    async Task<string?> TryInPauseAsync()
+    async Task<string?> TryInPauseAsync(List<Server> busy)
     {
         var (paused, limit) = (Stopwatch.StartNew(), Task.Delay(PauseMilliseconds, CancellationToken.None));
-        var forking = TryForkTogetherAsync([Pause], limit);
+        var forking = TryForkTogetherAsync(busy, limit);
         await Task.WhenAny(forking, limit);
-        var ends = cluster.Shards.Select(shard => shard.Master.RunAsync(Unpause, token)).ToList();
-        LongestPause = paused.Elapsed > LongestPause ? paused.Elapsed : LongestPause;
+        var ends = busy.ConvertAll(master => master.RunAsync(Unpause, token));
+        LongestPause = busy.Count > 0 && paused.Elapsed > LongestPause ? paused.Elapsed : LongestPause;
         await Task.WhenAll([forking, .. ends]);
         return await forking;
     }
 
-    async Task<string?> TryForkTogetherAsync(RedisCommand[] pause, Task limit)
+    async Task<string?> TryForkTogetherAsync(List<Server> busy, Task limit)
     {
         var places = await Task.WhenAll(cluster.Shards.Select(async shard =>
         {
+            RedisCommand[] pause = busy.Contains(shard.Master) ? [Pause] : [];
             var replies = await shard.Master.SendAsync([.. pause, Shard.Replication], Server.AnswerWithin, token);
             shard.Master.Check(Pause.Name, replies[0]);
             return PlaceOf(Shard.Replication.Read(shard.Master.Check("INFO", replies[^1])));

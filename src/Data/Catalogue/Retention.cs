@@ -6,8 +6,9 @@ namespace Slotwise.Data.Catalogue;
 public sealed record Retention(int? Last, int? Days)
 {
     /// <summary>Deletes a cluster's old backups, except the newest one, consistent one and one with keys.</summary>
-    /// <returns>When the newest deleted backup was taken; null if none was deleted.</returns>
-    public DateTimeOffset? Apply(IStore store, BackupOwner owner, DateTimeOffset now, CancellationToken token)
+    /// <returns>Since when all backups are there, and the older ones that are. Null if none can have gone.</returns>
+    public (DateTimeOffset Since, string[] Older)? Apply(
+        IStore store, BackupOwner owner, DateTimeOffset now, CancellationToken token)
     {
         if (Last is null && Days is null)
         {
@@ -20,11 +21,10 @@ public sealed record Retention(int? Last, int? Days)
             .Where(one => BackupId.Parse(one.Id) is { IsPinned: false } id && owner.Owns(id) && one.TakenAt <= now)
             .Select(one => (one.Id, one.TakenAt, one.Consistent, one.Keys))
             .ToList();
-        var expired = own.SkipLast(Last ?? 1)
-            .Except([own.FindLast(one => one.Consistent), own.FindLast(one => one.Keys > 0)])
-            .Where(one => now - one.TakenAt > TimeSpan.FromDays(Days ?? 0))
-            .ToList();
+        var old = own.SkipLast(Last ?? 1).Where(one => now - one.TakenAt > TimeSpan.FromDays(Days ?? 0)).ToList();
+        var expired = old.Except([own.FindLast(one => one.Consistent), own.FindLast(one => one.Keys > 0)]).ToList();
         expired.ForEach(one => catalogue.Folders($"{one.Id}/").ForEach(catalogue.Delete));
-        return expired.Count > 0 ? expired[^1].TakenAt : null;
+        return own is [] ? null
+            : (own.Except(old).Min(one => one.TakenAt), [.. old.Except(expired).Select(one => one.Id)]);
     }
 }

@@ -11,6 +11,8 @@ public sealed class Import(ServerList servers)
 {
     static readonly TimeSpan ReplicasFollowWithin = TimeSpan.FromMinutes(5);
 
+    readonly EvictionWatch _evictions = new();
+
     public bool Replaces { get; init; }
 
     /// <summary>Whether keys are written though they may not fit.</summary>
@@ -46,7 +48,7 @@ public sealed class Import(ServerList servers)
         var found = new CheckedFiles(target, await checking, isNewCluster);
         foreach (var shard in AllowsEviction ? [] : cluster.Shards)
         {
-            await MemoryFit.AssertAsync(shard, found, token);
+            await MemoryFit.AssertAsync(shard, found, Replaces, token);
         }
 
         return found;
@@ -67,7 +69,7 @@ public sealed class Import(ServerList servers)
             }
             catch (TransferException error) when (error.Reason == Failure.UnknownFormat && Loader is not null)
             {
-                return Loader.SurveyAsync(file, stop).GetAwaiter().GetResult();
+                return Loader.SurveyAsync(file, target, stop).GetAwaiter().GetResult();
             }
         }
     }
@@ -82,7 +84,10 @@ public sealed class Import(ServerList servers)
         // Where files may have the same key, their order decides.
         var slots = new HashSet<int>();
         var areApart = surveys.All(survey => !survey.NeedsLoader && survey.Memory.Keys.All(slots.Add));
-        var writing = Workers.RunAsync(surveys, areApart ? Workers.Readers : 1, Write, token);
+        var writing = _evictions.GuardAsync(
+            [.. cluster.Shards.Where(shard => !MayEvict(shard, files)).Select(shard => shard.Master)],
+            stop => Workers.RunAsync(surveys, areApart ? Workers.Readers : 1, Write, stop),
+            token);
         await cluster.KeepAliveAsync(writing, token);
         var kept = (await writing).Sum();
         var confirming = Task.WhenAll(cluster.Shards.Select(shard => ConfirmAsync(shard, files, token)));
@@ -110,6 +115,8 @@ public sealed class Import(ServerList servers)
         }
     }
 
+    bool MayEvict(Shard shard, CheckedFiles files) => AllowsEviction || MemoryFit.IsNewCache(shard, files);
+
     async Task LoadFunctionsAsync(Server master, List<byte[]> functions, CancellationToken token)
     {
         foreach (var code in functions)
@@ -129,10 +136,9 @@ public sealed class Import(ServerList servers)
     {
         var followed = await Task.WhenAll(
             shard.Replicas.Select(replica => shard.TryCatchUpAsync(replica, ReplicasFollowWithin, token)));
-        var stats = await shard.Master.AskAsync(ServerCommands.Info("stats"), token);
         var evicted = $"{shard.Master} has evicted keys";
-        return stats["evicted_keys"] != shard.Master.Info["evicted_keys"]
-                ? AllowsEviction || MemoryFit.IsNewCache(shard, files) ? evicted : throw MemoryFit.NoRoom(evicted)
+        return await _evictions.HasEvictedAsync(shard.Master, token)
+                ? MayEvict(shard, files) ? evicted : throw MemoryFit.NoRoom(evicted)
             : followed.Contains(false) ? $"a replica of {shard.Master} does not have the keys yet"
             : null;
     }

@@ -34,7 +34,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
 
     ServerAddress Address => new("the loader", endpoint, Login: null, MemoryLimit: null);
 
-    internal async Task<Survey> SurveyAsync(RdbFile file, CancellationToken token)
+    internal async Task<Survey> SurveyAsync(RdbFile file, Target target, CancellationToken token)
     {
         await using var server = await ConnectAsync(token);
         var survey = new Survey(file) { NeedsLoader = true, Checksum = await LoadAsync(server, file, null, token) };
@@ -50,15 +50,26 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
             survey.Functions.Add(code.Bytes.ToArray());
         }
 
+        if (await server.SendAsync([new("FT._LIST")], Server.AnswerWithin, token) is [{ Items.IsEmpty: false }])
+        {
+            survey.ModuleData.Add("search");
+        }
+
         await foreach (var keys in ScanAsync(server, file, token))
         {
             var sizes =
                 await server.SendAsync([.. keys.Select(ServerCommands.MemoryUsage)], Server.AnswerWithin, token);
-            foreach (var (slot, size) in keys.Select(key => SlotHash.Of(key)).Zip(sizes))
+            foreach (var (key, size) in keys.Zip(sizes))
             {
+                var slot = SlotHash.Of(key);
                 size.TryGetInteger(out var bytes);
                 survey.Memory[slot] = survey.Memory.GetValueOrDefault(slot) + bytes;
                 survey.Keys++;
+                if (bytes > Survey.LongestHeld)
+                {
+                    var length = await MeasurePayloadAsync(server, key, token);
+                    survey.NotePayload(key, length ?? bytes, target);
+                }
             }
         }
 
@@ -91,6 +102,12 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
 
         return writers.Finish();
     }
+
+    static async Task<long?> MeasurePayloadAsync(Server server, byte[] key, CancellationToken token) =>
+        (await server.SendAsync([new("DEBUG", "OBJECT", key)], Server.AnswerWithin, token))[0].AsText()
+            ?.Split("serializedlength:") is [_, var rest] && long.TryParse(rest.Split(' ')[0], out var length)
+            ? length
+            : null;
 
     static void Pass(BulkConnection values, byte[] key, KeyWriter writer, byte[] buffer)
     {

@@ -13,13 +13,13 @@ static class MemoryFit
         && shard.Master.Info["maxmemory_policy"]?.StartsWith("allkeys", StringComparison.Ordinal) == true
         && shard.Master.Info.MaxMemory > 0;
 
-    public static async Task AssertAsync(Shard shard, CheckedFiles files, CancellationToken token)
+    public static async Task AssertAsync(Shard shard, CheckedFiles files, bool replaces, CancellationToken token)
     {
         var (info, needed) = (shard.Master.Info, 0.0);
         foreach (var survey in files.Surveys)
         {
-            var share = files.FillNewCluster ? 1 : await FindMissingShareAsync(shard, survey, token);
-            needed += share * shard.Node.Slots.Sum(survey.Memory.GetValueOrDefault);
+            var all = shard.Node.Slots.Sum(survey.Memory.GetValueOrDefault);
+            needed += files.FillNewCluster ? all : await FindGrowthAsync(shard, survey, all, replaces, token);
         }
 
         var limit = info.MaxMemory > 0 ? info.MaxMemory : shard.Master.Address.MemoryLimit;
@@ -29,6 +29,15 @@ static class MemoryFit
             throw NoRoom($"{shard.Master} would get about {ByteText.Of((long)needed)}, and has room for "
                 + ByteText.Of(Math.Max(0, room)));
         }
+
+        // A server holds a command while it builds the value, and once more for its replicas or its file.
+        var longest = files.Surveys.Max(survey => shard.Node.Slots.Max(survey.LongestPayload.GetValueOrDefault));
+        var peak = (long)needed + (files.FillNewCluster ? 0 : info.UsedMemory) + (2 * longest);
+        if (longest > 0 && peak > shard.Master.Address.MemoryLimit)
+        {
+            throw NoRoom($"{shard.Master} would need about {ByteText.Of(peak)} while it takes a value of "
+                + $"{ByteText.Of(longest)}, and may use {ByteText.Of(shard.Master.Address.MemoryLimit.Value)}");
+        }
     }
 
     public static TransferException NoRoom(string cause) => new(
@@ -36,12 +45,18 @@ static class MemoryFit
         $"{cause}: raise spec.resources.limits.memory or spec.shards, or accept the risk (--allow-eviction, or the "
         + "annotation slotwise.dev/allow-eviction=true)");
 
-    /// <summary>Keys that an interrupted import has written need no room again.</summary>
-    static async Task<double> FindMissingShareAsync(Shard shard, Survey survey, CancellationToken token)
+    /// <summary>A key that is kept needs no room. One that is replaced frees only what it has now.</summary>
+    static async Task<double> FindGrowthAsync(
+        Shard shard, Survey survey, long all, bool replaces, CancellationToken token)
     {
         var keys = survey.Samples.Where(key => shard.Node.Slots.Contains(SlotHash.Of(key)));
         var replies = await shard.Master.SendAsync(
-            [.. keys.Select(key => new RedisCommand("EXISTS", key))], Server.AnswerWithin, token);
-        return replies.DefaultIfEmpty().Average(reply => reply == RespValue.Integer(1) ? 0 : 1);
+            [.. keys.Select(key => replaces ? ServerCommands.MemoryUsage(key) : new RedisCommand("EXISTS", key))],
+            Server.AnswerWithin,
+            token);
+        double sum = replies.Sum(reply => reply.TryGetInteger(out var number) ? number : 0);
+        return sum == 0 ? all
+            : replaces ? Math.Max(0, all - (sum * survey.Keys / survey.Samples.Count))
+            : all * (1 - (sum / replies.Count));
     }
 }

@@ -10,13 +10,19 @@ namespace Slotwise.Data.Restores;
 /// </summary>
 public sealed class Restore(Import import, IStore store, EncryptionKey? key)
 {
+    /// <summary>Begins the source in a mark where the user has asked for the latest backup.</summary>
+    const string AsLatest = "latest=";
+
     /// <summary>
     /// The source that this process has begun to write. A master may fail while the marks are removed.
     /// </summary>
     string? _begun;
 
-    /// <summary>The backup, or <c>latest</c> until that is resolved. Null for plain files.</summary>
-    public string? Id { get; set; }
+    /// <summary>The backup, or <c>latest</c>. Null for plain files.</summary>
+    public string? Id { get; init; }
+
+    /// <summary>The backup that <see cref="Id"/> has led to.</summary>
+    public Manifest? Found { get; private set; }
 
     /// <summary>Whose latest backup is meant.</summary>
     public string? Cluster { get; init; }
@@ -35,20 +41,19 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
             return null;
         }
 
-        var id = Id == BackupCatalogue.Latest && BackupId.Parse(begun ?? "") is not null ? begun : Id;
-        var backup = id is null ? null : new BackupCatalogue(store, token).Find(id, Cluster);
-        Id = backup?.Id;
+        var backup = Found = Id is null ? null : FindBackup(Id, begun ?? "", token);
         var files = await import.CheckAsync(
             backup is null
                 ? [.. Files.Select(name => RdbFile.Find(store, name, key, token))]
                 : RdbFile.AllOf(store, backup, key, token),
             isNewCluster: true,
             token);
-        var source = Id ?? $"files-{files.Surveys.Aggregate(0UL, (all, one) => (all * 31) + one.Checksum):x16}";
+        var source = backup?.Id
+            ?? $"files-{files.Surveys.Aggregate(0UL, (all, one) => (all * 31) + one.Checksum):x16}";
 
         // Again, as the check may have taken an hour.
         (hasKeys, begun) = await LookAsync(token);
-        if (hasKeys && begun != source)
+        if (hasKeys && begun != source && begun != AsLatest + source)
         {
             return begun is null ? null : throw new TransferException(
                 Failure.SourceChanged,
@@ -56,11 +61,34 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
                 + "restore into a cluster of another name");
         }
 
-        _begun = source;
-        var result = await WriteAsync(files, new RestoreMark(source, 0, files.Keys, 0, files.Bytes, 0), token);
+        _begun = Id == BackupCatalogue.Latest ? AsLatest + source : source;
+        var result = await WriteAsync(files, new RestoreMark(_begun, 0, files.Keys, 0, files.Bytes, 0), token);
         return backup is { Consistent: false }
             ? result with { Warnings = [.. result.Warnings, "the shards of this backup are of different moments"] }
             : result;
+    }
+
+    /// <summary>Half a restore keeps the backup that was the latest, unless the user asks for another.</summary>
+    Manifest FindBackup(string id, string begun, CancellationToken token)
+    {
+        var catalogue = new BackupCatalogue(store, token);
+        return id != BackupCatalogue.Latest ? catalogue.Find(id)
+            : begun.StartsWith(AsLatest, StringComparison.Ordinal)
+                && BackupId.Parse(begun[AsLatest.Length..]) is { } earlier
+                && earlier.Owner.Name == (Cluster ?? earlier.Owner.Name) ? catalogue.Find($"{earlier}")
+            : FindLatest(catalogue);
+    }
+
+    /// <summary>A schedule goes on after its cluster has lost all keys.</summary>
+    Manifest FindLatest(BackupCatalogue catalogue)
+    {
+        var latest = catalogue.Find(BackupCatalogue.Latest, Cluster);
+        var others = latest.Keys > 0 ? [] : catalogue.List($"{latest.Cluster}-", onBroken: _ => { });
+        return others.LastOrDefault(one => one.Cluster == latest.Cluster && one.Keys > 0) is { } full
+            ? throw new TransferException(
+                Failure.NoSuchBackup,
+                $"the latest backup {latest.Id} is empty, and {full.Id} has {full.Keys:N0} keys: name one as the id")
+            : latest;
     }
 
     /// <summary>Whether there are keys, and the source of the restore that wrote them.</summary>

@@ -27,6 +27,9 @@ sealed class Survey(RdbFile file)
     /// <summary>An estimate of the memory that each slot will take.</summary>
     public Dictionary<int, long> Memory { get; } = [];
 
+    /// <summary>For each slot that has long values, the longest that goes in one command.</summary>
+    public Dictionary<int, long> LongestPayload { get; } = [];
+
     /// <summary>Some keys, spread evenly over the file.</summary>
     public List<byte[]> Samples { get; private set; } = [];
 
@@ -90,6 +93,13 @@ sealed class Survey(RdbFile file)
         : reader.Database == 0 ? slot
         : throw OtherDatabase(reader.Database);
 
+    public void NotePayload(ReadOnlySpan<byte> key, long length, Target target)
+    {
+        target.AssertTakes(length + KeyWriter.FooterLength);
+        var slot = SlotHash.Of(key);
+        LongestPayload[slot] = Math.Max(length, LongestPayload.GetValueOrDefault(slot));
+    }
+
     /// <summary>Table entries and headers, and the quarter by which the allocator may round sizes up.</summary>
     static long Estimate(RdbReader reader, long payload)
     {
@@ -127,7 +137,7 @@ sealed class Survey(RdbFile file)
         }
         else if (length > LongestHeld)
         {
-            target.AssertTakes(length + KeyWriter.FooterLength);
+            NotePayload(reader.Key, length, target);
             LargeValues[reader.Number] = length;
         }
     }

@@ -61,15 +61,23 @@ public sealed class BackupPlan
     /// <summary>What that backup does or waits for.</summary>
     public string Message { get; private set; } = "";
 
-    /// <summary>
-    /// Whether retention has deleted the files. An inconsistent or empty backup replaces no better one.
-    /// </summary>
-    public bool HasExpired(StoredBackup backup) => _backups.Exists(later => later.Report?.Backup is { } other
-        && other.DeletedUpTo >= backup.TakenAt
-        && (other.Consistent || !backup.Consistent)
-        && (other.Keys > 0 || backup.Keys == 0)
-        && other.Identity == backup.Identity
-        && other.Store with { EncryptionSecret = null } == backup.Store with { EncryptionSecret = null });
+    /// <summary>Whether retention has deleted the files.</summary>
+    public bool HasExpired(StoredBackup backup) => _backups.Exists(later => later.Report?.Kept?.Lack(backup) == true);
+
+    /// <summary>Only on its first day, as a stalled restore must not fill the store.</summary>
+    public static bool MayRestoreFrom(RedisCluster other, RedisCluster source, DateTimeOffset now)
+    {
+        var isNeighbour = other.Metadata.NamespaceProperty == source.Metadata.NamespaceProperty;
+        return other is { Spec.RestoreFrom: { } from } and not { Status.Binding: not null }
+            && now - other.Metadata.CreationTimestamp < TimeSpan.FromDays(1)
+            && (from.Store is { Volume: null } remote
+                ? FolderOf(source.Spec.Backup!.Store).StartsWith(FolderOf(remote), StringComparison.Ordinal)
+                : isNeighbour);
+
+        // Other endpoints and logins may lead to the same files.
+        static string FolderOf(BackupStore store) =>
+            $"{store.S3?.Bucket ?? store.Azure?.Container}/{store.Prefix?.Trim('/')}";
+    }
 
     static bool IsScheduled(RedisBackup backup) =>
         backup.Metadata.Labels?.ContainsKey(RedisClusterLabels.Scheduled) == true;
@@ -90,6 +98,12 @@ public sealed class BackupPlan
         {
             Steps.Add(new NoteResult(ObjectReference.Of(Current), run.Report ?? new("JobFailed", run.Trouble)));
         }
+        else if (_seen.MayBeRead
+            && run.Job.Metadata.Annotations?.ContainsKey(ClusterMetadata.DeletesAnnotation) == true)
+        {
+            // A restore has come meanwhile. The next Job deletes nothing.
+            Steps.Add(new RemoveJob(ObjectReference.Of(run.Job)));
+        }
     }
 
     string TryStart(string name, RedisCluster? cluster, V1Secret? secret, bool isOpenShift)
@@ -104,7 +118,8 @@ public sealed class BackupPlan
         // A mistake elsewhere in the spec must not stop backups.
         RedisClusterValidation.TryValidate(cluster, out var errors);
         var settings = _seen.Complete(spec.Job);
-        var error = errors.FirstOrDefault(one => one.Field.StartsWith("spec.backup", StringComparison.Ordinal));
+        var error = errors.FirstOrDefault(one => one.Field.StartsWith("spec.backup", StringComparison.Ordinal)
+            && one.Field is not ("spec.backup.schedule" or "spec.backup.timeZone"));
         var obstacle = error switch
         {
             not null => $"RedisCluster {name}: {error}",

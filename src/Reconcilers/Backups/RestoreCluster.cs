@@ -39,7 +39,9 @@ public static class RestoreCluster
 
         if (view.Observation.Jobs is not { } jobs)
         {
-            return Wait("Jobs and RedisBackups are being read; if this lasts, install this release's CRDs and roles");
+            return Wait(view.Observation.Place is null
+                ? DescribeProgress(view) ?? "the restore has written no key yet"
+                : "Jobs and RedisBackups are being read; if this lasts, install this release's CRDs and roles");
         }
 
         var backup = jobs.Source is null ? null : JobReport.Of(jobs.Source);

@@ -144,6 +144,9 @@ public static class ClusterMetadata
     /// <summary>On the Job of a restore: what it was made from. A correction starts another Job.</summary>
     public const string MadeFromAnnotation = "slotwise.dev/made-from";
 
+    /// <summary>On the Job of a backup that also deletes old backups.</summary>
+    public const string DeletesAnnotation = "slotwise.dev/deletes";
+
     /// <summary>On a claim that may hold half a restore. A later cluster on that claim starts closed.</summary>
     public const string RestoringAnnotation = "slotwise.dev/restoring";
 

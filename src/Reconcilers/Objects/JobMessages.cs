@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Objects;
 
@@ -33,6 +34,9 @@ public sealed record JobReport(string Reason, string Message)
     public bool MayPass { get; init; }
 
     public StoredBackup? Backup { get; init; }
+
+    /// <summary>Also of a Job that has failed, as retention comes before the copy.</summary>
+    public KeptBackups? Kept { get; init; }
 
     /// <summary>
     /// The RedisBackup that has this note. A copy of its manifest under another name is a new backup.
@@ -69,9 +73,16 @@ public sealed record StoredBackup(
     public bool Consistent { get; init; }
 
     public string? Verified { get; init; }
+}
 
-    /// <summary>When the newest backup was taken that retention deleted after this one.</summary>
-    public DateTimeOffset? DeletedUpTo { get; init; }
+/// <summary>What retention has left of one cluster in one store: all since a time, and these older ones.</summary>
+public sealed record KeptBackups(string Series, DateTimeOffset Since, IReadOnlyList<string> Older)
+{
+    public static string SeriesOf(string identity, BackupStore store) =>
+        ContentHash.Of($"{identity} {store with { EncryptionSecret = null }}");
+
+    public bool Lack(StoredBackup backup) =>
+        backup.TakenAt < Since && !Older.Contains(backup.Id) && Series == SeriesOf(backup.Identity, backup.Store);
 }
 
 /// <summary>How a Job reaches the servers. Its pod has no rights in Kubernetes.</summary>

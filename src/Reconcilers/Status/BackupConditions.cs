@@ -37,6 +37,11 @@ static class BackupConditions
         var (seen, last) = (view.Observation, LastTime(view));
         var since = last ?? (Secret(view)?.Metadata ?? seen.Cluster.Metadata).CreationTimestamp ?? seen.At;
         var age = last is null ? "there is no good backup" : $"the last good backup is of {last:yyyy-MM-dd HH:mm} UTC";
+        if (backup.Schedule is not null && backup.NextAfter(since) is null)
+        {
+            return new(BackupOverdue, true, "InvalidSchedule", $"{age}, and the schedule makes none: see Stalled");
+        }
+
         if (backup.NextAfter(since) is { } due
             && Math.Min(3600, 2 * (backup.NextAfter(due) - due)?.TotalSeconds ?? 0) is var grace
             && seen.At > due.AddSeconds(grace + (2.0 * LastGood(view)?.Seconds ?? 0)))

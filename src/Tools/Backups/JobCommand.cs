@@ -23,7 +23,7 @@ static class JobCommand
         {
             var text = Environment.GetEnvironmentVariable(JobTask.Variable)
                 ?? throw new UserErrorException("this runs only in the operator's Jobs: use slotwise backup or import");
-            var (report, code) = await RunAsync(JsonSerializer.Deserialize(text, JobJson.Default.JobTask)!, token);
+            var report = await RunAsync(JsonSerializer.Deserialize(text, JobJson.Default.JobTask)!, token);
             await result.InvocationConfiguration.Output.WriteLineAsync($"{report.Reason}: {report.Message}");
             while (report.ToJson().Length > LongestReport && report.Message.Length > 0)
             {
@@ -31,31 +31,37 @@ static class JobCommand
             }
 
             await File.WriteAllTextAsync("/dev/termination-log", report.ToJson(), CancellationToken.None);
-            return code;
+            return report.Reason is JobReport.Completed or JobReport.Restored ? 0 : 1;
         });
         return command;
     }
 
-    static async Task<(JobReport, int ExitCode)> RunAsync(JobTask task, CancellationToken token)
+    static async Task<JobReport> RunAsync(JobTask task, CancellationToken token)
     {
         var loader =
             task.HasLoader ? new Loader(new("127.0.0.1", ClusterPorts.Data), JobObjects.LoaderDirectory) : null;
         try
         {
             using var store = AddressOf(task.Store).Open();
-            var work = task.Source is null ? BackUpAsync(task, store, token) : RestoreAsync(task, store, loader, token);
-            return (await work, 0);
+            return task.Source is null
+                ? await BackUpAsync(task, store, token)
+                : await RestoreAsync(task, store, loader, token);
         }
         catch (TransferException error)
         {
-            token.ThrowIfCancellationRequested();
-            var mayPass = error.MayPass || error.Reason == Failure.ClusterUnavailable;
-            return (new JobReport($"{error.Reason}", error.Message) { MayPass = mayPass }, 1);
+            return Describe(error, token);
         }
         finally
         {
             await (loader?.StopAsync(CancellationToken.None) ?? Task.CompletedTask);
         }
+    }
+
+    static JobReport Describe(TransferException error, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        var mayPass = error.MayPass || error.Reason == Failure.ClusterUnavailable;
+        return new JobReport($"{error.Reason}", error.Message) { MayPass = mayPass };
     }
 
     static async Task<JobReport> BackUpAsync(JobTask task, IStore store, CancellationToken token)
@@ -66,24 +72,35 @@ static class JobCommand
         var backup = new Backup(servers, store, task.Namespace, owner) { Key = FindKey(task.Store) };
 
         // Also before the copy, so that a lower spec.backup.keep frees a full store.
-        var deletedUpTo = DeleteOld();
-        var made = await TransferView.ShowAsync(backup.Progress, () => backup.RunAsync(token));
+        var kept = DeleteOld();
+        Manifest made;
+        try
+        {
+            made = await TransferView.ShowAsync(backup.Progress, () => backup.RunAsync(token));
+        }
+        catch (TransferException error)
+        {
+            return Describe(error, token) with { Kept = kept };
+        }
+
         var seconds = (int)Math.Ceiling(took.Elapsed.TotalSeconds);
         var stored = new StoredBackup(made.Id, task.Store, identity, made.TakenAt, made.Keys, made.Bytes, seconds)
         {
             Consistent = made.Consistent,
             Verified = $"{made.Verified}",
-            DeletedUpTo = DeleteOld() ?? deletedUpTo,
         };
+        kept = DeleteOld() ?? kept;
         var message = string.Join("; ", backup.Warnings.Distinct().Prepend(TransferOptions.Describe(made)));
-        return new JobReport(JobReport.Completed, message) { Backup = stored };
+        return new JobReport(JobReport.Completed, message) { Backup = stored, Kept = kept };
 
-        DateTimeOffset? DeleteOld()
+        KeptBackups? DeleteOld()
         {
             try
             {
                 return new Retention(task.Keep?.Last, task.Keep?.Days)
-                    .Apply(store, owner, DateTimeOffset.UtcNow, token);
+                    .Apply(store, owner, DateTimeOffset.UtcNow, token) is var (since, older)
+                    ? new KeptBackups(KeptBackups.SeriesOf(identity, task.Store), since, older)
+                    : null;
             }
             catch (TransferException error)
             {
@@ -106,7 +123,7 @@ static class JobCommand
 
         // The operator starts no Job on keys without a mark, and no client can write. So an earlier pod wrote those.
         return await TransferView.ShowAsync(import.Progress, () => restore.RunAsync(token)) is { } result
-            ? new JobReport(JobReport.Restored, $"{restore.Id ?? "the files"}: {TransferOptions.Describe(result)}")
+            ? new(JobReport.Restored, $"{restore.Found?.Id ?? "the files"}: {TransferOptions.Describe(result)}")
             : new JobReport(JobReport.Restored, "all keys were written by a pod that ended before its report");
     }
 

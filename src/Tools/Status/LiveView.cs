@@ -71,7 +71,8 @@ static class LiveView
 
     static string Color(Kubernetes.Models.V1Condition condition)
     {
-        var wanted = condition.Type is "Reconciling" or "Stalled" or "Meshed" or "VolumeNearlyFull" or "CertificateExpiring" ? "False" : "True";
+        var wanted = condition.Type is "Reconciling" or "Stalled" or "Meshed" or "VolumeNearlyFull"
+            or "CertificateExpiring" or "BackupOverdue" ? "False" : "True";
         return condition.Status == wanted ? "dim" : condition.Type is "Ready" or "Stalled" ? "red" : "yellow";
     }
 }

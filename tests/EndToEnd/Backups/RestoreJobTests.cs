@@ -31,11 +31,13 @@ public sealed class RestoreJobTests(KubernetesFixture kubernetes) : BackupTest(k
 
         await copy.ApplyAsync(1, 1, "restoreFrom: {backup: large}");
         await copy.WaitForConditionAsync("Reconciling", "Restoring", "of 500,000 keys");
+        var shown = Kubernetes.SlotwiseAsync("status", "copy", "-n", ns.Name);
         var refused = await copy.CliAsync(["-h", (await copy.AddressesAsync())[0], "GET", "2"]);
         await KillJobAndOperatorAsync(ns);
         await Kubernetes.LocalkubeAsync("kill", "copy-0-0", "-n", ns.Name);
         await copy.WaitUntilReadyAsync();
 
+        Assert.Matches("of 500,000 keys and .* of .* are restored", (await shown).Output);
         Assert.Contains("NOAUTH", $"{refused}");
         Assert.Equal(Keys, await copy.CountKeysAsync());
         var address = (await copy.AddressesAsync())[0];

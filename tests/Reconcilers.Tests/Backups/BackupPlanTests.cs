@@ -113,15 +113,16 @@ public sealed class BackupPlanTests
     }
 
     [Theory]
-    [InlineData(1, "OnSchedule")]
-    [InlineData(26, "TooOld")]
-    public void The_status_says_when_the_last_backup_is_too_old(int hours, string reason)
+    [InlineData(1, "UTC", "OnSchedule")]
+    [InlineData(26, "UTC", "TooOld")]
+    [InlineData(1, "Europe/Berln", "InvalidSchedule")]
+    public void The_status_says_when_the_last_backup_is_too_old(int hours, string zone, string reason)
     {
         var seen = new ClusterObservation
         {
             At = Start.AddHours(hours),
             WatchedSince = Start,
-            Cluster = Cluster with { Status = new() { LastBackupTime = Start } },
+            Cluster = With(Nightly with { TimeZone = zone }) with { Status = new() { LastBackupTime = Start } },
             Objects = new(),
             Pods = [],
         };
@@ -129,26 +130,68 @@ public sealed class BackupPlanTests
         Assert.Equal(reason, Assert.Single(BackupConditions.Judge(new ClusterView(seen))).Reason);
     }
 
+    [Fact]
+    public void A_wrong_schedule_stops_no_backup_of_the_user() => Assert.Equal(
+        "create Job orders-slotwise-backup", Decide(new([Open], "image"), 0, Nightly with { Schedule = "daily" }));
+
+    [Fact]
+    public void A_failed_backup_tells_what_retention_has_deleted()
+    {
+        var kept = new KeptBackups(KeptBackups.SeriesOf("ours", Nightly.Store), Start, ["spared"]);
+        RedisBackup[] all =
+        [
+            Stored("old", -1), Stored("spared", -1), Stored("elsewhere", -1, "other"), Stored("new", 0),
+            Ended("failed", new("StoreRefused", "") { Kept = kept }),
+        ];
+
+        Assert.Equal("delete RedisBackup old", Decide(new(all, "image"), minutes: 0));
+
+        static RedisBackup Stored(string id, int day, string? prefix = null) => Ended(id, new(JobReport.Completed, "")
+        {
+            Backup = new(id, Nightly.Store with { Prefix = prefix }, "ours", Start.AddDays(day), 1, 1, 1),
+        });
+    }
+
+    [Theory]
+    [InlineData("backups", 1, true)]
+    [InlineData("backups", 25, false)]
+    [InlineData("other", 1, false)]
+    public void Retention_waits_a_day_for_a_restore_from_its_bucket(string bucket, int hours, bool waits)
+    {
+        var source = With(Nightly with { Store = new() { S3 = new() { Bucket = "backups" }, Prefix = "redis" } });
+        var store = new BackupStore { S3 = new() { Bucket = bucket, Region = "north" }, Prefix = "redis/" };
+        var other = new RedisCluster
+        {
+            Metadata = Named("copy") with { NamespaceProperty = "test" },
+            Spec = Cluster.Spec with { RestoreFrom = new() { Store = store, Id = "latest" } },
+        };
+
+        Assert.Equal(waits, BackupPlan.MayRestoreFrom(other, source, Start.AddHours(hours)));
+    }
+
+    static RedisCluster With(RedisClusterBackup spec) => Cluster with { Spec = Cluster.Spec with { Backup = spec } };
+
     static V1ObjectMeta Named(string name) =>
         new() { Name = name, NamespaceProperty = "shop", Uid = name, CreationTimestamp = Start };
 
-    static RedisBackup Ended(string name) => Open with
+    static RedisBackup Ended(string name, JobReport? report = null) => Open with
     {
         Metadata = Named(name) with
         {
             Labels = new Dictionary<string, string> { [RedisClusterLabels.Scheduled] = "orders" },
             Annotations = new Dictionary<string, string>
             {
-                [ClusterMetadata.ResultAnnotation] = new JobReport("WrongKey", "") { Resource = name }.ToJson(),
+                [ClusterMetadata.ResultAnnotation] =
+                    ((report ?? new JobReport("WrongKey", "")) with { Resource = name }).ToJson(),
             },
         },
     };
 
-    static string Decide(JobObservation seen, int minutes)
+    static string Decide(JobObservation seen, int minutes, RedisClusterBackup? spec = null)
     {
         var secret = JobSecret.Build(Cluster, null, new(6379, null, []), new(Credentials.BackupUser, "password"));
-        var plan = new BackupPlan(
-            "orders", Cluster, secret with { Metadata = Named("secret") }, seen, Start.AddMinutes(minutes), false);
+        secret = secret with { Metadata = Named("secret") };
+        var plan = new BackupPlan("orders", With(spec ?? Nightly), secret, seen, Start.AddMinutes(minutes), false);
         return string.Join(", ", plan.Steps.Select(step => step.Description));
     }
 }

@@ -43,6 +43,19 @@ public sealed class ChecksTests
         ["a server refused a step"] = (Healthy().Stalled("KeyConflict"), ["Critical operator: KeyConflict: as reported"]),
         ["pods are being replaced"] = (Healthy().Is(given => given.Wants(spec => spec with { Image = "redis:8.8" })), ["Note operator: a change is not finished: updating"]),
 
+        // ---- backup
+        ["the last backup is too old"] = (
+            Healthy()
+                .Spec(spec => spec with
+                {
+                    Backup = new() { Store = new() { Volume = new() { ClaimName = "b" } }, Schedule = "@daily" },
+                })
+                .Is(given => given.Observed(seen => seen with
+                {
+                    Cluster = seen.Cluster with { Status = new() { LastBackupTime = seen.At.AddDays(-3) } },
+                })),
+            ["Warning backup: one was due at", "Note backup: deleted with its namespace"]),
+
         // ---- mesh
         ["the cluster works in a mesh"] = (Healthy().Is(given => given.Marked("orders-1-1", GivenMesh.Istio)), ["Note mesh: sidecar.istio.io/inject"]),
         ["a pod in a mesh is silent"] = (

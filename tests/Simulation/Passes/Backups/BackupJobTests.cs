@@ -73,6 +73,24 @@ public sealed class BackupJobTests
         Assert.Equal(["Completed", "Completed"], States);
     }
 
+    [Fact]
+    public void A_running_backup_deletes_nothing_once_a_restore_has_come()
+    {
+        _world.Change(spec => spec with { Backup = spec.Backup! with { Keep = new() { Last = 1 } } });
+        _jobs.Course = JobCourse.NeverEnds;
+        Ask("second");
+        _world.RunUntil(() => _jobs.HasBegun);
+        Assert.NotNull(_jobs.LastTask!.Keep);
+
+        var copy = ClusterCase.NewCluster(change: spec => spec with { RestoreFrom = new() { Backup = "first" } });
+        _world.Create(copy with { Metadata = copy.Metadata with { Name = "copy" } });
+        _world.Run(2);
+        _jobs.Course = JobCourse.EndsWell;
+        _world.RunUntil(() => States is ["Completed"]);
+
+        Assert.Equal((1, null), (_jobs.Finished, _jobs.LastTask.Keep));
+    }
+
     void Ask(string name) => _world.Create(new RedisBackup
     {
         Metadata = new() { Name = name, NamespaceProperty = ClusterCase.Key.Namespace },

@@ -49,7 +49,9 @@ sealed class JobModel
     /// <summary>How many Jobs have done all their work.</summary>
     public int Finished { get; private set; }
 
-    public bool HasBegun => _halfDone.Count > 0;
+    public JobTask? LastTask { get; private set; }
+
+    public bool HasBegun => LastTask is not null;
 
     static V1PodStatus StatusOf(string phase, V1ContainerState state) =>
         new(Phase: phase, ContainerStatuses: [new() { Name = JobObjects.Container, State = state }]);
@@ -89,7 +91,7 @@ sealed class JobModel
     JobReport? Work(V1Job job)
     {
         var text = job.Spec!.Template!.Spec!.Containers[0].Env![0].Value!;
-        var task = JsonSerializer.Deserialize(text, JobJson.Default.JobTask)!;
+        var task = LastTask = JsonSerializer.Deserialize(text, JobJson.Default.JobTask)!;
         var isFirstHalf = _halfDone.Add(job.Metadata.Uid!);
         if (!isFirstHalf && Course != JobCourse.EndsWell)
         {

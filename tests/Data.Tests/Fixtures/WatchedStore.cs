@@ -1,0 +1,41 @@
+using Slotwise.Data.Stores;
+using Slotwise.Data.Streams;
+
+namespace Slotwise.Data.Tests;
+
+/// <summary>Numbers every request to a store and every piece of a file, and calls back before each.</summary>
+sealed class WatchedStore(IStore store, Action<int> before) : IStore
+{
+    int _points;
+
+    public int Points => _points;
+
+    public string Place => store.Place;
+
+    public IEnumerable<StoredFile> List(string start, CancellationToken token) => Next(store).List(start, token);
+
+    public long SizeOf(string name, CancellationToken token) => Next(store).SizeOf(name, token);
+
+    public Stream Read(StoredFile file, CancellationToken token)
+    {
+        using var stored = Next(store).Read(file, token);
+        var bytes = new MemoryStream(new BinaryReader(stored).ReadBytes((int)file.Size));
+        return new Source(buffer => Next(bytes).Read(buffer));
+    }
+
+    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
+        Next(store).Write(name, largestSize, file => write(new Sink(bytes => Next(file).Write(bytes))), token);
+
+    public void Delete(string name, CancellationToken token) => Next(store).Delete(name, token);
+
+    public void AbortUploads(string start, Func<string, bool> isAbandoned, CancellationToken token) =>
+        Next(store).AbortUploads(start, isAbandoned, token);
+
+    public void Dispose() => store.Dispose();
+
+    T Next<T>(T target)
+    {
+        before(Interlocked.Increment(ref _points));
+        return target;
+    }
+}
