@@ -13,17 +13,41 @@ static class StartupPages
     public static ITimer ReleaseSoon(TimeProvider time) =>
         time.CreateTimer(_ => Release(), null, TimeSpan.FromSeconds(15), Timeout.InfiniteTimeSpan);
 
-    /// <summary>Only code: it is never written to, so the file has every byte of it.</summary>
+    /// <summary>The program's mappings of which the file has every byte: read-only, and never changed.</summary>
+    public static IEnumerable<(nuint Start, nuint End)> FindUnchanged(IEnumerable<string> smaps, string? program)
+    {
+        nuint[]? ends = null;
+        foreach (var line in smaps)
+        {
+            switch (line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            {
+                case [var range, var rights, .., var file] when !range.EndsWith(':'):
+                    ends = rights is "r-xp" or "r--p" && file == program
+                        ? Array.ConvertAll(range.Split('-'), address => (nuint)Convert.ToUInt64(address, 16))
+                        : null;
+                    break;
+                case ["Anonymous:", not "0", _]:
+                    ends = null;
+                    break;
+                case ["Swap:", "0", _] when ends is [var start, var end]:
+                    yield return (start, end);
+                    break;
+            }
+        }
+    }
+
     static void Release()
     {
-        const string Maps = "/proc/self/maps";
-        foreach (var line in File.Exists(Maps) ? File.ReadAllLines(Maps) : [])
+        try
         {
-            if (line.Split(' ') is [var range, "r-xp", .., var file] && file == Environment.ProcessPath)
+            foreach (var (start, end) in FindUnchanged(File.ReadLines("/proc/self/smaps"), Environment.ProcessPath))
             {
-                var ends = Array.ConvertAll(range.Split('-'), address => (nuint)Convert.ToUInt64(address, 16));
-                _ = madvise(ends[0], ends[1] - ends[0], DontNeed);
+                _ = madvise(start, end - start, DontNeed);
             }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // Only Linux has that file, and a sandbox may hide it.
         }
     }
 
