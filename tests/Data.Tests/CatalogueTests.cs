@@ -30,7 +30,7 @@ public sealed class CatalogueTests : IDisposable
         Assert.Equal(own[1].TakenAt, _store.Keep(2)?.Since);
         Assert.Equal([namesake.Id, pinned.Id, own[1].Id, own[3].Id], _store.Ids);
 
-        _store.Keep(null, days: 1, daysLater: 2);
+        Assert.Equal([own[2].Id], _store.Keep(null, days: 1, daysLater: 2)!.Value.Older);
         Assert.Equal([namesake.Id, pinned.Id, own[3].Id], _store.Ids);
         Assert.True(File.Exists(note));
         await TestStore.FailsAsync(Failure.NoSuchBackup, "ambiguous", _store.RestoreAsync(cluster));

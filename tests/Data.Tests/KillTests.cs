@@ -74,7 +74,7 @@ public sealed class KillTests : IDisposable
         await cluster.RunOnAsync(1, "CONFIG", "SET", "rdb-key-save-delay", 2000, "repl-diskless-sync-delay", 2);
         var backup = _store.NewBackup(cluster);
         var making = backup.RunAsync(default);
-        await LocalCluster.UntilAsync(() => Task.FromResult(backup.Progress.Phase == phase || making.IsCompleted));
+        await LocalCluster.UntilAsync(() => Task.FromResult(backup.Progress.Phase == phase));
 
         await cluster.Nodes[0].Server.KillAsync();
         await cluster.RunOnAsync(1, "CLUSTER", "FAILOVER", "TAKEOVER");

@@ -36,17 +36,16 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
         var isForked = false;
         for (var attempt = 0; attempt < Attempts && cluster.Shards.Count > 1 && !isForked; attempt++)
         {
-            await PrepareAsync(after: TimeSpan.FromMilliseconds(100 * (attempt + 1)));
-
-            // Messages that scripts publish move the offsets too, and count as no write.
-            var counter = attempt < Attempts / 2 ? "rdb_changes_since_last_save" : "master_repl_offset";
-            WhyInexact = await TryInPauseAsync(await FindBusyAsync(counter));
+            await AwaitSourcesAsync();
+            var busy = await FindBusyAsync(attempt);
+            await PrepareAsync();
+            WhyInexact = await TryInPauseAsync(busy);
             isForked = WhyInexact is null;
         }
 
         if (!isForked)
         {
-            await PrepareAsync(after: TimeSpan.Zero);
+            await PrepareAsync();
             await ForkAsync();
         }
 
@@ -57,12 +56,16 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
 
     static (string?, long) PlaceOf(RedisInfo info) => (info.ReplicationId, info.MasterOffset);
 
-    async Task PrepareAsync(TimeSpan after)
+    Task AwaitSourcesAsync()
     {
         Dispose();
-        await Task.Delay(after, token);
-        await Task.WhenAll(
+        return Task.WhenAll(
             cluster.Shards.Zip(Sources, (shard, source) => CopySources.AwaitAsync(shard, source, token)));
+    }
+
+    async Task PrepareAsync()
+    {
+        await AwaitSourcesAsync();
         Snapshots = await Task.WhenAll(Sources.Select(async source =>
             await Snapshot.PrepareAsync(await cluster.ConnectAgainAsync(source, token), token)));
         await cluster.AssertUnchangedAsync(token);
@@ -70,12 +73,21 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
     }
 
     /// <summary>A master without writes needs no pause. It may have somebody else's, which UNPAUSE would end.</summary>
-    async Task<List<Server>> FindBusyAsync(string counter)
+    async Task<List<Server>> FindBusyAsync(int attempt)
     {
+        const string Changes = "rdb_changes_since_last_save";
+        const int PingLength = 14;
         var masters = cluster.Shards.Select(shard => shard.Master).ToList();
-        var info = ServerCommands.Info("persistence", "replication");
-        var now = await Task.WhenAll(masters.Select(master => master.AskAsync(info, token)));
-        return [.. masters.Where((master, index) => now[index][counter] != master.Info[counter])];
+        var before = await AskAllAsync();
+        await Task.Delay(100 * (attempt + 1), token);
+        var now = await AskAllAsync();
+
+        // Messages that scripts publish count as no change, and a master without replicas counts no offsets.
+        return [.. masters.Where((_, index) => now[index][Changes] != before[index][Changes]
+            || now[index].MasterOffset - before[index].MasterOffset > PingLength)];
+
+        Task<RedisInfo[]> AskAllAsync() => Task.WhenAll(
+            masters.Select(master => master.AskAsync(ServerCommands.Info("persistence", "replication"), token)));
     }
 
     async Task<string?> TryInPauseAsync(List<Server> busy)

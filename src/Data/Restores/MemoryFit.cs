@@ -18,8 +18,8 @@ static class MemoryFit
         var (info, needed) = (shard.Master.Info, 0.0);
         foreach (var survey in files.Surveys)
         {
-            var all = shard.Node.Slots.Sum(survey.Memory.GetValueOrDefault);
-            needed += files.FillNewCluster ? all : await FindGrowthAsync(shard, survey, all, replaces, token);
+            var share = files.FillNewCluster ? 1 : await FindMissingShareAsync(shard, survey, replaces, token);
+            needed += share * shard.Node.Slots.Sum(survey.Memory.GetValueOrDefault);
         }
 
         var limit = info.MaxMemory > 0 ? info.MaxMemory : shard.Master.Address.MemoryLimit;
@@ -46,17 +46,14 @@ static class MemoryFit
         + "annotation slotwise.dev/allow-eviction=true)");
 
     /// <summary>A key that is kept needs no room. One that is replaced frees only what it has now.</summary>
-    static async Task<double> FindGrowthAsync(
-        Shard shard, Survey survey, long all, bool replaces, CancellationToken token)
+    static async Task<double> FindMissingShareAsync(Shard shard, Survey survey, bool replaces, CancellationToken token)
     {
-        var keys = survey.Samples.Where(key => shard.Node.Slots.Contains(SlotHash.Of(key)));
-        var replies = await shard.Master.SendAsync(
-            [.. keys.Select(key => replaces ? ServerCommands.MemoryUsage(key) : new RedisCommand("EXISTS", key))],
-            Server.AnswerWithin,
-            token);
-        double sum = replies.Sum(reply => reply.TryGetInteger(out var number) ? number : 0);
-        return sum == 0 ? all
-            : replaces ? Math.Max(0, all - (sum * survey.Keys / survey.Samples.Count))
-            : all * (1 - (sum / replies.Count));
+        var samples = survey.Samples.FindAll(one => shard.Node.Slots.Contains(SlotHash.Of(one.Key)));
+        var questions = samples.Select(one =>
+            replaces ? ServerCommands.MemoryUsage(one.Key) : new RedisCommand("EXISTS", one.Key));
+        var replies = await shard.Master.SendAsync([.. questions], Server.AnswerWithin, token);
+        var present = samples.Zip(replies, (one, reply) =>
+            reply.TryGetInteger(out var has) ? Math.Min(1, (double)has / (replaces ? one.Bytes : 1)) : 0);
+        return 1 - present.DefaultIfEmpty().Average();
     }
 }

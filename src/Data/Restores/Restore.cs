@@ -10,8 +10,8 @@ namespace Slotwise.Data.Restores;
 /// </summary>
 public sealed class Restore(Import import, IStore store, EncryptionKey? key)
 {
-    /// <summary>Begins the source in a mark where the user has asked for the latest backup.</summary>
-    const string AsLatest = "latest=";
+    /// <summary>Begins the source in a mark where the user has named the backup.</summary>
+    const string ById = "id=";
 
     /// <summary>
     /// The source that this process has begun to write. A master may fail while the marks are removed.
@@ -53,7 +53,7 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
 
         // Again, as the check may have taken an hour.
         (hasKeys, begun) = await LookAsync(token);
-        if (hasKeys && begun != source && begun != AsLatest + source)
+        if (hasKeys && begun != source && begun != ById + source)
         {
             return begun is null ? null : throw new TransferException(
                 Failure.SourceChanged,
@@ -61,7 +61,7 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
                 + "restore into a cluster of another name");
         }
 
-        _begun = Id == BackupCatalogue.Latest ? AsLatest + source : source;
+        _begun = Id == source ? ById + source : source;
         var result = await WriteAsync(files, new RestoreMark(_begun, 0, files.Keys, 0, files.Bytes, 0), token);
         return backup is { Consistent: false }
             ? result with { Warnings = [.. result.Warnings, "the shards of this backup are of different moments"] }
@@ -73,9 +73,7 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
     {
         var catalogue = new BackupCatalogue(store, token);
         return id != BackupCatalogue.Latest ? catalogue.Find(id)
-            : begun.StartsWith(AsLatest, StringComparison.Ordinal)
-                && BackupId.Parse(begun[AsLatest.Length..]) is { } earlier
-                && earlier.Owner.Name == (Cluster ?? earlier.Owner.Name) ? catalogue.Find($"{earlier}")
+            : BackupId.Parse(begun)?.Owner.Name is { } name && name == (Cluster ?? name) ? catalogue.Find(begun)
             : FindLatest(catalogue);
     }
 

@@ -30,8 +30,8 @@ sealed class Survey(RdbFile file)
     /// <summary>For each slot that has long values, the longest that goes in one command.</summary>
     public Dictionary<int, long> LongestPayload { get; } = [];
 
-    /// <summary>Some keys, spread evenly over the file.</summary>
-    public List<byte[]> Samples { get; private set; } = [];
+    /// <summary>Some keys with their estimated memory, spread evenly over the file.</summary>
+    public List<(byte[] Key, long Bytes)> Samples { get; private set; } = [];
 
     public List<byte[]> Functions { get; } = [];
 
@@ -72,7 +72,7 @@ sealed class Survey(RdbFile file)
             }
 
             survey.NoteLength(reader, length, target);
-            survey.Count(reader.Key);
+            survey.Count(reader.Key, Estimate(reader, length));
             memory[slot] += Estimate(reader, length);
         }
 
@@ -115,11 +115,11 @@ sealed class Survey(RdbFile file)
             + ((reader.Key.Length + Math.Max(sizes.Bytes, payload)) * 5 / 4);
     }
 
-    void Count(ReadOnlySpan<byte> key)
+    void Count(ReadOnlySpan<byte> key, long bytes)
     {
         if (Keys++ % _sampleEvery == 0 && key.Length <= 256)
         {
-            Samples.Add(key.ToArray());
+            Samples.Add((key.ToArray(), bytes));
         }
 
         if (Samples.Count == MostSamples)

@@ -68,15 +68,17 @@ public sealed class BackupPlan
     public static bool MayRestoreFrom(RedisCluster other, RedisCluster source, DateTimeOffset now)
     {
         var isNeighbour = other.Metadata.NamespaceProperty == source.Metadata.NamespaceProperty;
+        var own = source.Spec.Backup!.Store;
         return other is { Spec.RestoreFrom: { } from } and not { Status.Binding: not null }
             && now - other.Metadata.CreationTimestamp < TimeSpan.FromDays(1)
-            && (from.Store is { Volume: null } remote
-                ? FolderOf(source.Spec.Backup!.Store).StartsWith(FolderOf(remote), StringComparison.Ordinal)
-                : isNeighbour);
+            && (from.Store is { } read ? IsInside(read, own) || IsInside(own, read) : isNeighbour);
 
-        // Other endpoints and logins may lead to the same files.
+        static bool IsInside(BackupStore inner, BackupStore outer) =>
+            FolderOf(inner).StartsWith(FolderOf(outer), StringComparison.Ordinal);
+
+        // Other endpoints, logins and namespaces may lead to the same files.
         static string FolderOf(BackupStore store) =>
-            $"{store.S3?.Bucket ?? store.Azure?.Container}/{store.Prefix?.Trim('/')}";
+            $"{store.S3?.Bucket ?? store.Azure?.Container ?? store.Volume?.ClaimName}/{store.Prefix?.Trim('/')}";
     }
 
     static bool IsScheduled(RedisBackup backup) =>

@@ -68,7 +68,8 @@ static class LiveCaches
     sealed class Listed<T>(SortedDictionary<NamespacedName, T?> objects) : IObjectCache<T>, INamedObjects<T>
         where T : class, IKubernetesObject<T>
     {
-        public static Listed<T> Of(IEnumerable<T> items) => new(new(items.ToDictionary(item => NamespacedName.Of(item), T? (item) => item)));
+        public static Listed<T> Of(IEnumerable<T> items) =>
+            new(new(items.ToDictionary(item => NamespacedName.Of(item), T? (item) => item)));
 
         public T? Get(NamespacedName name) => objects.GetValueOrDefault(name);
 

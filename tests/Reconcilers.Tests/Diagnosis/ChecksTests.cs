@@ -54,7 +54,7 @@ public sealed class ChecksTests
                 {
                     Cluster = seen.Cluster with { Status = new() { LastBackupTime = seen.At.AddDays(-3) } },
                 })),
-            ["Warning backup: one was due at", "Note backup: deleted with its namespace"]),
+            ["Warning backup: one was due at", "Warning configuration: users", "Note backup: with its namespace"]),
 
         // ---- mesh
         ["the cluster works in a mesh"] = (Healthy().Is(given => given.Marked("orders-1-1", GivenMesh.Istio)), ["Note mesh: sidecar.istio.io/inject"]),

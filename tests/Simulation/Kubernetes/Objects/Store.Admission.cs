@@ -39,7 +39,8 @@ sealed partial class Store
     {
         if (obj is V1Pod { Spec: not null } given)
         {
-            var pod = given with { Spec = given.Spec with { Containers = [.. given.Spec.Containers.Select(WithDefaults)] } };
+            var pod =
+                given with { Spec = given.Spec with { Containers = [.. given.Spec.Containers.Select(WithDefaults)] } };
             if (pod.Spec.Containers.FirstOrDefault(container => MemoryOf(container.Resources?.Requests) < MemoryRange.Min?.Amount) is { } small)
             {
                 throw Forbid(pod, $"minimum memory usage per Container is {MemoryRange.Min}, but request is {MemoryOf(small.Resources?.Requests)}");
