@@ -117,6 +117,7 @@ public sealed class ImportTests : IDisposable
         await TestStore.FailsAsync(Failure.ServerRefused, "NOPERM", _store.RestoreAsync(target));
         await target.RunOnAsync(1, "ACL", "SETUSER", "default", "allkeys");
         Assert.InRange(await target.CountAsync(), 1, 999);
+        await target.RunAsync("SET", "slotwise-draft:{1}:abandoned", "half", "EX", 120);
         await source.FillAsync(1500);
         var later = await _store.BackUpAsync(source);
 

@@ -102,6 +102,7 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
     {
         await using var cluster = await ConnectedCluster.OpenAsync(import.Servers, import.Progress, token);
         await Task.WhenAll(cluster.Shards.Select(shard => shard.Master.RunAsync(mark.Write, token)));
+        await Task.WhenAll(cluster.Shards.Select(shard => ValueInParts.RemoveDraftsAsync(shard.Master, token)));
         var (writing, progress) = (import.WriteAsync(cluster, files, token), import.Progress);
         while (await Task.WhenAny(writing, Task.Delay(1000, CancellationToken.None)) != writing)
         {

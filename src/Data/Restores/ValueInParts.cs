@@ -9,6 +9,7 @@ namespace Slotwise.Data.Restores;
 /// </summary>
 sealed class ValueInParts(KeyWriter writer, RdbReader reader)
 {
+    const string DraftPrefix = "slotwise-draft:";
     const int Large = 4 << 20;
     const int PartLength = 256 << 10;
 
@@ -25,6 +26,22 @@ sealed class ValueInParts(KeyWriter writer, RdbReader reader)
 
     public static bool Suits(RdbType type, StringSizes sizes) =>
         sizes.Bytes > Large && CommandsOf(type) is not null && (type == RdbType.String || sizes.Longest <= Large);
+
+    /// <summary>Removes the halves of killed writers before they expire.</summary>
+    public static async Task RemoveDraftsAsync(Server master, CancellationToken token)
+    {
+        var cursor = "0";
+        do
+        {
+            var reply = await master.RunAsync(new("SCAN", cursor, "MATCH", $"{DraftPrefix}*", "COUNT", 10_000), token);
+            cursor = reply.Items[0].AsText()!;
+            foreach (var draft in reply.Items[1].Items.ToArray())
+            {
+                await master.RunAsync(new("UNLINK", draft.AsMemory()), token);
+            }
+        }
+        while (cursor != "0");
+    }
 
     public void Write()
     {
@@ -73,7 +90,7 @@ sealed class ValueInParts(KeyWriter writer, RdbReader reader)
     static string NameInSlot(int slot)
     {
         var tag = Enumerable.Range(0, int.MaxValue).First(tag => SlotHash.Of($"{tag}") == slot);
-        return $"slotwise-draft:{{{tag}}}:{Guid.NewGuid():N}";
+        return $"{DraftPrefix}{{{tag}}}:{Guid.NewGuid():N}";
     }
 
     void SendValue()

@@ -87,7 +87,7 @@ public static class Credentials
         "~* resetchannels -@all +ping +info +cluster|nodes +cluster|info +config|get "
         + "+function|list +function|dump +function|load +function|delete +wait +restore "
         + "+exists +multi +exec +append +rpush +sadd +hset +zadd +strlen +llen +scard +hlen +zcard "
-        + "+expire +pexpireat +persist +renamenx +unlink";
+        + "+expire +pexpireat +persist +renamenx +unlink +scan";
 
     /// <summary>The users that only some clusters have, with their rules, in the order of the ACL file.</summary>
     public static readonly IReadOnlyList<AclUser> OptionalUsers =
