@@ -29,6 +29,12 @@ sealed class FailoversKeepApart() : Law("13", "no failover too soon")
         var (now, timeout) = (World.Simulator.Now, candidate.Config.NodeTimeout);
         var needsVotes = !command.Command.ArgumentText(2).Equals("TAKEOVER", StringComparison.OrdinalIgnoreCase);
 
+        // A process that has ended is elected no more, though voters remember it.
+        if (!needsVotes && _asked.TryGetValue(master.Id, out var earlier) && !earlier.Candidate.IsRunning)
+        {
+            _asked.Remove(master.Id);
+        }
+
         // Who never came to stand has used up no votes.
         if (_asked.TryGetValue(master.Id, out var last) && now - last.At < (needsVotes && last.Candidate.Cluster.Elections.Any(election => election.At >= last.At) ? timeout * 2 : RequestsLast))
         {

@@ -186,6 +186,7 @@ public sealed partial class RunWorld
 
     async Task BeSilentAsync()
     {
+        await AwaitRespreadAsync();
         if (Outcome.Shortfall is null)
         {
             _isSilenceDue = true;

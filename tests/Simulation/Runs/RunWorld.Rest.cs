@@ -58,6 +58,24 @@ public sealed partial class RunWorld
         ?? FindWrongAddress()
         ?? FindWrongExposure();
 
+    /// <summary>A handover that spreads masters is due five minutes after its note, and is no late write.</summary>
+    async Task AwaitRespreadAsync()
+    {
+        if (Outcome is { Shortfall: null, IsRefused: false } && IsNear())
+        {
+            for (var end = Simulator.Now + (3 * Silence); IsNear() && Simulator.Now < end;)
+            {
+                await PassAsync(LookAgain);
+            }
+
+            await SettleAsync();
+        }
+
+        bool IsNear() => Kubernetes.Caches.StatefulSets.OwnedBy(Key).Any(set =>
+            set.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.RespreadAnnotation) is { } note
+            && DateTimeOffset.Parse(note.Split(' ')[1], null).AddMinutes(5) < Simulator.Time.GetUtcNow() + Silence);
+    }
+
     string? FindWrongAddress() => (
         from server in Servers
         where Cluster is not null && !Outcome.IsRefused
