@@ -28,7 +28,8 @@ public sealed class LaptopTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         var folder = Path.Combine(Kubernetes.Directory, ns.Name);
         await cluster.WriteKeysAsync(100);
         Assert.Contains("100 keys", await RunAsync("backup", "create", "orders", "--to", folder));
-        await cluster.AskAllAsync("FLUSHALL");
+        await cluster.AskAsync((await cluster.AddressesAsync())[0], "-c", "DEL", "key:1");
+        Assert.Equal(99, await cluster.CountKeysAsync());
         await RunAsync("import", "orders", Directory.GetDirectories(folder).Single());
         Assert.Equal(100, await cluster.CountKeysAsync());
 

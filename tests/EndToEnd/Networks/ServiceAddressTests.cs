@@ -90,7 +90,11 @@ public sealed class ServiceAddressTests(KubernetesFixture kubernetes) : EndToEnd
         Eventually.SeenAsync("every server knows all nodes at these addresses", Patience, async () =>
         {
             var wanted = (await readAsync()).Order().ToList();
-            return Array.Find(await cluster.AskAllAsync("CLUSTER", "NODES"), table => !wanted.SequenceEqual(
+
+            // A server may be restarting, and gives no table then.
+            var tables = await Task.WhenAll((await cluster.AddressesAsync())
+                .Select(async address => (await cluster.CliAsync(["-h", address, "CLUSTER", "NODES"])).Output));
+            return Array.Find(tables, table => !wanted.SequenceEqual(
                 table.Trim().Split('\n').Select(line => line.Split(' ', ':').ElementAtOrDefault(1)).Order()));
         });
 }
