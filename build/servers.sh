@@ -35,3 +35,6 @@ rm -f "$servers/log"
 # Debian has no Redis this new. The image redis:8.8 is made of the same files.
 . "$(dirname "$0")/cluster/programs.sh"
 conda redis-8.8 redis-server=8.8
+
+# Nor one this old, which is only followed.
+conda redis-6.2 redis-server=6.2

@@ -1,6 +1,6 @@
 namespace Slotwise.Data;
 
-/// <summary>Why a backup or a restore has failed. The message names the cause and the remedy, and no secret.</summary>
+/// <summary>Why a transfer of keys has failed. The message names the cause and the remedy, and no secret.</summary>
 public sealed class TransferException(Failure reason, string message, Exception? cause = null)
     : Exception(message, cause)
 {
@@ -32,4 +32,10 @@ public enum Failure
     DoesNotFit,
     UnsupportedData,
     SourceChanged,
+    SourceUnreachable,
+    SourceRefused,
+    SourceIsTarget,
+    SourceLostKeys,
+    TargetHasKeys,
+    SourceNotClosed,
 }

@@ -18,8 +18,7 @@ static class Workers
         var results = new TResult[items.Count];
         var taken = -1;
         ExceptionDispatchInfo? failure = null;
-        await Task.WhenAll(Enumerable.Range(0, Math.Min(atOnce, items.Count)).Select(_ => Task.Factory.StartNew(
-            Work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+        await Task.WhenAll(Enumerable.Range(0, Math.Min(atOnce, items.Count)).Select(_ => Start(Work)));
         token.ThrowIfCancellationRequested();
         failure?.Throw();
         return results;
@@ -41,6 +40,9 @@ static class Workers
             }
         }
     }
+
+    public static Task Start(Action work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     /// <summary>Repeats work that a failover or a store's outage has interrupted.</summary>
     public static async Task<T> RetryAsync<T>(Func<Task<T>> work, TransferProgress progress, CancellationToken token)

@@ -12,7 +12,7 @@ public sealed record ServerProgram(IReadOnlyList<string> Server, IReadOnlyList<s
 public static class ServerPrograms
 {
     const string Store = "/var/cache/slotwise/servers";
-    const string FromConda = "/var/cache/slotwise/redis-8.8/bin";
+    static readonly string[] FromConda = ["/var/cache/slotwise/redis-8.8/bin", "/var/cache/slotwise/redis-6.2/bin"];
 
     /// <param name="product"><c>redis</c> or <c>valkey</c>.</param>
     /// <param name="version">As much of it as matters: <c>9</c>, <c>8.1</c>.</param>
@@ -37,9 +37,9 @@ public static class ServerPrograms
             yield return new ServerProgram(Command($"{product}-server"), Command($"{product}-cli"), "");
         }
 
-        if (File.Exists($"{FromConda}/{product}-server"))
+        foreach (var folder in FromConda.Where(folder => File.Exists($"{folder}/{product}-server")))
         {
-            yield return new ServerProgram([$"{FromConda}/{product}-server"], [$"{FromConda}/{product}-cli"], "");
+            yield return new ServerProgram([$"{folder}/{product}-server"], [$"{folder}/{product}-cli"], "");
         }
     }
 

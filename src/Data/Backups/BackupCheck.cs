@@ -25,7 +25,7 @@ public static class BackupCheck
         {
             try
             {
-                return file.ReadKeys(reader => Count(reader, file.Slots), progress, stop);
+                return file.ReadKeys(reader => Count(reader, file), progress, stop);
             }
             catch (TransferException error) when (error.Reason == Failure.UnknownFormat)
             {
@@ -34,12 +34,12 @@ public static class BackupCheck
         }
     }
 
-    static long Count(RdbReader reader, SlotSet slots)
+    static long Count(RdbReader reader, RdbFile file)
     {
         var keys = 0L;
         for (; reader.NextKey(); reader.SkipValue())
         {
-            keys += slots.Contains(SlotHash.Of(reader.Key)) ? 1 : 0;
+            keys += file.Holds(reader.Key, SlotHash.Of(reader.Key)) ? 1 : 0;
         }
 
         return keys;

@@ -47,7 +47,7 @@ static class CopySources
     public static long Bytes(RedisInfo info, string field) => long.TryParse(info[field], out var bytes) ? bytes : 0;
 
     /// <summary>During an upgrade, an older replica skips commands that it does not know, and seems in sync.</summary>
-    static bool IsExactCopy(RedisInfo replica, RedisInfo master) =>
+    public static bool IsExactCopy(RedisInfo replica, RedisInfo master) =>
         replica.IsMasterLinkUp && replica.IsValkey == master.IsValkey && VersionOf(replica) >= VersionOf(master);
 
     static Version? VersionOf(RedisInfo info) =>

@@ -16,9 +16,13 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
     /// <summary>The place in the master's history that the copy has.</summary>
     public (string? ReplicationId, long Offset) Place { get; private set; }
 
-    public static async Task<Snapshot> PrepareAsync(Server server, CancellationToken token)
+    /// <summary>For the stream that follows the copy.</summary>
+    public BulkConnection Connection => connection;
+
+    public static async Task<Snapshot> PrepareAsync(Server server, CancellationToken token, bool wantsStream = false)
     {
-        await server.RunAsync(new("REPLCONF", "capa", "eof", "rdb-only", 1), token);
+        RedisArgument[] wish = wantsStream ? ["capa", "psync2"] : ["rdb-only", 1];
+        await server.RunAsync(new(["REPLCONF", "capa", "eof", .. wish]), token);
         if (server.Info.ValkeyVersion is { } version)
         {
             // Without it, Valkey 9 writes an older format and breaks off at a field's TTL. Valkey 7 refuses it.
@@ -32,6 +36,18 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
     {
         connection.WriteCommand("PSYNC", "?", -1);
         connection.Flush();
+    }
+
+    /// <summary>Asks for the stream after an offset, without a copy. False if the server lacks that part.</summary>
+    public bool TryContinue(string replicationId, long offset)
+    {
+        connection.WriteCommand("PSYNC", replicationId, offset + 1);
+        connection.Flush();
+        var line = ReadLine();
+        Place = (line.Split(' ').ElementAtOrDefault(1) ?? replicationId, offset);
+        return line[0] == '+'
+            ? line.StartsWith("+CONTINUE", StringComparison.Ordinal)
+            : throw Server.Refusal("PSYNC", line.TrimStart('-'));
     }
 
     /// <summary>The server answers right before it forks.</summary>

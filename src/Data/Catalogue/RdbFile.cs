@@ -24,6 +24,9 @@ public sealed record RdbFile(IStore Store, StoredFile Stored, EncryptionKey? Key
         }),
     ];
 
+    /// <summary>Whether a key counts. The notes of a follower do not.</summary>
+    internal bool Holds(ReadOnlySpan<byte> key, int slot) => Slots.Contains(slot) && !FollowKeys.IsOwn(key);
+
     /// <summary>Reads the unpacked bytes. Whoever reads to the end has checked the manifest's hash.</summary>
     internal T Read<T>(Func<Stream, T> read, TransferProgress? progress, CancellationToken token)
     {

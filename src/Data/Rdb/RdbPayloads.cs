@@ -6,14 +6,14 @@ static class RdbPayloads
     const long NoExpiryInValkey = -1;
 
     /// <returns>The id of the value's module; null for a built-in type.</returns>
-    public static ulong? Copy(RdbReader reader, RdbVersion target, Stream to)
+    public static ulong? Copy(RdbValue value, RdbVersion target, Stream to)
     {
-        var (input, type) = (reader.Input, reader.Type);
+        var (input, type) = value;
         var written = target.Nearest(type) ?? throw new TransferException(
             Failure.UnsupportedData,
             type == RdbType.Array
-                ? "the file has arrays, which these servers lack: use Redis 8.8 or later"
-                : "the file has hash fields with TTLs, which these servers lack: use Redis 7.4, Valkey 9 or later");
+                ? "there are arrays, which these servers lack: use Redis 8.8 or later"
+                : "there are hash fields with TTLs, which these servers lack: use Redis 7.4, Valkey 9 or later");
         to.WriteByte((byte)written);
         ulong? module = null;
         input.Echo = to;
@@ -23,7 +23,7 @@ static class RdbPayloads
                 module = RdbValues.SkipModule(input);
                 break;
             case var _ when type == written:
-                reader.SkipValue();
+                RdbValues.Skip(input, type);
                 break;
             case RdbType.SetListpack or RdbType.HashListpackWithTtls or RdbType.EarlyHashListpackWithTtls:
                 ExpandListpack(input, type, to);

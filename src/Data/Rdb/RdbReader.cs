@@ -47,12 +47,17 @@ sealed class RdbReader : IDisposable
 
     public RdbType Type { get; private set; }
 
+    public RdbValue Value => new(Input, Type);
+
     public KeyTimes Times { get; private set; }
 
     public ulong Database { get; private set; }
 
     /// <summary>What the server used when it wrote the file; null in old files.</summary>
     public long? UsedMemory { get; private set; }
+
+    /// <summary>The database in which the replication stream goes on after this file.</summary>
+    public int StreamDatabase { get; private set; }
 
     /// <summary>Gets the source of each function library.</summary>
     public Action<byte[]>? OnFunction { get; set; }
@@ -113,8 +118,10 @@ sealed class RdbReader : IDisposable
                 Input.SkipNumbers(code == Opcode.TableSizes ? 2 : 3);
                 break;
             case Opcode.Property:
-                var isMemory = Input.ReadString(_key).SequenceEqual("used-mem"u8);
-                UsedMemory = long.TryParse(Input.ReadString(_key), out var used) && isMemory ? used : UsedMemory;
+                var name = Encoding.ASCII.GetString(Input.ReadString(_key));
+                var isNumber = long.TryParse(Input.ReadString(_key), out var number);
+                UsedMemory = isNumber && name == "used-mem" ? number : UsedMemory;
+                StreamDatabase = name == "repl-stream-db" ? (int)number : StreamDatabase;
                 break;
             case Opcode.Function:
                 var source = Input.ReadString(_key);
@@ -154,6 +161,13 @@ sealed class RdbReader : IDisposable
                 "more data follow the end of the RDB, as in an append-only file: load it into a server, and use SAVE");
         }
     }
+}
+
+/// <summary>A value that the input has next.</summary>
+readonly record struct RdbValue(RdbInput Input, RdbType Type)
+{
+    public bool HasFieldTtls =>
+        Type is (>= RdbType.EarlyHashWithTtls and <= RdbType.HashListpackWithTtls) or RdbType.ValkeyHashWithTtls;
 }
 
 /// <summary>When a key expires, in milliseconds since 1970, and what eviction knows of its use.</summary>

@@ -88,7 +88,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
         if (!survey.LargeValues.TryGetValue(reader.Number, out var length))
         {
             _payload.SetLength(0);
-            RdbPayloads.Copy(reader, target.Version, _payload);
+            RdbPayloads.Copy(reader.Value, target.Version, _payload);
 
             // Old servers left empty collections behind. A server that loads the file skips those too.
             if (_payload.Written() is not [not (byte)RdbType.String, 0])
@@ -107,7 +107,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
         }
         else
         {
-            new ValueInParts(writer, reader).Write();
+            new ValueInParts(writer, key.ToArray(), times, reader.Value).Write();
         }
     }
 
@@ -115,7 +115,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
     void WriteLongPayload(KeyWriter writer, RdbReader reader, long left)
     {
         using var payload = new Sink(bytes => writer.Write((left -= bytes.Length) >= 0 ? bytes : throw Changed()));
-        RdbPayloads.Copy(reader, target.Version, payload);
+        RdbPayloads.Copy(reader.Value, target.Version, payload);
         if (left > 0)
         {
             throw Changed();
@@ -125,7 +125,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
     KeyWriter Connect(int slot)
     {
         var shard = cluster.Shards.First(shard => shard.Node.Slots.Contains(slot));
-        var server = shard.Master.ConnectAgainAsync(token).GetAwaiter().GetResult();
+        var server = shard.Master.ConnectAgainAsync(token).Await();
         var batchSize = Math.Min(64 << 10, (4 << 20) / cluster.Shards.Count);
         var replicas = shard.Replicas.Count(replica => replica.Info.IsMasterLinkUp);
         _writers.Add(new KeyWriter(new BulkConnection(server, batchSize, token), target.Version, replicas, replaces));

@@ -41,7 +41,7 @@ public sealed class Import(ServerList servers)
         IReadOnlyList<RdbFile> files, bool isNewCluster, CancellationToken token)
     {
         await using var cluster = await ConnectedCluster.OpenAsync(servers, Progress, token);
-        var target = await Target.ReadAsync(cluster, token);
+        var target = await Target.ReadAsync(cluster.Masters, token);
         Progress.Begin("checking", files.Sum(file => file.Stored.Size));
         var checking = Workers.RunAsync(files, Loader is null ? Workers.Readers : 1, Check, token);
         await cluster.KeepAliveAsync(checking, token);
@@ -69,7 +69,7 @@ public sealed class Import(ServerList servers)
             }
             catch (TransferException error) when (error.Reason == Failure.UnknownFormat && Loader is not null)
             {
-                return Loader.SurveyAsync(file, target, stop).GetAwaiter().GetResult();
+                return Loader.SurveyAsync(file, target, stop).Await();
             }
         }
     }
@@ -78,7 +78,10 @@ public sealed class Import(ServerList servers)
     {
         var (target, surveys, _) = files;
         Progress.Begin("writing", files.Bytes, files.Keys);
-        var functions = surveys.SelectMany(survey => survey.Functions).DistinctBy(Convert.ToBase64String).ToList();
+        var functions = surveys.SelectMany(survey => survey.Functions)
+            .Where(code => !FollowKeys.IsOwnLibrary(code))
+            .DistinctBy(Convert.ToBase64String)
+            .ToList();
         await Task.WhenAll(cluster.Shards.Select(shard => LoadFunctionsAsync(shard.Master, functions, token)));
 
         // Where files may have the same key, their order decides.
@@ -110,7 +113,7 @@ public sealed class Import(ServerList servers)
         {
             using var writer = new ClusterWriter(cluster, target, Replaces, stop);
             return survey.NeedsLoader
-                ? Loader!.WriteAllAsync(survey, writer, Progress, stop).GetAwaiter().GetResult()
+                ? Loader!.WriteAllAsync(survey, writer, Progress, stop).Await()
                 : survey.File.ReadKeys(reader => writer.WriteAll(survey, reader, Progress), Progress, stop);
         }
     }

@@ -133,7 +133,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         {
             (cursor, var keys) = await server.AskAsync(ModuleCommands.Scan(cursor, 100), token);
             yield return [.. keys.Select(
-                key => key.Bytes.ToArray()).Where(key => file.Slots.Contains(SlotHash.Of(key)))];
+                key => key.Bytes.ToArray()).Where(key => file.Holds(key, SlotHash.Of(key)))];
         }
         while (cursor != "0");
     }

@@ -66,7 +66,7 @@ sealed class Survey(RdbFile file)
                 continue;
             }
 
-            if (RdbPayloads.Copy(reader, target.Version, counter) is { } module)
+            if (RdbPayloads.Copy(reader.Value, target.Version, counter) is { } module)
             {
                 survey.FirstOfModule.TryAdd(module, reader.Number);
             }
@@ -89,7 +89,7 @@ sealed class Survey(RdbFile file)
 
     /// <summary>Null for a key that stays away.</summary>
     public int? SlotOf(RdbReader reader, Target target) =>
-        SlotHash.Of(reader.Key) is var slot && (reader.Times.Expiry <= target.Now || !file.Slots.Contains(slot)) ? null
+        SlotHash.Of(reader.Key) is var slot && (reader.Times.Expiry <= target.Now || !file.Holds(reader.Key, slot)) ? null
         : reader.Database == 0 ? slot
         : throw OtherDatabase(reader.Database);
 

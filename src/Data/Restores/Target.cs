@@ -8,15 +8,15 @@ namespace Slotwise.Data.Restores;
 /// <param name="Now">The servers' clock, in milliseconds since 1970.</param>
 sealed record Target(RdbVersion Version, long LongestValue, long Now)
 {
-    public static async Task<Target> ReadAsync(ConnectedCluster cluster, CancellationToken token)
+    public static async Task<Target> ReadAsync(IReadOnlyList<Server> masters, CancellationToken token)
     {
-        var all = await Task.WhenAll(cluster.Shards.Select(async shard =>
+        var all = await Task.WhenAll(masters.Select(async master =>
         {
             // Every payload ends with the server's version of the format, and a checksum.
-            var payload = await shard.Master.AskAsync(ServerCommands.FunctionDump, token);
+            var payload = await master.AskAsync(ServerCommands.FunctionDump, token);
             return BinaryPrimitives.ReadUInt16LittleEndian(payload.AsSpan(^10));
         }));
-        var first = cluster.Shards[0].Master;
+        var first = masters.Count > 0 ? masters[0] : throw new TransferException(Failure.Interrupted, "no master answers");
         var limits = await first.AskAsync(
             ServerCommands.ConfigGet("proto-max-bulk-len", "client-query-buffer-limit"), token);
         return new Target(

@@ -7,7 +7,7 @@ namespace Slotwise.Data.Restores;
 /// Builds a large value by ordinary commands under another name, and renames it when it is whole. One RESTORE would
 /// block the server for seconds, and need twice the value's memory.
 /// </summary>
-sealed class ValueInParts(KeyWriter writer, RdbReader reader)
+sealed class ValueInParts(KeyWriter writer, byte[] key, KeyTimes times, RdbValue value)
 {
     const string DraftPrefix = "slotwise-draft:";
     const int Large = 4 << 20;
@@ -19,7 +19,7 @@ sealed class ValueInParts(KeyWriter writer, RdbReader reader)
     const int AbandonedAfterSeconds = 120;
 
     readonly BulkConnection _connection = writer.Connection;
-    readonly string _draft = NameInSlot(SlotHash.Of(reader.Key));
+    readonly string _draft = $"{DraftPrefix}{SlotTags.Of(SlotHash.Of(key))}:{Guid.NewGuid():N}";
     readonly List<RedisArgument> _part = [];
     int _partLength;
     long _size;
@@ -45,17 +45,16 @@ sealed class ValueInParts(KeyWriter writer, RdbReader reader)
 
     public void Write()
     {
-        var key = reader.Key.ToArray();
         writer.Drain();
         if (!writer.Replaces && Run("EXISTS", key) == 1)
         {
             writer.Kept++;
-            reader.SkipValue();
+            RdbValues.Skip(value.Input, value.Type);
             return;
         }
 
         SendValue();
-        if (Run(CommandsOf(reader.Type)!.Value.Measure, _draft) != _size)
+        if (Run(CommandsOf(value.Type)!.Value.Measure, _draft) != _size)
         {
             throw new TransferException(
                 Failure.Interrupted, $"{_connection.Server} has dropped a part of a large value: check its memory");
@@ -63,13 +62,13 @@ sealed class ValueInParts(KeyWriter writer, RdbReader reader)
 
         // In one write, so that no draft is left without an expiry. A draft that expires here cannot be renamed.
         _connection.WriteCommand(
-            reader.Times.Expiry is { } expiry ? ["PEXPIREAT", _draft, expiry] : ["PERSIST", _draft]);
+            times.Expiry is { } expiry ? ["PEXPIREAT", _draft, expiry] : ["PERSIST", _draft]);
         _connection.WriteCommand(writer.Replaces ? "RENAME" : "RENAMENX", _draft, key);
         _connection.WriteCommand("UNLINK", _draft);
         _connection.Flush();
         ReadReply();
         if (_connection.ReadLine() is [(byte)'-', .. var error]
-            && (reader.Times.Expiry is null || !error.EndsWith("no such key"u8)))
+            && (times.Expiry is null || !error.EndsWith("no such key"u8)))
         {
             throw _connection.Server.Refusal("a large value", Encoding.UTF8.GetString(error));
         }
@@ -87,16 +86,10 @@ sealed class ValueInParts(KeyWriter writer, RdbReader reader)
         _ => null,
     };
 
-    static string NameInSlot(int slot)
-    {
-        var tag = Enumerable.Range(0, int.MaxValue).First(tag => SlotHash.Of($"{tag}") == slot);
-        return $"{DraftPrefix}{{{tag}}}:{Guid.NewGuid():N}";
-    }
-
     void SendValue()
     {
         const int PackedNode = 2;
-        var (input, type, buffer) = (reader.Input, reader.Type, new MemoryStream());
+        var (input, type, buffer) = (value.Input, value.Type, new MemoryStream());
         if (type == RdbType.String)
         {
             using var pieces = new ChunkWriter(PartLength, piece => Add(piece.Count, new RedisArgument(piece)));
@@ -146,7 +139,7 @@ sealed class ValueInParts(KeyWriter writer, RdbReader reader)
 
         // A transaction, so that the draft never exists without its expiry.
         _connection.WriteCommand("MULTI");
-        _connection.WriteCommand([CommandsOf(reader.Type)!.Value.Add, _draft, .. _part]);
+        _connection.WriteCommand([CommandsOf(value.Type)!.Value.Add, _draft, .. _part]);
         _connection.WriteCommand("EXPIRE", _draft, AbandonedAfterSeconds);
         _connection.WriteCommand("EXEC");
         _connection.Flush();

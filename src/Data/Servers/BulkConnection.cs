@@ -131,7 +131,7 @@ sealed class BulkConnection : IDisposable
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
-            throw Server.Lost(Server.Address.Name, error);
+            throw Server.Lost(Server.Address, error);
         }
     }
 
@@ -143,7 +143,7 @@ sealed class BulkConnection : IDisposable
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
-            throw Server.Lost(Server.Address.Name, error);
+            throw Server.Lost(Server.Address, error);
         }
     }
 }

@@ -4,7 +4,7 @@ using System.Diagnostics;
 namespace Slotwise.Data.Servers;
 
 /// <summary>Connections to a cluster in which every slot has one master, by that master's own word.</summary>
-sealed class ConnectedCluster : IAsyncDisposable
+sealed class ConnectedCluster : IAsyncDisposable, IDisposable
 {
     /// <summary>Long enough for a failover, and for a batch of slots that is on its way.</summary>
     static readonly TimeSpan SettlesWithin = TimeSpan.FromSeconds(60);
@@ -14,6 +14,8 @@ sealed class ConnectedCluster : IAsyncDisposable
 
     /// <summary>By their first slots.</summary>
     public IReadOnlyList<Shard> Shards { get; private set; } = [];
+
+    public IReadOnlyList<Server> Masters => [.. Shards.Select(shard => shard.Master)];
 
     public static async Task<ConnectedCluster> OpenAsync(
         ServerList servers, TransferProgress progress, CancellationToken token)
@@ -69,6 +71,8 @@ sealed class ConnectedCluster : IAsyncDisposable
             await server.DisposeAsync();
         }
     }
+
+    public void Dispose() => DisposeAsync().AsTask().Await();
 
     async Task<string?> FindProblemAsync(IReadOnlyList<ServerAddress> addresses, CancellationToken token)
     {

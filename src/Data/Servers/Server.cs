@@ -1,8 +1,15 @@
+using System.Security.Authentication;
+using System.Security.Cryptography;
+
 namespace Slotwise.Data.Servers;
 
 /// <summary>How one server of a cluster is reached.</summary>
 /// <param name="MemoryLimit">What its container may use; null without a limit.</param>
-public sealed record ServerAddress(string Name, RedisEndpoint Endpoint, RedisCredentials? Login, long? MemoryLimit);
+public sealed record ServerAddress(string Name, RedisEndpoint Endpoint, RedisCredentials? Login, long? MemoryLimit)
+{
+    /// <summary>Whether it is a server that is followed, whose failures have other remedies.</summary>
+    public bool IsSource { get; init; }
+}
 
 /// <summary>Lists the servers of a cluster as they are now.</summary>
 public delegate Task<IReadOnlyList<ServerAddress>> ServerList(CancellationToken token);
@@ -10,10 +17,12 @@ public delegate Task<IReadOnlyList<ServerAddress>> ServerList(CancellationToken 
 /// <summary>
 /// One connection to a server, and so to one process. Failures are a <see cref="TransferException"/>.
 /// </summary>
-sealed class Server(ServerAddress address, RedisConnection connection) : IAsyncDisposable
+sealed class Server(ServerAddress address, RedisConnection connection) : IAsyncDisposable, IDisposable
 {
     /// <summary>A server answers late while it forks or loads a large value.</summary>
     public static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(60);
+
+    const string CheckLogin = "check spec.follow.user and spec.follow.passwordSecret";
 
     static readonly RedisConnectionOptions Options = new()
     {
@@ -35,13 +44,9 @@ sealed class Server(ServerAddress address, RedisConnection connection) : IAsyncD
             server.Info = await server.AskAsync(ServerCommands.Info(), token);
             return Interlocked.Exchange(ref server, null);
         }
-        catch (RedisAuthenticationException error)
-        {
-            throw new TransferException(Failure.ServerRefused, $"{address.Name} refuses the login: check it", error);
-        }
         catch (RedisException error)
         {
-            throw Lost(address.Name, error);
+            throw Lost(address, error);
         }
         finally
         {
@@ -49,8 +54,21 @@ sealed class Server(ServerAddress address, RedisConnection connection) : IAsyncD
         }
     }
 
-    public static TransferException Lost(string name, Exception error) => new(
-        Failure.Interrupted, $"{name} does not answer ({error.Message}): try again when the cluster is Ready", error);
+    public static TransferException Lost(ServerAddress address, Exception error)
+    {
+        var (reason, text) = (address.IsSource, error) switch
+        {
+            (false, RedisAuthenticationException) => (Failure.ServerRefused, "refuses the login: check it"),
+            (false, _) =>
+                (Failure.Interrupted, $"does not answer ({error.Message}): try again when the cluster is Ready"),
+            (_, RedisAuthenticationException) => (Failure.SourceRefused, $"refuses the login: {CheckLogin}"),
+            (_, { InnerException: AuthenticationException or CryptographicException }) => (Failure.SourceRefused,
+                $"fails at TLS ({error.InnerException.Message}): check the Secrets and serverName of spec.follow.tls"),
+            _ => (Failure.SourceUnreachable, $"does not answer ({error.Message}): check spec.follow.address, "
+                + "network policies, and whether it wants TLS or a client certificate"),
+        };
+        return new TransferException(reason, $"{address.Name} {text}", error);
+    }
 
     /// <summary>Another connection to the same process.</summary>
     public async Task<Server> ConnectAgainAsync(CancellationToken token)
@@ -81,7 +99,7 @@ sealed class Server(ServerAddress address, RedisConnection connection) : IAsyncD
         }
         catch (RedisException error)
         {
-            throw Lost(address.Name, error);
+            throw Lost(address, error);
         }
     }
 
@@ -95,8 +113,12 @@ sealed class Server(ServerAddress address, RedisConnection connection) : IAsyncD
             "MOVED" or "ASK" or "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "READONLY" or "NOMASTERLINK" or "BUSY"
                 or "MASTERDOWN" or "NOREPLICAS" => (Failure.Interrupted, "try again when the cluster is Ready"),
             "OOM" => (Failure.DoesNotFit, "give the cluster more memory or more shards"),
+            "NOAUTH" when address.IsSource => (Failure.SourceRefused, CheckLogin),
+            "NOPERM" when address.IsSource => (Failure.SourceRefused, "give spec.follow.user that right"),
             "NOPERM" or "NOAUTH" => (Failure.ServerRefused, "log in as a user with that right"),
-            _ => (Failure.ServerRefused, "see that server's log"),
+            _ when error.Contains("Bad data format", StringComparison.Ordinal) =>
+                (Failure.UnsupportedData, "give the cluster the modules that wrote the value"),
+            _ => (address.IsSource ? Failure.SourceRefused : Failure.ServerRefused, "see that server's log"),
         };
         return new TransferException(reason, $"{this} refuses {what} ({error}): {remedy}");
     }
@@ -110,6 +132,8 @@ sealed class Server(ServerAddress address, RedisConnection connection) : IAsyncD
     }
 
     public ValueTask DisposeAsync() => connection.DisposeAsync();
+
+    public void Dispose() => DisposeAsync().AsTask().Await();
 
     public override string ToString() => address.Name;
 }

@@ -78,6 +78,9 @@ public sealed class RedisInfo
 
     public int ConnectedReplicas => (int)Number("connected_slaves");
 
+    /// <summary>Backups and followers among the connected replicas. They name no port.</summary>
+    public int Readers => Replicas.Count(replica => replica.Port == 0);
+
     public IReadOnlyList<ReplicaInfo> Replicas => field ??=
         [.. Enumerable.Range(0, ConnectedReplicas).Select(i => this[string.Create(CultureInfo.InvariantCulture, $"slave{i}")]).OfType<string>().Select(ReplicaInfo.Parse)];
 

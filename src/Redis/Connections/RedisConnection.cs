@@ -80,6 +80,8 @@ public sealed class RedisConnection : IRedisSession
     /// <summary>The bare connection, for data that are too large for a command. No batch can follow.</summary>
     public Stream TakeStream()
     {
+        // What is unsent when the connection closes must not arrive minutes later, after newer data.
+        _socket.LingerState = new LingerOption(enable: true, seconds: 0);
         _isClosed = true;
         return _stream;
     }

@@ -16,7 +16,7 @@ static class Contents
     {
         var random = new Random(seed);
         await Task.WhenAll(cluster.Masters.Select(master =>
-            master.ExecuteAsync(new RedisCommand("FUNCTION", "LOAD", "REPLACE", Library))));
+            AskAsync(master, "FUNCTION", "LOAD", "REPLACE", Library)));
         for (var number = 0; number < keys; number++)
         {
             byte[] key = [.. Text(random, 300), .. Encoding.ASCII.GetBytes($"{number:000}")];
@@ -47,7 +47,8 @@ static class Contents
         var lines = new List<string>();
         foreach (var master in masters)
         {
-            foreach (var key in (await AskAsync(master, "KEYS", "*")).Items.ToArray())
+            var keys = (await AskAsync(master, "KEYS", "*")).Items.ToArray();
+            foreach (var key in keys.Where(key => !FollowKeys.IsOwn(key.Bytes)))
             {
                 var (type, value) = await DescribeAsync(master, key.AsMemory());
                 var hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(value)), 0, 8);

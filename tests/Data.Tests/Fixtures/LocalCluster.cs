@@ -17,13 +17,19 @@ sealed class LocalCluster : IAsyncDisposable
 
     public IEnumerable<RedisConnection> Masters => Nodes.Take(_shards).Select(node => node.Connection);
 
+    public RedisEndpoint Endpoint => Nodes[0].Server.Endpoint;
+
     public long? MemoryLimit { get; set; }
 
     /// <param name="server">Such as <c>valkey 9</c>.</param>
     public static Task<RedisServer> StartServerAsync(string server, params string[] directives) =>
         RedisServer.StartAsync(
         ServerPrograms.Find(server.Split(' ')[0], server.Split(' ')[1]).Server,
-        ["--repl-diskless-sync-delay", "0", "--enable-debug-command", "yes", .. directives]);
+        [
+            "--repl-diskless-sync-delay", "0",
+            .. server == "redis 6.2" ? [] : new[] { "--enable-debug-command", "yes" },
+            .. directives,
+        ]);
 
     public static async Task<LocalCluster> StartAsync(
         string server, int shards = 1, int replicas = 0, params string[] directives)
@@ -62,6 +68,24 @@ sealed class LocalCluster : IAsyncDisposable
         return cluster;
     }
 
+    /// <summary>One master that is no cluster, and its replicas.</summary>
+    public static async Task<LocalCluster> StartSingleAsync(string server, int replicas = 0, params string[] directives)
+    {
+        var single = new LocalCluster { _shards = 1 };
+        for (var index = 0; index <= replicas; index++)
+        {
+            var started = await StartServerAsync(server, ["--cluster-enabled", "no", .. directives]);
+            single.Nodes.Add((started, await started.ConnectAsync()));
+            if (index > 0)
+            {
+                await single.RunOnAsync(index, "REPLICAOF", "127.0.0.1", single.Endpoint.Port);
+                await UntilAsync(async () => (await single.InfoAsync(index)).IsMasterLinkUp);
+            }
+        }
+
+        return single;
+    }
+
     public static async Task UntilAsync(Func<Task<bool>> holds)
     {
         using var limit = new CancellationTokenSource(Patience);
@@ -84,6 +108,35 @@ sealed class LocalCluster : IAsyncDisposable
 
     public async Task<RespValue> RunOnAsync(int node, params RedisArgument[] command) =>
         (await Nodes[node].Connection.ExecuteAsync([new RedisCommand(command)], Patience, default))[0].ThrowIfError();
+
+    public Task<RedisInfo> InfoAsync(int node) => Nodes[node].Connection.ExecuteAsync(ServerCommands.Info());
+
+    /// <summary>Kills a shard's master. Its replica takes over, and takes its place among the nodes.</summary>
+    public async Task FailOverAsync(int shard)
+    {
+        await Nodes[shard].Server.KillAsync();
+        (Nodes[shard], Nodes[shard + _shards]) = (Nodes[shard + _shards], Nodes[shard]);
+        await RunOnAsync(shard, "CLUSTER", "FAILOVER", "TAKEOVER");
+    }
+
+    /// <summary>Moves slots key by key. <see cref="RunAsync"/> does not follow them.</summary>
+    public async Task MoveAsync(IEnumerable<int> slots, int from, int to)
+    {
+        var (source, target) = (Nodes[from].Connection, Nodes[to].Connection);
+        var ids = await Task.WhenAll(new[] { source, target }.Select(node => node.ExecuteAsync(ClusterCommands.MyId)));
+        foreach (var slot in slots)
+        {
+            await target.ExecuteAsync(ClusterCommands.SetSlotImporting(slot, ids[0]));
+            await source.ExecuteAsync(ClusterCommands.SetSlotMigrating(slot, ids[1]));
+            while (await source.ExecuteAsync(ClusterCommands.GetKeysInSlot(slot, 1)) is [_, ..] keys)
+            {
+                await source.ExecuteAsync(ServerCommands.Migrate(target.Endpoint, Patience, false, null, keys));
+            }
+
+            await target.ExecuteAsync(ClusterCommands.SetSlotNode(slot, ids[1]));
+            await source.ExecuteAsync(ClusterCommands.SetSlotNode(slot, ids[1]));
+        }
+    }
 
     /// <summary>Writes keys with 100 hexadecimal digits each.</summary>
     public async Task FillAsync(int keys)

@@ -1,0 +1,42 @@
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data;
+
+/// <summary>Calls for work that has a thread of its own.</summary>
+static class Blocking
+{
+    /// <summary>A cut network gives no sign, so silence has to.</summary>
+    public static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
+
+    public static T Await<T>(this Task<T> task) => task.GetAwaiter().GetResult();
+
+    public static void Await(this Task task) => task.GetAwaiter().GetResult();
+
+    public static void Sleep(this CancellationToken token, TimeSpan time)
+    {
+        token.WaitHandle.WaitOne(time);
+        token.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>An error is a reply like any other here.</summary>
+    public static IReadOnlyList<RespValue> Send(this Server server, RedisCommand[] commands, CancellationToken token) =>
+        server.SendAsync(commands, AnswerWithin, token).Await();
+
+    public static RespValue Run(this Server server, RedisCommand command, CancellationToken token) =>
+        server.Check(command.Name, server.Send([command], token)[0]);
+
+    public static T Ask<T>(this Server server, RedisCommand<T> command, CancellationToken token) =>
+        command.Read(server.Run(command, token));
+
+    /// <summary>The server's keys in portions, without the notes of followers. A key may come twice.</summary>
+    public static IEnumerable<byte[][]> ScanKeys(this Server server, int count, CancellationToken token)
+    {
+        var cursor = "0";
+        do
+        {
+            (cursor, var keys) = server.Ask(ModuleCommands.Scan(cursor, count), token);
+            yield return [.. keys.Where(key => !FollowKeys.IsOwn(key.Bytes)).Select(key => key.Bytes.ToArray())];
+        }
+        while (cursor != "0");
+    }
+}

@@ -1,0 +1,207 @@
+using Slotwise.Data.Following;
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Sources;
+
+namespace Slotwise.Data.Comparing;
+
+/// <param name="Key">As redis-cli shows it, cut after 200 bytes.</param>
+public sealed record Difference(string Key, string What);
+
+/// <param name="Keys">How many keys of the source were compared.</param>
+/// <param name="Unproven">Keys that changed at every look, and that the follower could not keep for a look.</param>
+/// <param name="IsCutShort">Whether there were too many differences to go on.</param>
+public sealed record ComparisonResult(
+    long Keys, IReadOnlyList<Difference> Differences, IReadOnlyList<string> Unproven, bool IsCutShort);
+
+/// <summary>
+/// Compares a cluster with its source while writes go on. Most keys are equal at the first look. The others are looked
+/// at again after the follower has caught up, and those that never rest are compared at one offset of the stream.
+/// </summary>
+public sealed class Comparison : IDisposable
+{
+    const int MostListed = 1000;
+    const int MostProbedBytes = 16 << 20;
+
+    static readonly LuaScript Probe = new("probe.lua");
+    static readonly TimeSpan CatchesUpWithin = TimeSpan.FromMinutes(1);
+
+    readonly CancellationToken _token;
+    readonly SourceFinder _finder;
+    readonly SlotRouter _router;
+    readonly Side _source;
+    readonly Side _target;
+    readonly HashSet<string> _doubted = [];
+
+    /// <summary>What differs; null for a key that stays unproven.</summary>
+    readonly Dictionary<string, string?> _listed = [];
+
+    public Comparison(Func<SourceAddress> source, ServerList servers, CancellationToken token)
+    {
+        (_token, _finder, _router) = (token, new(source, token), new(servers, [Probe], token));
+        _source = new Side(FindSource, token);
+        _target = new Side(FindTarget, token);
+
+        IEnumerable<(ServerAddress, SlotSet)> FindSource()
+        {
+            _finder.Dispose();
+            return _finder.Find().Select(shard => (shard.Master, shard.Slots));
+        }
+
+        IEnumerable<(ServerAddress, SlotSet)> FindTarget()
+        {
+            using var cluster = ConnectedCluster.OpenAsync(servers, new TransferProgress(), token).Await();
+            return cluster.Shards.Select(shard => (shard.Master.Address, shard.Node.Slots));
+        }
+    }
+
+    public TransferProgress Progress { get; } = new();
+
+    static long Soon => (SteadyClock.Now + (2 * CatchesUpWithin)).ToUnixTimeMilliseconds();
+
+    /// <param name="sample">About how many random keys of each side are compared; null for all.</param>
+    public ComparisonResult Run(int? sample)
+    {
+        Progress.Begin("comparing");
+        var (count, ofSource) = (0L, _source.ListKeys(sample).Select(keys => (Keys: keys, Count: keys.Length)));
+        foreach (var (keys, counted) in ofSource.Concat(_target.ListKeys(sample).Select(keys => (keys, 0))))
+        {
+            var soon = Soon;
+            var (there, here) = (_source.Read(keys, soon), _target.Read(keys, soon));
+            _doubted.UnionWith(keys.Where(key => !_listed.ContainsKey(key) && Judge(key, there, here) != ""));
+            Progress.AddBytes(there.Values.Sum(state => state.Length));
+            count += counted;
+            if (_doubted.Count > MostListed && Settle() > MostListed)
+            {
+                break;
+            }
+        }
+
+        var isCutShort = Settle() > MostListed;
+        var listed = _listed.OrderBy(one => one.Key, StringComparer.Ordinal).Take(MostListed).ToList();
+        return new ComparisonResult(
+            count,
+            [.. listed.Where(one => one.Value is not null).Select(one => new Difference(Quote(one.Key), one.Value!))],
+            [.. listed.Where(one => one.Value is null).Select(one => Quote(one.Key))],
+            isCutShort);
+    }
+
+    public void Dispose()
+    {
+        _source.Dispose();
+        _target.Dispose();
+        _finder.Dispose();
+        _router.Dispose();
+    }
+
+    static string Quote(string key) =>
+        string.Concat(key.Take(200).Select(one => one is < ' ' or > '~' or '\\' ? $"\\x{(int)one:x2}" : $"{one}"));
+
+    /// <returns>How many keys are listed by now.</returns>
+    int Settle()
+    {
+        var found = new Dictionary<string, string?>();
+        for (var round = 0; round < 3 && _doubted.Count > 0; round++)
+        {
+            var soon = Soon;
+            var before = _source.Read(_doubted, soon);
+            var isStreaming = AwaitFollower();
+            var (here, after) = (_target.Read(_doubted, soon), _source.Read(_doubted, soon));
+            foreach (var key in _doubted)
+            {
+                found[key] = Judge(key, before, here) is var verdict && (verdict == "" || Judge(key, before, after) == "")
+                    ? verdict
+                    : null;
+            }
+
+            var bytes = 0L;
+            var small = after.Where(one => isStreaming && _doubted.Contains(one.Key) && found[one.Key] != "")
+                .OrderBy(one => one.Value.Length)
+                .TakeWhile(one => (bytes += one.Value.Length) < MostProbedBytes);
+            foreach (var (key, verdict) in JudgeAtOneOffset([.. small.Select(one => one.Key)], soon))
+            {
+                found[key] = verdict ?? found[key];
+            }
+
+            _doubted.RemoveWhere(key => found[key] == "");
+        }
+
+        _doubted.ToList().ForEach(key => _listed[key] = found[key]);
+        _doubted.Clear();
+        return _listed.Count;
+    }
+
+    IEnumerable<(string Key, string? Verdict)> JudgeAtOneOffset(string[] keys, long soon)
+    {
+        if (keys is [])
+        {
+            return [];
+        }
+
+        var slots = keys.GroupBy(key => SlotHash.Of(Encoding.Latin1.GetBytes(key))).ToList();
+        _router.Run(slots.Select(slot => Call("hold", slot)), _token);
+        var (there, here) = (_source.Read(keys, soon, wantsPlace: true), new Dictionary<string, KeyState>());
+        slots.RemoveAll(slot => !there.ContainsKey(slot.First()));
+        _router.Run(slots.Select(slot => Probe.OnSlot(slot.Key, "aim", there[slot.First()].Place!.MasterOffset)), _token);
+        AwaitFollower();
+        foreach (var (slot, reply) in slots.Zip(_router.Run(slots.Select(slot => Call("take", slot)), _token)))
+        {
+            var mark = Mark.Parse($"{reply.Items[0]}");
+            var isExact = mark.IsProof && mark.History == there[slot.First()].Place!.ReplicationId;
+            foreach (var (key, answer) in slot.Zip(isExact ? reply.Items[1..].ToArray() : []))
+            {
+                if (answer.Items[0].TryGetInteger(out var expiry) && _router.OwnerOf(slot.Key) is { } owner)
+                {
+                    var input = new RdbInput(new MemoryStream(answer.Items[1].Bytes.ToArray()));
+                    var type = input.TakeUpTo(1) is [var code] ? KeyReader.TypesOf(owner.Info).TypeOf(code) : null;
+                    var dumped = new DumpedKey([], expiry < 0 ? null : expiry, Place: null);
+                    here[key] = KeyState.Of(dumped with { Value = type is null ? null : new(input, type.Value) }, soon);
+                }
+            }
+        }
+
+        return keys.Select(key => (key, Judge(key, there, here)));
+
+        static (int, RedisCommand) Call(string step, IGrouping<int, string> slot) =>
+            Probe.OnSlot(slot.Key, [step, .. slot.Select(Encoding.Latin1.GetBytes)]);
+    }
+
+    /// <returns>What differs; empty if nothing does, and null if a side could not be read.</returns>
+    string? Judge(string key, Dictionary<string, KeyState> source, Dictionary<string, KeyState> target) =>
+        !source.TryGetValue(key, out var there) || !target.TryGetValue(key, out var here) ? null
+        : here.Type is null
+            ? there.Type is null || there.Expiry <= SteadyClock.Now.ToUnixTimeMilliseconds() ? "" : "only in the source"
+        : there.Type is null ? "only in the cluster"
+        : there.Type != here.Type ? $"a {there.Type} in the source, and a {here.Type} in the cluster"
+        : there.Hash != here.Hash ? "another value"
+
+        // The stream of Redis 6 counts TTLs from the moment at which they are applied.
+        : Math.Abs((there.Expiry ?? 0) - (here.Expiry ?? 0)) > (_source.IsRedis6 ? 2000 : 0) ? "another TTL"
+        : "";
+
+    /// <summary>Waits until the cluster has the writes from before now, by the follower's own clock.</summary>
+    /// <returns>Whether a follower applies the source's stream.</returns>
+    bool AwaitFollower()
+    {
+        var (key, end) = (new ReportKey(_router, _token), SteadyClock.Now + CatchesUpWithin);
+        var first = key.Read();
+        DateTimeOffset? goal = null;
+        for (var report = first; report is { Phase: < FollowPhase.Decided }; report = key.Read())
+        {
+            goal ??= report.At > first!.At ? report.At : null;
+            if (report.SyncedAt >= goal)
+            {
+                return report.Phase == FollowPhase.Streaming;
+            }
+
+            var isScanning = report is { Phase: FollowPhase.Scanning, Problem: null }
+                && SteadyClock.Now - report.At < FollowReport.StaleAfter && SteadyClock.Now < end.AddHours(1);
+            _token.Sleep(SteadyClock.Now < end || isScanning
+                ? TimeSpan.FromMilliseconds(100)
+                : throw new TransferException(
+                    Failure.Interrupted, "the follower does not catch up: see the condition Following"));
+        }
+
+        return false;
+    }
+}

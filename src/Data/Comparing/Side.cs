@@ -1,0 +1,88 @@
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Comparing;
+
+/// <summary>One key as one side has it.</summary>
+/// <param name="Type">Null if there is no such key.</param>
+sealed record KeyState(string? Type, UInt128 Hash, long? Expiry, long Length, RedisInfo? Place)
+{
+    public static KeyState Of(DumpedKey key, long soon)
+    {
+        var (type, hash) = key.Value is { } value ? new ValueDigest(value.Input, soon).Read(value.Type) : default;
+        return new KeyState(type == "hash" && hash == 0 ? null : type, hash, key.Expiry, key.Length, key.Place);
+    }
+}
+
+/// <summary>The masters of the source or of the target. Keys are text with one character for each byte.</summary>
+sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find, CancellationToken token) : IDisposable
+{
+    readonly List<(Server Server, KeyReader Reader, SlotSet Slots)> _masters = [];
+
+    public bool IsRedis6 { get; private set; }
+
+    /// <summary>All keys in portions, or so many random ones.</summary>
+    public IEnumerable<string[]> ListKeys(int? sample)
+    {
+        var before = find().ToList();
+        foreach (var (address, slots) in before)
+        {
+            using var server = Server.ConnectAsync(address, token).Await();
+            var share = (long?)sample * slots.Count / SlotSet.SlotCount;
+            var portions = share < server.Info.KeyCount ? Draw(server, (int)share + 1) : server.ScanKeys(500, token);
+            foreach (var keys in portions)
+            {
+                yield return [.. keys.Select(Encoding.Latin1.GetString).Distinct()];
+            }
+        }
+
+        if (sample is null && !find().Select(one => one.Slots).SequenceEqual(before.Select(one => one.Slots)))
+        {
+            throw new TransferException(Failure.Interrupted, "slots have moved, so keys were missed: compare again");
+        }
+    }
+
+    /// <summary>Keys whose slots are moving are left out.</summary>
+    public Dictionary<string, KeyState> Read(IReadOnlyCollection<string> keys, long soon, bool wantsPlace = false)
+    {
+        foreach (var (address, slots) in _masters.Count == 0 ? find() : [])
+        {
+            var server = Server.ConnectAsync(address, token).Await();
+            IsRedis6 |= KeyReader.IsRedis6(server.Info);
+            _masters.Add((server, new KeyReader(server, token), slots));
+        }
+
+        var (states, names) = (new Dictionary<string, KeyState>(), keys.Select(Encoding.Latin1.GetBytes).ToList());
+        foreach (var (_, reader, slots) in _masters)
+        {
+            // Never nothing, so that no connection is closed for being idle.
+            var own = names.Where(key => slots.Contains(SlotHash.Of(key))).DefaultIfEmpty([]);
+            reader.Read(own, wantsPlace, key => states[Encoding.Latin1.GetString(key.Name)] = KeyState.Of(key, soon));
+        }
+
+        if (!keys.All(states.ContainsKey))
+        {
+            Dispose();
+        }
+
+        return states;
+    }
+
+    /// <summary>The next read asks for the masters anew.</summary>
+    public void Dispose()
+    {
+        foreach (var (server, reader, _) in _masters)
+        {
+            reader.Dispose();
+            server.Dispose();
+        }
+
+        _masters.Clear();
+    }
+
+    IEnumerable<byte[][]> Draw(Server server, int count) =>
+        from some in Enumerable.Repeat(new RedisCommand("RANDOMKEY"), count).Chunk(500)
+        select server.Send(some, token)
+            .Where(key => !server.Check("RANDOMKEY", key).IsNull && !FollowKeys.IsOwn(key.Bytes))
+            .Select(key => key.Bytes.ToArray())
+            .ToArray();
+}

@@ -1,0 +1,216 @@
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
+using Slotwise.Data.Rdb;
+
+namespace Slotwise.Data.Comparing;
+
+/// <summary>
+/// A hash of a value that is the same on every server, however that server encodes or orders the value. It is the sum
+/// of a hash for each element, so no value is held.
+/// </summary>
+/// <param name="soon">Hash fields that expire before this time are left out: one side may have dropped them.</param>
+sealed class ValueDigest(RdbInput input, long soon)
+{
+    const int IdLength = 16;
+
+    readonly XxHash128 _element = new();
+    UInt128 _sum;
+    long _index;
+
+    public (string Type, UInt128 Hash) Read(RdbType type)
+    {
+        var (name, read) = Choose(type);
+        read();
+        return (name, _sum);
+    }
+
+    static long Number(ReadOnlyMemory<byte> text) => long.Parse(text.Span, CultureInfo.InvariantCulture);
+
+    static long Score(ReadOnlyMemory<byte> text) => BitConverter.DoubleToInt64Bits(0.0 + (
+        text.Span.EndsWith("inf"u8) ? (text.Span[0] == '-' ? -1 : 1) * double.PositiveInfinity
+        : double.Parse(text.Span, CultureInfo.InvariantCulture)));
+
+    static long Hash(ReadOnlyMemory<byte> text) => (long)XxHash3.HashToUInt64(text.Span);
+
+    (string, Action) Choose(RdbType type) => type switch
+    {
+        RdbType.String => ("string", ReadString),
+        RdbType.ListOfZiplists or RdbType.ListOfListpacks => ("list", () => Repeat(() => ReadListNode(type))),
+        RdbType.Set => ("set", () => Repeat(() => Add(NextHash()))),
+        RdbType.SetListpack => ("set", () => Unpack(type, 1, one => Add(Hash(one[0])))),
+        RdbType.SetOfIntegers => ("set", ReadIntegers),
+        RdbType.SortedSet => ("zset", () => Repeat(() => Add(NextHash(), NextScore()))),
+        RdbType.SortedSetZiplist or RdbType.SortedSetListpack =>
+            ("zset", () => Unpack(type, 2, pair => Add(Hash(pair[0]), Score(pair[1])))),
+        RdbType.Hash => ("hash", () => Repeat(() => AddField(NextHash(), NextHash(), 0))),
+        RdbType.HashZiplist or RdbType.HashListpack =>
+            ("hash", () => Unpack(type, 2, pair => AddField(Hash(pair[0]), Hash(pair[1]), 0))),
+        RdbType.ValkeyHashWithTtls => ("hash", () => Repeat(() => AddField(NextHash(), NextHash(), input.ReadInt64()))),
+        RdbType.HashWithTtls or RdbType.HashListpackWithTtls => ("hash", () => ReadHashWithTtls(type)),
+        RdbType.Stream1 or RdbType.Stream2 or RdbType.Stream3 or RdbType.Stream4 or RdbType.Stream5 =>
+            ("stream", () => ReadStream(type)),
+        _ => ($"{type}".ToLowerInvariant(), () => ReadBytes(type)),
+    };
+
+    void ReadString()
+    {
+        const int CountsHeader = 16;
+        var isFirst = true;
+        using var pieces = new ChunkWriter(4096, piece =>
+        {
+            // PFCOUNT, which is a read, caches its result in the value.
+            var skipped = isFirst && piece.Count >= CountsHeader && piece.AsSpan().StartsWith("HYLL"u8) ? CountsHeader : 0;
+            _element.Append(piece.AsSpan(skipped));
+            isFirst = false;
+        });
+        input.CopyString(pieces, ulong.MaxValue);
+        pieces.EndChunk();
+        Add();
+    }
+
+    void ReadListNode(RdbType type)
+    {
+        const int Plain = 1;
+        if (type == RdbType.ListOfListpacks && input.ReadNumber() == Plain)
+        {
+            Add(_index++, NextHash());
+        }
+        else
+        {
+            Unpack(type, 1, one => Add(_index++, Hash(one[0])));
+        }
+    }
+
+    void ReadIntegers()
+    {
+        var set = Next();
+        foreach (var number in set.Skip(8).Chunk(set[0]))
+        {
+            Add(Hash(Listpack.TextOf(Listpack.ReadSigned(number))));
+        }
+    }
+
+    void ReadHashWithTtls(RdbType type)
+    {
+        var earliest = input.ReadInt64();
+        if (type == RdbType.HashListpackWithTtls)
+        {
+            Unpack(type, 3, field => AddField(Hash(field[0]), Hash(field[1]), Number(field[2])));
+            return;
+        }
+
+        Repeat(() =>
+        {
+            var distance = (long)input.ReadNumber();
+            AddField(NextHash(), NextHash(), distance == 0 ? 0 : earliest + distance - 1);
+        });
+    }
+
+    /// <summary>Entries, groups and who holds which entry. Times and counters differ even on a replica.</summary>
+    void ReadStream(RdbType type)
+    {
+        Repeat(() => ReadStreamNode(Next(), new Queue<ReadOnlyMemory<byte>>(Listpack.Entries(Next()))));
+        Add(NextNumber(), NextNumber(), NextNumber());
+        input.SkipNumbers(type == RdbType.Stream1 ? 0 : 5);
+        Repeat(() =>
+        {
+            var group = NextHash();
+            Add(group, NextNumber(), NextNumber());
+            input.SkipNumbers(type == RdbType.Stream1 ? 0 : 1);
+            Repeat(() =>
+            {
+                input.Take(IdLength + sizeof(long));
+                input.SkipNumbers(1);
+            });
+            Repeat(() =>
+            {
+                var consumer = NextHash();
+                input.Take(type >= RdbType.Stream3 ? 16 : 8);
+                Repeat(() => Add(group, consumer, input.ReadInt64(), input.ReadInt64()));
+            });
+            if (type == RdbType.Stream5)
+            {
+                Repeat(() => Add(group, input.ReadInt64(), input.ReadInt64()));
+            }
+        });
+    }
+
+    /// <summary>A node begins with the fields that its entries may share. Ids count from the node's.</summary>
+    void ReadStreamNode(byte[] id, Queue<ReadOnlyMemory<byte>> items)
+    {
+        const int Deleted = 1;
+        const int SharesFields = 2;
+        var entries = Take() + Take();
+        var shared = TakeHashes(Take());
+        for (Take(); entries > 0; entries--, Take())
+        {
+            var flags = Take();
+            var time = BinaryPrimitives.ReadInt64BigEndian(id) + Take();
+            var sequence = BinaryPrimitives.ReadInt64BigEndian(id.AsSpan(8)) + Take();
+            long[] fields = (flags & SharesFields) == 0
+                ? TakeHashes(2 * Take())
+                : [.. shared.SelectMany(name => new[] { name, Hash(items.Dequeue()) })];
+            if ((flags & Deleted) == 0)
+            {
+                Add([time, sequence, .. fields]);
+            }
+        }
+
+        long Take() => Number(items.Dequeue());
+
+        long[] TakeHashes(long count) => [.. Enumerable.Range(0, (int)count).Select(_ => Hash(items.Dequeue()))];
+    }
+
+    void ReadBytes(RdbType type)
+    {
+        input.Echo = new Sink(_element.Append);
+        RdbValues.Skip(input, type);
+        input.Echo = null;
+        Add();
+    }
+
+    void Unpack(RdbType type, int width, Action<ReadOnlyMemory<byte>[]> add)
+    {
+        foreach (var one in (type < RdbType.Stream1 ? Ziplist.Entries(Next()) : Listpack.Entries(Next())).Chunk(width))
+        {
+            add(one);
+        }
+    }
+
+    void AddField(long name, long value, long expiry)
+    {
+        if (expiry <= 0 || expiry > soon)
+        {
+            Add(name, value, Math.Max(0, expiry));
+        }
+    }
+
+    void Add(params ReadOnlySpan<long> parts)
+    {
+        _element.Append(MemoryMarshal.AsBytes(parts));
+        _sum += _element.GetCurrentHashAsUInt128();
+        _element.Reset();
+    }
+
+    void Repeat(Action read)
+    {
+        for (var left = input.ReadNumber(); left > 0; left--)
+        {
+            read();
+        }
+    }
+
+    byte[] Next() => input.ReadString(new MemoryStream()).ToArray();
+
+    long NextNumber() => (long)input.ReadNumber();
+
+    /// <summary>Adding zero turns -0 into 0, as packed sets do.</summary>
+    long NextScore() => BitConverter.DoubleToInt64Bits(0.0 + BitConverter.Int64BitsToDouble(input.ReadInt64()));
+
+    long NextHash()
+    {
+        var hash = new XxHash3();
+        input.CopyString(new Sink(hash.Append), ulong.MaxValue);
+        return (long)hash.GetCurrentHashAsUInt64();
+    }
+}

@@ -1,0 +1,262 @@
+using Slotwise.Data.Backups;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Sources;
+
+namespace Slotwise.Data.Following;
+
+/// <summary>Follows one master of the source on a thread of its own: it resumes, or copies, or scans.</summary>
+sealed class Feed : IDisposable
+{
+    static readonly TimeSpan LongestRest = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan SeeksReplicaEvery = TimeSpan.FromSeconds(10);
+
+    readonly CancellationTokenSource _stop;
+    readonly CancellationToken _token;
+    readonly long _spoolBytes;
+    ReplicationLink? _link;
+    (long Applied, long Known) _offsets;
+    Task<bool>? _seeking;
+    int _failures;
+    int _unfinishedCopies;
+
+    public Feed(FollowBoard board, SourceShard shard, long spoolBytes, CancellationToken token)
+    {
+        (Board, Shard, _spoolBytes) = (board, shard, spoolBytes);
+        _stop = CancellationTokenSource.CreateLinkedTokenSource(token);
+        _token = _stop.Token;
+        Running = Workers.Start(Run);
+    }
+
+    public FollowBoard Board { get; }
+
+    public SourceShard Shard { get; set; }
+
+    public Task Running { get; }
+
+    /// <summary>The master's process; null before the first connection.</summary>
+    public string? RunId { get; private set; }
+
+    /// <summary>The history that the feed follows now; null while it does not.</summary>
+    public string? History => Problem is null && !IsRetired ? _link?.History : null;
+
+    public TransferException? Problem { get; private set; }
+
+    /// <summary>Of the copy that is under way.</summary>
+    public TransferProgress Progress { get; } = new();
+
+    /// <summary>How long the last round of SCAN and DUMP took; null for a source that gives its stream.</summary>
+    public TimeSpan? Round { get; private set; }
+
+    public long LagBytes => _offsets.Known == 0 ? 0 : Math.Max(_offsets.Known, _link?.Received ?? 0) - _offsets.Applied;
+
+    /// <summary>The master's function libraries; null until its keys are trusted.</summary>
+    public Libraries? Functions { get; set; }
+
+    public bool NeedsCopy { get; set; }
+
+    public bool IsRetired { get; private set; }
+
+    /// <summary>Ends the feed, with a moment to note its place.</summary>
+    public void Retire(TimeSpan within)
+    {
+        if (!IsRetired)
+        {
+            IsRetired = true;
+            _stop.CancelAfter(Problem is null ? within : TimeSpan.Zero);
+        }
+    }
+
+    public void NoteProgress(long applied, long known)
+    {
+        (_offsets, Problem, _failures) = ((applied, Math.Max(applied, known)), null, 0);
+        _unfinishedCopies = applied >= known ? 0 : _unfinishedCopies;
+    }
+
+    /// <summary>Seeks beside the stream, as a replica that cannot be reached costs seconds.</summary>
+    public bool HasFoundReplica(SourceMaster master)
+    {
+        _seeking ??= Task.Run(async () =>
+        {
+            await Task.Delay(SeeksReplicaEvery, _token);
+            using var replica = master.FindReplica(Shard.Replicas);
+            return replica is not null;
+        });
+        return _seeking.IsCompleted && Interlocked.Exchange(ref _seeking, null).Await();
+    }
+
+    public void AssertMayReplace(SourceMaster master, SlotMarks marks, SlotSet slots) =>
+        Safeguards.AssertSourceHasKeys(Board, master, marks, slots, _token);
+
+    public void Dispose() => _stop.Dispose();
+
+    void Run()
+    {
+        while (!IsRetired && !_token.IsCancellationRequested)
+        {
+            var copies = _unfinishedCopies;
+            try
+            {
+                Follow();
+                DropLink();
+            }
+            catch (Exception error) when (error is TransferException or OperationCanceledException or IOException)
+            {
+                Problem = error as TransferException ?? new(Failure.Interrupted, error.Message);
+                Progress.Begin("");
+                Board.Hold(this, SlotSet.Empty);
+
+                // Each copy costs the source a fork.
+                var seconds = _unfinishedCopies > copies ? Math.Pow(3, copies) : Math.Min(3, 0.1 * _failures++);
+                _token.WaitHandle.WaitOne(TimeSpan.FromSeconds(Math.Min(seconds, LongestRest.TotalSeconds)));
+            }
+        }
+
+        Board.Hold(this, SlotSet.Empty);
+        DropLink();
+    }
+
+    void Follow()
+    {
+        var began = SteadyClock.Now;
+        using var master = SourceMaster.Connect(Shard, _token);
+        Safeguards.AssertIsAnother(Board, master, _token);
+        Functions = master.Info.RunId == RunId ? Functions : null;
+        RunId = master.Info.RunId;
+        var (marks, slots) = (new SlotMarks(Board.Target, _token), Board.Hold(this, master.Slots));
+        if (slots != master.Slots || slots.IsEmpty)
+        {
+            throw new TransferException(Failure.Interrupted, $"slots are on their way to {master.Server}");
+        }
+
+        marks.Load(slots);
+        if ((Resume(master, marks, slots) ?? Copy(master, marks, slots, began)) is { } followed)
+        {
+            var place = followed.Select(slot => marks[slot]).MinBy(mark => mark.Offset)!;
+            Round = null;
+            new Replay(this, master, _link!, marks, followed, place, _token).Run();
+            return;
+        }
+
+        // The source is busy with the scan for half of the time at most.
+        var next = SteadyClock.Now.AddSeconds(Math.Max(2, Round!.Value.TotalSeconds));
+        while (SteadyClock.Now < next && Board.WantedSync < began && !IsRetired)
+        {
+            _token.Sleep(TimeSpan.FromMilliseconds(20));
+        }
+    }
+
+    /// <returns>The slots whose stream goes on; null if a copy is needed.</returns>
+    SlotSet? Resume(SourceMaster master, SlotMarks marks, SlotSet slots)
+    {
+        master.Look();
+        var proven = marks.Where(slots, mark => mark.IsProof && mark.Offset <= master.EndOf(mark.History));
+        proven = proven.Intersect(master.Slots);
+        if (NeedsCopy || !IsEnough(proven))
+        {
+            return null;
+        }
+
+        if (_link?.History == master.History && (_link.End is null || _link.Received > _offsets.Applied + (8 << 20))
+            && _link.TrySeek(proven.Min(slot => marks[slot].Offset)))
+        {
+            return proven;
+        }
+
+        DropLink();
+        using var replica = master.FindReplica(Shard.Replicas);
+        var server = replica is not null && Within(replica.Info).Count >= Within(master.Info).Count ? replica : null;
+        if (Within(server?.Info ?? master.Info) is var resumed && !IsEnough(resumed))
+        {
+            return null;
+        }
+
+        var after = (master.History, resumed.Min(slot => marks[slot].Offset));
+        return TryLink(master, server, after) ? resumed : null;
+
+        bool IsEnough(SlotSet some) => master.IsInCluster ? some.Count * 2 > slots.Count : some.IsFull;
+
+        SlotSet Within(RedisInfo info) => CopySources.Bytes(info, "repl_backlog_first_byte_offset") is > 0 and var first
+            ? marks.Where(proven, mark => mark.Offset + 1 >= first)
+            : SlotSet.Empty;
+    }
+
+    /// <returns>The slots whose stream goes on; null where the source gives none.</returns>
+    SlotSet? Copy(SourceMaster master, SlotMarks marks, SlotSet slots, DateTimeOffset began)
+    {
+        DropLink();
+        AssertMayReplace(master, marks, slots);
+        (Problem, _offsets) = (null, default);
+        Progress.Begin("copying", keys: master.Info.KeyCount);
+        Board.Copies.Wait(_token);
+        try
+        {
+            if (Round is null)
+            {
+                Board.NoteCopy(began);
+            }
+
+            if (!marks.Where(slots, mark => mark.IsProof).IsEmpty || NeedsCopy)
+            {
+                Board.NoteRecopy($"the keys of {master.Server}", "its stream cannot go on where the cluster stands");
+            }
+
+            var reading = new WholeCopy(this, master, slots, _token);
+            SlotCopy.Run(Board.Target, marks, slots, master.History, copy =>
+            {
+                using var replica = master.FindReplica(Shard.Replicas);
+                var hasStream = TryLink(master, replica, after: null);
+                (_unfinishedCopies, NeedsCopy) = (_unfinishedCopies + 1, false);
+                return hasStream ? reading.FromSnapshot(_link!, copy) : reading.ByScan(copy);
+            }, _token);
+        }
+        catch (TransferException)
+        {
+            DropLink();
+            throw;
+        }
+        finally
+        {
+            Board.Copies.Release();
+        }
+
+        Progress.Begin("");
+        if (_link is not null)
+        {
+            return slots.Intersect(master.Slots) is { IsEmpty: false } kept
+                ? kept
+                : throw new TransferException(Failure.Interrupted, $"the slots of {master.Server} have moved");
+        }
+
+        (Functions, Round) = (Libraries.Read(master.Server, _token), SteadyClock.Now - began);
+        NoteProgress(0, 0);
+        Board.NoteSynced(slots, began);
+        return null;
+    }
+
+    bool TryLink(SourceMaster master, Server? replica, (string, long)? after)
+    {
+        if (replica is null && master.CountsReplicas())
+        {
+            throw new TransferException(
+                Failure.SourceUnreachable,
+                $"{master.Server} has {WriteBar.Directive}, and no replica that can be read: repair its replicas");
+        }
+
+        try
+        {
+            _link = ReplicationLink.Open(replica ?? master.Server, after, _spoolBytes, _token);
+        }
+        catch (TransferException error) when (error.Reason == Failure.SourceRefused)
+        {
+            return false;
+        }
+
+        // A master gives itself a new history when its first replica comes.
+        master.Look();
+        return _link is not null && (_link.History == master.History
+            ? true
+            : throw new TransferException(Failure.Interrupted, $"{master.Server} has failed over"));
+    }
+
+    void DropLink() => Interlocked.Exchange(ref _link, null)?.Dispose();
+}

@@ -1,0 +1,155 @@
+using Slotwise.Data.Servers;
+using Slotwise.Data.Sources;
+
+namespace Slotwise.Data.Following;
+
+/// <summary>Keeps one feed at work for each master of the source, and carries out the operator's orders.</summary>
+sealed class FollowLoop(
+    FollowBoard board, SourceFinder source, ReportKey key, Func<FollowOrders> orders, Action<string> log,
+    CancellationTokenSource stop)
+{
+    /// <summary>Of disk, for all feeds together.</summary>
+    const long SpoolBytes = 1L << 30;
+
+    static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    readonly CancellationToken _token = stop.Token;
+    (string Lineup, Libraries?[] Sources) _functions = ("", []);
+    bool _isReplaced;
+
+    /// <returns>Whether a later follower has taken over.</returns>
+    public bool Run()
+    {
+        var (reporting, switchOver) = (Workers.Start(Report), new SwitchOver(board, source, Save, CopyFunctions, _token));
+        try
+        {
+            while (!reporting.IsCompleted && orders() is { IsOver: false } given)
+            {
+                if (given != board.Orders)
+                {
+                    switchOver.Reset();
+                }
+
+                board.Orders = given;
+                board.Problem = Try(() => Step(switchOver)) ?? switchOver.Problem;
+                _token.WaitHandle.WaitOne(board.Problem is null ? Second / 4 : Second);
+            }
+        }
+        finally
+        {
+            stop.Cancel();
+            Task.WhenAll([reporting, .. board.Feeds.Select(feed => feed.Running)]).Await();
+            board.Feeds.ToList().ForEach(feed => feed.Dispose());
+        }
+
+        return _isReplaced;
+    }
+
+    static TransferException? Try(Action action)
+    {
+        try
+        {
+            action();
+            return null;
+        }
+        catch (Exception error) when (error is TransferException or OperationCanceledException)
+        {
+            return error as TransferException;
+        }
+    }
+
+    void Step(SwitchOver switchOver)
+    {
+        switchOver.Finish();
+        if (board.Report is { Phase: FollowPhase.Promoted } done)
+        {
+            _ = done.Token is { } bar && Follower.KeepClosed(source, bar, _token);
+            return;
+        }
+
+        // The server that is asked may be the one that is cut off from the others.
+        if (board.Feeds.Any(feed => feed.Problem?.Reason == Failure.SourceUnreachable))
+        {
+            source.Dispose();
+        }
+
+        var shards = source.Find();
+        if (board.Report.Source is null)
+        {
+            Safeguards.AssertMayBegin(board, shards, _token);
+            key.RemoveMarks();
+            Save(report => report with { Source = board.SourceName, Question = null });
+        }
+
+        KeepFeeds(shards);
+        board.Target.Refresh(unlessWithin: Second);
+        board.Moves.TakeProofsBack(_token);
+        CopyFunctions();
+        if (board.Orders.Promotes)
+        {
+            switchOver.Try(shards);
+            switchOver.Finish();
+        }
+    }
+
+    void KeepFeeds(IReadOnlyList<SourceShard> shards)
+    {
+        var feeds = board.Feeds.ToList();
+        foreach (var feed in board.Feeds)
+        {
+            if (feed.Running.IsCompleted)
+            {
+                feed.Running.Await();
+                feeds.Remove(feed);
+                feed.Dispose();
+            }
+            else if (shards.FirstOrDefault(shard => shard.Id == feed.Shard.Id) is { } shard)
+            {
+                feed.Shard = shard;
+            }
+            else
+            {
+                feed.Retire(within: 2 * Second);
+            }
+        }
+
+        var lacking = shards.ExceptBy(feeds.Select(feed => feed.Shard.Id), shard => shard.Id);
+        var spool = Math.Max(4 << 20, SpoolBytes / shards.Count);
+        board.Feeds = [.. feeds, .. lacking.Select(shard => new Feed(board, shard, spool, _token))];
+    }
+
+    void CopyFunctions()
+    {
+        var (lineup, sources) = (board.Lineup, board.Feeds.Select(feed => feed.Functions).ToArray());
+        if (!sources.Contains(null) && (lineup != _functions.Lineup || !sources.SequenceEqual(_functions.Sources)))
+        {
+            Libraries.Copy(sources.OfType<Libraries>(), board.Target.Masters, _token);
+            _functions = (lineup, sources);
+        }
+    }
+
+    void Save(Func<FollowReport, FollowReport> change)
+    {
+        _token.ThrowIfCancellationRequested();
+        board.Change(change);
+        if (!key.TryWrite(() => board.Report))
+        {
+            _isReplaced = true;
+            stop.Cancel();
+            _token.ThrowIfCancellationRequested();
+        }
+    }
+
+    void Report()
+    {
+        for (var said = ""; !_token.IsCancellationRequested; _token.WaitHandle.WaitOne(Second / 2))
+        {
+            var (failure, report) = (Try(() => Save(same => same)), board.Report);
+            string?[] parts = [$"{report.Phase}", failure?.Message ?? report.Problem, report.LastRecopy];
+            if (string.Join("; ", parts.OfType<string>()) is var line && line != said)
+            {
+                log(said = line);
+            }
+        }
+    }
+}

@@ -1,0 +1,74 @@
+using Slotwise.Data.Servers;
+using Slotwise.Data.Sources;
+
+namespace Slotwise.Data.Following;
+
+/// <summary>
+/// Keeps a cluster equal to a source, until it is promoted. All that it has to remember lies in that cluster, so it can
+/// be killed at any moment.
+/// </summary>
+/// <param name="run">See <see cref="FollowReport.Run"/>.</param>
+public sealed class Follower(
+    string run, string sourceName, Func<SourceAddress> source, ServerList servers, Func<FollowOrders> orders)
+{
+    static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    /// <summary>Gets each change of the phase, and each new problem.</summary>
+    public required Action<string> Log { get; init; }
+
+    /// <summary>Ends only by the token.</summary>
+    public Task RunAsync(CancellationToken token) => Workers.Start(() =>
+    {
+        using var finder = new SourceFinder(source, token);
+        var (isReplaced, isClean, isGuarded, said) = (false, false, false, "");
+        for (; !token.IsCancellationRequested; token.WaitHandle.WaitOne(Second))
+        {
+            try
+            {
+                using var target = new SlotRouter(servers, [SlotMarks.Script, ReportKey.Script], token);
+                var key = new ReportKey(target, token);
+                if (!orders().IsOver && !(isReplaced && SteadyClock.Now - key.Read()?.At < FollowReport.StaleAfter))
+                {
+                    using var board = new FollowBoard(target, sourceName, key.TakeOver(run));
+                    using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
+                    isReplaced = new FollowLoop(board, finder, key, orders, Log, stop).Run();
+                }
+
+                if (orders() is { IsOver: true } over)
+                {
+                    try
+                    {
+                        isGuarded = isGuarded || over.KeepsClosed is not { } bar || KeepClosed(finder, bar, token);
+                    }
+                    finally
+                    {
+                        isClean = isClean || Clean(key);
+                    }
+                }
+            }
+            catch (Exception error) when (error is TransferException or OperationCanceledException)
+            {
+                if (error.Message != said && !token.IsCancellationRequested)
+                {
+                    Log(said = error.Message);
+                }
+            }
+        }
+    });
+
+    /// <returns>Whether the source stays closed without the follower.</returns>
+    internal static bool KeepClosed(SourceFinder finder, int bar, CancellationToken token)
+    {
+        using var gate = new SourceGate(finder.Find(), token);
+        gate.CloseForGood(bar);
+        return gate.IsSlotwise;
+    }
+
+    /// <summary>The report goes last: the operator keeps the follower until then.</summary>
+    static bool Clean(ReportKey key)
+    {
+        key.RemoveMarks();
+        key.Remove();
+        return true;
+    }
+}

@@ -1,0 +1,75 @@
+using System.IO.Hashing;
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Restores;
+
+namespace Slotwise.Data.Following;
+
+/// <summary>One value at a time, in the target's format. A large one waits on disk, as RESP needs its length.</summary>
+sealed class Payload(Target target) : OneWayStream(FileAccess.Write)
+{
+    readonly MemoryStream _held = new();
+    FileStream? _file;
+    StringSizes _sizes;
+
+    public bool IsLarge => _file is not null;
+
+    public void Fill(RdbValue value)
+    {
+        Interlocked.Exchange(ref _file, null)?.Dispose();
+        _held.SetLength(0);
+        RdbPayloads.Copy(value, target.Version, this);
+        _sizes = value.Input.Sizes;
+    }
+
+    /// <summary>A value that is not large, as RESTORE takes it.</summary>
+    public byte[] ToArgument()
+    {
+        byte[] body = [.. _held.Written(), (byte)target.Version.Number, (byte)(target.Version.Number >> 8)];
+        var crc = new Crc64(RdbInput.Crc);
+        crc.Append(body);
+        return [.. body, .. BitConverter.GetBytes(crc.GetCurrentHashAsUInt64())];
+    }
+
+    public void WriteTo(KeyWriter writer, ReadOnlySpan<byte> key, KeyTimes times)
+    {
+        if (_file is null)
+        {
+            writer.Begin(key, times, _held.Length);
+            writer.Write(_held.Written());
+            writer.End(times);
+            return;
+        }
+
+        _file.Position = 0;
+        if (target.Version.TypeOf((byte)_file.ReadByte()) is { } type && ValueInParts.Suits(type, _sizes))
+        {
+            target.AssertTakes(_sizes.Longest);
+            new ValueInParts(writer, key.ToArray(), times, new RdbValue(new RdbInput(_file), type)).Write();
+            return;
+        }
+
+        target.AssertTakes(_file.Length + KeyWriter.FooterLength);
+        _file.Position = 0;
+        writer.Begin(key, times, _file.Length);
+        _file.CopyTo(new Sink(writer.Write));
+        writer.End(times);
+        writer.Drain();
+    }
+
+    public override void Write(ReadOnlySpan<byte> buffer)
+    {
+        if (_file is null && _held.Length + buffer.Length > Survey.LongestHeld)
+        {
+            _held.WriteTo(_file = ScratchFile.Create());
+        }
+
+        (_file ?? (Stream)_held).Write(buffer);
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        _file?.Dispose();
+        _held.Dispose();
+        base.Dispose(disposing);
+    }
+}

@@ -1,0 +1,98 @@
+using Slotwise.Data.Servers;
+using Slotwise.Data.Sources;
+
+namespace Slotwise.Data.Following;
+
+/// <summary>What is checked before the follower replaces or deletes keys.</summary>
+static class Safeguards
+{
+    /// <summary>A source whose history is unknown may have this share of the target's keys without a question.</summary>
+    const double LeastShare = 0.9;
+
+    /// <summary>Before the first key: the keys fit, and the target has none that would be lost.</summary>
+    public static void AssertMayBegin(FollowBoard board, IReadOnlyList<SourceShard> shards, CancellationToken token)
+    {
+        using var cluster = ConnectedCluster.OpenAsync(board.Target.Servers, new TransferProgress(), token).Await();
+        var (bytes, isProven) = (0L, true);
+        foreach (var shard in shards)
+        {
+            using var master = SourceMaster.Connect(shard, token);
+            AssertIsAnother(board, master, token);
+            bytes += master.KeyMemory;
+            isProven &= board.Orders.HandedOver is { } given && Libraries.Read(master.Server, token).HaveReceipt(given);
+        }
+
+        var limits = cluster.Masters.Select(one => one.Info.MaxMemory > 0 ? one.Info.MaxMemory : one.Address.MemoryLimit);
+        if (limits.Aggregate((sum, limit) => sum + limit) is { } room && bytes > room)
+        {
+            throw new TransferException(
+                Failure.DoesNotFit,
+                $"the source's keys take {ByteText.Of(bytes)}, and the masters have room for {ByteText.Of(room)}: "
+                + "raise spec.resources.limits.memory or spec.shards");
+        }
+
+        if (cluster.Masters.Any(one => one.Info.MaxMemory > 0 && one.Info["maxmemory_policy"] != "noeviction"))
+        {
+            throw new TransferException(Failure.Interrupted, "the masters do not have maxmemory-policy noeviction yet");
+        }
+
+        if (!isProven && SlotCopy.CountKeys(cluster, SlotSet.Full, token) is > 0 and var keys)
+        {
+            board.Require(Failure.TargetHasKeys, $"the cluster has {keys:N0} keys, which the source may lack");
+        }
+    }
+
+    /// <summary>Fails if the master is one of the target's, or gets its keys from the target.</summary>
+    public static void AssertIsAnother(FollowBoard board, SourceMaster master, CancellationToken token)
+    {
+        var isOwn = board.Target.Masters.Any(own => own.Info.RunId == master.Info.RunId);
+        if (!isOwn && master.IsInCluster && master.Slots.Contains(FollowKeys.ReportSlot))
+        {
+            var reply = master.Server.Send([FollowReport.Read], token)[0];
+            string[] runs = !reply.IsError && FollowReport.Read.Read(reply) is { Phase: < FollowPhase.Decided } other
+                ? [other.Run, .. other.Upstream?.TakeWhile(run => run != other.Run).Take(32) ?? []]
+                : [];
+            board.Change(report => report with { Upstream = runs });
+        }
+
+        if (isOwn || (master.IsInCluster && board.Report.Upstream?.Contains(board.Report.Run) == true))
+        {
+            throw new TransferException(
+                Failure.SourceIsTarget,
+                isOwn ? $"{master.Server} is a server of this very cluster: name another source"
+                    : "the source follows this cluster in a circle: promote one of them first");
+        }
+    }
+
+    /// <summary>A replica would copy a master that came back empty, and so lose the last copy of its keys.</summary>
+    public static void AssertSourceHasKeys(
+        FollowBoard board, SourceMaster master, SlotMarks marks, SlotSet slots, CancellationToken token)
+    {
+        // Slots of another running master have only moved.
+        var others = board.Feeds.Select(feed => feed.History).ToHashSet();
+        var unrelated = marks.Where(slots, mark => mark.History != "" && mark.History != master.History
+            && (mark.History == master.Info["master_replid2"] ? IsOlder(mark) : !others.Contains(mark.History)));
+        if (unrelated.IsEmpty)
+        {
+            return;
+        }
+
+        using var cluster = ConnectedCluster.OpenAsync(board.Target.Servers, new TransferProgress(), token).Await();
+        var counted = master.IsInCluster ? unrelated : SlotSet.Full;
+        var (here, there) = (SlotCopy.CountKeys(cluster, counted, token), master.CountKeys(counted));
+        var report = board.Report;
+        if (here > 0 && (report.Question is not null || report.Source != board.SourceName
+            || there < here * LeastShare || MayHaveLostWrites(master.Info, report.SyncedAt)))
+        {
+            board.Require(
+                Failure.SourceLostKeys,
+                $"{master.Server} has restarted or is another server, and may lack keys that the cluster has");
+        }
+
+        bool IsOlder(Mark mark) => mark.IsProof && mark.Offset > master.EndOf(mark.History);
+    }
+
+    /// <summary>Whether the process began after the last write had arrived, from an older file or from none.</summary>
+    static bool MayHaveLostWrites(RedisInfo info, DateTimeOffset? syncedAt) =>
+        !info.IsAofEnabled && SteadyClock.Now - info.Uptime + TimeSpan.FromSeconds(1) > syncedAt;
+}

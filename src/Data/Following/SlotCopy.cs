@@ -1,0 +1,162 @@
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Restores;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Sources;
+
+namespace Slotwise.Data.Following;
+
+/// <summary>
+/// Gives slots of the target exactly the keys that are added. Old keys are overwritten, and the rest is deleted last:
+/// a copy that breaks off leaves a standby with older keys, and not with none.
+/// </summary>
+sealed class SlotCopy : IDisposable
+{
+    /// <summary>Fingerprints of eight bytes. More keys take several scans of the target.</summary>
+    const int MostHeld = 4 << 20;
+
+    static readonly Lock OneSweep = new();
+
+    readonly SlotRouter _router;
+    readonly SlotSet _slots;
+    readonly ClusterWriter _writer;
+    readonly Payload _payload;
+    readonly CancellationToken _token;
+    readonly BinaryWriter _added = new(ScratchFile.Create());
+    readonly List<(int Slot, long Fingerprint)> _expiring = [];
+
+    SlotCopy(SlotRouter router, ConnectedCluster cluster, SlotSet slots, CancellationToken token)
+    {
+        var target = Target.ReadAsync(cluster.Masters, token).Await();
+        (_router, _slots, _token) = (router, slots, token);
+        (_writer, _payload) = (new ClusterWriter(cluster, target, replaces: true, token), new Payload(target));
+    }
+
+    /// <param name="fill">Adds the keys, and returns the mark that they stand for.</param>
+    public static void Run(
+        SlotRouter router, SlotMarks marks, SlotSet slots, string history, Func<SlotCopy, Mark> fill,
+        CancellationToken token)
+    {
+        using var cluster = ConnectedCluster.OpenAsync(router.Servers, new TransferProgress(), token).Await();
+        router.Refresh();
+        var (lineup, ended) = (router.Lineup, new TaskCompletionSource());
+        _ = cluster.KeepAliveAsync(ended.Task, token);
+        try
+        {
+            var hadKeys = CountKeys(cluster, slots, token) > 0;
+            marks.Move(slots, Mark.Copying(history), [Change.Forget], lineup);
+            using var copy = new SlotCopy(router, cluster, slots, token);
+            var mark = fill(copy);
+            copy._writer.Finish();
+            copy.NoteTtls();
+            if (hadKeys)
+            {
+                copy.DeleteOthers(cluster);
+            }
+
+            // The marks follow the keys on the same masters, so no replica has a mark without its keys.
+            cluster.AssertUnchangedAsync(token).Await();
+            marks.Move(slots, mark, [], lineup);
+        }
+        finally
+        {
+            ended.SetResult();
+        }
+    }
+
+    /// <summary>The target's keys in these slots, without the notes of the follower.</summary>
+    public static long CountKeys(ConnectedCluster cluster, SlotSet slots, CancellationToken token) =>
+        cluster.Shards.Sum(shard =>
+        {
+            var own = shard.Node.Slots.Intersect(slots);
+            var all = SourceMaster.CountKeys(shard.Master, own, token) - (own.Contains(FollowKeys.ReportSlot) ? 1 : 0);
+            var notes = own.Where(_ => all > 0).Select(slot =>
+                new RedisCommand("EXISTS", FollowKeys.Mark(slot), FollowKeys.Expiring(slot), FollowKeys.Owed(slot)));
+            return all - shard.Master.Send([.. notes], token).Sum(reply => reply.TryGetInteger(out var has) ? has : 0);
+        });
+
+    /// <param name="notesTtls">Whether a stream will follow, which has to know the keys with TTLs.</param>
+    public void Add(ReadOnlySpan<byte> key, KeyTimes times, RdbValue value, bool notesTtls)
+    {
+        var (slot, fingerprint) = (SlotHash.Of(key), Change.Fingerprint(key));
+        if (!_slots.Contains(slot) || FollowKeys.IsOwn(key))
+        {
+            RdbValues.Skip(value.Input, value.Type);
+            return;
+        }
+
+        _payload.Fill(value);
+        _payload.WriteTo(_writer.For(slot), key, times);
+        _added.Write(fingerprint);
+        if (notesTtls && times.Expiry is not null)
+        {
+            _expiring.Add((slot, fingerprint));
+        }
+
+        if (notesTtls && value.HasFieldTtls)
+        {
+            _expiring.Add((slot, -fingerprint));
+        }
+
+        if (_expiring.Count >= 200_000)
+        {
+            NoteTtls();
+        }
+    }
+
+    public void Dispose()
+    {
+        _writer.Dispose();
+        _payload.Dispose();
+        _added.Dispose();
+    }
+
+    void NoteTtls()
+    {
+        var commands =
+            from slot in _expiring.GroupBy(one => one.Slot, one => one.Fingerprint)
+            from some in slot.Chunk(100)
+            select (slot.Key, new RedisCommand(["SADD", FollowKeys.Expiring(slot.Key), .. some]));
+        foreach (var some in commands.Chunk(500))
+        {
+            _router.Run(some, _token);
+        }
+
+        _expiring.Clear();
+    }
+
+    void DeleteOthers(ConnectedCluster cluster)
+    {
+        using var added = new BinaryReader(_added.BaseStream);
+        var count = added.BaseStream.Length / sizeof(long);
+        lock (OneSweep)
+        {
+            var parts = (count / MostHeld) + 1;
+            var held = new List<long>((int)(count / parts * 1.01));
+            for (var part = 0; part < parts; part++, held.Clear())
+            {
+                added.BaseStream.Position = 0;
+                held.AddRange(Enumerable.Range(0, (int)count).Select(_ => added.ReadInt64()).Where(IsInPart));
+                held.Sort();
+                foreach (var shard in cluster.Shards.Where(shard => shard.Node.Slots.Overlaps(_slots)))
+                {
+                    Delete(shard, fingerprint => IsInPart(fingerprint) && held.BinarySearch(fingerprint) < 0);
+                }
+
+                bool IsInPart(long fingerprint) => fingerprint % parts == part;
+            }
+        }
+    }
+
+    void Delete(Shard shard, Func<long, bool> isOther)
+    {
+        var slots = shard.Node.Slots.Intersect(_slots);
+        foreach (var keys in shard.Master.ScanKeys(2000, _token))
+        {
+            var others = keys.Where(key => slots.Contains(SlotHash.Of(key)) && isOther(Change.Fingerprint(key)));
+            foreach (var reply in shard.Master.Send([.. others.Select(key => new RedisCommand("UNLINK", key))], _token))
+            {
+                shard.Master.Check("UNLINK", reply);
+            }
+        }
+    }
+}

@@ -1,0 +1,165 @@
+using Slotwise.Data.Servers;
+using Slotwise.Data.Sources;
+
+namespace Slotwise.Data.Following;
+
+/// <summary>Closes the source, waits for its last write, and records that. The operator then opens the cluster.</summary>
+/// <param name="save">Changes the report, and returns when the target has it.</param>
+sealed class SwitchOver(
+    FollowBoard board, SourceFinder source, Action<Func<FollowReport, FollowReport>> save, Action copyFunctions,
+    CancellationToken token)
+{
+    /// <summary>The source's clients are refused for this long at most, unless the switch-over succeeds.</summary>
+    static readonly TimeSpan ArrivesWithin = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan QuietFor = TimeSpan.FromMilliseconds(500);
+
+    DateTimeOffset _nextAttempt;
+    int _closings;
+
+    /// <summary>Why the last attempt has failed.</summary>
+    public TransferException? Problem { get; private set; }
+
+    public void Reset() => (Problem, _nextAttempt, _closings) = (null, default, 0);
+
+    public void Try(IReadOnlyList<SourceShard> shards)
+    {
+        if (SteadyClock.Now < _nextAttempt || !(SteadyClock.Now - board.SyncedAt < Patience))
+        {
+            return;
+        }
+
+        try
+        {
+            Run(shards);
+        }
+        catch (TransferException error)
+        {
+            var remedy = error.Reason == Failure.SourceRefused
+                ? ", or stop the writers yourself and set spec.follow.promote to WritersStopped"
+                : "";
+            Problem = new(Failure.SourceNotClosed, $"the switch-over will be tried again, as {error.Message}{remedy}");
+
+            // Each closing costs the source's clients some errors.
+            _nextAttempt = SteadyClock.Now.AddSeconds(Math.Min(600, Math.Pow(4, _closings)));
+        }
+    }
+
+    /// <summary>Ends what an attempt or an earlier process has left: backwards before the record, else forwards.</summary>
+    public void Finish()
+    {
+        var report = board.Report;
+        if (report.Phase == FollowPhase.Closing)
+        {
+            using var gate = new SourceGate(source.Find(), token);
+            gate.Open(report.SourceRights ?? new Dictionary<string, string>());
+            save(old => gate.Missing is { } missing
+                ? throw missing.In("the source may still refuse writes")
+                : old with { Phase = FollowPhase.Streaming, SourceRights = null });
+        }
+        else if (report.Phase == FollowPhase.Decided)
+        {
+            using var cluster = ConnectedCluster.OpenAsync(board.Target.Servers, new TransferProgress(), token).Await();
+            Promote(cluster, report.Token);
+        }
+    }
+
+    /// <summary>Without a stream, the round that is under way has to end, and a whole one has to follow.</summary>
+    TimeSpan Patience => ArrivesWithin + (4 * board.Feeds.Aggregate(TimeSpan.Zero, (all, one) => all + one.Round ?? all));
+
+    static TransferException Failed(string why) => new(Failure.Interrupted, why);
+
+    void Run(IReadOnlyList<SourceShard> shards)
+    {
+        using var cluster = ConnectedCluster.OpenAsync(board.Target.Servers, new TransferProgress(), token).Await();
+        using var gate = board.Orders.ClosesSource ? new SourceGate(shards, token) : null;
+        var rights = gate?.Missing is { } missing ? throw missing : gate?.ReadRights();
+        gate?.AssertMayClose();
+        board.Target.Refresh();
+        board.Moves.TakeProofsBack(token);
+
+        // A rehearsal: whatever is slow happens while the source still serves.
+        var began = SteadyClock.Now;
+        AwaitWrites(cluster);
+        if (gate is not null)
+        {
+            save(report => report with { Phase = FollowPhase.Closing, SourceRights = rights });
+            AwaitReplicas(cluster);
+            _closings++;
+            gate.Close(rights!);
+        }
+
+        token.Sleep(gate is null ? QuietFor : TimeSpan.Zero);
+        AwaitWrites(cluster);
+        var finding = Task.Run(source.Find, token);
+        try
+        {
+            gate?.AssertClosed();
+        }
+        finally
+        {
+            Task.WaitAny([finding], token);
+        }
+
+        if (!finding.Await().Select(shard => shard.Id).SequenceEqual(shards.Select(shard => shard.Id))
+            || board.Feeds.Any(feed => !feed.IsRetired && gate?.Has(feed.RunId ?? "") == false))
+        {
+            throw Failed("the source has failed over meanwhile");
+        }
+
+        if (gate is null && board.WrittenAt > began)
+        {
+            throw Failed("writes still arrive at the source: stop its writers");
+        }
+
+        int? closing = gate is null ? null : Random.Shared.Next(WriteBar.FirstToken, int.MaxValue);
+        Promote(cluster, closing, needsReceipt: gate?.IsSlotwise == true);
+    }
+
+    void Promote(ConnectedCluster cluster, int? closing, bool needsReceipt = false)
+    {
+        foreach (var feed in board.Feeds)
+        {
+            feed.Retire(TimeSpan.Zero);
+        }
+
+        save(report => report with { Phase = FollowPhase.Decided, Token = closing });
+        foreach (var master in needsReceipt ? cluster.Masters : [])
+        {
+            master.Run(Libraries.WriteReceipt(closing!.Value), token);
+        }
+
+        AwaitReplicas(cluster);
+        save(report => report with { Phase = FollowPhase.Promoted });
+        Problem = null;
+    }
+
+    /// <summary>Waits until the target's masters and replicas have every write from before now.</summary>
+    void AwaitWrites(ConnectedCluster cluster)
+    {
+        var (goal, patience) = (board.WantedSync = SteadyClock.Now, Patience);
+        while (!(board.SyncedAt >= goal))
+        {
+            token.Sleep(SteadyClock.Now - goal < patience
+                ? TimeSpan.FromMilliseconds(5)
+                : throw Failed($"the last writes did not arrive within {patience.TotalSeconds:0} s"));
+        }
+
+        copyFunctions();
+        AwaitReplicas(cluster);
+    }
+
+    void AwaitReplicas(ConnectedCluster cluster)
+    {
+        var waits =
+            from shard in cluster.Shards
+            from replica in shard.Replicas.Where(replica => replica.Info.IsMasterLinkUp)
+            select shard.TryCatchUpAsync(replica, ArrivesWithin, token);
+        var all = Task.WhenAll(waits);
+        if (Task.WaitAny([all], (int)ArrivesWithin.TotalMilliseconds, token) < 0 || all.Await().Contains(false))
+        {
+            throw Failed("a replica of the cluster is behind its master");
+        }
+
+        cluster.AssertUnchangedAsync(token).Await();
+    }
+}

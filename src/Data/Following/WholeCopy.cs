@@ -1,0 +1,61 @@
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Sources;
+
+namespace Slotwise.Data.Following;
+
+/// <summary>Reads all keys of a master into a <see cref="SlotCopy"/>.</summary>
+sealed class WholeCopy(Feed feed, SourceMaster master, SlotSet slots, CancellationToken token)
+{
+    public Mark FromSnapshot(ReplicationLink link, SlotCopy copy)
+    {
+        AssertNoMove();
+        using var reader = new RdbReader(new Source(link.ReadCopy));
+        reader.OnModuleData = id => feed.Board.Warn(
+            $"what module {RdbValues.NameOfModule(id)} keeps outside of keys, such as indexes, is not copied");
+        while (reader.NextKey())
+        {
+            feed.Progress.AddKey();
+            if (reader.Database == 0)
+            {
+                copy.Add(reader.Key, reader.Times, reader.Value, notesTtls: true);
+            }
+            else
+            {
+                reader.SkipValue();
+            }
+        }
+
+        return Mark.At(link.History, link.Start, reader.StreamDatabase);
+    }
+
+    /// <summary>Each key is of another moment, so the mark proves nothing.</summary>
+    public Mark ByScan(SlotCopy copy)
+    {
+        using var reader = new KeyReader(master.Server, token);
+        foreach (var keys in master.Server.ScanKeys(200, token))
+        {
+            reader.Read(keys, wantsPlace: false, key =>
+            {
+                feed.Progress.AddKey();
+                if (key.Value is { } value)
+                {
+                    copy.Add(key.Name, new KeyTimes(key.Expiry), value, notesTtls: false);
+                }
+            });
+        }
+
+        master.Look();
+        AssertNoMove();
+        return Mark.Copying(master.History);
+    }
+
+    /// <summary>The keys that have left the master would be taken for deleted.</summary>
+    void AssertNoMove()
+    {
+        if (!slots.IsSubsetOf(master.Slots))
+        {
+            throw new TransferException(Failure.Interrupted, $"slots have left {master.Server} during its copy");
+        }
+    }
+}

@@ -1,0 +1,57 @@
+namespace Slotwise.Data.Servers;
+
+/// <summary>The function libraries of a server. They belong to no slot, so they are compared and not replayed.</summary>
+/// <param name="Codes">By name, each byte as one character.</param>
+sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
+{
+    const string Receipt = "slotwise_promoted";
+
+    public IEnumerable<KeyValuePair<string, string>> OfUsers =>
+        Codes.Where(library => !FollowKeys.IsOwnLibrary(Encoding.Latin1.GetBytes(library.Value)));
+
+    public static Libraries Read(Server server, CancellationToken token)
+    {
+        var reply = server.Send([new("FUNCTION", "LIST", "WITHCODE")], token)[0];
+        var all = reply.ErrorCode == "ERR" ? [] : server.Check("FUNCTION LIST", reply).Items.ToArray();
+        return new(all.ToDictionary(one => Text(one, "library_name"), one => Text(one, "library_code")));
+
+        static string Text(RespValue map, string key) =>
+            map.TryGetEntry(key, out var value) ? Encoding.Latin1.GetString(value.Bytes) : "";
+    }
+
+    /// <summary>
+    /// Says that a master has all keys of the cluster that was closed with the token. It is lost with those keys.
+    /// </summary>
+    public static RedisCommand WriteReceipt(int token) => new("FUNCTION", "LOAD", "REPLACE", ReceiptOf(token));
+
+    /// <summary>Gives every master of the target the libraries of all masters of the source, and no others.</summary>
+    public static void Copy(IEnumerable<Libraries> sources, IEnumerable<Server> masters, CancellationToken token)
+    {
+        var wanted = sources.SelectMany(source => source.OfUsers).Distinct().ToList();
+        if (wanted.CountBy(library => library.Key).FirstOrDefault(name => name.Value > 1).Key is { } name)
+        {
+            throw new TransferException(
+                Failure.UnsupportedData, $"the source's masters differ in the function library {name}: load it on all");
+        }
+
+        foreach (var master in masters)
+        {
+            var present = Read(master, token).Codes;
+            foreach (var other in present.Except(wanted))
+            {
+                master.Run(new("FUNCTION", "DELETE", other.Key), token);
+            }
+
+            foreach (var (library, code) in wanted.Except(present))
+            {
+                var load = new RedisCommand("FUNCTION", "LOAD", Encoding.Latin1.GetBytes(code));
+                master.Check($"the function library {library}", master.Send([load], token)[0]);
+            }
+        }
+    }
+
+    public bool HaveReceipt(int token) => Codes.GetValueOrDefault(Receipt) == ReceiptOf(token);
+
+    static string ReceiptOf(int token) =>
+        $"#!lua name={Receipt}\nredis.register_function('{Receipt}', function() return {token} end)";
+}

@@ -1,0 +1,29 @@
+using System.Security.Cryptography;
+
+namespace Slotwise.Data.Servers;
+
+/// <summary>A script that lies beside its caller's source file.</summary>
+sealed class LuaScript
+{
+    readonly RedisArgument[] _head;
+
+    public LuaScript(string file)
+    {
+        using var reader = new StreamReader(typeof(LuaScript).Assembly.GetManifestResourceStream(file)!);
+        var text = Encoding.UTF8.GetBytes(reader.ReadToEnd());
+        Load = new RedisCommand("SCRIPT", "LOAD", text);
+        _head = ["EVALSHA", Convert.ToHexStringLower(CryptographicOperations.HashData(HashAlgorithmName.SHA1, text))];
+    }
+
+    public RedisCommand Load { get; }
+
+    public (int Slot, RedisCommand Command) OnKey(string key, params ReadOnlySpan<RedisArgument> arguments) =>
+        (SlotHash.Of(key), new([.. _head, 1, key, .. arguments]));
+
+    /// <summary>The second key never exists. So servers refuse the call while the slot's keys are on two masters.</summary>
+    public (int Slot, RedisCommand Command) OnSlot(int slot, params ReadOnlySpan<RedisArgument> arguments)
+    {
+        var absent = Encoding.ASCII.GetBytes(FollowKeys.Mark(slot) + ":");
+        return (slot, new([.. _head, 2, new(absent.AsMemory(..^1)), absent, .. arguments]));
+    }
+}

@@ -1,0 +1,175 @@
+using System.Diagnostics;
+
+namespace Slotwise.Data.Servers;
+
+/// <summary>
+/// Brings commands to the owners of their slots, through failovers and slot moves. A command may be sent twice, so it
+/// has to be safe to repeat. Several threads share one router.
+/// </summary>
+sealed class SlotRouter(ServerList servers, IReadOnlyList<LuaScript> scripts, CancellationToken lifetime) : IDisposable
+{
+    /// <summary>Long enough for a failover.</summary>
+    static readonly TimeSpan RepeatsFor = TimeSpan.FromSeconds(25);
+
+    readonly Lock _refreshing = new();
+    volatile Owners _owners = new([]);
+    long _refreshedAt;
+    TransferException? _failure;
+
+    public ServerList Servers => servers;
+
+    public IReadOnlyList<Server> Masters => [.. _owners.Masters.Select(master => master.Server)];
+
+    /// <summary>Changes with every failover and restart, after which writes may be missing.</summary>
+    public string Lineup => _owners.Lineup;
+
+    /// <summary>Gets the masters of each refresh, and whether one of the former ones has fallen silent.</summary>
+    public Action<IReadOnlyList<ClusterNode>, bool>? OnRefresh { get; set; }
+
+    public Server? OwnerOf(int slot) => _owners.BySlot[slot];
+
+    /// <param name="lineup">The masters that alone may get the commands; null for any.</param>
+    public RespValue[] Run(
+        IEnumerable<(int Slot, RedisCommand Command)> commands, CancellationToken token, string? lineup = null)
+    {
+        var left = commands.Select((one, index) => new Call(index, one.Slot, one.Command)).ToList();
+        var replies = new RespValue[left.Count];
+        for (var waited = Stopwatch.StartNew(); ; Refresh(unlessWithin: TimeSpan.FromMilliseconds(20)))
+        {
+            var owners = _owners;
+            if (lineup is not null && lineup != owners.Lineup)
+            {
+                throw new TransferException(Failure.Interrupted, "the cluster's masters have changed during a copy");
+            }
+
+            var sends = left.GroupBy(call => owners.BySlot[call.Slot])
+                .Select(calls => SendAsync(calls.Key, [.. calls], replies, token));
+            left = [.. Task.WhenAll(sends).Await().SelectMany(calls => calls)];
+            if (left.Count == 0)
+            {
+                return replies;
+            }
+
+            token.Sleep(waited.Elapsed < RepeatsFor
+                ? TimeSpan.FromMilliseconds(Math.Clamp(waited.ElapsedMilliseconds / 5, 10, 250))
+                : throw new TransferException(
+                    Failure.ClusterUnavailable, $"slot {left[0].Slot} is not served: {_failure?.Message}"));
+        }
+    }
+
+    /// <summary>Asks the known masters, and all other servers only if slots are missing.</summary>
+    public void Refresh(TimeSpan unlessWithin = default)
+    {
+        lock (_refreshing)
+        {
+            if (Stopwatch.GetElapsedTime(_refreshedAt) < unlessWithin)
+            {
+                return;
+            }
+
+            var known = Task.WhenAll(Masters.Select(server => AskAsync(server.Address, server))).Await();
+            var masters = known.OfType<Master>().Where(master => master.Serves).ToList();
+            if (masters.Sum(master => master.Node.Slots.Count) != SlotSet.SlotCount)
+            {
+                var names = masters.Select(master => master.Server.Address.Name);
+                var others = servers(lifetime).Await().ExceptBy(names, address => address.Name);
+                var found = Task.WhenAll(others.Select(address => AskAsync(address, server: null))).Await();
+                masters.AddRange(found.OfType<Master>().Where(master => master.Serves));
+            }
+
+            OnRefresh?.Invoke([.. masters.Select(master => master.Node)], known.Contains(null));
+            (_owners, _refreshedAt) = (new Owners(masters), Stopwatch.GetTimestamp());
+        }
+    }
+
+    public void Dispose() => _owners.Masters.ForEach(master => master.Server.Dispose());
+
+    /// <returns>The calls that have to be repeated.</returns>
+    async Task<List<Call>> SendAsync(Server? owner, List<Call> calls, RespValue[] replies, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        var again = new List<Call>();
+        try
+        {
+            // Not with the caller's token: a cancelled batch would close the connection that others share.
+            var answers = owner is null
+                ? []
+                : await owner.SendAsync([.. calls.Select(call => call.Command)], Blocking.AnswerWithin, lifetime);
+            foreach (var (call, answer) in calls.Zip(answers))
+            {
+                replies[call.Index] = answer;
+                if (answer.IsError && owner!.Refusal("a write", answer.ErrorText) is var refusal)
+                {
+                    _failure = refusal.MayPass || answer.ErrorCode == "NOSCRIPT" ? refusal : throw refusal;
+                    again.Add(call);
+                }
+            }
+
+            if (again.Exists(call => replies[call.Index].ErrorCode == "NOSCRIPT"))
+            {
+                await LoadScriptsAsync(owner!);
+            }
+
+            return owner is null ? calls : again;
+        }
+        catch (TransferException error) when (error.MayPass)
+        {
+            _failure = error;
+            return calls;
+        }
+    }
+
+    Task<RespValue[]> LoadScriptsAsync(Server server) =>
+        Task.WhenAll(scripts.Select(script => server.RunAsync(script.Load, lifetime)));
+
+    async Task<Master?> AskAsync(ServerAddress address, Server? server)
+    {
+        Master? master = null;
+        try
+        {
+            var isNew = server is null;
+            server ??= await Server.ConnectAsync(address, lifetime);
+            RedisCommand[] questions = [ClusterCommands.Nodes, ClusterCommands.Info, Shard.Replication];
+            var replies = await server.SendAsync(questions, Blocking.AnswerWithin, lifetime);
+            replies = [.. replies.Select(reply => server.Check("a question", reply))];
+            var node = ClusterCommands.Nodes.Read(replies[0]).Myself!;
+            var serves = node is { IsMaster: true, Slots.IsEmpty: false } && ClusterCommands.Info.Read(replies[1]).IsOk;
+            await (isNew && serves ? LoadScriptsAsync(server) : Task.CompletedTask);
+            var reign = server.Info.RunId + Shard.Replication.Read(replies[2])["master_replid2"];
+            master = new Master(server, node, reign, serves);
+        }
+        catch (TransferException error)
+        {
+            _failure = error;
+        }
+
+        await (master is { Serves: true } || server is null ? ValueTask.CompletedTask : server.DisposeAsync());
+        return master;
+    }
+
+    readonly record struct Call(int Index, int Slot, RedisCommand Command);
+
+    sealed record Master(Server Server, ClusterNode Node, string Reign, bool Serves);
+
+    sealed class Owners
+    {
+        public Owners(List<Master> masters)
+        {
+            Masters = masters;
+            Lineup = string.Join(' ', masters.Select(master => master.Reign).Order(StringComparer.Ordinal));
+            foreach (var master in masters.OrderBy(master => master.Node.ConfigEpoch))
+            {
+                foreach (var slot in master.Node.Slots)
+                {
+                    BySlot[slot] = master.Server;
+                }
+            }
+        }
+
+        public List<Master> Masters { get; }
+
+        public string Lineup { get; }
+
+        public Server?[] BySlot { get; } = new Server?[SlotSet.SlotCount];
+    }
+}

@@ -1,0 +1,143 @@
+using Slotwise.Data.Backups;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Sources;
+
+/// <summary>Receives a server's copy and its stream of writes, as a replica does, into a <see cref="Spool"/>.</summary>
+sealed class ReplicationLink : IDisposable
+{
+    const long Unknown = long.MaxValue;
+
+    readonly Snapshot _snapshot;
+    readonly Server _watched;
+    readonly Spool _spool;
+    readonly Task _receiving;
+    long _copyLength;
+
+    ReplicationLink(Snapshot snapshot, Server watched, long capacity, bool hasCopy, CancellationToken token)
+    {
+        (_snapshot, _watched, _spool, _copyLength) = (snapshot, watched, new Spool(capacity), hasCopy ? Unknown : 0);
+        _receiving = Workers.Start(Receive);
+        _ = WatchAsync(token);
+    }
+
+    public string History => _snapshot.Place.ReplicationId!;
+
+    /// <summary>The offset after which the stream begins.</summary>
+    public long Start => _snapshot.Place.Offset;
+
+    /// <summary>The offset up to which the stream has arrived.</summary>
+    public long Received => Start + Math.Max(0, _spool.Written - _copyLength);
+
+    public bool IsAtMaster => _watched.Info.IsMaster;
+
+    public bool IsFull => _spool.IsFull;
+
+    public TransferException? End => _spool.End;
+
+    /// <param name="after">Where the stream is to go on; null for a copy first.</param>
+    /// <returns>Null if the server cannot go on there.</returns>
+    public static ReplicationLink? Open(
+        Server server, (string History, long Offset)? after, long capacity, CancellationToken token)
+    {
+        var reading = server.ConnectAgainAsync(token).Await();
+        ReplicationLink? link = null;
+        Snapshot? snapshot = null;
+        try
+        {
+            snapshot = Snapshot.PrepareAsync(reading, token, wantsStream: true).Await();
+            if (after is not var (history, offset))
+            {
+                snapshot.Request();
+                snapshot.AwaitFork();
+            }
+            else if (!snapshot.TryContinue(history, offset))
+            {
+                return null;
+            }
+
+            return link = new(snapshot, server.ConnectAgainAsync(token).Await(), capacity, after is null, token);
+        }
+        finally
+        {
+            if (link is null)
+            {
+                snapshot?.Dispose();
+                reading.Dispose();
+            }
+        }
+    }
+
+    public int ReadCopy(Span<byte> buffer) => _spool.Read(buffer, () => _copyLength);
+
+    public int ReadStream(Span<byte> buffer) => _spool.Read(buffer, () => Unknown);
+
+    public bool TrySeek(long offset) =>
+        _copyLength != Unknown && offset >= Start && _spool.TrySeek(_copyLength + offset - Start);
+
+    public void Break(TransferException why)
+    {
+        _spool.Close(why);
+        _snapshot.Dispose();
+        _watched.Dispose();
+    }
+
+    public void Dispose()
+    {
+        Break(Ended("is followed no more"));
+        _receiving.Await();
+        _spool.Dispose();
+    }
+
+    TransferException Ended(string why) => new(Failure.Interrupted, $"{_watched} {why}");
+
+    void Receive()
+    {
+        try
+        {
+            foreach (var piece in _copyLength == Unknown ? _snapshot.Read() : [])
+            {
+                _spool.Write(piece.Span);
+            }
+
+            _copyLength = _spool.Written;
+            _spool.Write([]);
+            for (var buffer = new byte[64 << 10]; ;)
+            {
+                _spool.Write(buffer.AsSpan(0, _snapshot.Connection.Read(buffer)));
+            }
+        }
+        catch (Exception error) when (error is TransferException or IOException)
+        {
+            Break(error as TransferException ?? Ended($"cannot be buffered ({error.Message}): free the host's disk"));
+        }
+    }
+
+    /// <summary>Keeps the link alive, and gives way as soon as the link would hold the server up.</summary>
+    async Task WatchAsync(CancellationToken token)
+    {
+        try
+        {
+            for (; End is null; await Task.Delay(250, token))
+            {
+                var reply = (await _watched.SendAsync([ServerCommands.Info()], Blocking.AnswerWithin, token))[0];
+                var info = RedisInfo.Parse($"{reply}");
+                if (info["shutdown_in_milliseconds"] is not null
+                    || (_copyLength == Unknown && info.Replicas.Any(one => one is { Port: > 0, State: "wait_bgsave" })))
+                {
+                    Break(Ended("is ending, or has to serve a replica first"));
+                }
+                else if (_copyLength != Unknown)
+                {
+                    // Always offset 0, so that no WAIT and no FAILOVER counts on the follower.
+                    _snapshot.Connection.WriteCommand("REPLCONF", "ACK", 0);
+                    _snapshot.Connection.Flush();
+                }
+            }
+        }
+        catch (Exception error) when (error is TransferException or OperationCanceledException)
+        {
+            Break(error as TransferException ?? Ended("is followed no more"));
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Sources;
+
+/// <param name="Description">What the source is, how large, and which types it has.</param>
+/// <param name="Bytes">The memory of its keys.</param>
+public sealed record SourceFacts(string Description, long Bytes, IReadOnlyList<string> Warnings);
+
+/// <summary>Tries what a follower will need, without a fork and without changing the source.</summary>
+public static class SourceCheck
+{
+    const int Sample = 300;
+
+    public static SourceFacts Run(SourceAddress address, CancellationToken token)
+    {
+        using var finder = new SourceFinder(() => address, token);
+        var (shards, product, keys, bytes) = (finder.Find(), "", 0L, 0L);
+        var (types, warnings) = (new SortedSet<string>(StringComparer.Ordinal), new List<string>());
+        foreach (var shard in shards)
+        {
+            using var master = SourceMaster.Connect(shard, token);
+            var (server, info) = (master.Server, master.Info);
+            product = info.IsValkey ? $"Valkey {info.ValkeyVersion}" : $"Redis {info.RedisVersion}";
+            (keys, bytes) = (keys + info.KeyCount, bytes + master.KeyMemory);
+            Libraries.Read(server, token);
+            types.UnionWith(FindTypes(server, warnings, token));
+            using var replica = master.FindReplica(shard.Replicas);
+            if (!AllowsStream(server, token))
+            {
+                warnings.Add("it forbids PSYNC, so keys are copied by SCAN and DUMP in rounds, and a switch-over takes "
+                    + "a whole round");
+            }
+            else if (replica is null)
+            {
+                warnings.Add("a master has no replica that can be read, and will fork for the copy itself");
+            }
+
+            if (!Allows(server, ServerCommands.ConfigSet(WriteBar.Directive, "0"), token))
+            {
+                warnings.Add("it forbids CONFIG SET, so you have to stop its writers for the switch-over yourself");
+            }
+        }
+
+        return new SourceFacts(
+            $"{address.Endpoint} is {product} ({finder.Mode}, masters: {shards.Count}), with {keys:N0} keys in "
+            + $"{ByteText.Of(bytes)}{(types.Count > 0 ? $"; a sample has {string.Join(", ", types)}" : "")}",
+            bytes,
+            [.. warnings.Distinct()]);
+    }
+
+    static List<string> FindTypes(Server server, List<string> warnings, CancellationToken token)
+    {
+        var keys = server.ScanKeys(Sample, token).SelectMany(some => some).Take(Sample).ToList();
+        var types = server.Send([.. keys.Select(key => new RedisCommand("TYPE", key))], token)
+            .Where(type => !type.IsError).Select(type => $"{type}").Except(["none"]).ToList();
+        warnings.AddRange(types.Except(["string", "list", "set", "zset", "hash", "stream"])
+            .Select(type => $"it has values of the type {type}, which spec.image or spec.modules has to know"));
+        if (server.Info["db0"]?.Split(',', '=') is [.., "subexpiry" or "keys_with_volatile_items", not "0"])
+        {
+            warnings.Add("it has hash fields with TTLs, which need Redis 7.4, Valkey 9 or later in spec.image");
+        }
+
+        // A key that does not exist tries the rights, and blocks nobody.
+        using var reader = new KeyReader(server, token);
+        reader.Read([Guid.NewGuid().ToByteArray()], wantsPlace: true, _ => { });
+        server.Run(new("COMMAND", "INFO", "SET"), token);
+        return types;
+    }
+
+    /// <summary>From Redis 7 on, PSYNC cannot be queued, and a wrong offset starts no copy.</summary>
+    static bool AllowsStream(Server server, CancellationToken token) =>
+        Allows(server, new("REPLCONF", "capa", "eof"), token) && (KeyReader.IsRedis6(server.Info)
+            ? Allows(server, new("PSYNC", "?", -1), token)
+            : server.Send([new("PSYNC", "?", "none")], token)[0].ErrorText.Contains("integer", StringComparison.Ordinal));
+
+    /// <summary>A server checks names and rights when it queues a command, and this transaction never runs.</summary>
+    static bool Allows(Server server, RedisCommand command, CancellationToken token)
+    {
+        using var own = server.ConnectAgainAsync(token).Await();
+        own.Run(new("MULTI"), token);
+        return !own.Send([command], token)[0].IsError;
+    }
+}

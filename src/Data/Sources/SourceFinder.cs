@@ -1,0 +1,166 @@
+using System.Net;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Sources;
+
+/// <summary>How the user has named a source: one server, a Sentinel, or any node of a cluster.</summary>
+public sealed record SourceAddress(RedisEndpoint Endpoint, RedisCredentials? Login = null)
+{
+    /// <summary>Needed only where the Sentinel watches several masters.</summary>
+    public string? MasterName { get; init; }
+
+    public RedisCredentials? SentinelLogin { get; init; }
+}
+
+/// <param name="Id">Stays the same for as long as that server leads.</param>
+sealed record SourceShard(string Id, ServerAddress Master, IReadOnlyList<ServerAddress> Replicas, SlotSet Slots);
+
+/// <summary>Asks a source for its masters and replicas.</summary>
+/// <param name="read">Called anew each time, as passwords and certificates change.</param>
+sealed class SourceFinder(Func<SourceAddress> read, CancellationToken token) : IDisposable
+{
+    Server? _asked;
+
+    /// <summary>The nodes of a cluster, for when the one that the user named is away.</summary>
+    IReadOnlyList<SourceShard> _known = [];
+
+    /// <summary>Such as <c>sentinel</c>, after the first answer.</summary>
+    public string? Mode { get; private set; }
+
+    public IReadOnlyList<SourceShard> Find()
+    {
+        try
+        {
+            var source = read();
+            _asked ??= Connect(source);
+            Mode = _asked.Info["redis_mode"] ?? _asked.Info["server_mode"];
+            return Mode switch
+            {
+                "cluster" => _known = AskNode(source, _asked),
+                "sentinel" => [AskSentinel(source, _asked)],
+                _ => [AskServer(source, _asked)],
+            };
+        }
+        catch (TransferException)
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>The next question goes to wherever the user's address leads then.</summary>
+    public void Dispose() => Interlocked.Exchange(ref _asked, null)?.Dispose();
+
+    /// <summary>A certificate seldom names addresses, so such a node has to prove the name that the user gave.</summary>
+    static ServerAddress AddressOf(SourceAddress source, string host, int port)
+    {
+        var (named, tls) = (source.Endpoint.Host, source.Endpoint.Tls);
+        var name = tls?.ServerName ?? (IPAddress.IsValid(host) && !IPAddress.IsValid(named) ? named : null);
+        var endpoint = new RedisEndpoint(host, port) { Tls = tls is null ? null : tls with { ServerName = name } };
+        return new ServerAddress($"{endpoint}", endpoint, source.Login, MemoryLimit: null) { IsSource = true };
+    }
+
+    Server Connect(SourceAddress source)
+    {
+        var named = AddressOf(source, source.Endpoint.Host, source.Endpoint.Port);
+        try
+        {
+            return Server.ConnectAsync(named with { Login = source.SentinelLogin ?? source.Login }, token).Await();
+        }
+        catch (TransferException error)
+        {
+            // A Sentinel often needs no login where its servers do.
+            var other = error.Reason == Failure.SourceRefused
+                ? TryConnect(named with { Login = null }, server => server.Info["sentinel_masters"] is not null)
+                : _known.Shuffle().Take(2).Select(TryNode).FirstOrDefault(server => server is not null);
+            if (other is null)
+            {
+                throw;
+            }
+
+            return other;
+        }
+
+        Server? TryNode(SourceShard shard) =>
+            TryConnect(shard.Master, server => $"{server.Ask(ClusterCommands.Nodes, token).Myself?.Id}" == shard.Id);
+    }
+
+    Server? TryConnect(ServerAddress address, Func<Server, bool> isRight)
+    {
+        Server? server = null;
+        try
+        {
+            server = Server.ConnectAsync(address, token).Await();
+            return isRight(server) ? Interlocked.Exchange(ref server, null) : null;
+        }
+        catch (TransferException)
+        {
+            return null;
+        }
+        finally
+        {
+            server?.Dispose();
+        }
+    }
+
+    SourceShard[] AskNode(SourceAddress source, Server server)
+    {
+        var table = server.Ask(ClusterCommands.Nodes, token);
+        SourceShard[] shards =
+        [
+            .. from master in table.Nodes
+               where master is { IsMaster: true, Slots.IsEmpty: false }
+               orderby master.Slots.First()
+               let replicas = table.Nodes.Where(node => node.MasterId == master.Id && !node.HasFailed && node.Port > 0)
+               select new SourceShard($"{master.Id}", Reach(master), [.. replicas.Select(Reach)], master.Slots),
+        ];
+        return table.CoveredSlots.IsFull
+            ? shards
+            : throw new TransferException(
+                Failure.SourceUnreachable,
+                $"{server} knows no master for {table.CoveredSlots.Complement().Count} slots: repair the source");
+
+        ServerAddress Reach(ClusterNode node) =>
+            node is { IsMyself: true, Ip: "" } ? server.Address
+            : AddressOf(source, node.Hostname != "" && source.Endpoint.Tls != null ? node.Hostname : node.Ip, node.Port);
+    }
+
+    SourceShard AskSentinel(SourceAddress source, Server sentinel)
+    {
+        var all = sentinel.Run(new("SENTINEL", "MASTERS"), token).Items.ToArray().Select(one => Text(one, "name"));
+        if (all.Where(one => one == (source.MasterName ?? one)).ToList() is not [var name])
+        {
+            throw new TransferException(
+                Failure.SourceRefused,
+                $"Sentinel {sentinel} watches [{string.Join(", ", all)}]: name one in spec.follow.sentinel.masterName");
+        }
+
+        var named = sentinel.Run(new("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name), token).Items;
+        var master = Reach($"{named[0]}", $"{named[1]}");
+        var replicas =
+            from replica in sentinel.Run(new("SENTINEL", "REPLICAS", name), token).Items.ToArray()
+            where Text(replica, "flags") == "slave"
+            select Reach(Text(replica, "ip"), Text(replica, "port"));
+        return new SourceShard(master.Name, master, [.. replicas], SlotSet.Full);
+
+        static string Text(RespValue map, string key) => map.TryGetEntry(key, out var value) ? $"{value}" : "";
+
+        ServerAddress Reach(string host, string port) =>
+            AddressOf(source, host, int.Parse(port, CultureInfo.InvariantCulture));
+    }
+
+    SourceShard AskServer(SourceAddress source, Server server)
+    {
+        var info = server.Ask(Shard.Replication, token);
+        var address = AddressOf(source, server.Address.Endpoint.Host, server.Address.Endpoint.Port);
+        if (info.MasterHost is { } host)
+        {
+            address = AddressOf(source, host, (int)info.MasterPort!);
+            using var master = Server.ConnectAsync(address, token).Await();
+            info = master.Info;
+        }
+
+        var replicas = info.Replicas.Where(one => one.Port > 0).Select(one => AddressOf(source, one.Ip, one.Port));
+        return new SourceShard(address.Name, address, [.. replicas], SlotSet.Full);
+    }
+}

@@ -1,0 +1,134 @@
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Sources;
+
+/// <summary>
+/// Closes the servers of a source by the <see cref="WriteBar"/>, replicas too: one of them may lead tomorrow. This is
+/// the only code that changes a source.
+/// </summary>
+sealed class SourceGate : IDisposable
+{
+    /// <summary>With 0, a server does not count its replicas.</summary>
+    const string MaxLag = "min-replicas-max-lag";
+
+    static readonly RedisCommand<IReadOnlyDictionary<string, string>> Bar = ServerCommands.ConfigGet("min-replicas-*");
+
+    readonly List<(Server Server, int Value, bool Counts)> _servers = [];
+    readonly CancellationToken _token;
+
+    public SourceGate(IReadOnlyList<SourceShard> shards, CancellationToken token)
+    {
+        _token = token;
+        Task.WhenAll(shards.SelectMany(shard => shard.Replicas.Prepend(shard.Master)).Select(ConnectAsync)).Await();
+    }
+
+    /// <summary>Why a server is left out; null if none is.</summary>
+    public TransferException? Missing { get; private set; }
+
+    /// <summary>Whether an operator keeps the source closed, once it has seen the token.</summary>
+    public bool IsSlotwise =>
+        _servers.Exists(one => one.Server.Info.ConfigFile.StartsWith("/run/slotwise/", StringComparison.Ordinal));
+
+    public bool Has(string runId) => _servers.Exists(one => one.Server.Info.RunId == runId);
+
+    /// <summary>Scripts of Redis 6 write whatever the bar says, so there the users lose them.</summary>
+    public SortedDictionary<string, string> ReadRights()
+    {
+        var rights = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var server in _servers.Select(one => one.Server).Where(one => KeyReader.IsRedis6(one.Info)))
+        {
+            foreach (var user in server.Run(new("ACL", "USERS"), _token).Items)
+            {
+                server.Run(new("ACL", "GETUSER", user.AsMemory()), _token).TryGetEntry("commands", out var commands);
+                rights[$"{server.Info.RunId} {user}"] = $"{commands}";
+            }
+        }
+
+        return rights;
+    }
+
+    /// <summary>Sets the values that the servers have, so that none is closed where another cannot be.</summary>
+    public void AssertMayClose() => Change((_, value, _) => [SetBar(value)]);
+
+    public void Close(IReadOnlyDictionary<string, string> rights) => Change((server, value, counts) =>
+        Closing(server, value >= WriteBar.Tentative ? value : WriteBar.Tentative + (counts ? value : 0), counts, rights));
+
+    public void Open(IReadOnlyDictionary<string, string> rights) => Change((server, value, _) =>
+        value is >= WriteBar.Tentative and < WriteBar.FirstToken
+            ? [.. SetRights(server, rights, commands => commands), SetBar(value - WriteBar.Tentative)]
+            : []);
+
+    /// <summary>Also closes servers that have restarted or are new, except those of Slotwise.</summary>
+    /// <remarks>The source's address may lead to the promoted cluster by now, which must stay open.</remarks>
+    public void CloseForGood(int token)
+    {
+        var (rights, least) = (ReadRights(), IsSlotwise ? WriteBar.Tentative : 0);
+        Change((server, value, counts) => IsDue(value) ? Closing(server, token, counts, rights) : []);
+        foreach (var (server, _, _) in _servers.Where(one => !IsSlotwise && IsDue(one.Value)))
+        {
+            // Fails where the server has no file that it may write.
+            server.Send([new("CONFIG", "REWRITE")], _token);
+        }
+
+        bool IsDue(int value) => value >= least && value < WriteBar.FirstToken;
+    }
+
+    /// <summary>Fails if a server has restarted since it was closed, or somebody has opened it.</summary>
+    public void AssertClosed() => Task.WhenAll(_servers.Select(async one =>
+    {
+        var reply = (await one.Server.SendAsync([Bar], Blocking.AnswerWithin, _token))[0];
+        if (WriteBar.Read(Bar.Read(one.Server.Check(Bar.Name, reply))) < WriteBar.Tentative)
+        {
+            throw new TransferException(
+                Failure.SourceNotClosed, $"something has reset {WriteBar.Directive} on {one.Server}: pause that");
+        }
+    })).Await();
+
+    public void Dispose() => _servers.ForEach(one => one.Server.Dispose());
+
+    static RedisCommand<string> SetBar(int value) => ServerCommands.ConfigSet(WriteBar.Directive, $"{value}");
+
+    static RedisCommand[] Closing(Server server, int bar, bool counts, IReadOnlyDictionary<string, string> rights) =>
+    [
+        SetBar(bar),
+        .. counts ? Array.Empty<RedisCommand>() : [ServerCommands.ConfigSet(MaxLag, "10")],
+        .. SetRights(server, rights, _ => "-eval -evalsha"),
+    ];
+
+    static IEnumerable<RedisCommand> SetRights(
+        Server server, IReadOnlyDictionary<string, string> rights, Func<string, string> change) =>
+        from right in rights
+        let words = right.Key.Split(' ', 2)
+        where words[0] == server.Info.RunId
+        select ServerCommands.AclSetUser(words[1], change(right.Value).Split(' '));
+
+    /// <summary>In one transaction on each server, so that none is left half closed.</summary>
+    void Change(Func<Server, int, bool, RedisCommand[]> commandsOf) => Task.WhenAll(_servers.Select(async one =>
+    {
+        RedisCommand[] commands = [new("MULTI"), .. commandsOf(one.Server, one.Value, one.Counts), new("EXEC")];
+        var replies = await one.Server.SendAsync(commands, Blocking.AnswerWithin, _token);
+        foreach (var reply in replies.Concat(replies[^1].Items.ToArray()))
+        {
+            one.Server.Check("CONFIG SET or ACL SETUSER", reply);
+        }
+    })).Await();
+
+    async Task ConnectAsync(ServerAddress address)
+    {
+        Server? server = null;
+        try
+        {
+            server = await Server.ConnectAsync(address, _token);
+            var directives = await server.AskAsync(Bar, _token);
+            lock (_servers)
+            {
+                _servers.Add((server, WriteBar.Read(directives), directives.GetValueOrDefault(MaxLag) != "0"));
+            }
+        }
+        catch (TransferException error)
+        {
+            Missing = error;
+            await (server?.DisposeAsync() ?? ValueTask.CompletedTask);
+        }
+    }
+}

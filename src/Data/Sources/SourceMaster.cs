@@ -1,0 +1,125 @@
+using Slotwise.Data.Backups;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Sources;
+
+/// <summary>A connection to one master of the source, and what that master said last.</summary>
+sealed class SourceMaster(Server server, SourceShard shard, CancellationToken token) : IDisposable
+{
+    static readonly RedisCommand<RedisInfo> AllInfo = ServerCommands.Info();
+    static readonly string[] Overheads =
+        ["used_memory_startup", "mem_replication_backlog", "mem_clients_slaves", "mem_clients_normal", "mem_aof_buffer"];
+
+    public Server Server => server;
+
+    public RedisInfo Info { get; private set; } = server.Info;
+
+    /// <summary>The master had no write beyond the offset in <see cref="Info"/> before this time.</summary>
+    public DateTimeOffset AskedAt { get; private set; }
+
+    /// <summary>The slots that it owns, without those that are moving.</summary>
+    public SlotSet Slots { get; private set; } = SlotSet.Full;
+
+    public bool IsInCluster { get; } = server.Info["cluster_enabled"] == "1";
+
+    /// <summary>The replication id: offsets of one history can be compared.</summary>
+    public string History => Info.ReplicationId ?? Info.RunId;
+
+    /// <summary>What its keys and their tables take, without buffers.</summary>
+    public long KeyMemory => Math.Max(0, Info.UsedMemory - Overheads.Sum(name => CopySources.Bytes(Info, name)));
+
+    public static SlotSet SettledSlots(ClusterNode node) =>
+        node.Slots.Except(SlotSet.Of([.. node.Migrating.Select(open => open.Slot)]));
+
+    public static SourceMaster Connect(SourceShard shard, CancellationToken token)
+    {
+        var master = new SourceMaster(Server.ConnectAsync(shard.Master, token).Await(), shard, token);
+        try
+        {
+            master.Look();
+            return master;
+        }
+        catch (TransferException)
+        {
+            master.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Asks again, and fails unless the server still leads.</summary>
+    public void Look()
+    {
+        // The slots after the offset: a move that has deleted a key before that offset is seen.
+        RedisCommand[] questions = IsInCluster ? [AllInfo, ClusterCommands.Nodes, ClusterCommands.Info] : [AllInfo];
+        var at = SteadyClock.Now;
+        var replies = server.Send(questions, token).Zip(questions, (one, to) => server.Check(to.Name, one)).ToList();
+        var (info, node) = (AllInfo.Read(replies[0]), IsInCluster ? ClusterCommands.Nodes.Read(replies[1]).Myself : null);
+        if (!info.IsMaster || info.IsLoading
+            || (IsInCluster && ($"{node?.Id}" != shard.Id || !ClusterCommands.Info.Read(replies[2]).IsOk)))
+        {
+            throw new TransferException(Failure.SourceUnreachable, $"{server} serves as no master: check the source");
+        }
+
+        if (info.KeysByDatabase.Keys.FirstOrDefault(number => number > 0) is > 0 and var database)
+        {
+            throw new TransferException(
+                Failure.UnsupportedData,
+                $"{server} has keys in database {database}, and a cluster has only database 0: MOVE or delete them");
+        }
+
+        (Info, AskedAt) = (info, at);
+        Slots = node is null ? Slots : SettledSlots(node);
+    }
+
+    /// <summary>The last offset of a history that this master has too; null for a history that is not its own.</summary>
+    public long? EndOf(string history) =>
+        history == History ? Info.MasterOffset
+        : history == Info["master_replid2"] ? CopySources.Bytes(Info, "second_repl_offset") - 1
+        : null;
+
+    /// <summary>A replica that has all that the master has now; null if there is none.</summary>
+    public Server? FindReplica(IEnumerable<ServerAddress> replicas) =>
+        replicas.Select(TryReplica).FirstOrDefault(replica => replica is not null);
+
+    /// <summary>Whether it takes writes only with enough replicas, among which it would count a follower.</summary>
+    public bool CountsReplicas() =>
+        Info["min_slaves_good_slaves"] is not null
+        && server.Send([ServerCommands.ConfigGet(WriteBar.Directive)], token)[0].Items is [_, var value]
+        && value.TryGetInteger(out var least) && least < WriteBar.Tentative;
+
+    public long CountKeys(SlotSet slots) =>
+        IsInCluster ? CountKeys(server, slots, token) : Info.KeyCount;
+
+    public static long CountKeys(Server server, SlotSet slots, CancellationToken token) =>
+        server.Send([.. slots.Select(ClusterCommands.CountKeysInSlot)], token)
+            .Sum(reply => server.Check("CLUSTER COUNTKEYSINSLOT", reply).TryGetInteger(out var count) ? count : 0);
+
+    public void Dispose() => server.Dispose();
+
+    Server? TryReplica(ServerAddress address)
+    {
+        Server? replica = null;
+        try
+        {
+            replica = Server.ConnectAsync(address, token).Await();
+            var suits = CopySources.IsExactCopy(replica.Info, Info) && replica.Info.ReplicationId == History;
+            for (var tries = 0; suits && tries < 50; tries++, token.Sleep(TimeSpan.FromMilliseconds(20)))
+            {
+                if (replica.Ask(Shard.Replication, token).ReplicaOffset >= Info.MasterOffset)
+                {
+                    return Interlocked.Exchange(ref replica, null);
+                }
+            }
+
+            return null;
+        }
+        catch (TransferException)
+        {
+            return null;
+        }
+        finally
+        {
+            replica?.Dispose();
+        }
+    }
+}

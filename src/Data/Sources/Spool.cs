@@ -1,0 +1,86 @@
+namespace Slotwise.Data.Sources;
+
+/// <summary>
+/// A ring on disk between one writer and one reader. The source is read at its own speed, so it need not hold what a
+/// slow target has not taken yet. The reader can go back, for a target that has lost its last writes.
+/// </summary>
+sealed class Spool(long capacity) : IDisposable
+{
+    readonly FileStream _file = ScratchFile.Create();
+    readonly object _gate = new();
+    long _read;
+    long _reserved;
+
+    public long Written { get; private set; }
+
+    /// <summary>Whether the writer waits for the reader.</summary>
+    public bool IsFull { get; private set; }
+
+    /// <summary>Why nothing more will be written; null until then.</summary>
+    public TransferException? End { get; private set; }
+
+    public void Close(TransferException why)
+    {
+        lock (_gate)
+        {
+            End ??= why;
+            Monitor.PulseAll(_gate);
+        }
+    }
+
+    public void Write(ReadOnlySpan<byte> bytes)
+    {
+        lock (_gate)
+        {
+            // An eighth is kept for going back.
+            while (IsFull = End is null && Written + bytes.Length - _read > capacity * 7 / 8)
+            {
+                Monitor.Wait(_gate);
+            }
+
+            _reserved = End is null ? Written + bytes.Length : throw End;
+        }
+
+        var first = (int)Math.Min(bytes.Length, capacity - (Written % capacity));
+        RandomAccess.Write(_file.SafeFileHandle, bytes[..first], Written % capacity);
+        RandomAccess.Write(_file.SafeFileHandle, bytes[first..], 0);
+        lock (_gate)
+        {
+            Written = _reserved;
+            Monitor.PulseAll(_gate);
+        }
+    }
+
+    /// <summary>Waits for at least one byte, unless the limit is reached.</summary>
+    /// <param name="limit">The writer may lower it, and has to write afterwards, even if nothing.</param>
+    public int Read(Span<byte> buffer, Func<long> limit)
+    {
+        lock (_gate)
+        {
+            while (_read == Written && _read < limit())
+            {
+                Monitor.Wait(End is null ? _gate : throw End);
+            }
+
+            var length = Math.Min(Math.Min(Written, limit()) - _read, capacity - (_read % capacity));
+            buffer = buffer[..(int)Math.Min(buffer.Length, length)];
+            var count = RandomAccess.Read(_file.SafeFileHandle, buffer, _read % capacity);
+            _read += count;
+            Monitor.PulseAll(_gate);
+            return count;
+        }
+    }
+
+    public bool TrySeek(long position)
+    {
+        lock (_gate)
+        {
+            var isHeld = position >= _reserved - capacity && position <= Written;
+            _read = isHeld ? position : _read;
+            Monitor.PulseAll(_gate);
+            return isHeld;
+        }
+    }
+
+    public void Dispose() => _file.Dispose();
+}

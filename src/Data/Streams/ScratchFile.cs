@@ -1,0 +1,13 @@
+namespace Slotwise.Data.Streams;
+
+/// <summary>A temporary file without a name, so that a killed process leaves nothing behind.</summary>
+static class ScratchFile
+{
+    public static FileStream Create()
+    {
+        var path = Path.GetTempFileName();
+        var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, 64 << 10);
+        File.Delete(path);
+        return file;
+    }
+}

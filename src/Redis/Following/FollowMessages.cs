@@ -1,0 +1,118 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Slotwise.Redis;
+
+/// <summary>What the operator asks of a running follower.</summary>
+public sealed record FollowOrders
+{
+    public bool Promotes { get; init; }
+
+    /// <summary>False where the user has said that the writers have stopped.</summary>
+    public bool ClosesSource { get; init; }
+
+    /// <summary>The <see cref="FollowReport.Question"/> that the user has approved.</summary>
+    public string? Approval { get; init; }
+
+    /// <summary>The token with which this cluster was closed, if it has taken no write since.</summary>
+    public int? HandedOver { get; init; }
+
+    /// <summary>Whether the cluster was promoted, so that only the follower's notes are left to remove.</summary>
+    public bool IsOver { get; init; }
+
+    /// <summary>The token with which the source has to stay closed.</summary>
+    public int? KeepsClosed { get; init; }
+}
+
+/// <summary>What a follower says of itself twice a second, and what its successor has to know.</summary>
+/// <param name="Run">Names the time for which the cluster has refused its clients' writes.</param>
+public sealed record FollowReport(string Run)
+{
+    public const string Field = "json";
+
+    /// <summary>A follower that is silent for longer does not run, or cannot reach its cluster.</summary>
+    public static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(30);
+
+    public static RedisCommand<FollowReport?> Read { get; } = new(Parse, "HGETALL", FollowKeys.Report);
+
+    public DateTimeOffset At { get; init; }
+
+    public FollowPhase Phase { get; init; }
+
+    /// <summary>The address that the keys are from; null as long as the follower has changed no key.</summary>
+    public string? Source { get; init; }
+
+    public string? Reason { get; init; }
+
+    public string? Problem { get; init; }
+
+    /// <summary>What the user has to put into the annotation before keys are replaced.</summary>
+    public string? Question { get; init; }
+
+    /// <summary>The cluster has every write from before this time; null before its first whole copy.</summary>
+    public DateTimeOffset? SyncedAt { get; init; }
+
+    public long LagBytes { get; init; }
+
+    public long CopiedKeys { get; init; }
+
+    /// <summary>Of the copies that are under way.</summary>
+    public long TotalKeys { get; init; }
+
+    /// <summary>How often slots had to be copied again.</summary>
+    public int Recopies { get; init; }
+
+    public string? LastRecopy { get; init; }
+
+    public IReadOnlyList<string>? Warnings { get; init; }
+
+    /// <summary>The runs of the followers through which the keys come.</summary>
+    public IReadOnlyList<string>? Upstream { get; init; }
+
+    /// <summary>See <see cref="WriteBar.FirstToken"/>; null where the source is not closed by the follower.</summary>
+    public int? Token { get; init; }
+
+    /// <summary>On Redis 6, the commands of each user from before the source was closed.</summary>
+    public IReadOnlyDictionary<string, string>? SourceRights { get; init; }
+
+    public string ToJson() => JsonSerializer.Serialize(this, FollowJson.Default.FollowReport);
+
+    static FollowReport? Parse(RespValue reply)
+    {
+        try
+        {
+            return reply.TryGetEntry(Field, out var json)
+                ? JsonSerializer.Deserialize(json.Bytes, FollowJson.Default.FollowReport)
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}
+
+public enum FollowPhase
+{
+    Checking,
+    Copying,
+    Streaming,
+    Scanning,
+
+    /// <summary>The source may be closed. A failure opens it again.</summary>
+    Closing,
+
+    /// <summary>The recorded point: the last write has arrived, and nothing opens the source any more.</summary>
+    Decided,
+
+    /// <summary>Replicas have that record too, so the cluster may open.</summary>
+    Promoted,
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    UseStringEnumConverter = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
+[JsonSerializable(typeof(FollowOrders))]
+[JsonSerializable(typeof(FollowReport))]
+public sealed partial class FollowJson : JsonSerializerContext;

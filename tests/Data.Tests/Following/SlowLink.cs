@@ -1,0 +1,61 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Slotwise.Redis;
+
+namespace Slotwise.Data.Tests.Following;
+
+/// <summary>A way to a server that delays its answers, and can be cut or led elsewhere.</summary>
+sealed class SlowLink : IAsyncDisposable
+{
+    readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    readonly Task _accepting;
+    bool _isCut;
+
+    public SlowLink(RedisEndpoint server)
+    {
+        Server = server;
+        _listener.Start();
+        _accepting = AcceptAsync();
+    }
+
+    public RedisEndpoint Endpoint => new("127.0.0.1", ((IPEndPoint)_listener.LocalEndpoint).Port);
+
+    public RedisEndpoint Server { get; set; }
+
+    public TimeSpan Delay { get; init; }
+
+    /// <summary>Nothing passes after this text, until it is set to null.</summary>
+    public string? CutsAfter { get; set => (field, _isCut) = (value, false); }
+
+    public async ValueTask DisposeAsync()
+    {
+        _listener.Dispose();
+        await Task.WhenAny(_accepting);
+    }
+
+    async Task AcceptAsync()
+    {
+        while (true)
+        {
+            _ = ServeAsync(await _listener.AcceptTcpClientAsync());
+        }
+    }
+
+    async Task ServeAsync(TcpClient accepted)
+    {
+        using TcpClient client = accepted, server = new();
+        await server.ConnectAsync(Server.Host, Server.Port);
+        await Task.WhenAny(PassAsync(client, server, TimeSpan.Zero), PassAsync(server, client, Delay));
+    }
+
+    async Task PassAsync(TcpClient from, TcpClient to, TimeSpan delay)
+    {
+        for (var buffer = new byte[1 << 20]; await from.GetStream().ReadAsync(buffer) is > 0 and var count && !_isCut;)
+        {
+            await Task.Delay(delay);
+            _isCut |= CutsAfter is { } text && buffer.AsSpan(0, count).IndexOf(Encoding.ASCII.GetBytes(text)) >= 0;
+            await to.GetStream().WriteAsync(buffer.AsMemory(0, count));
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using Slotwise.Data.Sources;
+using Slotwise.Redis;
+
+namespace Slotwise.Data.Tests.Following;
+
+public sealed class SwitchOverTests
+{
+    [Theory]
+    [InlineData("redis 6.2", FollowPhase.Streaming)]
+    [InlineData("valkey 9", FollowPhase.Streaming)]
+    [InlineData("redis 7.0", FollowPhase.Scanning)]
+    public async Task Every_acknowledged_write_arrives_and_the_source_stays_closed(string server, FollowPhase phase)
+    {
+        await using var source = await LocalCluster.StartSingleAsync(server, replicas: 1);
+        await using var standby = await Standby.MakeAsync(source.Endpoint, replicas: 1);
+        foreach (var node in phase == FollowPhase.Scanning ? new[] { 0, 1 } : [])
+        {
+            await source.RunOnAsync(node, "ACL", "SETUSER", "default", "-psync");
+        }
+
+        var facts = await Task.Run(() => SourceCheck.Run(standby.Source, default));
+        Assert.Equal(phase == FollowPhase.Scanning ? 1 : 0, facts.Warnings.Count);
+        Assert.Equal("1", (await source.InfoAsync(0))["sync_full"]);
+        await using var writer = new CountingWriter(command => source.Masters.First().ExecuteAsync(command));
+        Assert.Equal(phase, (await standby.Start().CatchUpAsync()).Phase);
+
+        standby.Orders = new() { IsOver = true, KeepsClosed = (await standby.PromoteAsync()).Token };
+
+        await writer.AwaitRoundsAsync(2);
+        await writer.AssertArrivedAsync(standby.AskAsync);
+        await Assert.ThrowsAsync<RedisServerException>(() => source.RunAsync("EVAL", "redis.call('incr', 'a')", 0));
+        await LocalCluster.UntilAsync(async () => await standby.Cluster.CountAsync() == 2 * CountingWriter.Lanes);
+        await standby.AssertComparesAsync();
+        await source.RunOnAsync(1, "REPLICAOF", "NO", "ONE");
+        await Assert.ThrowsAsync<RedisServerException>(() => source.RunOnAsync(1, "SET", "a", 1));
+
+        // As after a restart from a file that could not be rewritten.
+        await source.RunAsync("CONFIG", "SET", WriteBar.Directive, 0);
+        await LocalCluster.UntilAsync(async () => await BarAsync(source) == standby.Orders.KeepsClosed);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_failure_before_the_record_opens_the_source_again(bool isKilled)
+    {
+        await using var source = await LocalCluster.StartSingleAsync("redis 6.2", 1, "--min-replicas-to-write", "1");
+        await using var link = new SlowLink(source.Endpoint) { Delay = TimeSpan.FromMilliseconds(100) };
+        await using var standby = await Standby.MakeAsync(link.Endpoint);
+        await using var writer = new CountingWriter(command => source.Masters.First().ExecuteAsync(command));
+        await standby.Start().CatchUpAsync();
+
+        link.CutsAfter = "-evalsha";
+        standby.Orders = new() { Promotes = true, ClosesSource = true };
+        await LocalCluster.UntilAsync(async () => await BarAsync(source) > 1);
+        await (isKilled ? standby.KillAsync() : Task.CompletedTask);
+        (standby.Orders, link.CutsAfter) = (new(), null);
+        _ = isKilled ? standby.Start() : null;
+
+        await LocalCluster.UntilAsync(async () => await BarAsync(source) == 1);
+        await source.RunAsync("EVAL", "redis.call('incr', 'a')", 0);
+        await writer.AwaitRoundsAsync(3);
+        await standby.PromoteAsync();
+        await writer.AssertArrivedAsync(standby.AskAsync);
+    }
+
+    [Theory]
+    [InlineData("+psync")]
+    [InlineData("-psync")]
+    public async Task A_source_that_cannot_be_closed_needs_writers_that_have_stopped(string stream)
+    {
+        await using var source = await LocalCluster.StartAsync("redis 7.0", 2);
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 3);
+        await using var client = await Standby.ConnectAsync(source);
+        await Contents.FillAsync(source, seed: 1, hasFieldTtls: false, keys: 30);
+        await source.RunAsync("SET", "deleted last", 1);
+        await source.RunOnAsync(0, "ACL", "SETUSER", "default", "-config|set", stream);
+        await source.RunOnAsync(1, "ACL", "SETUSER", "default", stream);
+        await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
+
+        standby.Start().Orders = new() { Promotes = true, ClosesSource = true };
+        Assert.Contains("WritersStopped", (await standby.AwaitAsync(Failure.SourceNotClosed)).Problem);
+        if (stream == "+psync")
+        {
+            standby.Orders = new() { Promotes = true };
+            await standby.AwaitAsync(report => $"{report.Problem}".Contains("still arrive", StringComparison.Ordinal));
+            standby.Orders = new();
+        }
+
+        await source.RunAsync("DEL", "deleted last");
+        await writer.DisposeAsync();
+        await standby.PromoteAsync(closesSource: false);
+
+        Assert.Equal(0, writer.Refused);
+        Assert.Equal(await Contents.DescribeAsync(source.Masters), await Contents.DescribeAsync(standby.Cluster.Masters));
+    }
+
+    static async Task<int> BarAsync(LocalCluster source) =>
+        WriteBar.Read(await source.Masters.First().ExecuteAsync(ServerCommands.ConfigGet(WriteBar.Directive)));
+}
