@@ -16,7 +16,7 @@ DOTNET_BUILD = dotnet build --no-restore --nologo -v quiet -c $(CONFIGURATION)
 .PHONY: help demo cluster cluster-down setup restore build lint manifests downloads clean unit test test-all smoke \
 	conformance end-to-end availability secured families clients backups scenarios simulate mutants walks soak \
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
-	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore
+	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following
 
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
@@ -118,6 +118,15 @@ backups: setup ## backups and restores, with real stores
 	@IMAGES="redis:7.0 redis:8.8 valkey/valkey:9.1" build/end-to-end.sh 1800 \
 		tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -namespace Slotwise.EndToEnd.Backups
 
+following: setup ## moving in from other servers, and a standby in a second Kubernetes
+	@$(DOTNET_BUILD) tests/Data.Tests
+	@$(DOTNET_BUILD) tests/EndToEnd
+	@tests/Data.Tests/bin/$(CONFIGURATION)/net10.0/Slotwise.Data.Tests -noLogo -noColor \
+		-namespace Slotwise.Data.Tests.Following
+	@IMAGES="redis:7.0 redis:8.8 valkey/valkey:9.1" build/end-to-end.sh 2400 \
+		tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -showLiveOutput \
+		-parallelMode none -namespace Slotwise.EndToEnd.Following
+
 scenarios: setup ## faults under load (SCENARIO=, SHAPE=, OPERATOR=)
 	@$(DOTNET_BUILD) tests/Scenarios
 	@build/scenarios.sh
@@ -196,6 +205,10 @@ bench-backup: setup ## a backup, beside redis-cli
 bench-restore: setup ## a restore, beside redis-cli
 	@$(DOTNET_BUILD) bench/Bench
 	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench restore
+
+bench-follow: setup ## the follower's copy, lag and memory, beside REPLICAOF and a restore
+	@$(DOTNET_BUILD) bench/Bench
+	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench follow
 
 bench-local: restore ## localkube
 	@$(DOTNET_BUILD) bench/Bench

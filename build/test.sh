@@ -9,7 +9,7 @@ workers=2
 apart="Scenarios Smoke"     # have a command of their own
 alone="Reconcilers.Tests.Scripts EndToEnd EndToEnd.Rest"       # take both processors: share the machine with nobody
 background=Simulation    # has a clock of its own, so it can do with the processor time that all others leave
-# Which tests of a project. What is left out here and has no Rest is run by make availability, make backups and make conformance.
+# Which tests of a project. What is left out here and has no Rest is run by make availability, make backups, make following and make conformance.
 rest=(    # what takes longer, of Slotwise.EndToEnd
     Walks.SpecWalkTests Scaling.ScalingTests Scaling.ScalingCrashTests Scaling.RevertTests Trouble.OperatorCrashTests Trouble.ApiTroubleTests RecreationTests
     Install.ChartLifeTests Install.ChartValuesTests Install.GitOpsTests Install.AutoscalingTests
@@ -34,11 +34,12 @@ part() {
         Reconcilers.Tests) echo "-namespace- Slotwise.Reconcilers.Tests.Scripts" ;;
         # The scripts in the pods, on real servers. These tests mostly wait, so many run at a time.
         Reconcilers.Tests.Scripts) echo "-namespace Slotwise.$1 -preEnumerateTheories -parallelMode all -maxThreads 8" ;;
+        Data.Tests) echo "-trait- Suite=Following" ;;
         Simulation) echo "-namespace- Slotwise.Simulation.Differential" ;;
         # These compare the model with real servers, in real time.
         Simulation.Differential) echo "-namespace Slotwise.$1" ;;
         EndToEnd)
-            printf -- "-namespace- Slotwise.EndToEnd.%s " Availability Backups Large Mistakes Platform Schema
+            printf -- "-namespace- Slotwise.EndToEnd.%s " Availability Backups Following Large Mistakes Platform Schema
             printf -- "-class- Slotwise.EndToEnd.%s " "${rest[@]}"
             ;;
         EndToEnd.Rest) printf -- "-class Slotwise.EndToEnd.%s " "${rest[@]}" 'Mistakes.*' ;;

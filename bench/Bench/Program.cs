@@ -24,6 +24,12 @@ switch (args)
     case ["backup" or "restore"]:
         await BackupBenchmark.RunAsync(isRestore: args[0] == "restore", stop.Token);
         return 0;
+    case ["follow"]:
+        await FollowBenchmark.RunAsync(stop.Token);
+        return 0;
+    case ["follow", .. var ports]:
+        await FollowBenchmark.FollowAsync(ports, stop.Token);
+        return 0;
     case ["form"]:
         await FormBenchmark.RunAsync(stop.Token);
         return 0;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
+using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
 using Slotwise.Reconcilers.State;
@@ -99,6 +100,11 @@ public sealed partial class RedisClusterController(
         var reportAgain = await ReportAsync(view, plan, status, cancellationToken);
         measure.Conclude(plan, ends);
         var lookAgain = dismissesAgain ? AfterFailure : LookAgain(key, plan, [.. refused, .. outcomes]);
+        if (WriteState.Of(view).Now.Stage is FollowStage.Following or FollowStage.Cleaning)
+        {
+            lookAgain = lookAgain < ReportFollower.LooksEvery ? lookAgain : ReportFollower.LooksEvery;
+        }
+
         return new ReconcileResult(reportAgain > TimeSpan.Zero && reportAgain < lookAgain ? reportAgain : lookAgain);
     }
 

@@ -4,6 +4,7 @@ using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Forming;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
@@ -203,6 +204,8 @@ public static class Rules
         plan.Add(RestoreCluster.NoteOnClaims(view));
         plan.Add(RestoreCluster.Plan(view, isSettled: plan.Build() is { Steps: [], Waits: [] }));
         plan.Add(ServeJobs.Plan(view));
+        plan.Add(KeepFollower.Plan(view));
+        plan.Add(ReportFollower.Plan(view));
         plan.Add(ReportIncompleteImage.ForVolumes(view));
         plan.Add(PublishBinding.Plan(view));
         plan.Add(ProvideServices.Plan(view));
@@ -220,9 +223,11 @@ public static class Rules
 
     static void Change(ClusterView view, PlanBuilder plan)
     {
+        var transfer = ServeJobs.FindHold(view) ?? KeepFollower.FindHold(view);
+
         // Reported only if it holds something back: a new operator waits for its first checks too.
         if (plan.Hold is null
-            && (ServeJobs.FindHold(view) is { } job ? RuleResult.Of(job) : WaitForAddresses.Plan(view))
+            && (transfer is null ? WaitForAddresses.Plan(view) : RuleResult.Of(transfer))
                 is { Waits.Count: > 0 } awaited
             && Changing.Concat(Improving).Any(rule => rule(view) is not { Steps: [], Waits: [] }))
         {

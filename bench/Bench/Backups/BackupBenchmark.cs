@@ -82,7 +82,7 @@ static class BackupBenchmark
         new(cluster.ListAsync, store, "bench", BackupOwner.Of("orders", "", DateTime.UnixEpoch));
 
     /// <summary>The time until the reading back begins.</summary>
-    static async Task<TimeSpan> BackUpAsync(LocalCluster cluster, IStore store, CancellationToken token)
+    public static async Task<TimeSpan> BackUpAsync(LocalCluster cluster, IStore store, CancellationToken token)
     {
         var backup = NewBackup(cluster, store);
         var (time, making) = (Stopwatch.StartNew(), backup.RunAsync(token));
@@ -93,7 +93,8 @@ static class BackupBenchmark
     }
 
     /// <summary>With the check of all files before the first key.</summary>
-    static async Task<TimeSpan> RestoreAsync(LocalCluster cluster, IStore store, int keys, CancellationToken token)
+    public static async Task<TimeSpan> RestoreAsync(
+        LocalCluster cluster, IStore store, int keys, CancellationToken token)
     {
         await cluster.FlushAsync();
         var time = Stopwatch.StartNew();

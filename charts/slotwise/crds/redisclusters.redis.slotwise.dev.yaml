@@ -154,7 +154,7 @@ spec:
                 type: boolean
                 default: false
               storage:
-                description: 'A volume for every server. Without it the servers are ephemeral: keys live in memory and in the replicas alone. It can be neither added nor removed later: make a new cluster and move the data.'
+                description: 'A volume for every server. Without it the servers are ephemeral: keys live in memory and in the replicas alone. It can be neither added nor removed later: make a new cluster and move the data by its spec.follow.cluster.'
                 type: object
                 properties:
                   size:
@@ -191,7 +191,7 @@ spec:
                 - size
                 x-kubernetes-validations:
                 - rule: has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
-                  message: "storage.storageClassName cannot be changed, because a claim's class is fixed: restore it, or make a new RedisCluster and move the data"
+                  message: "storage.storageClassName cannot be changed, because a claim's class is fixed: restore it, or make a new RedisCluster and move the data by its spec.follow.cluster"
                   fieldPath: .storageClassName
               config:
                 description: "Directives of redis.conf, such as maxmemory-policy: allkeys-lru. What the server can change while it runs is changed live on every node and read back, the rest by replacing pods. Directives that the operator owns are refused: addresses and ports, the cluster's own files, users, TLS, replication, modules. Values are written as in redis.conf; true is yes and false is no, and quotes within the quotes of YAML do not belong to a value."
@@ -2454,6 +2454,164 @@ spec:
                                 - false
                                 - []
                                 - {}
+              follow:
+                description: Makes the cluster a copy of another Redis, for moving in or as a standby. Clients may only read until it is promoted. Removing the field promotes nothing.
+                type: object
+                properties:
+                  address:
+                    description: HOST:PORT of one server, of a Sentinel, or of any node of a cluster. The default port is 6379.
+                    type: string
+                    minLength: 1
+                    maxLength: 300
+                  cluster:
+                    description: A RedisCluster in this namespace. Its address, password and roots are found by themselves.
+                    type: string
+                    minLength: 1
+                    maxLength: 40
+                  user:
+                    description: The user on the source. By default, the user default.
+                    type: string
+                    minLength: 1
+                    maxLength: 256
+                  passwordSecret:
+                    description: That user's password.
+                    type: object
+                    properties:
+                      name:
+                        description: The Secret's name.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                      key:
+                        description: The key in the Secret's data.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                        default: password
+                    required:
+                    - name
+                  tls:
+                    description: Switches TLS on. With {}, public roots are trusted.
+                    type: object
+                    properties:
+                      caSecret:
+                        description: The roots of the source's certificates.
+                        type: object
+                        properties:
+                          name:
+                            description: The Secret's name.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                          key:
+                            description: The key in the Secret's data.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            default: ca.crt
+                        required:
+                        - name
+                      certificateSecret:
+                        description: A Secret with tls.crt and tls.key, for a source that asks clients for a certificate.
+                        type: object
+                        properties:
+                          name:
+                            description: The Secret's name.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                        required:
+                        - name
+                      serverName:
+                        description: The name that all servers prove. By default each server's own name, or else that in address.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                  sentinel:
+                    description: For a Sentinel that watches several masters, or has a password of its own.
+                    type: object
+                    properties:
+                      masterName:
+                        description: The name under which it watches the master.
+                        type: string
+                        minLength: 1
+                        maxLength: 256
+                      passwordSecret:
+                        description: The Sentinel's own password.
+                        type: object
+                        properties:
+                          name:
+                            description: The Secret's name.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                          key:
+                            description: The key in the Secret's data.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            default: password
+                        required:
+                        - name
+                  promote:
+                    description: 'Switches over, which cannot be taken back. CloseSource makes the source refuse writes, and loses none. WritersStopped is your word that nobody writes to a source that cannot be closed. Force opens the cluster at once, and leaves the source alone: what has not arrived is lost.'
+                    type: string
+                    enum:
+                    - CloseSource
+                    - WritersStopped
+                    - Force
+                  image:
+                    description: The follower's image of Slotwise. By default, the operator's own.
+                    type: string
+                    minLength: 1
+                    maxLength: 1024
+                  resources:
+                    description: By default, the follower requests 250m and has 256Mi.
+                    type: object
+                    properties:
+                      limits:
+                        description: 'Amounts that the container must not exceed, such as memory: 1Gi.'
+                        type: object
+                        additionalProperties:
+                          x-kubernetes-preserve-unknown-fields: true
+                          minimum: 0
+                          maximum: 9007199254740991
+                          maxLength: 64
+                          pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                          maxItems: 0
+                          maxProperties: 0
+                          not:
+                            enum:
+                            - true
+                            - false
+                            - []
+                            - {}
+                      requests:
+                        description: 'Amounts that the scheduler sets aside, such as cpu: 100m.'
+                        type: object
+                        additionalProperties:
+                          x-kubernetes-preserve-unknown-fields: true
+                          minimum: 0
+                          maximum: 9007199254740991
+                          maxLength: 64
+                          pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                          maxItems: 0
+                          maxProperties: 0
+                          not:
+                            enum:
+                            - true
+                            - false
+                            - []
+                            - {}
+                  podLabels:
+                    description: Further labels of the follower's pod, as the source's network policy may need them.
+                    type: object
+                    additionalProperties:
+                      type: string
+                    maxProperties: 64
+              readOnly:
+                description: Whether the cluster refuses its clients' writes. A change restarts no server.
+                type: boolean
             required:
             - shards
             - image
@@ -2468,7 +2626,7 @@ spec:
               message: 'config.min-replicas-to-write must be 0 or less than replicasPerShard, else a shard that loses one replica refuses every write: lower it or add replicas'
               fieldPath: .config
             - rule: has(self.storage) == has(oldSelf.storage)
-              message: "storage can be neither added nor removed, because a StatefulSet's claims are fixed: make a new RedisCluster and move the data"
+              message: "storage can be neither added nor removed, because a StatefulSet's claims are fixed: make a new RedisCluster and move the data by its spec.follow.cluster"
               fieldPath: .storage
             - rule: "!has(self.users) || self.users.all(user, user.name != 'default' && !user.name.startsWith('slotwise-'))"
               message: "users must not name default, whose password is that of spec.auth, nor a user that begins with slotwise-, as the operator's own do: choose another name"
@@ -2503,7 +2661,7 @@ spec:
                 type: integer
                 format: int64
               conditions:
-                description: "Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one host or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed. With backup also BackupOverdue, and with restoreFrom also Restored."
+                description: "Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one host or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed. With backup also BackupOverdue, and with restoreFrom also Restored. With follow also Following, and while writes are refused also ReadOnly."
                 type: array
                 items:
                   description: A condition as kstatus and kubectl wait read it.
@@ -2638,5 +2796,5 @@ spec:
         - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
           message: 'metadata.name must begin with a letter and hold only lower-case letters, digits and inner hyphens, because Services are named by it: choose such a name'
         - rule: "!has(self.spec.storage) || !has(oldSelf.spec.storage) || double(string(self.spec.storage.size).find('^[0-9.]+([eE][0-9]+)?')) * {'': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G': 1000000000.0, 'T': 1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei': 1152921504606846976.0}[string(self.spec.storage.size).find('[A-Za-z]*$')] >= [double(string(oldSelf.spec.storage.size).find('^[0-9.]+([eE][0-9]+)?')) * {'': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G': 1000000000.0, 'T': 1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei': 1152921504606846976.0}[string(oldSelf.spec.storage.size).find('[A-Za-z]*$')], has(self.status) && has(self.status.volumeSize) ? double(self.status.volumeSize.find('^[0-9.]+([eE][0-9]+)?')) * {'': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G': 1000000000.0, 'T': 1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei': 1152921504606846976.0}[self.status.volumeSize.find('[A-Za-z]*$')] : 1e30].min()"
-          message: 'storage.size may grow, but not shrink below what the volumes were asked to have (status.volumeSize), because a volume cannot: restore it, or make a new RedisCluster and move the data'
+          message: 'storage.size may grow, but not shrink below what the volumes were asked to have (status.volumeSize), because a volume cannot: restore it, or make a new RedisCluster and move the data by its spec.follow.cluster'
           fieldPath: .spec.storage.size

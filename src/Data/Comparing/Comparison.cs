@@ -23,6 +23,9 @@ public sealed class Comparison : IDisposable
     const int MostListed = 1000;
     const int MostProbedBytes = 16 << 20;
 
+    /// <summary>In milliseconds. A slot move and the stream of Redis 6 count a TTL from its arrival.</summary>
+    const int TtlTolerance = 2000;
+
     static readonly LuaScript Probe = new("probe.lua");
     static readonly TimeSpan CatchesUpWithin = TimeSpan.FromMinutes(1);
 
@@ -57,17 +60,21 @@ public sealed class Comparison : IDisposable
 
     public TransferProgress Progress { get; } = new();
 
-    static long Soon => (SteadyClock.Now + (2 * CatchesUpWithin)).ToUnixTimeMilliseconds();
-
     /// <param name="sample">About how many random keys of each side are compared; null for all.</param>
     public ComparisonResult Run(int? sample)
     {
+        _router.Refresh();
+        foreach (var shard in _finder.Find())
+        {
+            using var master = SourceMaster.Connect(shard, _token);
+            Safeguards.AssertIsNotOwn(_router, master);
+        }
+
         Progress.Begin("comparing");
         var (count, ofSource) = (0L, _source.ListKeys(sample).Select(keys => (Keys: keys, Count: keys.Length)));
         foreach (var (keys, counted) in ofSource.Concat(_target.ListKeys(sample).Select(keys => (keys, 0))))
         {
-            var soon = Soon;
-            var (there, here) = (_source.Read(keys, soon), _target.Read(keys, soon));
+            var (there, here) = (_source.Read(keys, soon: 0), _target.Read(keys, soon: 0));
             _doubted.UnionWith(keys.Where(key => !_listed.ContainsKey(key) && Judge(key, there, here) != ""));
             Progress.AddBytes(there.Values.Sum(state => state.Length));
             count += counted;
@@ -103,7 +110,7 @@ public sealed class Comparison : IDisposable
         var found = new Dictionary<string, string?>();
         for (var round = 0; round < 3 && _doubted.Count > 0; round++)
         {
-            var soon = Soon;
+            var soon = round == 0 ? 0 : SteadyClock.Now.AddSeconds(5).ToUnixTimeMilliseconds();
             var before = _source.Read(_doubted, soon);
             var isStreaming = AwaitFollower();
             var (here, after) = (_target.Read(_doubted, soon), _source.Read(_doubted, soon));
@@ -150,7 +157,8 @@ public sealed class Comparison : IDisposable
             var isExact = mark.IsProof && mark.History == there[slot.First()].Place!.ReplicationId;
             foreach (var (key, answer) in slot.Zip(isExact ? reply.Items[1..].ToArray() : []))
             {
-                if (answer.Items[0].TryGetInteger(out var expiry) && _router.OwnerOf(slot.Key) is { } owner)
+                if (answer.Items[0].TryGetInteger(out var expiry) && _router.OwnerOf(slot.Key) is { } owner
+                    && there.GetValueOrDefault(key)?.Place == there[slot.First()].Place)
                 {
                     var input = new RdbInput(new MemoryStream(answer.Items[1].Bytes.ToArray()));
                     var type = input.TakeUpTo(1) is [var code] ? KeyReader.TypesOf(owner.Info).TypeOf(code) : null;
@@ -174,9 +182,7 @@ public sealed class Comparison : IDisposable
         : there.Type is null ? "only in the cluster"
         : there.Type != here.Type ? $"a {there.Type} in the source, and a {here.Type} in the cluster"
         : there.Hash != here.Hash ? "another value"
-
-        // The stream of Redis 6 counts TTLs from the moment at which they are applied.
-        : Math.Abs((there.Expiry ?? 0) - (here.Expiry ?? 0)) > (_source.IsRedis6 ? 2000 : 0) ? "another TTL"
+        : Math.Abs((there.Expiry ?? 0) - (here.Expiry ?? 0)) > TtlTolerance ? "another TTL"
         : "";
 
     /// <summary>Waits until the cluster has the writes from before now, by the follower's own clock.</summary>

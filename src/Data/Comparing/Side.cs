@@ -18,8 +18,6 @@ sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find
 {
     readonly List<(Server Server, KeyReader Reader, SlotSet Slots)> _masters = [];
 
-    public bool IsRedis6 { get; private set; }
-
     /// <summary>All keys in portions, or so many random ones.</summary>
     public IEnumerable<string[]> ListKeys(int? sample)
     {
@@ -47,7 +45,6 @@ sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find
         foreach (var (address, slots) in _masters.Count == 0 ? find() : [])
         {
             var server = Server.ConnectAsync(address, token).Await();
-            IsRedis6 |= KeyReader.IsRedis6(server.Info);
             _masters.Add((server, new KeyReader(server, token), slots));
         }
 
@@ -79,10 +76,12 @@ sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find
         _masters.Clear();
     }
 
-    IEnumerable<byte[][]> Draw(Server server, int count) =>
-        from some in Enumerable.Repeat(new RedisCommand("RANDOMKEY"), count).Chunk(500)
-        select server.Send(some, token)
-            .Where(key => !server.Check("RANDOMKEY", key).IsNull && !FollowKeys.IsOwn(key.Bytes))
-            .Select(key => key.Bytes.ToArray())
-            .ToArray();
+    /// <summary>Most keys of a small cluster are the follower's notes, so more are drawn where needed.</summary>
+    IEnumerable<byte[][]> Draw(Server server, int count) => Enumerable.Repeat(new RedisCommand("RANDOMKEY"), 100 * count)
+        .Chunk(500)
+        .SelectMany(some => server.Send(some, token))
+        .Where(key => !server.Check("RANDOMKEY", key).IsNull && !FollowKeys.IsOwn(key.Bytes))
+        .Select(key => key.Bytes.ToArray())
+        .Take(count)
+        .Chunk(500);
 }

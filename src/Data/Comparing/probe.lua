@@ -1,4 +1,3 @@
-#!lua
 -- Gets keys of one slot as they were at an offset of the source. apply.lua keeps the keys when it passes that offset.
 --   hold KEY...   the slot waits, for 3 s at most, while the caller reads the source
 --   aim OFFSET    the slot goes on

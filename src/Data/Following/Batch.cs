@@ -65,6 +65,23 @@ sealed class Batch(SourceMaster master, CommandKeys keyFinder, int database, boo
         _ => "",
     };
 
+    /// <summary>A master makes a stream's trimming exact, and then only a replica may be sent its LIMIT.</summary>
+    static StreamCommand AsFromClient(StreamCommand command)
+    {
+        for (var at = 2; command.Name is "XADD" or "XTRIM" && command.Word(at) is [>= 'A', ..] option; at++)
+        {
+            if (option == "LIMIT" && command.IsWhole)
+            {
+                command.Arguments.RemoveRange(at, 2);
+                return command with { Count = command.Count - 2 };
+            }
+
+            at += option is "MAXLEN" or "MINID" ? (command.Word(at + 1) == "=" ? 2 : 1) : 0;
+        }
+
+        return command.Name == "RESTORE-ASKING" ? command with { Name = "RESTORE" } : command;
+    }
+
     static bool IsSameInParts(StreamCommand command) =>
         command.Name is "RPUSH" or "LPUSH" or "SADD" or "SREM" or "HSET" or "HMSET" or "HDEL" or "ZREM"
         || (command.Name == "ZADD" && double.TryParse(command.Arguments[2], out _));
@@ -99,7 +116,7 @@ sealed class Batch(SourceMaster master, CommandKeys keyFinder, int database, boo
             default:
                 var keys = keyFinder.Of(command);
                 (Last, IsLastUnknown) = (keys is null or [] ? command : null, keys is []);
-                AddWrite(command.Name == "RESTORE-ASKING" ? command with { Name = "RESTORE" } : command, keys ?? []);
+                AddWrite(AsFromClient(command), keys ?? []);
                 break;
         }
     }

@@ -13,6 +13,8 @@ sealed record Change(string Kind, long Offset, byte[][] Keys, RedisArgument[] Co
 
     public int Slot => SlotHash.Of(Keys[0]);
 
+    public bool AddsNoValue => Command is [] || Command[0].Bytes.Span.SequenceEqual("UNLINK"u8);
+
     public static Change Owe(byte[] key, long offset) => new("", offset, [key], []);
 
     /// <summary>Owes every key that the slot has.</summary>

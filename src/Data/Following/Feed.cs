@@ -18,6 +18,7 @@ sealed class Feed : IDisposable
     Task<bool>? _seeking;
     int _failures;
     int _unfinishedCopies;
+    DateTimeOffset _copiedAt;
 
     public Feed(FollowBoard board, SourceShard shard, long spoolBytes, CancellationToken token)
     {
@@ -93,7 +94,6 @@ sealed class Feed : IDisposable
     {
         while (!IsRetired && !_token.IsCancellationRequested)
         {
-            var copies = _unfinishedCopies;
             try
             {
                 Follow();
@@ -104,10 +104,7 @@ sealed class Feed : IDisposable
                 Problem = error as TransferException ?? new(Failure.Interrupted, error.Message);
                 Progress.Begin("");
                 Board.Hold(this, SlotSet.Empty);
-
-                // Each copy costs the source a fork.
-                var seconds = _unfinishedCopies > copies ? Math.Pow(3, copies) : Math.Min(3, 0.1 * _failures++);
-                _token.WaitHandle.WaitOne(TimeSpan.FromSeconds(Math.Min(seconds, LongestRest.TotalSeconds)));
+                _token.WaitHandle.WaitOne(TimeSpan.FromSeconds(Math.Min(3, 0.1 * _failures++)));
             }
         }
 
@@ -185,6 +182,15 @@ sealed class Feed : IDisposable
     {
         DropLink();
         AssertMayReplace(master, marks, slots);
+
+        // Each copy costs the source a fork.
+        var rest = Math.Min(Math.Pow(2, _unfinishedCopies) - 1, LongestRest.TotalSeconds);
+        if (SteadyClock.Now < _copiedAt.AddSeconds(rest))
+        {
+            throw Problem ?? new(Failure.Interrupted, $"{master.Server} needs one copy after the other");
+        }
+
+        var wasFull = Problem?.Reason == Failure.DoesNotFit;
         (Problem, _offsets) = (null, default);
         Progress.Begin("copying", keys: master.Info.KeyCount);
         Board.Copies.Wait(_token);
@@ -203,6 +209,11 @@ sealed class Feed : IDisposable
             var reading = new WholeCopy(this, master, slots, _token);
             SlotCopy.Run(Board.Target, marks, slots, master.History, copy =>
             {
+                if (wasFull)
+                {
+                    reading.MakeRoom(copy);
+                }
+
                 using var replica = master.FindReplica(Shard.Replicas);
                 var hasStream = TryLink(master, replica, after: null);
                 (_unfinishedCopies, NeedsCopy) = (_unfinishedCopies + 1, false);
@@ -217,6 +228,7 @@ sealed class Feed : IDisposable
         finally
         {
             Board.Copies.Release();
+            _copiedAt = SteadyClock.Now;
         }
 
         Progress.Begin("");

@@ -20,7 +20,8 @@ sealed class FollowLoop(
     /// <returns>Whether a later follower has taken over.</returns>
     public bool Run()
     {
-        var (reporting, switchOver) = (Workers.Start(Report), new SwitchOver(board, source, Save, CopyFunctions, _token));
+        var switchOver = new SwitchOver(board, source, Save, CopyFunctions, key.Number, _token);
+        var reporting = Workers.Start(Report);
         try
         {
             while (!reporting.IsCompleted && orders() is { IsOver: false } given)

@@ -12,6 +12,7 @@ public sealed class Follower(
     string run, string sourceName, Func<SourceAddress> source, ServerList servers, Func<FollowOrders> orders)
 {
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    static readonly LuaScript[] Scripts = [SlotMarks.Script, SlotMarks.FreeingScript, ReportKey.Script];
 
     /// <summary>Gets each change of the phase, and each new problem.</summary>
     public required Action<string> Log { get; init; }
@@ -25,13 +26,11 @@ public sealed class Follower(
         {
             try
             {
-                using var target = new SlotRouter(servers, [SlotMarks.Script, ReportKey.Script], token);
+                using var target = new SlotRouter(servers, Scripts, token);
                 var key = new ReportKey(target, token);
                 if (!orders().IsOver && !(isReplaced && SteadyClock.Now - key.Read()?.At < FollowReport.StaleAfter))
                 {
-                    using var board = new FollowBoard(target, sourceName, key.TakeOver(run));
-                    using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
-                    isReplaced = new FollowLoop(board, finder, key, orders, Log, stop).Run();
+                    isReplaced = Follow(target, finder, key, token);
                 }
 
                 if (orders() is { IsOver: true } over)
@@ -62,6 +61,28 @@ public sealed class Follower(
         using var gate = new SourceGate(finder.Find(), token);
         gate.CloseForGood(bar);
         return gate.IsSlotwise;
+    }
+
+    /// <returns>Whether a later follower has taken over.</returns>
+    bool Follow(SlotRouter target, SourceFinder finder, ReportKey key, CancellationToken token)
+    {
+        using var board = new FollowBoard(target, sourceName, key.TakeOver(run));
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
+        try
+        {
+            return new FollowLoop(board, finder, key, orders, Log, stop).Run();
+        }
+        finally
+        {
+            // A follower whose cluster is deleted has no successor that would open the source.
+            if (board.Report is { Phase: FollowPhase.Closing } report)
+            {
+                using var last = new CancellationTokenSource(Blocking.AnswerWithin);
+                using var again = new SourceFinder(source, last.Token);
+                using var gate = new SourceGate(again.Find(), last.Token);
+                gate.Open(report, key.Number);
+            }
+        }
     }
 
     /// <summary>The report goes last: the operator keeps the follower until then.</summary>

@@ -5,10 +5,12 @@ namespace Slotwise.Data.Following;
 /// <summary>The key with the follower's report. It also says which of two followers is the later one.</summary>
 sealed class ReportKey(SlotRouter target, CancellationToken token)
 {
-    public static readonly LuaScript Script = new("report.lua");
+    public static readonly LuaScript Script = new("report.lua", runsWhenFull: true);
 
     readonly Lock _writing = new();
-    long _number;
+
+    /// <summary>Counts the followers of a cluster, from 1.</summary>
+    public long Number { get; private set; }
 
     public FollowReport? Read() => FollowReport.Read.Read(Run(FollowReport.Read));
 
@@ -19,7 +21,7 @@ sealed class ReportKey(SlotRouter target, CancellationToken token)
         var reply = Run(FollowReport.Read);
         var found = FollowReport.Read.Read(reply) is { } report && report.Run == run ? report : new FollowReport(run);
         reply.TryGetEntry("follower", out var earlier);
-        _number = (earlier.TryGetInteger(out var number) ? number : 0) + 1;
+        Number = (earlier.TryGetInteger(out var number) ? number : 0) + 1;
         if (!TryWrite(() => found, reply.TryGetEntry(FollowReport.Field, out var json) ? $"{json}" : ""))
         {
             throw new TransferException(Failure.Interrupted, "another follower has just reported");
@@ -41,7 +43,7 @@ sealed class ReportKey(SlotRouter target, CancellationToken token)
         {
             // A follower that has changed nothing leaves nothing behind.
             var report = describe();
-            RedisArgument[] arguments = [_number, report.ToJson(), report.Source is null ? 60 : 0];
+            RedisArgument[] arguments = [Number, report.ToJson(), report.Source is null ? 60 : 0];
             var call = Script.OnKey(FollowKeys.Report, replaced is null ? arguments : [.. arguments, replaced]);
             return target.Run([call], token)[0] == RespValue.Integer(1);
         }

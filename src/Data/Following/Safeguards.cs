@@ -45,8 +45,8 @@ static class Safeguards
     /// <summary>Fails if the master is one of the target's, or gets its keys from the target.</summary>
     public static void AssertIsAnother(FollowBoard board, SourceMaster master, CancellationToken token)
     {
-        var isOwn = board.Target.Masters.Any(own => own.Info.RunId == master.Info.RunId);
-        if (!isOwn && master.IsInCluster && master.Slots.Contains(FollowKeys.ReportSlot))
+        AssertIsNotOwn(board.Target, master);
+        if (master.IsInCluster && master.Slots.Contains(FollowKeys.ReportSlot))
         {
             var reply = master.Server.Send([FollowReport.Read], token)[0];
             string[] runs = !reply.IsError && FollowReport.Read.Read(reply) is { Phase: < FollowPhase.Decided } other
@@ -55,12 +55,21 @@ static class Safeguards
             board.Change(report => report with { Upstream = runs });
         }
 
-        if (isOwn || (master.IsInCluster && board.Report.Upstream?.Contains(board.Report.Run) == true))
+        // Before the first key, the masters are asked in turn, and a later one may say that the circle has ended.
+        if (board.Report is { Upstream: { } upstream } own && upstream.Contains(own.Run) && master.IsInCluster
+            && (own.Source is not null || master.Slots.Contains(FollowKeys.ReportSlot)))
         {
             throw new TransferException(
-                Failure.SourceIsTarget,
-                isOwn ? $"{master.Server} is a server of this very cluster: name another source"
-                    : "the source follows this cluster in a circle: promote one of them first");
+                Failure.SourceIsTarget, "the source follows this cluster in a circle: promote one of them first");
+        }
+    }
+
+    public static void AssertIsNotOwn(SlotRouter target, SourceMaster master)
+    {
+        if (target.Masters.Any(own => own.Info.RunId == master.Info.RunId))
+        {
+            throw new TransferException(
+                Failure.SourceIsTarget, $"{master.Server} is a server of this very cluster: name another source");
         }
     }
 
@@ -71,7 +80,7 @@ static class Safeguards
         // Slots of another running master have only moved.
         var others = board.Feeds.Select(feed => feed.History).ToHashSet();
         var unrelated = marks.Where(slots, mark => mark.History != "" && mark.History != master.History
-            && (mark.History == master.Info["master_replid2"] ? IsOlder(mark) : !others.Contains(mark.History)));
+            && (mark.History == master.Info["master_replid2"] ? MayBeNewer(mark) : !others.Contains(mark.History)));
         if (unrelated.IsEmpty)
         {
             return;
@@ -89,10 +98,11 @@ static class Safeguards
                 $"{master.Server} has restarted or is another server, and may lack keys that the cluster has");
         }
 
-        bool IsOlder(Mark mark) => mark.IsProof && mark.Offset > master.EndOf(mark.History);
+        bool MayBeNewer(Mark mark) => !mark.IsProof || mark.Offset > master.EndOf(mark.History);
     }
 
     /// <summary>Whether the process began after the last write had arrived, from an older file or from none.</summary>
     static bool MayHaveLostWrites(RedisInfo info, DateTimeOffset? syncedAt) =>
-        !info.IsAofEnabled && SteadyClock.Now - info.Uptime + TimeSpan.FromSeconds(1) > syncedAt;
+        !(info.IsAofEnabled && info["rdb_last_load_keys_loaded"] is not (null or "0"))
+        && SteadyClock.Now - info.Uptime + TimeSpan.FromSeconds(1) > syncedAt;
 }

@@ -17,6 +17,7 @@ sealed class SlotCopy : IDisposable
     static readonly Lock OneSweep = new();
 
     readonly SlotRouter _router;
+    readonly ConnectedCluster _cluster;
     readonly SlotSet _slots;
     readonly ClusterWriter _writer;
     readonly Payload _payload;
@@ -27,7 +28,7 @@ sealed class SlotCopy : IDisposable
     SlotCopy(SlotRouter router, ConnectedCluster cluster, SlotSet slots, CancellationToken token)
     {
         var target = Target.ReadAsync(cluster.Masters, token).Await();
-        (_router, _slots, _token) = (router, slots, token);
+        (_router, _cluster, _slots, _token) = (router, cluster, slots, token);
         (_writer, _payload) = (new ClusterWriter(cluster, target, replaces: true, token), new Payload(target));
     }
 
@@ -50,7 +51,7 @@ sealed class SlotCopy : IDisposable
             copy.NoteTtls();
             if (hadKeys)
             {
-                copy.DeleteOthers(cluster);
+                copy.DeleteOthers();
             }
 
             // The marks follow the keys on the same masters, so no replica has a mark without its keys.
@@ -103,6 +104,23 @@ sealed class SlotCopy : IDisposable
         }
     }
 
+    /// <param name="choose">Gets the target's keys of these slots in portions, and returns those to delete.</param>
+    public void Delete(Func<byte[][], IEnumerable<byte[]>> choose)
+    {
+        foreach (var (master, node, _) in _cluster.Shards.Where(shard => shard.Node.Slots.Overlaps(_slots)))
+        {
+            var slots = node.Slots.Intersect(_slots);
+            foreach (var keys in master.ScanKeys(2000, _token))
+            {
+                var chosen = choose([.. keys.Where(key => slots.Contains(SlotHash.Of(key)))]);
+                foreach (var reply in master.Send([.. chosen.Select(key => new RedisCommand("UNLINK", key))], _token))
+                {
+                    master.Check("UNLINK", reply);
+                }
+            }
+        }
+    }
+
     public void Dispose()
     {
         _writer.Dispose();
@@ -124,7 +142,7 @@ sealed class SlotCopy : IDisposable
         _expiring.Clear();
     }
 
-    void DeleteOthers(ConnectedCluster cluster)
+    void DeleteOthers()
     {
         using var added = new BinaryReader(_added.BaseStream);
         var count = added.BaseStream.Length / sizeof(long);
@@ -137,25 +155,10 @@ sealed class SlotCopy : IDisposable
                 added.BaseStream.Position = 0;
                 held.AddRange(Enumerable.Range(0, (int)count).Select(_ => added.ReadInt64()).Where(IsInPart));
                 held.Sort();
-                foreach (var shard in cluster.Shards.Where(shard => shard.Node.Slots.Overlaps(_slots)))
-                {
-                    Delete(shard, fingerprint => IsInPart(fingerprint) && held.BinarySearch(fingerprint) < 0);
-                }
+                Delete(keys => keys.Where(key =>
+                    Change.Fingerprint(key) is var print && IsInPart(print) && held.BinarySearch(print) < 0));
 
                 bool IsInPart(long fingerprint) => fingerprint % parts == part;
-            }
-        }
-    }
-
-    void Delete(Shard shard, Func<long, bool> isOther)
-    {
-        var slots = shard.Node.Slots.Intersect(_slots);
-        foreach (var keys in shard.Master.ScanKeys(2000, _token))
-        {
-            var others = keys.Where(key => slots.Contains(SlotHash.Of(key)) && isOther(Change.Fingerprint(key)));
-            foreach (var reply in shard.Master.Send([.. others.Select(key => new RedisCommand("UNLINK", key))], _token))
-            {
-                shard.Master.Check("UNLINK", reply);
             }
         }
     }

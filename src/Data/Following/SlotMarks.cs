@@ -25,6 +25,7 @@ sealed record Mark(string Text, string History, long Offset, int Database)
 sealed class SlotMarks(SlotRouter target, CancellationToken token)
 {
     public static readonly LuaScript Script = new("apply.lua");
+    public static readonly LuaScript FreeingScript = new("apply.lua", runsWhenFull: true);
 
     readonly Dictionary<int, Mark> _marks = [];
 
@@ -83,12 +84,14 @@ sealed class SlotMarks(SlotRouter target, CancellationToken token)
     (int, RedisCommand) Call(int slot, Mark next, IEnumerable<Change> changes)
     {
         List<RedisArgument> arguments = [_marks[slot].Text, next.Text];
+        var script = FreeingScript;
         foreach (var change in changes)
         {
             change.WriteTo(arguments);
+            script = change.AddsNoValue ? script : Script;
         }
 
-        return Script.OnSlot(slot, [.. arguments]);
+        return script.OnSlot(slot, [.. arguments]);
     }
 
     void Note(int slot, Mark mark, RespValue owes)

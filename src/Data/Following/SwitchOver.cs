@@ -7,13 +7,14 @@ namespace Slotwise.Data.Following;
 /// <param name="save">Changes the report, and returns when the target has it.</param>
 sealed class SwitchOver(
     FollowBoard board, SourceFinder source, Action<Func<FollowReport, FollowReport>> save, Action copyFunctions,
-    CancellationToken token)
+    long follower, CancellationToken token)
 {
     /// <summary>The source's clients are refused for this long at most, unless the switch-over succeeds.</summary>
     static readonly TimeSpan ArrivesWithin = TimeSpan.FromSeconds(3);
     static readonly TimeSpan QuietFor = TimeSpan.FromMilliseconds(500);
 
     DateTimeOffset _nextAttempt;
+    DateTimeOffset _nextOpening;
     int _closings;
 
     /// <summary>Why the last attempt has failed.</summary>
@@ -48,13 +49,15 @@ sealed class SwitchOver(
     public void Finish()
     {
         var report = board.Report;
-        if (report.Phase == FollowPhase.Closing)
+        if (report.Phase == FollowPhase.Closing
+            || (report is { Phase: < FollowPhase.Closing, ClosedServers.Count: > 0 } && SteadyClock.Now > _nextOpening))
         {
+            // A server that is away now is opened when it is back.
             using var gate = new SourceGate(source.Find(), token);
-            gate.Open(report.SourceRights ?? new Dictionary<string, string>());
-            save(old => gate.Missing is { } missing
-                ? throw missing.In("the source may still refuse writes")
-                : old with { Phase = FollowPhase.Streaming, SourceRights = null });
+            gate.Open(report, follower);
+            _nextOpening = SteadyClock.Now + ArrivesWithin;
+            string[] left = [.. report.ClosedServers!.Except(gate.RunIds)];
+            save(old => old with { Phase = FollowPhase.Streaming, ClosedServers = left });
         }
         else if (report.Phase == FollowPhase.Decided)
         {
@@ -67,6 +70,19 @@ sealed class SwitchOver(
     TimeSpan Patience => ArrivesWithin + (4 * board.Feeds.Aggregate(TimeSpan.Zero, (all, one) => all + one.Round ?? all));
 
     static TransferException Failed(string why) => new(Failure.Interrupted, why);
+
+    /// <summary>A server that an earlier attempt has left closed keeps the rights that were noted then.</summary>
+    static FollowReport NoteClosing(FollowReport report, SourceGate gate, SortedDictionary<string, string> rights)
+    {
+        var left = report.ClosedServers ?? [];
+        var noted = report.SourceRights?.Where(right => left.Contains(right.Key.Split(' ')[0])) ?? [];
+        return report with
+        {
+            Phase = FollowPhase.Closing,
+            ClosedServers = [.. left.Union(gate.RunIds)],
+            SourceRights = noted.UnionBy(rights, right => right.Key).ToDictionary(),
+        };
+    }
 
     void Run(IReadOnlyList<SourceShard> shards)
     {
@@ -82,10 +98,10 @@ sealed class SwitchOver(
         AwaitWrites(cluster);
         if (gate is not null)
         {
-            save(report => report with { Phase = FollowPhase.Closing, SourceRights = rights });
+            save(report => NoteClosing(report, gate, rights!));
             AwaitReplicas(cluster);
             _closings++;
-            gate.Close(rights!);
+            gate.Close(rights!, follower);
         }
 
         token.Sleep(gate is null ? QuietFor : TimeSpan.Zero);
@@ -93,15 +109,14 @@ sealed class SwitchOver(
         var finding = Task.Run(source.Find, token);
         try
         {
-            gate?.AssertClosed();
+            gate?.AssertClosed([.. board.Feeds.Where(feed => !feed.IsRetired).Select(feed => feed.RunId)]);
         }
         finally
         {
             Task.WaitAny([finding], token);
         }
 
-        if (!finding.Await().Select(shard => shard.Id).SequenceEqual(shards.Select(shard => shard.Id))
-            || board.Feeds.Any(feed => !feed.IsRetired && gate?.Has(feed.RunId ?? "") == false))
+        if (!finding.Await().Select(shard => shard.Id).SequenceEqual(shards.Select(shard => shard.Id)))
         {
             throw Failed("the source has failed over meanwhile");
         }

@@ -7,6 +7,12 @@ namespace Slotwise.Data.Following;
 /// <summary>Reads all keys of a master into a <see cref="SlotCopy"/>.</summary>
 sealed class WholeCopy(Feed feed, SourceMaster master, SlotSet slots, CancellationToken token)
 {
+    /// <summary>For a target that has no room for its old keys beside the new ones.</summary>
+    public void MakeRoom(SlotCopy copy) => copy.Delete(keys =>
+        from key in keys.Zip(master.Server.Send([.. keys.Select(key => new RedisCommand("EXISTS", key))], token))
+        where key.Second == RespValue.Integer(0)
+        select key.First);
+
     public Mark FromSnapshot(ReplicationLink link, SlotCopy copy)
     {
         AssertNoMove();

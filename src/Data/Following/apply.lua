@@ -1,4 +1,3 @@
-#!lua
 -- Applies changes to one slot and moves the slot's mark, in one step, and only if the mark is the expected one. So no
 -- change is applied twice or after a gap, whoever dies or repeats a call.
 --   ARGV: the expected mark, the next mark, and for each change:

@@ -1,4 +1,3 @@
-#!lua flags=allow-oom
 -- Writes a follower's report, unless a later follower has taken over. A full server has to take it too.
 --   ARGV: the follower's number, the report, its lifetime in seconds or 0, and for a new follower the report
 --         that it has read

@@ -5,11 +5,17 @@ namespace Slotwise.Data.Servers;
 /// <summary>Reads keys by DUMP, without holding a value.</summary>
 sealed class KeyReader : IDisposable
 {
+    /// <summary>Replies that wait count against the server's maxmemory, and would make it evict keys.</summary>
+    const int MostAskedBytes = 1 << 20;
+
     readonly BulkConnection _connection;
     readonly RdbInput _input;
     readonly bool _isRedis6;
     readonly RdbVersion _types;
     long _left;
+
+    /// <summary>For a server that does not tell sizes: near the largest of the last values.</summary>
+    long _usual = MostAskedBytes;
 
     public KeyReader(Server server, CancellationToken token)
     {
@@ -27,15 +33,37 @@ sealed class KeyReader : IDisposable
     /// <summary>A payload has its version at its end, and only the product decides what a type means.</summary>
     public static RdbVersion TypesOf(RedisInfo info) => new(info.IsValkey ? 80 : 0);
 
-    /// <summary>Reads the keys of each slot at one moment, and leaves out slots that are moving or gone.</summary>
-    /// <param name="wantsPlace">Whether each key comes with its place in the server's history.</param>
+    /// <summary>Leaves out keys whose slots are moving or gone.</summary>
+    /// <param name="wantsPlace">
+    /// Whether each key comes with its place in the server's history. Small keys of one slot then share their place.
+    /// </param>
     public void Read(IEnumerable<byte[]> keys, bool wantsPlace, Action<DumpedKey> take)
     {
-        var groups = keys.GroupBy(key => SlotHash.Of(key)).Select(group => group.ToArray()).ToList();
+        var all = keys.ToList();
+        all.ForEach(key => _connection.WriteCommand("MEMORY", "USAGE", key));
+        _connection.Flush();
+        var sized = all.ConvertAll(key => (Key: key, Slot: SlotHash.Of(key), Size: ReadSize()));
+        var (asked, bytes) = (new List<byte[]>(), 0L);
+        foreach (var (index, (key, _, size)) in sized.OrderBy(one => (one.Slot, one.Size)).Index())
+        {
+            asked.Add(key);
+            if ((bytes += size ?? _usual) >= MostAskedBytes || index == all.Count - 1)
+            {
+                _usual /= 2;
+                Ask([.. asked.GroupBy(one => wantsPlace ? SlotHash.Of(one) : 0)], wantsPlace, take);
+                (asked, bytes) = ([], 0);
+            }
+        }
+    }
+
+    public void Dispose() => _connection.Dispose();
+
+    /// <summary>A full server refuses transactions, so only a place is asked for in one.</summary>
+    void Ask(List<IEnumerable<byte[]>> groups, bool wantsPlace, Action<DumpedKey> take)
+    {
         foreach (var group in groups)
         {
-            _connection.WriteCommand("MULTI");
-            _connection.WriteCommand(wantsPlace ? ["INFO", "replication"] : ["PING"]);
+            _connection.Write(wantsPlace ? "*1\r\n$5\r\nMULTI\r\n*2\r\n$4\r\nINFO\r\n$11\r\nreplication\r\n"u8 : []);
             _connection.WriteCommand("TIME");
             foreach (var key in group)
             {
@@ -43,39 +71,45 @@ sealed class KeyReader : IDisposable
                 _connection.WriteCommand("DUMP", key);
             }
 
-            _connection.WriteCommand("EXEC");
+            _connection.Write(wantsPlace ? "*1\r\n$4\r\nEXEC\r\n"u8 : []);
         }
 
         _connection.Flush();
-        foreach (var group in groups.Where(group => HasRun(commands: 4 + (2 * group.Length))))
+        foreach (var group in groups.Where(group => !wantsPlace || HasRun(commands: 4 + (2 * group.Count()))))
         {
-            var place = ReadText() is var text && wantsPlace ? RedisInfo.Parse(text) : null;
+            var place = wantsPlace ? RedisInfo.Parse(ReadText()) : null;
             _connection.ReadNumber("TIME");
             var now = (ReadDigits() * 1000) + (ReadDigits() / 1000);
             foreach (var key in group)
             {
-                var time = _connection.ReadNumber("PTTL");
-                var expiry = time >= 0 ? time + (_isRedis6 ? now : 0) : null;
-                ReadValue(new DumpedKey(key, expiry, place), take);
+                // -2: the key came into being between the two commands.
+                var time = ReadAnswer();
+                ReadValue(
+                    new DumpedKey(key, time >= 0 ? time + (_isRedis6 ? now : 0) : null, place),
+                    time is null ? null : time == -2 ? read => take(read with { Value = null }) : take);
             }
         }
     }
 
-    public void Dispose() => _connection.Dispose();
-
-    void ReadValue(DumpedKey key, Action<DumpedKey> take)
+    void ReadValue(DumpedKey key, Action<DumpedKey>? take)
     {
-        if ((_left = _connection.ReadNumber("DUMP") ?? -1) < 0)
+        if (ReadAnswer() is not { } length)
         {
-            take(key);
             return;
         }
 
-        var (length, code) = (_left, _input.ReadByte());
+        if ((_left = length) < 0)
+        {
+            take?.Invoke(key);
+            return;
+        }
+
+        _usual = Math.Max(_usual, length);
+        var code = _input.ReadByte();
         var type = _types.TypeOf(code) ?? throw new TransferException(
             Failure.UnknownFormat, $"{_connection.Server} has values of type {code}: upgrade Slotwise");
         _input.Sizes = default;
-        take(key with { Value = new RdbValue(_input, type), Length = length });
+        take?.Invoke(key with { Value = new RdbValue(_input, type), Length = length });
         while (!_input.TakeUpTo(4096).IsEmpty)
         {
             // The footer, and whatever the caller did not need.
@@ -84,25 +118,28 @@ sealed class KeyReader : IDisposable
         _connection.ReadLine();
     }
 
-    bool HasRun(int commands)
-    {
-        var hasRun = true;
-        while (commands-- > 0)
-        {
-            if (_connection.ReadLine() is [(byte)'-', .. var bytes] && Encoding.UTF8.GetString(bytes) is var error)
-            {
-                hasRun = error.Split(' ')[0] is "MOVED" or "ASK" or "TRYAGAIN" or "EXECABORT"
-                    ? false
-                    : throw _connection.Server.Refusal("reading a key", error);
-            }
-        }
+    bool HasRun(int commands) => Enumerable.Range(0, commands).Count(_ => ReadAnswer() is not null) == commands;
 
-        return hasRun;
-    }
+    /// <summary>The number in the next line; -1 for none, and null where the key is elsewhere.</summary>
+    long? ReadAnswer() => _connection.ReadLine() switch
+    {
+        [(byte)'-', .. var bytes] when Encoding.UTF8.GetString(bytes) is var error =>
+            error.Split(' ')[0] is "MOVED" or "ASK" or "TRYAGAIN" or "EXECABORT"
+                ? null
+                : throw _connection.Server.Refusal("reading a key", error),
+        [_, .. var digits] when long.TryParse(digits, out var number) => number,
+        _ => -1,
+    };
+
+    long? ReadSize() => _connection.ReadLine() switch
+    {
+        [(byte)'-', ..] => null,
+        [_, .. var digits] when long.TryParse(digits, out var size) => size,
+        _ => 0,
+    };
 
     long ReadDigits() => long.Parse(ReadText(), CultureInfo.InvariantCulture);
 
-    /// <summary>Empty for a reply of one line.</summary>
     string ReadText()
     {
         var bytes = new byte[Math.Min(1 << 20, _connection.ReadNumber("INFO") + "\r\n".Length ?? 0)];

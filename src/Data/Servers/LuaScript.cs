@@ -7,10 +7,11 @@ sealed class LuaScript
 {
     readonly RedisArgument[] _head;
 
-    public LuaScript(string file)
+    /// <param name="runsWhenFull">Whether a server above its maxmemory runs it too.</param>
+    public LuaScript(string file, bool runsWhenFull = false)
     {
         using var reader = new StreamReader(typeof(LuaScript).Assembly.GetManifestResourceStream(file)!);
-        var text = Encoding.UTF8.GetBytes(reader.ReadToEnd());
+        var text = Encoding.UTF8.GetBytes($"#!lua{(runsWhenFull ? " flags=allow-oom" : "")}\n{reader.ReadToEnd()}");
         Load = new RedisCommand("SCRIPT", "LOAD", text);
         _head = ["EVALSHA", Convert.ToHexStringLower(CryptographicOperations.HashData(HashAlgorithmName.SHA1, text))];
     }

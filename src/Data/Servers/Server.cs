@@ -112,6 +112,7 @@ sealed class Server(ServerAddress address, RedisConnection connection) : IAsyncD
         {
             "MOVED" or "ASK" or "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "READONLY" or "NOMASTERLINK" or "BUSY"
                 or "MASTERDOWN" or "NOREPLICAS" => (Failure.Interrupted, "try again when the cluster is Ready"),
+            "OOM" when address.IsSource => (Failure.SourceRefused, "free some memory on the source"),
             "OOM" => (Failure.DoesNotFit, "give the cluster more memory or more shards"),
             "NOAUTH" when address.IsSource => (Failure.SourceRefused, CheckLogin),
             "NOPERM" when address.IsSource => (Failure.SourceRefused, "give spec.follow.user that right"),

@@ -7,7 +7,7 @@ sealed class CommandReader(ReplicationLink link, long offset)
     /// <summary>Beyond this many bytes of a command, only arguments that may be keys are held.</summary>
     const int LongestWhole = 1 << 20;
     const int LongestKey = 1 << 10;
-    const int MostHeld = 8 << 20;
+    const int MostHeld = 4 << 20;
 
     readonly byte[] _buffer = new byte[64 << 10];
     int _at;
@@ -24,7 +24,8 @@ sealed class CommandReader(ReplicationLink link, long offset)
         for (var index = 0; index < count; index++)
         {
             var length = ReadLength('$');
-            var isHeld = held + length <= (length <= LongestKey ? MostHeld : LongestWhole);
+            var isValue = index % 2 == 0 && arguments is [{ } first, ..] && Ascii.EqualsIgnoreCase(first, "MSET"u8);
+            var isHeld = held + length <= (length <= LongestKey && !isValue ? MostHeld : LongestWhole);
             var argument = Take(length, isHeld ? new byte[length] : null);
             Take("\r\n".Length, into: null);
             if ((held += (argument?.Length ?? 0) + 32) <= MostHeld)

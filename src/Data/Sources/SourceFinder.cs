@@ -139,7 +139,7 @@ sealed class SourceFinder(Func<SourceAddress> read, CancellationToken token) : I
         var master = Reach($"{named[0]}", $"{named[1]}");
         var replicas =
             from replica in sentinel.Run(new("SENTINEL", "REPLICAS", name), token).Items.ToArray()
-            where Text(replica, "flags") == "slave"
+            where !Text(replica, "flags").Contains("s_down", StringComparison.Ordinal) && Text(replica, "port") != "0"
             select Reach(Text(replica, "ip"), Text(replica, "port"));
         return new SourceShard(master.Name, master, [.. replicas], SlotSet.Full);
 

@@ -29,7 +29,7 @@ sealed class SourceGate : IDisposable
     public bool IsSlotwise =>
         _servers.Exists(one => one.Server.Info.ConfigFile.StartsWith("/run/slotwise/", StringComparison.Ordinal));
 
-    public bool Has(string runId) => _servers.Exists(one => one.Server.Info.RunId == runId);
+    public IEnumerable<string> RunIds => _servers.Select(one => one.Server.Info.RunId);
 
     /// <summary>Scripts of Redis 6 write whatever the bar says, so there the users lose them.</summary>
     public SortedDictionary<string, string> ReadRights()
@@ -50,12 +50,18 @@ sealed class SourceGate : IDisposable
     /// <summary>Sets the values that the servers have, so that none is closed where another cannot be.</summary>
     public void AssertMayClose() => Change((_, value, _) => [SetBar(value)]);
 
-    public void Close(IReadOnlyDictionary<string, string> rights) => Change((server, value, counts) =>
-        Closing(server, value >= WriteBar.Tentative ? value : WriteBar.Tentative + (counts ? value : 0), counts, rights));
+    /// <param name="follower">Goes into the bar, so that an earlier follower does not open what this one has closed.</param>
+    public void Close(IReadOnlyDictionary<string, string> rights, long follower) => Change((server, value, counts) =>
+    {
+        var bar = (Rank(follower) * WriteBar.Tentative) + (counts ? value % WriteBar.Tentative : 0);
+        return Closing(server, Math.Max(value, bar), counts, rights);
+    });
 
-    public void Open(IReadOnlyDictionary<string, string> rights) => Change((server, value, _) =>
-        value is >= WriteBar.Tentative and < WriteBar.FirstToken
-            ? [.. SetRights(server, rights, commands => commands), SetBar(value - WriteBar.Tentative)]
+    /// <summary>Opens the servers that the report names, unless they are closed for good.</summary>
+    public void Open(FollowReport report, long follower) => Change((server, value, _) =>
+        value >= WriteBar.Tentative && value / WriteBar.Tentative <= Rank(follower)
+        && report.ClosedServers!.Contains(server.Info.RunId)
+            ? [.. SetRights(server, report.SourceRights!, commands => commands), SetBar(value % WriteBar.Tentative)]
             : []);
 
     /// <summary>Also closes servers that have restarted or are new, except those of Slotwise.</summary>
@@ -73,10 +79,17 @@ sealed class SourceGate : IDisposable
         bool IsDue(int value) => value >= least && value < WriteBar.FirstToken;
     }
 
-    /// <summary>Fails if a server has restarted since it was closed, or somebody has opened it.</summary>
-    public void AssertClosed() => Task.WhenAll(_servers.Select(async one =>
+    /// <summary>Fails if a server has restarted or was opened, or if its masters are not these processes.</summary>
+    /// <remarks>During a failover by Sentinel, two servers lead for some seconds, and both take writes.</remarks>
+    public void AssertClosed(string?[] masters) => Task.WhenAll(_servers.Select(async one =>
     {
-        var reply = (await one.Server.SendAsync([Bar], Blocking.AnswerWithin, _token))[0];
+        var replies = await one.Server.SendAsync([Bar, Shard.Replication], Blocking.AnswerWithin, _token);
+        var (reply, role) = (replies[0], Shard.Replication.Read(one.Server.Check("INFO", replies[1])));
+        if (role.IsMaster != masters.Contains(one.Server.Info.RunId) || masters.Except(RunIds).Any())
+        {
+            throw new TransferException(Failure.SourceNotClosed, "the source is failing over");
+        }
+
         if (WriteBar.Read(Bar.Read(one.Server.Check(Bar.Name, reply))) < WriteBar.Tentative)
         {
             throw new TransferException(
@@ -85,6 +98,8 @@ sealed class SourceGate : IDisposable
     })).Await();
 
     public void Dispose() => _servers.ForEach(one => one.Server.Dispose());
+
+    static int Rank(long follower) => (int)Math.Min(follower, (WriteBar.FirstToken / WriteBar.Tentative) - 1);
 
     static RedisCommand<string> SetBar(int value) => ServerCommands.ConfigSet(WriteBar.Directive, $"{value}");
 
@@ -102,12 +117,11 @@ sealed class SourceGate : IDisposable
         where words[0] == server.Info.RunId
         select ServerCommands.AclSetUser(words[1], change(right.Value).Split(' '));
 
-    /// <summary>In one transaction on each server, so that none is left half closed.</summary>
+    /// <summary>The bar is set first and lifted last. A full server would refuse a transaction.</summary>
     void Change(Func<Server, int, bool, RedisCommand[]> commandsOf) => Task.WhenAll(_servers.Select(async one =>
     {
-        RedisCommand[] commands = [new("MULTI"), .. commandsOf(one.Server, one.Value, one.Counts), new("EXEC")];
-        var replies = await one.Server.SendAsync(commands, Blocking.AnswerWithin, _token);
-        foreach (var reply in replies.Concat(replies[^1].Items.ToArray()))
+        var commands = commandsOf(one.Server, one.Value, one.Counts);
+        foreach (var reply in await one.Server.SendAsync(commands, Blocking.AnswerWithin, _token))
         {
             one.Server.Check("CONFIG SET or ACL SETUSER", reply);
         }

@@ -84,8 +84,8 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     /// <summary>Whether it takes writes only with enough replicas, among which it would count a follower.</summary>
     public bool CountsReplicas() =>
         Info["min_slaves_good_slaves"] is not null
-        && server.Send([ServerCommands.ConfigGet(WriteBar.Directive)], token)[0].Items is [_, var value]
-        && value.TryGetInteger(out var least) && least < WriteBar.Tentative;
+        && !(server.Send([ServerCommands.ConfigGet(WriteBar.Directive)], token)[0].Items is [_, var value]
+            && value.TryGetInteger(out var least) && least >= WriteBar.Tentative);
 
     public long CountKeys(SlotSet slots) =>
         IsInCluster ? CountKeys(server, slots, token) : Info.KeyCount;

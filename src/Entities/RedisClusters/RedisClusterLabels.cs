@@ -21,6 +21,12 @@ public static class RedisClusterLabels
     /// <summary>On Jobs and their pods, instead of <see cref="Cluster"/>: the cluster's name.</summary>
     public const string Job = "slotwise.dev/job";
 
+    /// <summary>On the pods of spec.follow, instead of <see cref="Cluster"/>: the cluster's name.</summary>
+    public const string Follower = "slotwise.dev/follower";
+
+    /// <summary>On the same pods: the RedisCluster that they follow, whose network policy admits them.</summary>
+    public const string Follows = "slotwise.dev/follows";
+
     /// <summary>On each RedisBackup that a schedule has made: the cluster's name.</summary>
     public const string Scheduled = "slotwise.dev/scheduled";
 

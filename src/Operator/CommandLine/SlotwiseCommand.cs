@@ -2,6 +2,7 @@ using Slotwise.Tools.Backups;
 using Slotwise.Tools.Check;
 using Slotwise.Tools.CommandLine;
 using Slotwise.Tools.Doctor;
+using Slotwise.Tools.Following;
 using Slotwise.Tools.Load;
 using Slotwise.Tools.Plan;
 using Slotwise.Tools.PortForward;
@@ -31,6 +32,9 @@ static class SlotwiseCommand
             BackupCommand.Build(),
             ImportCommand.Build(),
             JobCommand.Build(),
+            CompareCommand.Build(),
+            PromoteCommand.Build(),
+            FollowerCommand.Build(),
             CrdCommand.Build(),
             VersionCommand.Build(),
         };

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slotwise.Reconcilers.Telemetry;
+using Slotwise.Redis;
 
 namespace Slotwise.Operator.Telemetry;
 
@@ -14,7 +15,7 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
     const string ShardLabel = "shard";
 
     /// <summary>More than a status has.</summary>
-    const int MaxConditions = 16;
+    const int MaxConditions = 18;
 
     static readonly (string Cause, MasterChange Change)[] Failovers =
         [("process_ended", MasterChange.ProcessEnded), ("pod_deleted", MasterChange.PodDeleted), ("unreachable", MasterChange.Unreachable)];
@@ -50,6 +51,12 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
             [(null, cluster.NotWholeSince is { } since ? Math.Max(1, (long)(now - since).TotalSeconds) : 0)]),
         new("slotwise.cluster.backup_age", "s", "Time since the last good backup was taken.", (cluster, now) =>
             cluster.LastBackupTime is { } taken ? [(null, (long)(now - taken).TotalSeconds)] : []),
+        new("slotwise.cluster.follow_lag", "s", "Age of the oldest write of the source that may be missing.",
+            (cluster, _) => cluster.FollowLag is { } lag ? [(null, (long)lag.TotalSeconds)] : []),
+        OfFollower("pending", "Writes of the source that are not applied.", one => one.LagBytes) with { Unit = Bytes },
+        OfFollower("phase", "0 checking, 1 copying, 2 streaming, 3 scanning, more switching over.", one => (int)one.Phase),
+        OfFollower("keys_left", "Keys that the running copies still lack.", one => one.TotalKeys - one.CopiedKeys),
+        OfFollower("recopies", "Times that slots were copied again.", one => one.Recopies) with { IsCounter = true },
     ];
 
     public bool IsCounter { get; init; }
@@ -65,6 +72,10 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
     static ClusterSeries Gauge(string name, string help, Func<ClusterFigures, long> read) => new($"slotwise.cluster.{name}", null, help, (cluster, _) => [(null, read(cluster))]);
 
     static ClusterSeries Counter(string name, string help, Func<ClusterFigures, long> read) => Gauge(name, help, read) with { IsCounter = true };
+
+    static ClusterSeries OfFollower(string name, string help, Func<FollowReport, long> read) =>
+        new($"slotwise.cluster.follow_{name}", null, help,
+            (cluster, _) => cluster.Follower is { } report ? [(null, read(report))] : []);
 
     static ClusterSeries ByShard(string name, string help, Func<ShardFigures, long?> read) =>
         new($"slotwise.cluster.{name}", Bytes, help, (cluster, _) =>

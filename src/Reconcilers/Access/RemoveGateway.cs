@@ -15,9 +15,9 @@ public sealed record RemoveGateway(RedisCluster Cluster) : IObjectStep
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        await DeleteAsync<V1Deployment>(api, cancellationToken);
-        await DeleteAsync<V1PodDisruptionBudget>(api, cancellationToken);
-        await DeleteAsync<V1Secret>(api, cancellationToken);
+        await LiveObjects.DeleteOwnAsync<V1Deployment>(api, Cluster, Name, cancellationToken);
+        await LiveObjects.DeleteOwnAsync<V1PodDisruptionBudget>(api, Cluster, Name, cancellationToken);
+        await LiveObjects.DeleteOwnAsync<V1Secret>(api, Cluster, Name, cancellationToken);
         return StepOutcome.Done("Deleted", $"deleted Deployment {Name}");
     }
 
@@ -29,16 +29,4 @@ public sealed record RemoveGateway(RedisCluster Cluster) : IObjectStep
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         [new(this, ActionKind.Delete, Description, "spec.access")];
-
-    async Task DeleteAsync<T>(IKubernetesApi api, CancellationToken cancellationToken)
-        where T : class, IKubernetesObject<T>
-    {
-        var live = await LiveObjects.FindAsync<T>(api, GatewayObjects.Owned(Cluster, Name), cancellationToken);
-        if (live is not null
-            && (live.Metadata.IsControlledBy(Cluster.Metadata.Uid) || live.Metadata.IsOrphanOf(Cluster.Metadata.Name!)))
-        {
-            var delete = new DeleteObject<T>(Cluster.Metadata.NamespaceProperty!, Name, live.Metadata.Uid!);
-            await delete.ExecuteAsync(api, cancellationToken);
-        }
-    }
 }

@@ -27,17 +27,7 @@ public static class ServeJobs
             return RuleResult.Nothing;
         }
 
-        var door = view.Members[0].Reference.Endpoint;
-        var pods = from shard in Enumerable.Range(0, view.Spec.Shards)
-                   from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
-                   select new JobServer(
-                       ClusterNames.Pod(seen.Key.Name, shard, ordinal),
-                       (long?)RedisConfig.MemoryLimit(view.Spec.Resources));
-        var present = seen.Pods.Select(pod => new JobServer(pod.Name, (long?)MemoryLimit.LimitOf(pod)));
-        var servers = new JobServers(
-            door.Port,
-            door.Tls is { } tls ? tls with { ServerName = null } : null,
-            [.. present.UnionBy(pods, pod => pod.Name).OrderBy(pod => pod.Name, StringComparer.Ordinal)]);
+        var servers = ListServers(view);
         var secret = JobSecret.Build(seen.Cluster, live, servers, user is null ? null : FindLogin(view, user, live));
         return ObjectApplier.IsApplied(secret, live) ? RuleResult.Nothing
             : RuleResult.Of([new ApplyObject<V1Secret>(secret, seen.Cluster.Metadata.Uid!)]);
@@ -54,8 +44,25 @@ public static class ServeJobs
             ? new Wait("BackingUp", "changes wait for the running backup, at most an hour", TimeSpan.FromSeconds(5))
         : null;
 
+    /// <summary>The pods that exist or are wanted. At least one server has to answer.</summary>
+    internal static JobServers ListServers(ClusterView view)
+    {
+        var seen = view.Observation;
+        var door = view.Members[0].Reference.Endpoint;
+        var pods = from shard in Enumerable.Range(0, view.Spec.Shards)
+                   from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+                   select new JobServer(
+                       ClusterNames.Pod(seen.Key.Name, shard, ordinal),
+                       (long?)RedisConfig.MemoryLimit(view.Spec.Resources));
+        var present = seen.Pods.Select(pod => new JobServer(pod.Name, (long?)MemoryLimit.LimitOf(pod)));
+        return new JobServers(
+            door.Port,
+            door.Tls is { } tls ? tls with { ServerName = null } : null,
+            [.. present.UnionBy(pods, pod => pod.Name).OrderBy(pod => pod.Name, StringComparer.Ordinal)]);
+    }
+
     /// <summary>The first Job starts only when servers know its user.</summary>
-    static RedisCredentials? FindLogin(ClusterView view, string user, V1Secret? live) =>
+    internal static RedisCredentials? FindLogin(ClusterView view, string user, V1Secret? live) =>
         Credentials.InUse(view.Observation.CredentialsSecret, user) is { } password
         && (Credentials.Read(live, user) is not null
             || view.Members.All(member => member.Server.Users?.Any(known => known.Name == user) == true))

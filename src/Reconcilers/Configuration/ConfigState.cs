@@ -10,6 +10,8 @@ namespace Slotwise.Reconcilers.Configuration;
 /// </summary>
 public sealed class ConfigState
 {
+    const string EvictionPolicy = "maxmemory-policy";
+
     readonly ClusterView _view;
 
     /// <summary>Directives that servers take only when they start.</summary>
@@ -23,8 +25,14 @@ public sealed class ConfigState
         _view = view;
         Map = view.ConfigMap;
         Notes = DirectiveNotes.Of(Map);
-        Wanted = BusProtection.WithoutNeedlessOff(
-            RedisConfig.Directives(WithoutRefusedTls(view.Observation), SmallestLimit(view)), Map);
+        var directives = RedisConfig.Directives(WithoutRefusedTls(view.Observation), SmallestLimit(view));
+        if (directives.ContainsKey(EvictionPolicy) && WriteState.Of(view).Next?.Stage == FollowStage.Following)
+        {
+            // As on a replica, only the source evicts. An INCR of a key that was evicted here would begin at 0.
+            directives[EvictionPolicy] = "noeviction";
+        }
+
+        Wanted = BusProtection.WithoutNeedlessOff(directives, Map);
 
         // The pod templates count as notes too. Otherwise a deleted ConfigMap would change them and replace every pod.
         var sets = view.Observation.Objects.StatefulSets.Where(view.IsOurs);
@@ -137,7 +145,8 @@ public sealed class ConfigState
 
     bool Has(Member member, string name, string value)
     {
-        if (CopyHold.Needs(member.Server, name))
+        if (CopyHold.Needs(member.Server, name)
+            || (name == WriteBar.Directive && WriteState.Of(_view).NeedsBar(member)))
         {
             return true;
         }

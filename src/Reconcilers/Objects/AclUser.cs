@@ -85,6 +85,21 @@ public sealed record AclUser(string Name, string Login, string Rules)
         return new AclUser(name, string.Join(' ', login), string.Join(' ', rules));
     }
 
+    /// <summary>The user with further rules, also in each of its selectors, and with selectors that mark that.</summary>
+    public AclUser Deny(string denied, IEnumerable<string> marks)
+    {
+        var words = new List<string>();
+        var isInSelector = false;
+        foreach (var word in RuleWords)
+        {
+            isInSelector |= word[0] == '(';
+            words.Add(isInSelector && word[^1] == ')' ? $"{word[..^1]} {denied})" : word);
+            isInSelector &= word[^1] != ')';
+        }
+
+        return this with { Rules = string.Join(' ', [.. words, denied, .. marks]) };
+    }
+
     /// <summary>Without the hashes: a weak password can be guessed from its hash.</summary>
     public override string ToString() => Name;
 

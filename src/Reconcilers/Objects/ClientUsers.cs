@@ -16,6 +16,9 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     /// <summary>The key of the Secret with <see cref="RestoreResult"/>.</summary>
     public const string RestoreKey = "restore";
 
+    /// <summary>The key of the Secret with these users, while the ACL file has them closed to writes.</summary>
+    public const string OpenUsersKey = "open-users";
+
     /// <summary>Everybody may do everything, as in every cluster whose spec never said anything else.</summary>
     public static readonly ClientUsers Open = new([new(AclUser.Default, AclUser.NoPassword, AclUser.AllRules)], []);
 
@@ -28,12 +31,16 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     /// <summary>How the restore has ended, as a <see cref="JobReport"/>; null where there was none.</summary>
     public string? RestoreResult { get; init; }
 
+    /// <summary>Null for a cluster that has always been open.</summary>
+    public WriteRecord? Writes { get; init; }
+
     /// <summary>The text under <see cref="OldLoginsKey"/>.</summary>
     public string OldLoginsText => string.Concat(OldLogins.Select(old =>
         string.Create(CultureInfo.InvariantCulture, $"{old.User} {old.Word} {old.Since.ToUnixTimeSeconds()}\n")));
 
     /// <summary>Changes with any of it.</summary>
-    public string Fingerprint => string.Concat(Users.Select(user => user.Line).Append(OldLoginsText)) + Modules.Text;
+    public string Fingerprint =>
+        string.Concat(Users.Select(user => user.Line).Append(OldLoginsText)) + Modules.Text + Writes?.ToJson();
 
     /// <summary>What the Secret says; null if there is none yet.</summary>
     public static ClientUsers? Read(V1Secret? secret)
@@ -43,12 +50,14 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
             return null;
         }
 
+        file = Credentials.Read(secret, OpenUsersKey) ?? file;
         var users = file.Split('\n').Select(AclUser.Parse).OfType<AclUser>().Where(user => !Credentials.IsOwn(user));
         var old = (Credentials.Read(secret, OldLoginsKey) ?? "").Split('\n').Select(OldLogin.Parse).OfType<OldLogin>();
         return new ClientUsers([.. users], [.. old])
         {
             Modules = ModuleStages.Read(secret),
             RestoreResult = Credentials.Read(secret, RestoreKey),
+            Writes = WriteRecord.Read(secret),
         };
     }
 
@@ -61,7 +70,7 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     public static bool AreManaged(RedisClusterSpec spec, ClientUsers? before) =>
         spec.Auth is not null
         || spec.Users.Count > 0
-        || before is { Modules.Text.Length: > 0 } or { RestoreResult: not null }
+        || before is { Modules.Text.Length: > 0 } or { RestoreResult: not null } or { Writes: not null }
         || (before is not null && (before.OldLogins.Count > 0 || !before.Users.SequenceEqual(Open.Users)));
 
     /// <summary>The same with a password for a new cluster, whose clients have none yet.</summary>

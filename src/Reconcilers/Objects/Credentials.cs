@@ -21,6 +21,9 @@ public static class Credentials
     /// <summary>The user of a restore, until that has ended.</summary>
     public const string RestoreUser = "slotwise-restore";
 
+    /// <summary>The user of the follower and of comparisons. Only clusters with <c>spec.follow</c> have it.</summary>
+    public const string FollowerUser = "slotwise-follower";
+
     public const string ExporterPasswordKey = "exporter-password";
     public const string OperatorPasswordKey = "operator-password";
     public const string ReplicationPasswordKey = "replication-password";
@@ -89,11 +92,16 @@ public static class Credentials
         + "+exists +multi +exec +append +rpush +sadd +hset +zadd +strlen +llen +scard +hlen +zcard "
         + "+expire +pexpireat +persist +renamenx +unlink +scan";
 
+    /// <summary>After the promotion, a follower can only read, and remove its own notes.</summary>
+    const string FollowerRules =
+        $"%R~* ~{FollowKeys.Prefix}* resetchannels -@all +ping +info +time +multi +exec +cluster|nodes +cluster|info "
+        + "+script|load +scan +randomkey +dump +pexpiretime +hgetall +memory|usage +unlink";
+
     /// <summary>The users that only some clusters have, with their rules, in the order of the ACL file.</summary>
     public static readonly IReadOnlyList<AclUser> OptionalUsers =
     [
         new(ExporterUser, "", ExporterRules), new(GatewaySettings.User, "", GatewayRules),
-        new(BackupUser, "", BackupRules), new(RestoreUser, "", RestoreRules),
+        new(BackupUser, "", BackupRules), new(RestoreUser, "", RestoreRules), new(FollowerUser, "", FollowerRules),
     ];
 
     /// <summary>The Secret with these passwords, generated now or taken from the existing Secret.</summary>
@@ -115,8 +123,12 @@ public static class Credentials
     public static V1Secret BuildSecret(
         RedisCluster cluster, IReadOnlyList<OwnLogin> logins, ClientUsers clients, TlsFiles? certificates)
     {
-        var own = logins.Select(one => new AclUser(one.User, string.Join(' ', one.Accepted), RulesOf(one.User)));
-        var file = BuildAclFile(WithModuleRules(own, clients.Modules), clients);
+        var own =
+            from login in logins
+            let more = login.User == FollowerUser ? FollowingRules(clients.Writes) : ""
+            select new AclUser(login.User, string.Join(' ', login.Accepted), RulesOf(login.User) + more);
+        var atStart = ClosedWrites.AtStart(cluster.Spec, clients);
+        var file = BuildAclFile(WithModuleRules(own, clients.Modules), [.. atStart]);
         var inUse = string.Concat(logins.Select(login => ClientUsers.Hash(login.InUse)));
         var data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
         {
@@ -145,6 +157,16 @@ public static class Credentials
         if (clients.RestoreResult is { } result)
         {
             data[ClientUsers.RestoreKey] = Encoding.UTF8.GetBytes(result);
+        }
+
+        if (clients.Writes is { } writes)
+        {
+            data[WriteRecord.Key] = Encoding.UTF8.GetBytes(writes.ToJson());
+        }
+
+        if (clients.Writes is { IsReadOnly: true })
+        {
+            data[ClientUsers.OpenUsersKey] = Encoding.UTF8.GetBytes(BuildAclFile(own: [], clients.Users));
         }
 
         if (clients.Modules != ModuleStages.None)
@@ -214,6 +236,10 @@ public static class Credentials
         },
     };
 
+    /// <summary>What the follower may do besides, until the promotion. A module's commands have no category.</summary>
+    public static string FollowingRules(WriteRecord? record) =>
+        record?.Stage == FollowStage.Following ? " ~* +@all -@admin -flushall -flushdb +config|get +client|kill" : "";
+
     public static bool IsOwn(AclUser user) => OwnLogin.Users.Contains(user.Name);
 
     static string RulesOf(string name) => name switch
@@ -229,9 +255,9 @@ public static class Credentials
             ? user with { Rules = $"{OperatorRules} {ModuleRules}" }
             : user;
 
-    static string BuildAclFile(IEnumerable<AclUser> own, ClientUsers clients)
+    static string BuildAclFile(IEnumerable<AclUser> own, IReadOnlyList<AclUser> clients)
     {
-        AclUser[] users = [.. clients.Users.Take(1), .. own, .. clients.Users.Skip(1)];
+        AclUser[] users = [.. clients.Take(1), .. own, .. clients.Skip(1)];
         return string.Concat(users.Select(user => $"{user.Line}\n"));
     }
 }

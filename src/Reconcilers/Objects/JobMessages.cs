@@ -96,4 +96,6 @@ public sealed record JobServer(string Name, long? MemoryLimit);
 [JsonSerializable(typeof(JobTask))]
 [JsonSerializable(typeof(JobReport))]
 [JsonSerializable(typeof(JobServers))]
+[JsonSerializable(typeof(FollowTask))]
+[JsonSerializable(typeof(WriteRecord))]
 public sealed partial class JobJson : JsonSerializerContext;

@@ -56,24 +56,14 @@ public static class JobObjects
         };
     }
 
-    static V1PodSpec BuildPod(RedisCluster cluster, JobTask task, JobSettings settings, long? user)
+    /// <summary>A pod without privileges and without rights in Kubernetes.</summary>
+    /// <param name="user">Null for that of the image, or the one that OpenShift chooses.</param>
+    internal static V1PodSpec BuildPod(
+        RedisClusterSpec spec, V1Container container, (string Path, V1Volume Volume)[] volumes, long? user)
     {
-        var (spec, volumes) = (cluster.Spec, VolumesOf(task).ToList());
-        var shards = Math.Max(spec.Shards, cluster.Status?.ShardCount ?? 0);
-        var memory = new SortedDictionary<string, Quantity>(StringComparer.Ordinal)
+        container = container with
         {
-            ["memory"] = new($"{128 + (12 * Math.Max(0, shards - 3))}Mi"),
-        };
-        var requests = new SortedDictionary<string, Quantity>(memory, StringComparer.Ordinal) { ["cpu"] = new("100m") };
-        var json = JsonSerializer.Serialize(task, JobJson.Default.JobTask);
-        var container = new V1Container
-        {
-            Name = Container,
-            Image = settings.Image,
-            Args = ["job"],
-            Env = [Text(JobTask.Variable, json), .. Logins(task.Store)],
             TerminationMessagePolicy = "FallbackToLogsOnError",
-            Resources = settings.Resources ?? new V1ResourceRequirements { Requests = requests, Limits = memory },
             SecurityContext = new(
                 AllowPrivilegeEscalation: false, ReadOnlyRootFilesystem: true, Capabilities: new(Drop: ["ALL"])),
             VolumeMounts =
@@ -81,11 +71,11 @@ public static class JobObjects
         };
         return new V1PodSpec
         {
-            RestartPolicy = "Never",
-            ServiceAccountName = settings.ServiceAccountName,
             AutomountServiceAccountToken = false,
             EnableServiceLinks = false,
-            ImagePullSecrets = [.. spec.ImagePullSecrets.Select(one => new V1LocalObjectReference { Name = one.Name })],
+            ImagePullSecrets = spec.ImagePullSecrets.Count == 0
+                ? null
+                : [.. spec.ImagePullSecrets.Select(one => new V1LocalObjectReference { Name = one.Name })],
             SecurityContext = new(RunAsNonRoot: true, RunAsUser: user, RunAsGroup: user, FsGroup: user)
             {
                 FsGroupChangePolicy = "OnRootMismatch",
@@ -93,8 +83,37 @@ public static class JobObjects
             },
             NodeSelector = spec.Scheduling.NodeSelector,
             Tolerations = spec.Scheduling.Tolerations,
-            Containers = task.HasLoader ? [container, BuildLoader(spec, container)] : [container],
+            Containers = [container],
             Volumes = [.. volumes.Select(one => one.Volume)],
+        };
+    }
+
+    internal static V1ResourceRequirements Resources(string cpu, string memory)
+    {
+        var limits = new SortedDictionary<string, Quantity>(StringComparer.Ordinal) { ["memory"] = new(memory) };
+        var requests = new SortedDictionary<string, Quantity>(limits, StringComparer.Ordinal) { ["cpu"] = new(cpu) };
+        return new V1ResourceRequirements { Requests = requests, Limits = limits };
+    }
+
+    static V1PodSpec BuildPod(RedisCluster cluster, JobTask task, JobSettings settings, long? user)
+    {
+        var shards = Math.Max(cluster.Spec.Shards, cluster.Status?.ShardCount ?? 0);
+        var json = JsonSerializer.Serialize(task, JobJson.Default.JobTask);
+        var container = new V1Container
+        {
+            Name = Container,
+            Image = settings.Image,
+            Args = ["job"],
+            Env = [Text(JobTask.Variable, json), .. Logins(task.Store)],
+            Resources = settings.Resources ?? Resources("100m", $"{128 + (12 * Math.Max(0, shards - 3))}Mi"),
+        };
+        var pod = BuildPod(cluster.Spec, container, [.. VolumesOf(task)], user);
+        var main = pod.Containers[0];
+        return pod with
+        {
+            RestartPolicy = "Never",
+            ServiceAccountName = settings.ServiceAccountName,
+            Containers = task.HasLoader ? [main, BuildLoader(cluster.Spec, main)] : [main],
         };
     }
 
@@ -140,7 +159,7 @@ public static class JobObjects
     }
 
     /// <summary>Optional, as a pod that cannot mount a Secret only says ContainerCreating. The Job says more.</summary>
-    static (string, V1Volume) FileOf(string path, string secret, string key)
+    internal static (string, V1Volume) FileOf(string path, string secret, string key)
     {
         var (parts, items) = (path.Split('/'), new[] { new V1KeyToPath { Key = key, Path = Path.GetFileName(path) } });
         return (string.Join('/', parts[..^1]), new() { Name = parts[^2], Secret = new(secret, null, true, items) });
@@ -157,7 +176,7 @@ public static class JobObjects
                select new V1EnvVar { Name = key, ValueFrom = new(SecretKeyRef: source) };
     }
 
-    static V1EnvVar Text(string name, string value) => new() { Name = name, Value = Escape(value) };
+    internal static V1EnvVar Text(string name, string value) => new() { Name = name, Value = Escape(value) };
 
     /// <summary>Kubernetes expands $(NAME) in variables and arguments.</summary>
     static string Escape(string text) => text.Replace("$", "$$", StringComparison.Ordinal);

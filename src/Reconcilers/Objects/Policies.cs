@@ -31,8 +31,10 @@ public static class Policies
         };
         V1NetworkPolicyPeer[] jobs =
             cluster.Spec is { Backup: null, RestoreFrom: null } ? [] : [PodsWith(JobObjects.Selector(cluster))];
+        var followers = new[] { RedisClusterLabels.Follower, RedisClusterLabels.Follows }
+            .Select(label => PodsWith(Label(label, cluster.Metadata.Name!)));
         IReadOnlyList<V1NetworkPolicyPeer>? clients = given?.Clients is { } named
-            ? [operators, members, PodsWith(GatewayObjects.Selector(cluster)), .. jobs, .. named]
+            ? [operators, members, PodsWith(GatewayObjects.Selector(cluster)), .. jobs, .. followers, .. named]
             : null;
         int[] servers = [ClusterPorts.Data, ClusterPorts.Gate, ClusterPorts.Tls];
         int[] exporter = cluster.Spec.Metrics is { Enabled: true } metrics ? [metrics.Port] : [];

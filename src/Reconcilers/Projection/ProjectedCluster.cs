@@ -87,7 +87,13 @@ public sealed class ProjectedCluster
 
     public void End(ProjectedNode node) => _nodes.Remove((node.Shard, node.Ordinal));
 
-    public void Wait(TimeSpan time) => Seen = Seen with { At = Seen.At + time };
+    public void Wait(TimeSpan time) => Seen = Seen with
+    {
+        At = Seen.At + time,
+        Follower = Seen.Follower.Report is { } report
+            ? Seen.Follower with { Report = report with { At = report.At + time, SyncedAt = report.SyncedAt + time } }
+            : Seen.Follower,
+    };
 
     /// <summary>Ends and starts pods as their StatefulSets ask, which takes its time.</summary>
     /// <returns>Whether a pod ended or started.</returns>

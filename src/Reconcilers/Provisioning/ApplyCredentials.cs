@@ -49,7 +49,8 @@ public sealed record ApplyCredentials(
             return StepOutcome.Refused(
                 $"Secret {metadata.Name} lost passwords that running servers were started with: restore its keys "
                 + $"{Credentials.OperatorPasswordKey}, {Credentials.ReplicationPasswordKey} "
-                + $"and {Credentials.AclFileKey} (and {ModuleStages.Key}, with spec.modules), "
+                + $"and {Credentials.AclFileKey} (and {ModuleStages.Key}, {WriteRecord.Key} and "
+                + $"{ClientUsers.OpenUsersKey}, where they exist), "
                 + $"which every pod has as files in {RedisConfig.CredentialsDirectory}");
         }
 
@@ -64,8 +65,8 @@ public sealed record ApplyCredentials(
                 return StepOutcome.Skipped($"Secret {metadata.Name} says more about the restore than the plan knew");
             }
 
-            // A module's next stage follows only from the stage that the plan saw.
-            clients = clients with { Modules = ModuleStages.Read(live) };
+            // The next stage of modules and of writes follows only from the stage that the plan saw.
+            clients = clients with { Modules = ModuleStages.Read(live), Writes = WriteRecord.Read(live) };
         }
 
         if (NeedsClientPassword)

@@ -39,7 +39,8 @@ public static class RefuseImage
                 return new Refusal(
                     "DowngradeRefused",
                     $"spec.image {view.Spec.Image}: {master} runs {version}, and {wanted} cannot read all it writes. "
-                    + $"No pod is replaced; set spec.image to {version} or newer");
+                    + $"No pod is replaced; set spec.image to {version} or newer, "
+                    + "or move the keys to a new RedisCluster by its spec.follow.cluster");
             }
         }
 

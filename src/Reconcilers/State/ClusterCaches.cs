@@ -39,6 +39,9 @@ public sealed record ClusterCaches
     /// <summary>The pods of a cluster's gateway; null while they have not been read.</summary>
     public Func<NamespacedName, IReadOnlyList<V1Pod>?> GatewayPods { get; init; } = _ => [];
 
+    /// <summary>The Deployment and the pods of a cluster's follower. Only the operator reads them.</summary>
+    public Func<NamespacedName, FollowerObservation> Followers { get; init; } = _ => new();
+
     public EndedPods EndedPods { get; init; } = new();
 
     /// <summary>The cluster that an object names in its label; null if it names none.</summary>

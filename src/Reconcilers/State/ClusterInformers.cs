@@ -43,6 +43,12 @@ public sealed class ClusterInformers
                 LabelSelector = $"{RedisClusterLabels.Gateway}={cluster.Name}",
                 Transform = Trim,
             });
+        var followers = AddNamed<V1Deployment>(
+            IfFollowing,
+            key => new() { Namespace = key.Namespace, FieldSelector = $"metadata.name={FollowerObjects.NameOf(key.Name)}" });
+        var followerPods = AddNamed<V1Pod>(
+            IfFollowing,
+            key => new() { Namespace = key.Namespace, LabelSelector = FollowerObjects.SelectorOf(key.Name) });
         var endedPods = new EndedPods();
         Caches = new ClusterCaches
         {
@@ -65,6 +71,9 @@ public sealed class ClusterInformers
             Certificates = certificates,
             Gateways = gateways,
             GatewayPods = gatewayPods.List,
+            Followers = key => followers.List(key) is { } found
+                ? new() { Deployment = found.SingleOrDefault(), Pods = followerPods.List(key) }
+                : new(),
         };
 
         NamedInformers<T> AddNamed<T>(
@@ -157,6 +166,9 @@ public sealed class ClusterInformers
             .Concat(gateways)
             .Distinct();
     }
+
+    static NamespacedName[] IfFollowing(RedisCluster cluster) =>
+        cluster.Spec.Follow is null ? [] : [NamespacedName.Of(cluster)];
 
     /// <summary>New clusters and clusters in trouble go before those that only get their regular look.</summary>
     static bool IsUrgent(RedisCluster cluster) => cluster.Status?.Conditions

@@ -64,6 +64,8 @@ public sealed record ClusterObservation
     /// <summary>Null while they have not been read, and where a command observes.</summary>
     public JobObservation? Jobs { get; init; }
 
+    public FollowerObservation Follower { get; init; } = new();
+
     /// <summary>The Secret with the passwords of the operator and of replication; null if there is none yet.</summary>
     public V1Secret? CredentialsSecret => FindCredentials(Cluster, Objects);
 

@@ -110,6 +110,9 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             MissingBytes = await missingBytes,
             UnreachedServices = await unreached,
             RestoreMarks = clients is { AwaitRestore: true } ? await details.ReadRestoreMarksAsync() : null,
+            Follower = clients?.Writes is { Follow: not null, Run: { } run }
+                ? await details.AddReportAsync(caches.Followers(key), run)
+                : observation.Follower,
         };
         return observation.HadAllSlotsAssigned ? await _strayKeys.AddToAsync(observation, details) : observation;
     }

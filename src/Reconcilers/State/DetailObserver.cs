@@ -205,6 +205,23 @@ sealed class DetailObserver(
         }
     }
 
+    public async Task<FollowerObservation> AddReportAsync(FollowerObservation follower, string run)
+    {
+        try
+        {
+            var owner = _members.Where(member => member.Server.Slots.Contains(FollowKeys.ReportSlot))
+                .MaxBy(member => member.Server.Myself.ConfigEpoch);
+            var report = owner is null
+                ? null
+                : await Ask(owner).ExecuteAsync(FollowReport.Read, CountTimeout, cancellationToken);
+            return follower with { IsReportRead = owner is not null, Report = report?.Run == run ? report : null };
+        }
+        catch (RedisException)
+        {
+            return follower;
+        }
+    }
+
     IRedisNode Ask(Member member) =>
         redis.Get(member.Reference.Endpoint, member.Reference.PodUid, credentials);
 

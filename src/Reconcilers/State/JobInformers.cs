@@ -53,7 +53,7 @@ public sealed class JobInformers
     public JobObservation? Read(NamespacedName key, RedisClusterSpec? spec)
     {
         string? image = null;
-        var needsImage = spec is { Backup: not null } or { RestoreFrom: not null };
+        var needsImage = spec is { Backup: not null } or { RestoreFrom: not null } or { Follow: not null };
         if (!_all.TrueForAll(informer => informer.HasSynced) || (needsImage && !FindImage(key, out image)))
         {
             return null;

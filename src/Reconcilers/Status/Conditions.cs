@@ -31,6 +31,8 @@ public static class Conditions
     public const string SpecWarning = "SpecWarning";
     public const string BackupOverdue = "BackupOverdue";
     public const string Restored = "Restored";
+    public const string Following = "Following";
+    public const string ReadOnly = "ReadOnly";
 
     /// <summary>How many messages a condition quotes before it only counts the others.</summary>
     const int MaxMessages = 3;
@@ -66,6 +68,7 @@ public static class Conditions
             .. JudgePassword(view),
             .. JudgeTls(view),
             .. BackupConditions.Judge(view),
+            .. WriteConditions.Judge(view),
             .. ExposedCondition.Judge(view, outcomes, Find(view, Exposed)),
         ];
         return [.. verdicts.Select(verdict => Stamp(view, verdict))];

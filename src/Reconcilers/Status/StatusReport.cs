@@ -49,6 +49,16 @@ public static class StatusReport
             }
         }
 
+        foreach (var type in (string[])[Conditions.Following, Conditions.ReadOnly])
+        {
+            if (Find(after, type) is { Reason: "Copying" or "Promoted" or "PromotedByForce" or "HandedOver" } turn
+                && Find(before, type)?.Reason != turn.Reason)
+            {
+                var kind = turn.Reason == "PromotedByForce" ? EventType.Warning : EventType.Normal;
+                yield return (kind, turn.Reason, turn.Message ?? "");
+            }
+        }
+
         var password = Find(before, Conditions.PasswordRequired);
         if (Find(after, Conditions.PasswordRequired) is { Reason: "Disabled" } open
             && password?.Message != open.Message

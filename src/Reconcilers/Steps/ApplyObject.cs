@@ -75,6 +75,8 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
                 this.Applies(view, Desired, Phrases.ShapeOf(view, Desired)),
             V1Secret when Desired.Metadata.Name == JobSecret.NameOf(view.Observation.Key.Name) =>
                 action with { Reason = "spec.backup" },
+            _ when Desired.Metadata.Name == FollowerObjects.NameOf(view.Observation.Key.Name) =>
+                action with { Reason = "spec.follow" },
             V1PodDisruptionBudget or V1Secret or V1Deployment => action with { Reason = "spec.access" },
             V1Certificate => action with { Reason = "spec.tls" },
             _ => action,

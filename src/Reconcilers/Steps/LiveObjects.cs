@@ -34,6 +34,20 @@ static class LiveObjects
             : StepOutcome.Done("Changed", $"changed {name}");
     }
 
+    /// <summary>Deletes an object of the cluster that no cache has. A stranger of that name stays.</summary>
+    public static async Task DeleteOwnAsync<T>(
+        IKubernetesApi api, RedisCluster cluster, string name, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T>
+    {
+        var live = await FindAsync<T>(api, ClusterMetadata.Owned(cluster, name), cancellationToken);
+        if (live is not null
+            && (live.Metadata.IsControlledBy(cluster.Metadata.Uid) || live.Metadata.IsOrphanOf(cluster.Metadata.Name!)))
+        {
+            var delete = new DeleteObject<T>(cluster.Metadata.NamespaceProperty!, name, live.Metadata.Uid!);
+            await delete.ExecuteAsync(api, cancellationToken);
+        }
+    }
+
     /// <summary>Deals with an object that has a name of ours, and that this cluster does not control.</summary>
     public static async Task<StepOutcome> TakeOverOrRefuseAsync<T>(
         IKubernetesApi api, T live, V1ObjectMeta desired, CancellationToken cancellationToken)

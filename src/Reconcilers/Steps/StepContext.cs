@@ -33,6 +33,8 @@ public sealed class StepContext(
 
     public IPasswordSource Passwords => passwords;
 
+    public V1Secret? CredentialsSecret => observation.CredentialsSecret;
+
     /// <summary>The login of Redis nodes at each other; null while the Secret does not exist.</summary>
     public RedisCredentials? Replication { get; } = Credentials.ForReplication(observation.CredentialsSecret);
 

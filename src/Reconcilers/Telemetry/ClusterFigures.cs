@@ -34,6 +34,11 @@ public sealed record ClusterFigures
 
     public DateTimeOffset? LastBackupTime { get; init; }
 
+    /// <summary>Null unless the cluster follows.</summary>
+    public TimeSpan? FollowLag { get; init; }
+
+    public FollowReport? Follower { get; init; }
+
     public required IReadOnlyList<ShardFigures> Shards { get; init; }
 
     public required MoveCounts Moved { get; init; }
@@ -54,6 +59,7 @@ public sealed record ClusterFigures
         var desiredNodes = view.Spec.Shards * view.Spec.NodesPerShard;
         var isWhole = view.ServedSlots.IsFull && status.ReadyNodes == desiredNodes;
         var changes = earlier.Select(shard => shard.Master?.ChangeIn(view, shard.Index)).ToList();
+        var writes = WriteState.Of(view) is { Now.Stage: FollowStage.Following } state ? state : null;
         return new ClusterFigures
         {
             Uid = cluster.Metadata.Uid,
@@ -69,6 +75,10 @@ public sealed record ClusterFigures
                 : before is null ? NotReadySince(status) ?? view.Observation.At
                 : before.NotWholeSince ?? view.Observation.At,
             LastBackupTime = status.LastBackupTime,
+            FollowLag = writes is { Report: null } && before?.Follower?.SyncedAt is { } known
+                ? view.Observation.At - known
+                : writes?.Lag,
+            Follower = writes is null ? null : writes.Report ?? before?.Follower,
             Shards = ShardFigures.After(earlier, view),
             Moved = (before?.Moved ?? MoveCounts.None).After(earlier, view, outcomes),
             MasterChanges =

@@ -46,16 +46,7 @@ public static class ClosedModules
         }
 
         var denied = string.Join(' ', commands.Concat(Restoring).Order(StringComparer.Ordinal).Select(c => $"-{c}"));
-        var words = new List<string>();
-        var isInSelector = false;
-        foreach (var word in user.RuleWords)
-        {
-            isInSelector |= word[0] == '(';
-            words.Add(isInSelector && word[^1] == ')' ? $"{word[..^1]} {denied})" : word);
-            isInSelector &= word[^1] != ')';
-        }
-
-        return user with { Rules = string.Join(' ', [.. words, denied, .. files.Select(file => $"{Mark}{file})")]) };
+        return user.Deny(denied, files.Select(file => $"{Mark}{file})"));
     }
 
     /// <summary>Asks a server for the names and the commands of the modules in these files.</summary>

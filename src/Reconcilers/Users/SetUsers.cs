@@ -57,7 +57,8 @@ public sealed record SetUsers(
         foreach (var node in cluster.Nodes)
         {
             List<string> closed = [.. Closed.Where(on => on.Server.Pod == node.Name).Select(on => on.File)];
-            var given = users.ConvertAll(user => ClosedModules.Close(user, closed, commands: []));
+            var given = users.ConvertAll(user =>
+                ClosedModules.Close(ClosedWrites.Apply(user, cluster.Seen.CredentialsSecret), closed, commands: []));
             node.Users = node.Users is null ? null : [.. node.Users.Where(user => !gone.Contains(user.Name)), .. given];
             readings = users.Zip(given).Aggregate(readings, (known, user) => known.With(user.First, user.Second));
         }
@@ -65,9 +66,13 @@ public sealed record SetUsers(
         cluster.Objects.Note<V1Secret>(Secret.Name, [new(ClusterMetadata.UserRulesAnnotation, $"{readings}")]);
     }
 
-    public IEnumerable<ForecastAction> Explain(ClusterView view) => view.HasModules
-        ? [this.Configures("spec.modules, spec.auth or spec.users")]
-        : [this.Configures("spec.auth, spec.users, spec.metrics or spec.access")];
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+    [
+        this.Configures(
+            WriteState.Of(view) is { Now.IsReadOnly: true } or { IsOpening: true } ? "spec.readOnly or spec.follow"
+            : view.HasModules ? "spec.modules, spec.auth or spec.users"
+            : "spec.auth, spec.users, spec.metrics or spec.access"),
+    ];
 
     /// <summary>What one execution found out so far.</summary>
     sealed class Run(StepContext context, RuleReadings readings, CancellationToken cancellationToken)
@@ -121,10 +126,11 @@ public sealed record SetUsers(
             }
         }
 
-        /// <summary>The user without the commands of these modules; null where the server does not list them.</summary>
+        /// <summary>The user without closed modules and writes; null where the server is not ready for that.</summary>
         async Task<AclUser?> CloseAsync(ServerReference server, AclUser user, IReadOnlyList<string> files)
         {
-            if (files.Count == 0 || Credentials.IsOwn(user))
+            user = ClosedWrites.Apply(user, context.CredentialsSecret);
+            if ((files.Count == 0 && !ClosedWrites.Holds(user)) || Credentials.IsOwn(user))
             {
                 return user;
             }
@@ -141,7 +147,9 @@ public sealed record SetUsers(
 
                 if (session is not null)
                 {
-                    var (_, commands) = await ClosedModules.DescribeAsync(session, files, cancellationToken);
+                    var (_, commands) = files.Count == 0
+                        ? ([], [])
+                        : await ClosedModules.DescribeAsync(session, files, cancellationToken);
                     return ClosedModules.Close(user, files, commands);
                 }
 

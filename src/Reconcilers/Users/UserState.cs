@@ -26,7 +26,8 @@ public sealed class UserState
         _before = ClientUsers.Read(secret);
         Readings = RuleReadings.Of(secret);
         var restore = RestoreState.Of(view);
-        IsManaged = restore.IsClosed || ClientUsers.AreManaged(view.Spec, _before);
+        var writes = WriteState.Of(view).Next;
+        IsManaged = restore.IsClosed || writes is not null || ClientUsers.AreManaged(view.Spec, _before);
         var optional = OptionalUser.AllOf(view);
         (Users, Surplus) = ([.. optional.SelectMany(one => one.Users)], [.. optional.SelectMany(one => one.Surplus)]);
         OptionalLogins = [.. optional.Select(one => one.Kept).OfType<string>()];
@@ -50,6 +51,7 @@ public sealed class UserState
             [.. clients.Select(InFile).OfType<AclUser>()], [.. _oldLogins, .. deleted, .. FindNew(clients)])
         {
             RestoreResult = restore.Result?.ToJson(),
+            Writes = writes,
         };
         Users = [.. Credentials.OwnUsers(secret), .. Users, .. clients];
     }
@@ -125,6 +127,7 @@ public sealed class UserState
         users.FirstOrDefault(user => user.Name == wanted.Name) is { } reported
         && wanted.IsLoginOf(reported)
         && ClosedModules.Fit(reported, closedModules)
+        && (Credentials.IsOwn(reported) || ClosedWrites.Holds(reported) == WriteState.Of(_view).Now.IsReadOnly)
         && Readings.AreSame(wanted, reported);
 
     /// <summary>

@@ -72,6 +72,9 @@ public sealed record FollowReport(string Run)
     /// <summary>See <see cref="WriteBar.FirstToken"/>; null where the source is not closed by the follower.</summary>
     public int? Token { get; init; }
 
+    /// <summary>The processes of the source that an attempt may have closed, until each was opened again.</summary>
+    public IReadOnlyList<string>? ClosedServers { get; init; }
+
     /// <summary>On Redis 6, the commands of each user from before the source was closed.</summary>
     public IReadOnlyDictionary<string, string>? SourceRights { get; init; }
 

@@ -8,7 +8,7 @@ public static class WriteBar
 {
     public const string Directive = "min-replicas-to-write";
 
-    /// <summary>Added to the former value while the switch-over may still be taken back.</summary>
+    /// <summary>A multiple of it is added to the former value while the switch-over may still be taken back.</summary>
     public const int Tentative = 1_000_000;
 
     /// <summary>From here on the server is closed for good, and the number is the switch-over's token.</summary>

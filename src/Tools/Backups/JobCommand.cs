@@ -67,7 +67,7 @@ static class JobCommand
     static async Task<JobReport> BackUpAsync(JobTask task, IStore store, CancellationToken token)
     {
         var (identity, took) = (ReadSecret(JobSecret.IdentityKey), Stopwatch.StartNew());
-        var servers = ServersOf(task, Credentials.BackupUser);
+        var servers = ServersOf(new(task.Namespace, task.Cluster), Credentials.BackupUser);
         var owner = BackupOwner.Of(task.Cluster, identity, task.ClusterCreatedAt);
         var backup = new Backup(servers, store, task.Namespace, owner) { Key = FindKey(task.Store) };
 
@@ -112,7 +112,7 @@ static class JobCommand
 
     static async Task<JobReport> RestoreAsync(JobTask task, IStore store, Loader? loader, CancellationToken token)
     {
-        var servers = ServersOf(task, Credentials.RestoreUser);
+        var servers = ServersOf(new(task.Namespace, task.Cluster), Credentials.RestoreUser);
         var import = new Import(servers) { AllowsEviction = task.AllowsEviction, Loader = loader };
         var restore = new Restore(import, store, FindKey(task.Store))
         {
@@ -152,20 +152,20 @@ static class JobCommand
             $"store.encryptionSecret: there is no key {secret.Key} in a Secret {secret.Name}: add it");
 
     /// <summary>Read anew each time, as the kubelet brings new servers, passwords and certificates.</summary>
-    static ServerList ServersOf(JobTask task, string user) => _ =>
+    public static ServerList ServersOf(NamespacedName cluster, string user) => _ =>
     {
         var servers = JsonSerializer.Deserialize(ReadSecret(JobSecret.ServersKey), JobJson.Default.JobServers)!;
         var login = new RedisCredentials(user, ReadSecret(user));
         return Task.FromResult<IReadOnlyList<ServerAddress>>(
         [
             .. from pod in servers.Pods
-               let host = ClusterNames.StableHost(new NamespacedName(task.Namespace, task.Cluster), pod.Name)
+               let host = ClusterNames.StableHost(cluster, pod.Name)
                select new ServerAddress(
                    pod.Name, new(host, servers.Port) { Tls = servers.Tls }, login, pod.MemoryLimit),
         ]);
     };
 
-    static string ReadSecret(string key) => $"{JobObjects.SecretDirectory}/{key}" is var path && File.Exists(path)
+    public static string ReadSecret(string key) => $"{JobObjects.SecretDirectory}/{key}" is var path && File.Exists(path)
         ? File.ReadAllText(path)
-        : throw new TransferException(Failure.ClusterUnavailable, "the cluster admits this Job no more: see its spec");
+        : throw new TransferException(Failure.ClusterUnavailable, "the cluster admits this pod no more: see its spec");
 }

@@ -14,6 +14,9 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
     /// <summary>For requests that may take long.</summary>
     public KubernetesClient Client { get; } = new(configuration, TimeProvider.System) { IsDryRun = true };
 
+    /// <summary>A client whose writes are no dry runs.</summary>
+    public KubernetesClient OpenForWriting() => new(configuration, TimeProvider.System);
+
     /// <exception cref="UserErrorException">There is no such cluster.</exception>
     public async Task<RedisCluster> GetClusterAsync(NamespacedName name, CancellationToken cancellationToken)
     {

@@ -62,6 +62,13 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
             forecast = Rehearse(observation, step => PodOutlook.SuccessorOf(step) is null ? refusals.GetValueOrDefault(step.GetType()) : successor, cancellationToken);
         }
 
+        if (wanted.Spec.Follow is { Promote: not Promotion.Force } follow
+            && (present.Spec.Follow is not { } old || follow with { Resources = old.Resources, PodLabels = old.PodLabels } != old)
+            && forecast.Refusals.All(refusal => refusal.Reason != Invalid))
+        {
+            forecast = await SourceOutlook.AddAsync(forecast, live, wanted, cancellationToken);
+        }
+
         return forecast with { Refusals = added is null ? forecast.Refusals : [.. forecast.Refusals, added], Remarks = [.. forecast.Remarks, .. _remarks] };
     }
 

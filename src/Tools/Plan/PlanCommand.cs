@@ -1,4 +1,5 @@
 using System.CommandLine.Parsing;
+using System.Text.Json.Nodes;
 using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Plan;
@@ -39,14 +40,25 @@ static class PlanCommand
             };
 
             await using var live = where.Open(result, read?.Name ?? result.GetValue(name)!, read?.Namespace);
-            var present = await live.ReadResourceAsync(cancellationToken);
-            var patch = read is null ? changes : ResourcePatch.OfFile(read.Resource, present);
-            var forecast = await new LivePlan(live, present).MakeAsync(patch, read?.Secrets ?? [], cancellationToken);
-            var cluster = NamespacedName.Of(present);
+            var (forecast, cluster) = (await ForecastAsync(live, read, changes, cancellationToken), live.Name);
             await result.InvocationConfiguration.Output.WriteAsync(result.GetValue(output) == "json" ? PlanJson.Of(cluster, forecast) : PlanText.Of(cluster, forecast));
             return forecast.Refusals.Count > 0 ? Refused : forecast.HasWork ? SomethingToDo : NothingToDo;
         });
         return command;
+    }
+
+    static async Task<Forecast> ForecastAsync(
+        LiveCluster live, ResourceFile? file, JsonObject changes, CancellationToken token)
+    {
+        if ((file?.Resource["spec"] as JsonObject)?["follow"] is not null
+            && await live.Api.FindAsync<RedisCluster>(live.Name, token) is null)
+        {
+            return await SourceOutlook.OfNewAsync(live, file!.Resource, token);
+        }
+
+        var present = await live.ReadResourceAsync(token);
+        var patch = file is null ? changes : ResourcePatch.OfFile(file.Resource, present);
+        return await new LivePlan(live, present).MakeAsync(patch, file?.Secrets ?? [], token);
     }
 
     /// <summary>The parser's own message would name a .NET type. The range is for the resource's rules to judge.</summary>

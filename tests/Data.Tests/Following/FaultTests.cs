@@ -134,6 +134,14 @@ public sealed class FaultTests
         await using var writer = new CountingWriter(command => source.Masters.First().ExecuteAsync(command));
         await standby.Start().CatchUpAsync();
 
+        // As in the middle of a failover: two servers lead, and the writes of one would be left behind.
+        await source.RunOnAsync(1, "REPLICAOF", "NO", "ONE");
+        standby.Orders = new() { Promotes = true, ClosesSource = true };
+        Assert.Contains("failing over", (await standby.AwaitAsync(Failure.SourceNotClosed)).Problem);
+        standby.Orders = new();
+        await source.RunOnAsync(1, "REPLICAOF", "127.0.0.1", source.Endpoint.Port);
+        await LocalCluster.UntilAsync(async () => (await source.InfoAsync(1)).Readers == 1);
+
         await source.RunAsync("CLIENT", "PAUSE", 60_000, "WRITE");
         await standby.CatchUpAsync();
         await source.Nodes[0].Server.KillAsync();

@@ -5,6 +5,7 @@ using Slotwise.Testing;
 namespace Slotwise.Data.Tests.Following;
 
 /// <summary>Bad input is a problem with its remedy, and deletes nothing until the user approves.</summary>
+[Trait("Suite", "Following")]
 public sealed class SafeguardTests
 {
     [Fact]
@@ -54,8 +55,8 @@ public sealed class SafeguardTests
     }
 
     [Theory]
-    [InlineData(0, "yes")]
-    [InlineData(200, "no")]
+    [InlineData(0, "no")]
+    [InlineData(200, "yes")]
     public async Task A_source_that_comes_back_empty_is_not_copied_even_if_it_fills_again(int keys, string appendOnly)
     {
         await using var source = await LocalCluster.StartSingleAsync("redis 7.0");
@@ -145,6 +146,37 @@ public sealed class SafeguardTests
         Assert.Equal(expected, result.Differences);
         Assert.Empty(result.Unproven);
         Assert.InRange((await standby.CompareAsync(sample: 100)).Keys, 80, 101);
+    }
+
+    [Theory]
+    [InlineData("+memory")]
+    [InlineData("-memory")]
+    public async Task Reading_large_keys_makes_the_source_evict_none(string right)
+    {
+        await using var source = await LocalCluster.StartSingleAsync(
+            "redis 7.0", 0, "--maxmemory", "80mb", "--maxmemory-policy", "allkeys-lru", "--rdbcompression", "no");
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        await source.RunAsync("DEBUG", "POPULATE", 200, "key", 300_000);
+        await source.RunAsync("ACL", "SETUSER", "default", "-psync", right);
+
+        await standby.Start().CatchUpAsync();
+
+        await standby.AssertComparesAsync();
+        Assert.Equal(200, await source.CountAsync());
+    }
+
+    [Fact]
+    public async Task Old_keys_make_room_where_both_do_not_fit()
+    {
+        await using var source = await LocalCluster.StartSingleAsync("redis 7.0");
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        await source.RunAsync("DEBUG", "POPULATE", 200, "new", 100_000);
+        await standby.Cluster.RunAsync("DEBUG", "POPULATE", 200, "old", 100_000);
+        await standby.Cluster.RunAsync("CONFIG", "SET", "maxmemory", "36mb");
+
+        standby.Orders = new() { Approval = (await standby.Start().AwaitAsync(Failure.TargetHasKeys)).Question };
+
+        await standby.AssertEqualsAsync(source);
     }
 
     static string[] DocumentedRights() =>

@@ -8,13 +8,12 @@ namespace Slotwise.Data.Tests.Following;
 /// <summary>A way to a server that delays its answers, and can be cut or led elsewhere.</summary>
 sealed class SlowLink : IAsyncDisposable
 {
-    readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    readonly TcpListener _listener;
     readonly Task _accepting;
-    bool _isCut;
 
-    public SlowLink(RedisEndpoint server)
+    public SlowLink(RedisEndpoint server, IPEndPoint? at = null)
     {
-        Server = server;
+        (Server, _listener) = (server, new(at ?? new(IPAddress.Loopback, 0)));
         _listener.Start();
         _accepting = AcceptAsync();
     }
@@ -23,10 +22,12 @@ sealed class SlowLink : IAsyncDisposable
 
     public RedisEndpoint Server { get; set; }
 
-    public TimeSpan Delay { get; init; }
+    public TimeSpan Delay { get; set; }
+
+    public bool IsCut { get; set; }
 
     /// <summary>Nothing passes after this text, until it is set to null.</summary>
-    public string? CutsAfter { get; set => (field, _isCut) = (value, false); }
+    public string? CutsAfter { get; set => (field, IsCut) = (value, false); }
 
     public async ValueTask DisposeAsync()
     {
@@ -45,16 +46,17 @@ sealed class SlowLink : IAsyncDisposable
     async Task ServeAsync(TcpClient accepted)
     {
         using TcpClient client = accepted, server = new();
+        client.NoDelay = server.NoDelay = true;
         await server.ConnectAsync(Server.Host, Server.Port);
         await Task.WhenAny(PassAsync(client, server, TimeSpan.Zero), PassAsync(server, client, Delay));
     }
 
     async Task PassAsync(TcpClient from, TcpClient to, TimeSpan delay)
     {
-        for (var buffer = new byte[1 << 20]; await from.GetStream().ReadAsync(buffer) is > 0 and var count && !_isCut;)
+        for (var buffer = new byte[1 << 20]; await from.GetStream().ReadAsync(buffer) is > 0 and var count && !IsCut;)
         {
             await Task.Delay(delay);
-            _isCut |= CutsAfter is { } text && buffer.AsSpan(0, count).IndexOf(Encoding.ASCII.GetBytes(text)) >= 0;
+            IsCut |= CutsAfter is { } text && buffer.AsSpan(0, count).IndexOf(Encoding.ASCII.GetBytes(text)) >= 0;
             await to.GetStream().WriteAsync(buffer.AsMemory(0, count));
         }
     }

@@ -3,6 +3,7 @@ using Slotwise.Redis;
 namespace Slotwise.Data.Tests.Following;
 
 /// <summary>Whatever a source's clients do arrives rightly, or stops the follower with its name.</summary>
+[Trait("Suite", "Following")]
 public sealed class StreamTests
 {
     [Theory]
@@ -122,6 +123,25 @@ public sealed class StreamTests
             await source.RunAsync(["RPUSH", $"{name}:list", .. Enumerable.Range(0, 9000)]);
             await source.RunAsync(["RPUSH", $"{name}:longer", .. Enumerable.Range(0, 300_000)]);
         }
+    }
+
+    [Theory]
+    [InlineData("redis 7.0", "redis 8.8")]
+    [InlineData("redis 8.8", "valkey 9")]
+    [InlineData("valkey 9", "redis 7.0")]
+    public async Task Queues_are_replayed_without_reading_them_again(string from, string to)
+    {
+        await using var source = await LocalCluster.StartSingleAsync(from);
+        await using var standby = await Standby.MakeAsync(source.Endpoint, to, shards: 1);
+        await standby.Start().CatchUpAsync();
+
+        var lines = "XADD s MAXLEN ~ 5 LIMIT 100 1-1 LIMIT 1|XADD s * a b|XTRIM s MINID ~ 0 LIMIT 9|XGROUP CREATE s g 0|"
+            + "XREADGROUP GROUP g c STREAMS s >|XACK s g 1-1|XAUTOCLAIM s g d 0 0|RPUSH {q}a 1 2|EXPIRE {q}a 900|"
+            + "BLMOVE {q}a {q}b LEFT LEFT 0|ZADD z 1 a 2 b|BZPOPMIN z 0|SET l 1 NX EX 900|INCRBYFLOAT l 1.5";
+        await source.Masters.First().ExecuteAsync([.. lines.Split('|').Select(line => new RedisCommand([.. line.Split(' ')]))]);
+
+        await standby.AssertEqualsAsync(source);
+        Assert.DoesNotContain("cmdstat_dump", $"{await source.RunAsync("INFO", "commandstats")}");
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using Slotwise.Redis;
 
 namespace Slotwise.Data.Tests.Following;
 
+[Trait("Suite", "Following")]
 public sealed class SwitchOverTests
 {
     [Theory]

@@ -22,11 +22,18 @@ public sealed class KubernetesFixture : IAsyncLifetime
     string _context = "";
 
     public KubernetesFixture()
+        : this(kubeconfig: null)
+    {
+    }
+
+    /// <param name="kubeconfig">That of a second Kubernetes.</param>
+    internal KubernetesFixture(string? kubeconfig)
     {
         // the tests kill, delete and cut off, so they take no cluster that nobody named
         Assert.False(string.IsNullOrEmpty(Environment.GetEnvironmentVariable("KUBECONFIG")), "KUBECONFIG is not set: it has to name the cluster to test on; build/on-cluster.sh starts one for a command");
         _environment = new() { ["HOME"] = Directory }; // kubectl keeps what it discovered there, by address
-        Configuration = KubernetesConfiguration.Load(null, null, TimeProvider.System);
+        _environment["KUBECONFIG"] = kubeconfig ?? Environment.GetEnvironmentVariable("KUBECONFIG")!;
+        Configuration = KubernetesConfiguration.Load(kubeconfig, null, TimeProvider.System);
     }
 
     /// <summary>The administrator's.</summary>

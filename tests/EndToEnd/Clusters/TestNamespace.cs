@@ -66,7 +66,9 @@ public sealed class TestNamespace : IAsyncDisposable
     {
         var objects = await _kubernetes.TryKubectlAsync("", "get", "rediscluster,pods", "--namespace", Name, "-o", "wide");
         var log = await _kubernetes.TryKubectlAsync("", "logs", $"deployment/{Release}", "--namespace", Name, "--tail", "80");
-        return $"--- namespace {Name}\n{objects.Output}{objects.Errors}\n--- its operator\n{log.Output}{log.Errors}\n{string.Concat(_operators.TakeLast(2).Select(program => program.Tail))}";
+        var followers = await _kubernetes.TryKubectlAsync(
+            "", "logs", "-l", "slotwise.dev/follower", "--namespace", Name, "--prefix", "--tail", "30");
+        return $"--- namespace {Name}\n{objects.Output}{objects.Errors}{followers.Output}\n--- its operator\n{log.Output}{log.Errors}\n{string.Concat(_operators.TakeLast(2).Select(program => program.Tail))}";
     }
 
     public async ValueTask DisposeAsync()

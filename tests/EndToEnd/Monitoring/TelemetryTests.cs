@@ -84,7 +84,8 @@ public sealed class TelemetryTests(KubernetesFixture kubernetes) : EndToEndTest(
         var served = Regex.Matches(scrape.Text, @"^# TYPE (\w+)", RegexOptions.Multiline).Select(match => match.Groups[1].Value).ToList();
         Assert.Empty(served.Except(listed));
         Assert.Empty(
-            listed.Except([.. served, "slotwise_workqueue_retries_total", "slotwise_cluster_backup_age_seconds"]));
+            listed.Except([.. served, "slotwise_workqueue_retries_total", "slotwise_cluster_backup_age_seconds"])
+                .Except(listed.Where(name => name.Contains("_follow_", StringComparison.Ordinal))));
     }
 
     /// <summary>Puts the cluster's labels between those before and after the comma in the braces.</summary>

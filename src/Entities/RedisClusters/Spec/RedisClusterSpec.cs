@@ -50,7 +50,7 @@ public sealed record RedisClusterSpec
 
     /// <summary>
     /// A volume for every server. Without it the servers are ephemeral: keys live in memory and in the replicas alone.
-    /// It can be neither added nor removed later: make a new cluster and move the data.
+    /// It can be neither added nor removed later: make a new cluster and move the data by its spec.follow.cluster.
     /// </summary>
     public RedisClusterStorage? Storage { get; init; }
 
@@ -153,6 +153,15 @@ public sealed record RedisClusterSpec
     /// no effect on a cluster that exists, or whose volumes have keys.
     /// </summary>
     public RedisClusterRestore? RestoreFrom { get; init; }
+
+    /// <summary>
+    /// Makes the cluster a copy of another Redis, for moving in or as a standby. Clients may only read until it is
+    /// promoted. Removing the field promotes nothing.
+    /// </summary>
+    public RedisClusterFollow? Follow { get; init; }
+
+    /// <summary>Whether the cluster refuses its clients' writes. A change restarts no server.</summary>
+    public bool? ReadOnly { get; init; }
 
     /// <summary>Whether clients outside shall reach the servers.</summary>
     [JsonIgnore]

@@ -12,6 +12,7 @@ public sealed record RedisClusterStatus
     /// True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and
     /// CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed.
     /// With backup also BackupOverdue, and with restoreFrom also Restored.
+    /// With follow also Following, and while writes are refused also ReadOnly.
     /// </summary>
     [ListMap("type")]
     public IReadOnlyList<V1Condition> Conditions { get; init => field = value ?? []; } = [];

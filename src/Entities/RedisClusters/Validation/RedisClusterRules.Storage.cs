@@ -17,7 +17,7 @@ public static partial class RedisClusterRules
             Id = "storage-presence",
             Path = "spec",
             Cel = "has(self.storage) == has(oldSelf.storage)",
-            Message = "storage can be neither added nor removed, because a StatefulSet's claims are fixed: make a new RedisCluster and move the data",
+            Message = "storage can be neither added nor removed, because a StatefulSet's claims are fixed: make a new RedisCluster and move the data by its spec.follow.cluster",
             FieldPath = ".storage",
             CheckChange = (spec, live) => When((spec.Storage is null) != (live.Size is null), "spec.storage", spec.Storage is null ? "absent" : spec.Storage.Size.ToString()),
         },
@@ -26,7 +26,7 @@ public static partial class RedisClusterRules
             Id = "storage-class",
             Path = "spec.storage",
             Cel = "has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",
-            Message = "storage.storageClassName cannot be changed, because a claim's class is fixed: restore it, or make a new RedisCluster and move the data",
+            Message = "storage.storageClassName cannot be changed, because a claim's class is fixed: restore it, or make a new RedisCluster and move the data by its spec.follow.cluster",
             FieldPath = ".storageClassName",
             CheckChange = (spec, live) => When(
                 spec.Storage is not null && live.Size is not null && spec.Storage.StorageClassName != live.StorageClassName,
@@ -43,7 +43,7 @@ public static partial class RedisClusterRules
             // Each size is read once: what has no greatest length is dear, and a rule may cost only so much.
             Cel = $"!has(self.spec.storage) || !has(oldSelf.spec.storage) || {AmountOf("self.spec.storage.size")} >= "
                 + $"[{AmountOf("oldSelf.spec.storage.size")}, has(self.status) && has(self.status.volumeSize) ? {Amount.Replace("string(SIZE)", "self.status.volumeSize", StringComparison.Ordinal)} : {Unlimited}].min()",
-            Message = "storage.size may grow, but not shrink below what the volumes were asked to have (status.volumeSize), because a volume cannot: restore it, or make a new RedisCluster and move the data",
+            Message = "storage.size may grow, but not shrink below what the volumes were asked to have (status.volumeSize), because a volume cannot: restore it, or make a new RedisCluster and move the data by its spec.follow.cluster",
             FieldPath = ".spec.storage.size",
             CheckChange = (spec, live) => When(spec.Storage is { } storage && live.Size is { } size && storage.Size < size, "spec.storage.size", $"{spec.Storage?.Size}"),
         },

@@ -26,6 +26,7 @@ public static class RedisClusterValidation
             .. PodTemplateRules.Check(resource.Spec.PodTemplate),
             .. ModuleRules.Check(resource.Spec.Modules),
             .. BackupRules.Check(resource.Spec),
+            .. FollowRules.Check(resource),
             .. NetworkPolicyRules.Check(resource.Spec.NetworkPolicy),
             .. resource.Spec.Metrics is { Enabled: true } metrics ? CheckExporter(resource.Spec, metrics) : [],
         ];

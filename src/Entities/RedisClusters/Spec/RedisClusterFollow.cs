@@ -1,0 +1,97 @@
+using System.Globalization;
+using System.Text.Json.Serialization;
+
+namespace Slotwise.Entities;
+
+/// <summary>The Redis whose keys a cluster copies and keeps up with. Set address or cluster.</summary>
+public sealed record RedisClusterFollow
+{
+    /// <summary>HOST:PORT of one server, of a Sentinel, or of any node of a cluster. The default port is 6379.</summary>
+    [StringLength(300, MinimumLength = 1)]
+    public string? Address { get; init; }
+
+    /// <summary>A RedisCluster in this namespace. Its address, password and roots are found by themselves.</summary>
+    [StringLength(40, MinimumLength = 1)]
+    public string? Cluster { get; init; }
+
+    /// <summary>The user on the source. By default, the user default.</summary>
+    [StringLength(256, MinimumLength = 1)]
+    public string? User { get; init; }
+
+    /// <summary>That user's password.</summary>
+    public SecretKeyReference? PasswordSecret { get; init; }
+
+    /// <summary>Switches TLS on. With {}, public roots are trusted.</summary>
+    public FollowTls? Tls { get; init; }
+
+    /// <summary>For a Sentinel that watches several masters, or has a password of its own.</summary>
+    public FollowSentinel? Sentinel { get; init; }
+
+    /// <summary>
+    /// Switches over, which cannot be taken back. CloseSource makes the source refuse writes, and loses none.
+    /// WritersStopped is your word that nobody writes to a source that cannot be closed. Force opens the cluster at
+    /// once, and leaves the source alone: what has not arrived is lost.
+    /// </summary>
+    public Promotion? Promote { get; init; }
+
+    /// <summary>The follower's image of Slotwise. By default, the operator's own.</summary>
+    [StringLength(1024, MinimumLength = 1)]
+    public string? Image { get; init; }
+
+    /// <summary>By default, the follower requests 250m and has 256Mi.</summary>
+    public V1ResourceRequirements? Resources { get; init; }
+
+    /// <summary>Further labels of the follower's pod, as the source's network policy may need them.</summary>
+    [MaxEntries(64)]
+    public IReadOnlyDictionary<string, string>? PodLabels { get; init; }
+
+    [JsonIgnore]
+    public string SourceName => Address is null ? $"RedisCluster {Cluster}" : $"{Address} {Sentinel?.MasterName}".Trim();
+
+    /// <summary>Null for an address that has more than a host and a port.</summary>
+    public (string Host, int Port)? ParseAddress()
+    {
+        var (text, port) = (Address ?? "", (ushort)6379);
+        var colon = text.LastIndexOf(':') > text.LastIndexOf(']') ? text.LastIndexOf(':') : text.Length;
+        var kind = Uri.CheckHostName(text[..colon]);
+        return kind != UriHostNameType.Unknown && (kind != UriHostNameType.IPv6 || text[0] == '[')
+            && (colon == text.Length
+                || ushort.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out port))
+            && port > 0
+                ? (text[..colon].Trim('[', ']'), port)
+                : null;
+    }
+}
+
+/// <summary>How a follower encrypts its connections to the source.</summary>
+public sealed record FollowTls
+{
+    /// <summary>The roots of the source's certificates.</summary>
+    public RootsReference? CaSecret { get; init; }
+
+    /// <summary>A Secret with tls.crt and tls.key, for a source that asks clients for a certificate.</summary>
+    public SecretReference? CertificateSecret { get; init; }
+
+    /// <summary>The name that all servers prove. By default each server's own name, or else that in address.</summary>
+    [StringLength(253, MinimumLength = 1)]
+    public string? ServerName { get; init; }
+}
+
+/// <summary>What a Sentinel is asked, and how.</summary>
+public sealed record FollowSentinel
+{
+    /// <summary>The name under which it watches the master.</summary>
+    [StringLength(256, MinimumLength = 1)]
+    public string? MasterName { get; init; }
+
+    /// <summary>The Sentinel's own password.</summary>
+    public SecretKeyReference? PasswordSecret { get; init; }
+}
+
+/// <summary>How a cluster stops following.</summary>
+public enum Promotion
+{
+    CloseSource,
+    WritersStopped,
+    Force,
+}

@@ -1,0 +1,100 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Backups;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Users;
+
+namespace Slotwise.Reconcilers.Following;
+
+/// <summary>Keeps the follower's Deployment and its orders as the <see cref="WriteRecord"/> says.</summary>
+public static class KeepFollower
+{
+    /// <summary>A kubelet may look at the pod a moment before it hears of the new Secret.</summary>
+    static readonly TimeSpan TellsAgainAfter = TimeSpan.FromSeconds(2);
+
+    public static RuleResult Plan(ClusterView view)
+    {
+        var (seen, state) = (view.Observation, WriteState.Of(view));
+        var live = seen.Objects.Secrets.FirstOrDefault(one => one.Metadata.Name == FollowerObjects.NameOf(seen.Key.Name));
+
+        // A container that restarts in place has to find the users as they are now.
+        var pods = seen.Pods.Where(pod => state.Next is not null && pod.Server is not null);
+        List<IStep> steps = [.. CredentialFiles.Refresh(view, pods)];
+        if (state.Now.Follow is not { } follow)
+        {
+            var isOurs = live is not null && (view.IsOurs(live) || live.Metadata.IsOrphanOf(seen.Key.Name));
+            return RuleResult.Of(isOurs ? [.. steps, new RemoveFollower(seen.Cluster)] : steps);
+        }
+
+        var task = new FollowTask(seen.Key.Namespace, seen.Key.Name, state.Now.Run!, follow);
+        var mayRun = live?.Data?.ContainsKey(task.OrdersKey()) == true || state.Now.Stage != FollowStage.Following
+            || (view.IsFormed && !state.Writers.Any());
+        if (!mayRun || view.Members.Count == 0
+            || ServeJobs.FindLogin(view, Credentials.FollowerUser, live) is not { } login)
+        {
+            return RuleResult.Of(steps);
+        }
+
+        var secret =
+            FollowerObjects.BuildSecret(seen.Cluster, task, OrdersOf(view), ServeJobs.ListServers(view), login.Password);
+        if (!ObjectApplier.IsApplied(secret, live))
+        {
+            return RuleResult.Of([.. steps, new ApplyObject<V1Secret>(secret, seen.Cluster.Metadata.Uid!)]);
+        }
+
+        if (seen.Follower.Pods is { } followers && (follow.Image ?? seen.Jobs?.OperatorImage) is { } image)
+        {
+            var deployment = FollowerObjects.BuildDeployment(seen.Cluster, task, image);
+            steps.AddRange(followers.SelectMany(pod => Tell(pod, live!, seen.At)));
+            steps.AddRange(ObjectApplier.IsApplied(deployment, seen.Follower.Deployment)
+                ? []
+                : [new ApplyObject<V1Deployment>(deployment, seen.Cluster.Metadata.Uid!)]);
+        }
+
+        return RuleResult.Of(steps);
+    }
+
+    /// <summary>A slot that moves, or a master that changes, makes a copy start again. Healing never waits.</summary>
+    public static Wait? FindHold(ClusterView view) =>
+        WriteState.Of(view) is { Now.Stage: FollowStage.Following, IsReportFresh: true, Report: var report }
+        && report is { Problem: null } and ({ Phase: FollowPhase.Copying, TotalKeys: > 0 } or { Phase: FollowPhase.Closing })
+            ? new Wait("Copying", "changes wait for the follower's copy or switch-over", TimeSpan.FromSeconds(2))
+            : null;
+
+    static FollowOrders OrdersOf(ClusterView view)
+    {
+        var (record, wanted) = (WriteState.Of(view).Now, view.Spec.Follow);
+        var notes = view.Observation.Cluster.Metadata.Annotations;
+        return record.Stage != FollowStage.Following
+            ? new() { IsOver = true, KeepsClosed = record.SourceToken }
+            : new()
+            {
+                // With spec.readOnly, both sides would refuse writes afterwards.
+                Promotes = wanted is { Promote: Promotion.CloseSource or Promotion.WritersStopped }
+                    && wanted.SourceName == record.Follow!.SourceName && view.Spec.ReadOnly != true,
+                ClosesSource = wanted?.Promote == Promotion.CloseSource,
+                Approval = notes?.GetValueOrDefault(RedisClusterAnnotations.ReplaceKeys),
+                HandedOver = record.IsUnchanged ? record.OwnToken : null,
+            };
+    }
+
+    /// <summary>A kubelet updates a pod's files once a minute, or at once when the pod changes.</summary>
+    static IStep[] Tell(V1Pod pod, V1Secret secret, DateTimeOffset now)
+    {
+        var (version, what) = (secret.Metadata.ResourceVersion, $"refresh the files of {pod.Metadata.Name}");
+        var note = pod.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.FilesAnnotation)?.Split(' ') switch
+        {
+            [var told] when told == version => null,
+            [var told, var time] when told == version =>
+                DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var at) && now - at < TellsAgainAfter
+                    ? null
+                    : version,
+            _ => $"{version} {now:O}",
+        };
+        return note is null || pod is not { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
+            ? []
+            : [new AnnotatePod(
+                ObjectReference.Of(pod), ClusterMetadata.FilesAnnotation, note, what, new(StepResult.Done, what))];
+    }
+}

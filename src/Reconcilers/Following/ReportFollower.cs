@@ -1,0 +1,134 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Following;
+
+/// <summary>How following stands.</summary>
+/// <param name="KeepsUp">Whether the cluster is a whole copy, and gets the source's writes.</param>
+public sealed record FollowVerdict(string Reason, string Message, bool KeepsUp = false, bool NeedsUser = false);
+
+/// <summary>Says what a cluster that follows waits for, and what only its user can decide.</summary>
+public static class ReportFollower
+{
+    /// <summary>No watch tells of a new report.</summary>
+    public static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(5);
+
+    /// <summary>A smaller lag has no figures in the status, which must not change with traffic.</summary>
+    static readonly TimeSpan NotableLag = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
+    static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    public static RuleResult Plan(ClusterView view)
+    {
+        if (Judge(view) is not { } verdict)
+        {
+            return RuleResult.Nothing;
+        }
+
+        var state = WriteState.Of(view);
+        var isFollowing = state.Now.Stage == FollowStage.Following;
+
+        // Clients can write to neither side from the closing until the pass that sees the record.
+        var isUrgent = verdict.Reason == "SwitchingOver" && state.Lag < NotableLag;
+        var wait = new Wait(verdict.Reason, verdict.Message, isUrgent ? view.IntervalAfter(TimeSpan.Zero) : Second)
+        {
+            HoldsReady = isFollowing && state.Report?.SyncedAt is null && view.Observation.Follower.IsReportRead,
+        };
+        var waits = wait.HoldsReady || (isFollowing && (view.Spec.Follow?.Promote is not null || state.Report is null));
+        return new([], waits ? [wait] : [], verdict.NeedsUser ? [new Refusal(verdict.Reason, verdict.Message)] : []);
+    }
+
+    /// <summary>Null for a cluster that has nothing to do with following.</summary>
+    public static FollowVerdict? Judge(ClusterView view)
+    {
+        var (state, wanted) = (WriteState.Of(view), view.Spec.Follow);
+        var record = state.Now;
+        if (record.Stage == FollowStage.Following)
+        {
+            return state.Next?.Stage == FollowStage.Cleaning ? new("SwitchingOver", "clients are being let in", true)
+                : state.Next?.Stage == FollowStage.None ? null
+                : FindObstacle(view, state) ?? Describe(view, state, state.Report!);
+        }
+
+        if (wanted is null || state.Next?.Stage == FollowStage.Following || !view.Observation.WasFormed)
+        {
+            return wanted is null ? null : new("FollowerStarting", "the follower waits for the cluster");
+        }
+
+        return wanted.SourceName != record.Follow?.SourceName
+            ? Refuse("TargetHasKeys", "the cluster has keys, and is left as it is: remove the field, or remove "
+                + "spec.follow.promote and close the cluster with spec.readOnly: true")
+            : state.IsOpening ? new("SwitchingOver", "clients are being let in", true)
+            : new(record.WasForced ? "PromotedByForce" : "Promoted", record.Result!);
+    }
+
+    static FollowVerdict? FindObstacle(ClusterView view, WriteState state)
+    {
+        var (seen, follow) = (view.Observation, state.Now.Follow!);
+        if (view.Spec.Follow is null)
+        {
+            return Refuse("FollowRemoved", $"is missing, and the cluster is still a copy of {follow.SourceName}: put "
+                + "the field back, and set spec.follow.promote to let clients write");
+        }
+
+        if (view.Spec is { Follow.Promote: not null, ReadOnly: true })
+        {
+            return Refuse("StillReadOnly", "after the switch-over, neither side would take writes: remove spec.readOnly");
+        }
+
+        if (follow.Image is null && seen.Jobs is { OperatorImage: null })
+        {
+            return Refuse("JobImageUnknown", "the operator runs in no pod: name an image of Slotwise in image");
+        }
+
+        if (!seen.Follower.IsReportRead || (state.Report is null && state.Writers.Any()))
+        {
+            return new("FollowerStarting", "the follower waits for the cluster: see SlotsCovered and ReadOnly");
+        }
+
+        if (!state.IsReportFresh)
+        {
+            var why = seen.Follower.Trouble ?? $"see kubectl logs deployment/{FollowerObjects.NameOf(seen.Key.Name)}";
+            var since = seen.Follower.Deployment?.Metadata.CreationTimestamp ?? seen.At;
+            return state.Report is null && seen.At - since < StartsWithin
+                ? new("FollowerStarting", $"the follower has not reported yet: {why}")
+                : Refuse("FollowerSilent", $"the follower does not report{Since(state.Report)}: {why}");
+        }
+
+        return state.Report is { Reason: { } reason } report
+            ? Refuse(reason, report.Problem + (reason == "SourceNotClosed" ? "" : Since(report))) with
+            {
+                NeedsUser = reason is not ("Interrupted" or "ClusterUnavailable"),
+            }
+            : null;
+    }
+
+    static FollowVerdict Describe(ClusterView view, WriteState state, FollowReport report)
+    {
+        var source = state.Now.Follow!.SourceName;
+        var behind = $"{state.Lag.TotalSeconds:0} s and {ByteText.Of(report.LagBytes)} behind {source}";
+        FollowVerdict verdict = report.Phase switch
+        {
+            FollowPhase.Checking => new("FollowerStarting", $"{source} is being checked"),
+            FollowPhase.Copying when report.TotalKeys > 0 =>
+                new("Copying", $"{report.CopiedKeys:N0} of {report.TotalKeys:N0} keys of {source} are copied"),
+            FollowPhase.Copying => new("Copying", $"catching up after a copy, {behind}"),
+            _ when report.Phase >= FollowPhase.Closing || view.Spec.Follow!.Promote is not null =>
+                new("SwitchingOver", $"waiting for the last write of {source}", KeepsUp: true),
+            FollowPhase.Scanning => new(
+                "Scanning",
+                $"{source} forbids PSYNC, so its keys are copied in rounds: they are of different moments and up to "
+                + "three rounds old, and a switch-over takes a whole round",
+                KeepsUp: true),
+            _ when state.Lag > NotableLag => new("Lagging", behind),
+            _ => new("Streaming", $"less than {NotableLag.TotalSeconds} s behind {source}", KeepsUp: true),
+        };
+        string?[] parts = [verdict.Message, report.LastRecopy, .. report.Warnings ?? []];
+        return verdict with { Message = string.Join("; ", parts.OfType<string>()) };
+    }
+
+    static string Since(FollowReport? report) =>
+        report?.SyncedAt is { } at ? $" (the cluster has all writes until {at:yyyy-MM-dd HH:mm} UTC)" : "";
+
+    static FollowVerdict Refuse(string reason, string message) => new(reason, $"spec.follow: {message}", NeedsUser: true);
+}

@@ -1,0 +1,46 @@
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>Takes the right to write from the users of clients. The operator's own users go on moving keys.</summary>
+public static class ClosedWrites
+{
+    /// <summary>A selector that allows no command marks a user who may not write.</summary>
+    const string Mark = "(~slotwise-read-only";
+
+    public static bool Holds(AclUser reported) => reported.RuleWords.Any(word => word.TrimEnd(')') == Mark);
+
+    /// <summary>The user as a running server should have it, by the Secret with the credentials.</summary>
+    public static AclUser Apply(AclUser user, V1Secret? secret) =>
+        WriteRecord.Read(secret) is { IsReadOnly: true } && !Credentials.IsOwn(user)
+            ? Close(user, ModuleStages.Read(secret))
+            : user;
+
+    /// <summary>
+    /// The users with which a server starts. An append-only file is replayed with the rights of the user default
+    /// (<see cref="AclUser.SwitchedOff"/>), so that user stays off until the operator has seen the file loaded.
+    /// </summary>
+    public static IEnumerable<AclUser> AtStart(RedisClusterSpec spec, ClientUsers clients) =>
+        from user in clients.Users
+        select clients.Writes is not { IsReadOnly: true } ? user
+            : user.Name == AclUser.Default && (spec.Storage is not null || RedisConfig.IsAppendOnly(spec))
+                ? user with { Rules = AclUser.SwitchedOff }
+                : Close(user, clients.Modules);
+
+    /// <summary>A module's commands need not be in any category, so with modules the keys are closed too.</summary>
+    static AclUser Close(AclUser user, ModuleStages modules)
+    {
+        var words = modules == ModuleStages.None ? user.RuleWords : user.RuleWords.Select(ForReading);
+        return (user with { Rules = string.Join(' ', words) }).Deny("-@write", [$"{Mark})"]);
+    }
+
+    static string ForReading(string word)
+    {
+        var (start, rest) = word[0] == '(' ? ("(", word[1..]) : ("", word);
+        var end = rest.EndsWith(')') ? ")" : "";
+        return start + rest.Split('~', 2) switch
+        {
+            ["%W" or "%w", _] => $"-@write{end}",
+            ["" or ['%', ..], var pattern] => $"%R~{pattern}",
+            _ => rest.TrimEnd(')').Equals("allkeys", StringComparison.OrdinalIgnoreCase) ? $"%R~*{end}" : rest,
+        };
+    }
+}

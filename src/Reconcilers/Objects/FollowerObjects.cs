@@ -1,0 +1,121 @@
+using System.Text.Json;
+using Slotwise.Kubernetes.Apply;
+
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>What a follower's pod is to do.</summary>
+public sealed record FollowTask(string Namespace, string Cluster, string Run, RedisClusterFollow Follow)
+{
+    /// <summary>A pod of an earlier task finds no orders, and stands still.</summary>
+    public string OrdersKey() => $"orders-{ContentHash.Of($"{Run} {Follow.SourceName}")}.json";
+}
+
+/// <summary>The follower's Deployment and Secret. Only its pod reaches the source, and never the operator.</summary>
+public static class FollowerObjects
+{
+    public const string PasswordFile = "/etc/slotwise/login/password";
+    public const string SentinelPasswordFile = "/etc/slotwise/sentinel/password";
+    public const string CertificateDirectory = "/etc/slotwise/certificate";
+    public const string BindingDirectory = "/etc/slotwise/binding";
+
+    const string Application = "redis-follower";
+
+    /// <summary>Kubernetes would wait five minutes before it replaces a pod on a lost host.</summary>
+    const int LeavesLostHostAfterSeconds = 30;
+
+    public static string NameOf(string cluster) => $"{cluster}-slotwise-follower";
+
+    public static string SelectorOf(string cluster) =>
+        $"{RedisClusterLabels.Follower}={cluster},{RedisClusterLabels.Name}={Application}";
+
+    public static V1Secret BuildSecret(
+        RedisCluster cluster, FollowTask task, FollowOrders orders, JobServers servers, string password) => new()
+        {
+            Metadata = ClusterMetadata.Owned(cluster, NameOf(task.Cluster)),
+            Type = "Opaque",
+            Data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
+            {
+                [Credentials.FollowerUser] = Encoding.UTF8.GetBytes(password),
+                [JobSecret.ServersKey] = JsonSerializer.SerializeToUtf8Bytes(servers, JobJson.Default.JobServers),
+                [task.OrdersKey()] = JsonSerializer.SerializeToUtf8Bytes(orders, FollowJson.Default.FollowOrders),
+            },
+        };
+
+    /// <summary>A new pod starts beside the old one, and shuts that one out. So the stream hardly pauses.</summary>
+    public static V1Deployment BuildDeployment(RedisCluster cluster, FollowTask task, string image)
+    {
+        var selector = new SortedDictionary<string, string>(StringComparer.Ordinal)
+        {
+            [RedisClusterLabels.Follower] = task.Cluster,
+            [RedisClusterLabels.Name] = Application,
+        };
+        return new V1Deployment
+        {
+            Metadata = ClusterMetadata.Owned(cluster, NameOf(task.Cluster)),
+            Spec = new V1DeploymentSpec
+            {
+                Replicas = 1,
+                RevisionHistoryLimit = 1,
+                Selector = new V1LabelSelector { MatchLabels = selector },
+                Template = BuildPod(cluster, task, image, Application, ["run"]),
+            },
+        };
+    }
+
+    /// <summary>Also for the pods of commands, which so reach the source exactly as the follower does.</summary>
+    public static V1PodTemplateSpec BuildPod(
+        RedisCluster cluster, FollowTask task, string image, string application, string[] arguments)
+    {
+        var given = task.Follow.PodLabels?.ToDictionary() ?? [];
+        var labels = new SortedDictionary<string, string>(given, StringComparer.Ordinal)
+        {
+            [RedisClusterLabels.Follower] = task.Cluster,
+            [RedisClusterLabels.Follows] = task.Follow.Cluster ?? given.GetValueOrDefault(RedisClusterLabels.Follows, ""),
+            [RedisClusterLabels.Name] = application,
+            [RedisClusterLabels.ManagedBy] = RedisClusterLabels.ManagedByValue,
+        };
+        labels.Remove(RedisClusterLabels.Cluster);
+        var container = new V1Container
+        {
+            Name = JobObjects.Container,
+            Image = image,
+            Args = ["follower", .. arguments],
+            Env = [JobObjects.Text(JobTask.Variable, JsonSerializer.Serialize(task, JobJson.Default.FollowTask))],
+            Resources = task.Follow.Resources ?? JobObjects.Resources("250m", "256Mi"),
+        };
+        var leaving = new V1Toleration
+        {
+            Key = "node.kubernetes.io/unreachable",
+            OperatorProperty = "Exists",
+            Effect = "NoExecute",
+            TolerationSeconds = LeavesLostHostAfterSeconds,
+        };
+        var pod = JobObjects.BuildPod(cluster.Spec, container, [.. VolumesOf(task)], user: null) with
+        {
+            PriorityClassName = cluster.Spec.Scheduling.PriorityClassName,
+            Tolerations = [.. cluster.Spec.Scheduling.Tolerations ?? [], leaving],
+        };
+        return new V1PodTemplateSpec { Metadata = new V1ObjectMeta { Labels = labels }, Spec = pod };
+    }
+
+    static IEnumerable<(string Path, V1Volume Volume)> VolumesOf(FollowTask task)
+    {
+        var (follow, tls) = (task.Follow, task.Follow.Tls);
+        (string Path, string? Secret, string? Key)[] files =
+        [
+            (JobObjects.SecretDirectory, NameOf(task.Cluster), null),
+            (PasswordFile, follow.PasswordSecret?.Name, follow.PasswordSecret?.Key),
+            (SentinelPasswordFile, follow.Sentinel?.PasswordSecret?.Name, follow.Sentinel?.PasswordSecret?.Key),
+            (JobObjects.RootsFile, tls?.CaSecret?.Name, tls?.CaSecret?.Key),
+            (CertificateDirectory, tls?.CertificateSecret?.Name, null),
+            (BindingDirectory, follow.Cluster is { } source ? ClusterNames.BindingSecret(source) : null, null),
+        ];
+        yield return ("/tmp", new() { Name = "spool", EmptyDir = new() });
+        foreach (var (path, secret, key) in files.Where(file => file.Secret is not null))
+        {
+            yield return key is null
+                ? (path, new() { Name = Path.GetFileName(path), Secret = new(secret, null, true) })
+                : JobObjects.FileOf(path, secret!, key);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>
+/// Whether clients may write, and why not. It lies in one Secret with the ACL file, so both change together. Servers
+/// are closed and opened only after the record says so.
+/// </summary>
+public sealed record WriteRecord
+{
+    public const string Key = "writes";
+
+    public bool IsReadOnly { get; init; }
+
+    public FollowStage Stage { get; init; }
+
+    /// <summary>The last <c>spec.follow</c>, without promote. The follower goes on if the field is removed.</summary>
+    public RedisClusterFollow? Follow { get; init; }
+
+    /// <summary>See <see cref="FollowReport.Run"/>.</summary>
+    public string? Run { get; init; }
+
+    public DateTimeOffset? FollowsSince { get; init; }
+
+    /// <summary>How the cluster was promoted, for people.</summary>
+    public string? Result { get; init; }
+
+    public bool WasForced { get; init; }
+
+    /// <summary>The token with which this cluster has closed its source.</summary>
+    public int? SourceToken { get; init; }
+
+    /// <summary>The token with which a follower has last closed this cluster.</summary>
+    public int? OwnToken { get; init; }
+
+    /// <summary>Whether no key has changed since that token.</summary>
+    public bool IsUnchanged { get; init; }
+
+    /// <summary>Whether that token alone keeps the cluster closed. <c>spec.readOnly</c> takes over from it.</summary>
+    public bool IsHandedOver { get; init; }
+
+    /// <summary>Null for a cluster that has always been open. A record that cannot be read opens nothing.</summary>
+    public static WriteRecord? Read(V1Secret? secret)
+    {
+        try
+        {
+            return Credentials.Read(secret, Key) is { } json
+                ? JsonSerializer.Deserialize(json, JobJson.Default.WriteRecord)
+                : null;
+        }
+        catch (JsonException)
+        {
+            return new() { IsReadOnly = true, IsHandedOver = true };
+        }
+    }
+
+    public string ToJson() => JsonSerializer.Serialize(this, JobJson.Default.WriteRecord);
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<FollowStage>))]
+public enum FollowStage
+{
+    None,
+    Following,
+
+    /// <summary>Promoted, and the follower's notes are still among the keys.</summary>
+    Cleaning,
+    Promoted,
+}

@@ -1,0 +1,55 @@
+using System.Text.Json;
+using Slotwise.Data.Comparing;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Following;
+
+/// <summary><c>slotwise compare NAME</c></summary>
+static class CompareCommand
+{
+    const int Differs = 2;
+
+    public static Command Build()
+    {
+        var name = new Argument<string>("NAME") { Description = "A RedisCluster with spec.follow" };
+        var sample = new Option<int?>("--sample") { Description = "Only so many random keys of each side", HelpName = "N" };
+        var output = new Option<string>("--output", "-o") { Description = "For people or for programs" };
+        var where = new LiveOptions();
+        var command = new Command("compare", "Compares a cluster with its source. Exit code 0: equal; 2: not; 1: failed")
+        {
+            name, sample.Within(1, 10_000_000), output.AcceptOnlyFromAmong("text", "json"),
+        };
+        where.AddTo(command);
+        command.SetAction(async (result, token) =>
+        {
+            await using var live = where.Open(result, result.GetRequiredValue(name));
+            var cluster = await live.ReadResourceAsync(token);
+            var key = live.Name with { Name = FollowerObjects.NameOf(live.Name.Name) };
+            if (cluster.Spec.Follow is null || await live.Api.FindAsync<V1Deployment>(key, token) is not { } follower)
+            {
+                throw new UserErrorException($"{live.Name.Name} has no follower: set spec.follow, and wait for Ready");
+            }
+
+            using var api = live.Api.OpenForWriting();
+            string[] arguments = result.GetValue(sample) is { } count ? ["compare", $"--sample={count}"] : ["compare"];
+            var image = follower.Spec!.Template.Spec!.Containers[0].Image!;
+            var answer = await SourcePod.RunAsync(api, cluster, image, arguments, token);
+            var found = answer.Comparison ?? throw new UserErrorException(answer.Failure!.Message);
+            await result.InvocationConfiguration.Output.WriteLineAsync(result.GetValue(output) == "json"
+                ? JsonSerializer.Serialize(found, AnswerJson.Default.ComparisonResult)
+                : Describe(found));
+            return found is { Differences: [], Unproven: [] } ? 0 : Differs;
+        });
+        return command;
+    }
+
+    static string Describe(ComparisonResult found) => string.Join('\n',
+    [
+        .. found.Differences.Select(one => $"{one.Key}: {one.What}"),
+        .. found.Unproven.Select(key => $"{key}: not proven, as it changed at every look"),
+        $"{found.Keys:N0} keys of the source were compared: " + (found is { Differences: [], Unproven: [] }
+            ? "both sides have the same keys, values and TTLs."
+            : $"{found.Differences.Count:N0} differ, and {found.Unproven.Count:N0} are not proven"
+                + (found.IsCutShort ? ". There are more." : ".")),
+    ]);
+}

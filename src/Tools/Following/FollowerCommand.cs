@@ -1,0 +1,119 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Slotwise.Data;
+using Slotwise.Data.Comparing;
+using Slotwise.Data.Following;
+using Slotwise.Data.Sources;
+using Slotwise.Tools.Backups;
+
+namespace Slotwise.Tools.Following;
+
+/// <summary>What runs in the follower's pod, and in the pods that <c>compare</c> and <c>plan</c> start.</summary>
+static class FollowerCommand
+{
+    const string PublicRoots = "/etc/ssl/certs/ca-certificates.crt";
+
+    public static Command Build()
+    {
+        var work = new Argument<string>("WORK").AcceptOnlyFromAmong("run", "compare", "check");
+        var sample = new Option<int?>("--sample");
+        var command = new Command("follower", "Follows a source for the operator") { work, sample };
+        command.Hidden = true;
+        command.SetAction(async (result, token) =>
+        {
+            var text = Environment.GetEnvironmentVariable(JobTask.Variable)
+                ?? throw new UserErrorException("this runs only in the operator's pods: use spec.follow");
+            var task = JsonSerializer.Deserialize(text, JobJson.Default.FollowTask)!;
+            var servers = JobCommand.ServersOf(new(task.Namespace, task.Cluster), Credentials.FollowerUser);
+            var output = result.InvocationConfiguration.Output;
+            if (result.GetValue(work) == "run")
+            {
+                var follower = new Follower(task.Run, task.Follow.SourceName, Source, servers, Orders)
+                {
+                    Log = line => output.WriteLine($"{DateTime.UtcNow:O} {line}"),
+                };
+                await follower.RunAsync(token);
+                return;
+            }
+
+            await output.WriteLineAsync(JsonSerializer.Serialize(await AnswerAsync(), AnswerJson.Default.PodAnswer));
+
+            SourceAddress Source() => ReadSource(task.Follow);
+
+            FollowOrders Orders() =>
+                JsonSerializer.Deserialize(JobCommand.ReadSecret(task.OrdersKey()), FollowJson.Default.FollowOrders)!;
+
+            async Task<PodAnswer> AnswerAsync()
+            {
+                try
+                {
+                    using var comparison = new Comparison(Source, servers, token);
+                    return result.GetValue(work) == "check"
+                        ? new PodAnswer(Facts: SourceCheck.Run(Source(), token))
+                        : new PodAnswer(await TransferView.ShowAsync(
+                            comparison.Progress, () => Task.FromResult(comparison.Run(result.GetValue(sample)))));
+                }
+                catch (TransferException error)
+                {
+                    return new PodAnswer(Failure: new JobReport($"{error.Reason}", error.Message));
+                }
+            }
+        });
+        return command;
+    }
+
+    /// <summary>Read anew each time, as the kubelet brings new passwords and certificates.</summary>
+    static SourceAddress ReadSource(RedisClusterFollow follow)
+    {
+        var (host, port) = follow.ParseAddress()
+            ?? (Bound("host")!, int.Parse(Bound("port")!, CultureInfo.InvariantCulture));
+        var password = Password(FollowerObjects.PasswordFile, "passwordSecret", follow.PasswordSecret)
+            ?? Bound(Credentials.ClientPasswordKey);
+        var ofSentinel =
+            Password(FollowerObjects.SentinelPasswordFile, "sentinel.passwordSecret", follow.Sentinel?.PasswordSecret);
+        var roots = follow.Tls?.CaSecret is { } given ? Read(JobObjects.RootsFile, "tls.caSecret", given.Name, given.Key)
+            : follow is { Tls: not null, Cluster: null } ? SystemRoots
+            : Bound(ServerCertificate.AuthoritiesKey);
+        var tls = roots is null or "" ? null : new RedisTls(roots)
+        {
+            ServerName = follow.Tls?.ServerName,
+            Certificate = follow.Tls?.CertificateSecret is null
+                ? null
+                : new(Shown(ServerCertificate.CertificateKey), Shown(ServerCertificate.PrivateKey)),
+        };
+        return new SourceAddress(new(host, port) { Tls = tls })
+        {
+            Login = password is null or "" ? null : new(follow.User ?? AclUser.Default, password),
+            MasterName = follow.Sentinel?.MasterName,
+            SentinelLogin = ofSentinel is null ? null : new(AclUser.Default, ofSentinel),
+        };
+
+        string? Bound(string key) => follow.Cluster is { } name
+            ? Read($"{FollowerObjects.BindingDirectory}/{key}", "cluster", ClusterNames.BindingSecret(name), key)
+            : null;
+
+        string Shown(string key) => Read(
+            $"{FollowerObjects.CertificateDirectory}/{key}", "tls.certificateSecret", follow.Tls.CertificateSecret.Name, key);
+    }
+
+    static string SystemRoots => field ??= File.Exists(PublicRoots)
+        ? File.ReadAllText(PublicRoots)
+        : throw new TransferException(Failure.SourceRefused, "this image has no public roots: set tls.caSecret");
+
+    static string? Password(string path, string field, SecretKeyReference? secret) =>
+        secret is null ? null : Read(path, field, secret.Name, secret.Key).TrimEnd('\r', '\n');
+
+    static string Read(string path, string field, string secret, string key) =>
+        File.Exists(path)
+            ? File.ReadAllText(path)
+            : throw new TransferException(
+                Failure.SourceRefused,
+                $"{field} leads to key {key} of Secret {secret}, which this namespace lacks: correct it, or create that");
+}
+
+/// <summary>The last line of a pod that a command has started. One of the three is set.</summary>
+sealed record PodAnswer(ComparisonResult? Comparison = null, SourceFacts? Facts = null, JobReport? Failure = null);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(PodAnswer))]
+sealed partial class AnswerJson : JsonSerializerContext;

@@ -1,0 +1,77 @@
+using System.Text.Json.Nodes;
+using Slotwise.Entities.Validation;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Tools.Following;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Plan;
+
+/// <summary>Checks the source of a new <c>spec.follow</c>, from a pod that is deleted afterwards.</summary>
+static class SourceOutlook
+{
+    /// <summary>For a cluster that does not exist yet, which is how most moves begin.</summary>
+    public static async Task<Forecast> OfNewAsync(LiveCluster live, JsonObject resource, CancellationToken token)
+    {
+        var wanted = await live.Api.Client.DryRunCreateAsync<RedisCluster>(live.Name.Namespace, resource, token);
+        RedisClusterValidation.TryValidate(wanted, out var errors);
+        var unknown = ResourcePatch.FindUnknownFields(new() { ["spec"] = resource["spec"]!.DeepClone() }, wanted);
+        var problems = errors.Select(error => $"{error}")
+            .Concat(unknown.Select(field => $"{field}: there is no such field: correct or remove it"));
+        var forecast = new Forecast
+        {
+            Refusals = [.. problems.Select(problem => new Refusal("InvalidSpec", problem))],
+            Remarks = [$"RedisCluster {live.Name.Name} does not exist yet, so only its spec and its source are checked."],
+            IsComplete = false,
+        };
+        return forecast.Refusals.Count > 0 ? forecast : await AddAsync(forecast, live, wanted, token);
+    }
+
+    public static async Task<Forecast> AddAsync(
+        Forecast forecast, LiveCluster live, RedisCluster wanted, CancellationToken token)
+    {
+        using var api = live.Api.OpenForWriting();
+        var image = wanted.Spec.Follow!.Image ?? await FindImageAsync(api, live.Name.Namespace, token)
+            ?? await FindImageAsync(api, ns: null, token);
+        if (image is null || !await PodOutlook.MayAskAsync(api, live.Name.Namespace, token))
+        {
+            var why = image is null ? "the operator's image is unknown: set spec.follow.image" : "you may not create pods";
+            return forecast with { Remarks = [.. forecast.Remarks, $"The source was not checked, as {why}."] };
+        }
+
+        var answer = await SourcePod.RunAsync(api, wanted, image, ["check"], token);
+        var room = RedisConfig.MaxMemory(wanted.Spec, RedisConfig.MemoryLimit(wanted.Spec.Resources)) * wanted.Spec.Shards;
+        var failure = answer.Facts?.Bytes > room
+            ? new JobReport("DoesNotFit", $"the masters have room for {ByteText.Of(room.Value)} only: "
+                + "raise spec.resources.limits.memory or spec.shards")
+            : answer.Failure;
+        string[] remarks = answer.Facts is { } facts
+            ? [$"{facts.Description}.", .. facts.Warnings.Select(warning => $"About the source: {warning}.")]
+            : [];
+        return forecast with
+        {
+            Remarks = [.. forecast.Remarks, .. remarks],
+            Refusals = failure is null
+                ? forecast.Refusals
+                : [.. forecast.Refusals, new Refusal(failure.Reason, $"spec.follow: {failure.Message}")],
+        };
+    }
+
+    /// <summary>The image gets the source's password, so none is chosen where pods with the label disagree.</summary>
+    static async Task<string?> FindImageAsync(IKubernetesApi api, string? ns, CancellationToken token)
+    {
+        try
+        {
+            var options = new ListOptions { LabelSelector = $"{RedisClusterLabels.Name}=slotwise", Limit = null };
+            var images =
+                from pod in (await api.ListAsync<V1Pod>(ns, options, token)).Items
+                from container in pod.Spec!.Containers
+                where container.Args is ["run", ..]
+                select container.Image;
+            return images.Distinct().ToList() is [var only] ? only : null;
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            return null;
+        }
+    }
+}

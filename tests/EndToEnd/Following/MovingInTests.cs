@@ -1,0 +1,156 @@
+using System.Text.RegularExpressions;
+using Slotwise.Data.Tests.Following;
+using Slotwise.EndToEnd.Clusters;
+using Slotwise.EndToEnd.Machine;
+using Slotwise.Entities.Tests;
+using Slotwise.Redis;
+
+namespace Slotwise.EndToEnd.Following;
+
+/// <summary>Runs the manifests and commands of docs/moving-in.md.</summary>
+public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kubernetes)
+{
+    const string Server = "redis-server --requirepass secret --masterauth secret --dir /tmp --repl-diskless-sync no";
+
+    static readonly RedisCredentials Login = new("default", "secret");
+
+    [Fact]
+    public async Task From_Bitnami()
+    {
+        var ns = await CreateNamespaceAsync("bitnami");
+        var pods = await StartAsync(ns, "old-redis-cluster", 6, $"{Server} --cluster-enabled yes --appendonly yes");
+        await CliAsync(
+            pods[0], ["--cluster", "create", .. pods.Select(pod => $"{pod}:6379"), "--cluster-replicas", "1", "--cluster-yes"]);
+        await using var client = await RedisClusterClient.ConnectAsync([new(pods[0], 6379)], Login);
+        await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
+
+        await MoveInAsync(ns, "Bitnami's chart", writer, "masters: 3", () => CliAsync(pods[5], "CLUSTER", "FAILOVER"));
+    }
+
+    [Fact]
+    public async Task From_Sentinel()
+    {
+        var ns = await CreateNamespaceAsync("sentinel");
+        var pods = await StartAsync(ns, "old-redis", 2, Server);
+        await CliAsync(pods[1], "REPLICAOF", pods[0], "6379");
+        await StartAsync(
+            ns, "old-sentinel", 1,
+            $"printf 'sentinel %s\\n' 'monitor mymaster {pods[0]} 6379 1' 'auth-pass mymaster secret' "
+            + "'down-after-milliseconds mymaster 5000' > /tmp/conf; redis-server /tmp/conf --sentinel", 26379);
+        await using var servers = new RedisConnectionPool();
+        var master = pods[0];
+        await using var writer = new CountingWriter(async command =>
+            (await servers.Get(new(master, 6379), master, Login).ExecuteAsync([command], Patience, default))[0]);
+
+        await MoveInAsync(ns, "Sentinel", writer, "sentinel", async () =>
+        {
+            await CliAsync(pods[0], "SHUTDOWN", "NOSAVE");
+            master = pods[1];
+            await EventuallyAsync("Sentinel has failed over", async () =>
+                await CliAsync(master, "ROLE") is ['s', ..] role ? role : null);
+            await Task.Delay(3000);
+        });
+    }
+
+    [Fact]
+    public async Task From_a_managed_service()
+    {
+        var ns = await CreateNamespaceAsync("managed");
+        var forbidden = string.Concat("PSYNC SYNC CONFIG".Split(' ').Select(name => $" --rename-command {name} ''"));
+        var pods = await StartAsync(ns, "old-redis", 1, Server + forbidden);
+        await using var server = await RedisConnection.ConnectAsync(new(pods[0], 6379), Login);
+        await using var writer = new CountingWriter(command => server.ExecuteAsync(command));
+
+        await MoveInAsync(ns, "a managed service", writer, "forbids PSYNC", async () =>
+        {
+            var refused = await Kubernetes.SlotwiseAsync("promote", "orders", "-n", ns.Name);
+            Assert.Contains("WritersStopped", refused.Errors);
+            await ns.Cluster("orders").WaitForConditionAsync("Following", "Scanning", "different moments");
+            await writer.DisposeAsync();
+        });
+    }
+
+    static Task<string> CliAsync(string address, params string[] arguments) =>
+        TestCluster.RedisCliAsync(address, ["-a", Login.Password, .. arguments]);
+
+    static string Block(string text, string language) =>
+        Regex.Match(text, $"```{language}\n(.*?)```", RegexOptions.Singleline).Groups[1].Value;
+
+    async Task MoveInAsync(TestNamespace ns, string heading, CountingWriter writer, string planned, Func<Task> meanwhile)
+    {
+        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs/moving-in.md"));
+        var (section, folder) = (page.Split($"## From {heading}")[1], Path.Combine(Kubernetes.Directory, ns.Name));
+        var follow = Block(section, "yaml").Replace("cache.example.com", "old-redis").Replace("tls: {}", "");
+        Directory.CreateDirectory(folder);
+        await File.WriteAllTextAsync($"{folder}/orders.yaml", Block(page, "yaml") + follow);
+        var commands = Block(section, "sh").Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+        Assert.Contains(planned, await RunAsync(commands[0]));
+        await RunAsync(commands[1]);
+        await ns.Cluster("orders").WaitUntilReadyAsync();
+        await meanwhile();
+        foreach (var line in commands[2..])
+        {
+            await (line.Contains("promote")
+                ? SwitchOverAsync(ns.Cluster("orders"), writer, () => RunAsync(line))
+                : RunAsync(line));
+        }
+
+        Assert.Contains("the same keys", await SlotwiseAsync(ns.Cluster("orders"), "compare"));
+
+        async Task<string> RunAsync(string line)
+        {
+            var result = await Command.RunAsync("bash", ["-c", $$"""
+                cd {{folder}}
+                kubectl() { command kubectl -n {{ns.Name}} "$@"; }
+                slotwise() { {{KubernetesFixture.Program}} "$@" -n {{ns.Name}}; }
+                {{line}}
+                """]);
+            TestContext.Current.TestOutputHelper!.WriteLine($"$ {line}\n{result.Errors}{result.Output}");
+            Assert.Equal(0, result.ExitCode);
+            return result.Output;
+        }
+    }
+
+    /// <summary>One StatefulSet with two Services and a Secret, as Bitnami's charts have it.</summary>
+    async Task<string[]> StartAsync(TestNamespace ns, string name, int count, string command, int port = 6379)
+    {
+        await Kubernetes.ApplyAsync($$"""
+            apiVersion: v1
+            kind: List
+            items:
+            - apiVersion: v1
+              kind: Secret
+              metadata: {name: {{name}}, namespace: {{ns.Name}} }
+              stringData: {redis-password: secret, password: "secret\n"}
+            - apiVersion: v1
+              kind: Service
+              metadata: {name: {{name}}, namespace: {{ns.Name}} }
+              spec: {selector: {app: {{name}} }, ports: [{port: {{port}} }]}
+            - apiVersion: v1
+              kind: Service
+              metadata: {name: {{name}}-headless, namespace: {{ns.Name}} }
+              spec: {selector: {app: {{name}} }, clusterIP: None}
+            - apiVersion: apps/v1
+              kind: StatefulSet
+              metadata: {name: {{name}}, namespace: {{ns.Name}} }
+              spec:
+                replicas: {{count}}
+                serviceName: {{name}}-headless
+                podManagementPolicy: Parallel
+                selector: {matchLabels: {app: {{name}} } }
+                template:
+                  metadata: {labels: {app: {{name}} } }
+                  spec:
+                    securityContext: {runAsUser: 1001}
+                    containers:
+                    - name: redis
+                      image: redis:7.0
+                      command: [sh, -c, "{{command}}; sleep 3600"]
+                      readinessProbe: {tcpSocket: {port: {{port}} }, periodSeconds: 1}
+            """);
+        await ns.KubectlAsync("rollout", "status", $"statefulset/{name}");
+        var addresses = await ns.KubectlAsync("get", "pods", "-l", $"app={name}", "-o=jsonpath={.items[*].status.podIP}");
+        return addresses.Split(' ');
+    }
+}
