@@ -179,11 +179,16 @@ T
 )
 
 # What programs need that were built here: the lowest layer of their images, made once.
-libraries=$cache/layers/libraries-and-zones.tar
+libraries=$cache/layers/libraries-zones-and-roots.tar
 make_libraries() {
     [ ! -e "$libraries" ] || return 0
     mkdir -p "$(dirname "$libraries")"
-    mmdebstrap --quiet --variant=extract --include=libc6,libgcc-s1,libstdc++6,libssl3,zlib1g,ca-certificates,tzdata bookworm - > "$libraries.new" && mv "$libraries.new" "$libraries"
+    mmdebstrap --quiet --variant=extract --include=libc6,libgcc-s1,libstdc++6,libssl3,zlib1g,ca-certificates,tzdata bookworm - > "$libraries.new" || return 1
+    # The package joins its roots into this file only when it is installed.
+    local roots=./etc/ssl/certs/ca-certificates.crt
+    tar -xOf "$libraries.new" --wildcards './usr/share/ca-certificates/*.crt' |
+        install -D -m 644 /dev/stdin "$libraries.d/$roots" &&
+        tar -rf "$libraries.new" -C "$libraries.d" "$roots" && rm -r "$libraries.d" && mv "$libraries.new" "$libraries"
 }
 
 # A program of this machine and all that lies beside it, over libraries, and over this machine's .NET if it needs that. It runs without rights.
