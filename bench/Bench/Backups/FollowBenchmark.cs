@@ -7,7 +7,9 @@ using Slotwise.Redis;
 
 namespace Slotwise.Bench.Backups;
 
-/// <summary>Three shards of Redis 8.8 follow three others, beside a restore and beside REPLICAOF for each shard.</summary>
+/// <summary>
+/// Three shards of Redis 8.8 follow three others, beside a restore and beside REPLICAOF for each shard.
+/// </summary>
 static class FollowBenchmark
 {
     const string Server = "redis 8.8";
@@ -17,7 +19,7 @@ static class FollowBenchmark
     public static async Task RunAsync(CancellationToken token)
     {
         Report.Header();
-        foreach (var (keys, runs) in new[] { (1_000_000, 3), (10_000_000, 1) })
+        foreach (var (keys, runs) in new[] { (1_000_000, 5), (10_000_000, 1) })
         {
             await using var source = await LocalCluster.StartAsync(Server, Shards);
             await using var target = await LocalCluster.StartAsync(Server, Shards);
@@ -28,24 +30,28 @@ static class FollowBenchmark
             while (copies.Count < runs)
             {
                 await target.FlushAsync();
-                using var copier = Start(source, target);
+                using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
+                var copying = NewFollower(source.Endpoint, target.ListAsync).RunAsync(stop.Token);
                 copies.Add(await AwaitAsync(target));
-                await EndAsync(copier);
+                await stop.CancelAsync();
+                await copying;
             }
 
             var copy = Report.Median(copies).TotalSeconds;
             Report.Line($"first copy of {keys:N0} keys, beside a restore", copy, restore.TotalSeconds, "s");
             Report.Line($"first copy of {keys:N0} keys, beside REPLICAOF", copy, replicaCopy.TotalSeconds, "s");
 
-            // With keys and without a mark, the next copy also has to find the keys to delete.
-            await source.RunOnAsync(0, "DEBUG", "CHANGE-REPL-ID");
+            // A new copy needs more memory than the first, as it also has to find the keys to delete.
+            await Task.WhenAll(
+                Enumerable.Range(0, Shards).Select(at => source.RunOnAsync(at, "DEBUG", "CHANGE-REPL-ID")));
             using var follower = Start(source, target);
             await Task.WhenAll(WriteAsync(source, keys, seconds: 20), SlowDownAsync(target, seconds: 20));
             await AwaitAsync(target);
             var lag = await MeasureLagAsync(source, keys, key => target.RunAsync("GET", key));
             Report.Line($"longest lag at {WritesPerSecond:N0} writes a second", lag, replicaLag, "ms");
             Report.Alone("peak memory, with a copy into a slow target", follower.PeakWorkingSet64 / 1048576.0, "MiB");
-            await EndAsync(follower);
+            follower.StandardInput.Close();
+            await follower.WaitForExitAsync(token);
         }
     }
 
@@ -54,10 +60,7 @@ static class FollowBenchmark
     {
         var all = ports.Select(port => new ServerAddress(port, new("127.0.0.1", int.Parse(port, null)), null, null));
         var targets = Task.FromResult<IReadOnlyList<ServerAddress>>([.. all.Skip(1)]);
-        var follower = new Follower("bench", "bench", () => new(all.First().Endpoint), _ => targets, () => new())
-        {
-            Log = _ => { },
-        };
+        var follower = NewFollower(all.First().Endpoint, _ => targets);
         await await Task.WhenAny(follower.RunAsync(token), Task.Run(Console.ReadLine, token));
     }
 
@@ -80,18 +83,14 @@ static class FollowBenchmark
         })!;
     }
 
-    static Task EndAsync(Process follower)
-    {
-        follower.StandardInput.Close();
-        return follower.WaitForExitAsync();
-    }
+    static Follower NewFollower(RedisEndpoint source, ServerList target) =>
+        new("bench", "bench", () => new(source), target, () => new()) { Log = _ => { } };
 
-    /// <summary>The time from the follower's first report until it has caught up.</summary>
+    /// <summary>The time until the follower has caught up.</summary>
     static async Task<TimeSpan> AwaitAsync(LocalCluster target)
     {
-        await LocalCluster.UntilAsync(async () => await ReadAsync() is not null);
         var began = DateTimeOffset.UtcNow;
-        await LocalCluster.UntilAsync(async () => (await ReadAsync())!.SyncedAt > began);
+        await LocalCluster.UntilAsync(async () => (await ReadAsync())?.SyncedAt > began);
         return DateTimeOffset.UtcNow - began;
 
         async Task<FollowReport?> ReadAsync() =>
@@ -123,7 +122,8 @@ static class FollowBenchmark
             await LocalCluster.UntilAsync(async () => (await replica.InfoAsync(0)).IsMasterLinkUp);
         }));
         time.Stop();
-        var lag = await MeasureLagAsync(source, keys, key => replicas[source.ShardOf(SlotHash.Of(key))].RunAsync("GET", key));
+        var lag =
+            await MeasureLagAsync(source, keys, key => replicas[source.ShardOf(SlotHash.Of(key))].RunAsync("GET", key));
         await Task.WhenAll(replicas.Select(replica => replica.DisposeAsync().AsTask()));
         return (time.Elapsed, lag);
     }
@@ -165,7 +165,8 @@ static class FollowBenchmark
     {
         for (; seconds > 0; seconds--, await Task.Delay(1000))
         {
-            await Task.WhenAll(Enumerable.Range(0, Shards).Select(at => target.RunOnAsync(at, "CLIENT", "PAUSE", 900, "WRITE")));
+            await Task.WhenAll(
+                Enumerable.Range(0, Shards).Select(at => target.RunOnAsync(at, "CLIENT", "PAUSE", 900, "WRITE")));
         }
     }
 }

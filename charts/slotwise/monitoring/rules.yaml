@@ -18,6 +18,10 @@ groups:
         expr: |
           max by (namespace, rediscluster) (slotwise_cluster_owned_slots)
           or max by (namespace, rediscluster) (last_over_time(slotwise_cluster_owned_slots[2m]))
+      - record: rediscluster:slotwise_cluster_follow_lag_seconds:last
+        expr: |
+          max by (namespace, rediscluster) (slotwise_cluster_follow_lag_seconds)
+          or max by (namespace, rediscluster) (last_over_time(slotwise_cluster_follow_lag_seconds[2m]))
       - record: rediscluster:slotwise_cluster_not_whole_seconds:last
         expr: |
           max by (namespace, rediscluster) (slotwise_cluster_not_whole_seconds)
@@ -140,6 +144,15 @@ groups:
         annotations:
           summary: "The last good backup of {{ $labels.namespace }}/{{ $labels.rediscluster }} is too old."
           runbook_url: docs/operations.md#slotwisebackupoverdue
+
+      - alert: SlotwiseFollowerBehind
+        expr: rediscluster:slotwise_cluster_follow_lag_seconds:last > 60
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} is {{ $value }} s behind its source."
+          runbook_url: docs/operations.md#slotwisefollowerbehind
 
       # Longer than a load balancer takes.
       - alert: SlotwiseNotExposed

@@ -116,7 +116,8 @@ public sealed class Comparison : IDisposable
             var (here, after) = (_target.Read(_doubted, soon), _source.Read(_doubted, soon));
             foreach (var key in _doubted)
             {
-                found[key] = Judge(key, before, here) is var verdict && (verdict == "" || Judge(key, before, after) == "")
+                found[key] =
+                    Judge(key, before, here) is var verdict && (verdict == "" || Judge(key, before, after) == "")
                     ? verdict
                     : null;
             }
@@ -149,7 +150,8 @@ public sealed class Comparison : IDisposable
         _router.Run(slots.Select(slot => Call("hold", slot)), _token);
         var (there, here) = (_source.Read(keys, soon, wantsPlace: true), new Dictionary<string, KeyState>());
         slots.RemoveAll(slot => !there.ContainsKey(slot.First()));
-        _router.Run(slots.Select(slot => Probe.OnSlot(slot.Key, "aim", there[slot.First()].Place!.MasterOffset)), _token);
+        _router.Run(
+            slots.Select(slot => Probe.OnSlot(slot.Key, "aim", there[slot.First()].Place!.MasterOffset)), _token);
         AwaitFollower();
         foreach (var (slot, reply) in slots.Zip(_router.Run(slots.Select(slot => Call("take", slot)), _token)))
         {

@@ -52,7 +52,7 @@ sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find
         foreach (var (_, reader, slots) in _masters)
         {
             // Never nothing, so that no connection is closed for being idle.
-            var own = names.Where(key => slots.Contains(SlotHash.Of(key))).DefaultIfEmpty([]);
+            var own = names.Where(key => slots.Contains(SlotHash.Of(key))).DefaultIfEmpty("-"u8.ToArray());
             reader.Read(own, wantsPlace, key => states[Encoding.Latin1.GetString(key.Name)] = KeyState.Of(key, soon));
         }
 
@@ -77,7 +77,8 @@ sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find
     }
 
     /// <summary>Most keys of a small cluster are the follower's notes, so more are drawn where needed.</summary>
-    IEnumerable<byte[][]> Draw(Server server, int count) => Enumerable.Repeat(new RedisCommand("RANDOMKEY"), 100 * count)
+    IEnumerable<byte[][]> Draw(Server server, int count) =>
+        Enumerable.Repeat(new RedisCommand("RANDOMKEY"), 100 * count)
         .Chunk(500)
         .SelectMany(some => server.Send(some, token))
         .Where(key => !server.Check("RANDOMKEY", key).IsNull && !FollowKeys.IsOwn(key.Bytes))

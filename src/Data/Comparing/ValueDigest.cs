@@ -59,7 +59,8 @@ sealed class ValueDigest(RdbInput input, long soon)
         using var pieces = new ChunkWriter(4096, piece =>
         {
             // PFCOUNT, which is a read, caches its result in the value.
-            var skipped = isFirst && piece.Count >= CountsHeader && piece.AsSpan().StartsWith("HYLL"u8) ? CountsHeader : 0;
+            var skipped =
+                isFirst && piece.Count >= CountsHeader && piece.AsSpan().StartsWith("HYLL"u8) ? CountsHeader : 0;
             _element.Append(piece.AsSpan(skipped));
             isFirst = false;
         });

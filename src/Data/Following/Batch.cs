@@ -150,7 +150,8 @@ sealed class Batch(SourceMaster master, CommandKeys keyFinder, int database, boo
         else
         {
             Keep(command.Arguments.Skip(2).Chunk(MostArguments).DefaultIfEmpty([]).Select(part =>
-                new Change(kind, command.Offset, keys, [command.Name, command.Arguments[1]!, .. part.OfType<byte[]>()])));
+                new Change(
+                    kind, command.Offset, keys, [command.Name, command.Arguments[1]!, .. part.OfType<byte[]>()])));
         }
     }
 

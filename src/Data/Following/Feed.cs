@@ -119,7 +119,7 @@ sealed class Feed : IDisposable
         Safeguards.AssertIsAnother(Board, master, _token);
         Functions = master.Info.RunId == RunId ? Functions : null;
         RunId = master.Info.RunId;
-        var (marks, slots) = (new SlotMarks(Board.Target, _token), Board.Hold(this, master.Slots));
+        var (marks, slots) = (new SlotMarks(Board.Target, Board.Lineup, _token), Board.Hold(this, master.Slots));
         if (slots != master.Slots || slots.IsEmpty)
         {
             throw new TransferException(Failure.Interrupted, $"slots are on their way to {master.Server}");
@@ -206,17 +206,18 @@ sealed class Feed : IDisposable
                 Board.NoteRecopy($"the keys of {master.Server}", "its stream cannot go on where the cluster stands");
             }
 
+            using var replica = master.FindReplica(Shard.Replicas);
+            var hasStream = TryLink(master, replica, after: null);
+            (_unfinishedCopies, NeedsCopy) = (_unfinishedCopies + 1, false);
             var reading = new WholeCopy(this, master, slots, _token);
-            SlotCopy.Run(Board.Target, marks, slots, master.History, copy =>
+            var stale = marks.Where(slots, mark => hasStream || mark.IsProof || mark.History != master.History);
+            SlotCopy.Run(Board.Target, marks, slots, stale, master.History, copy =>
             {
                 if (wasFull)
                 {
                     reading.MakeRoom(copy);
                 }
 
-                using var replica = master.FindReplica(Shard.Replicas);
-                var hasStream = TryLink(master, replica, after: null);
-                (_unfinishedCopies, NeedsCopy) = (_unfinishedCopies + 1, false);
                 return hasStream ? reading.FromSnapshot(_link!, copy) : reading.ByScan(copy);
             }, _token);
         }

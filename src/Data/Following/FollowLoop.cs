@@ -17,8 +17,9 @@ sealed class FollowLoop(
     (string Lineup, Libraries?[] Sources) _functions = ("", []);
     bool _isReplaced;
 
+    /// <param name="keepClosed">Gets the token, from the promotion until the operator has seen it.</param>
     /// <returns>Whether a later follower has taken over.</returns>
-    public bool Run()
+    public bool Run(Action<int?> keepClosed)
     {
         var switchOver = new SwitchOver(board, source, Save, CopyFunctions, key.Number, _token);
         var reporting = Workers.Start(Report);
@@ -32,7 +33,7 @@ sealed class FollowLoop(
                 }
 
                 board.Orders = given;
-                board.Problem = Try(() => Step(switchOver)) ?? switchOver.Problem;
+                board.Problem = Try(() => Step(switchOver, keepClosed)) ?? switchOver.Problem;
                 _token.WaitHandle.WaitOne(board.Problem is null ? Second / 4 : Second);
             }
         }
@@ -59,12 +60,12 @@ sealed class FollowLoop(
         }
     }
 
-    void Step(SwitchOver switchOver)
+    void Step(SwitchOver switchOver, Action<int?> keepClosed)
     {
         switchOver.Finish();
         if (board.Report is { Phase: FollowPhase.Promoted } done)
         {
-            _ = done.Token is { } bar && Follower.KeepClosed(source, bar, _token);
+            keepClosed(done.Token);
             return;
         }
 
@@ -143,14 +144,28 @@ sealed class FollowLoop(
 
     void Report()
     {
-        for (var said = ""; !_token.IsCancellationRequested; _token.WaitHandle.WaitOne(Second / 2))
+        for (var (said, phase) = ("", FollowPhase.Checking); !_token.IsCancellationRequested; Rest(phase))
         {
+            phase = board.Report.Phase;
             var (failure, report) = (Try(() => Save(same => same)), board.Report);
+
+            // The operator takes the follower's rights away when it opens the cluster.
+            failure = report.Phase == FollowPhase.Promoted ? null : failure;
             string?[] parts = [$"{report.Phase}", failure?.Message ?? report.Problem, report.LastRecopy];
             if (string.Join("; ", parts.OfType<string>()) is var line && line != said)
             {
                 log(said = line);
             }
+        }
+    }
+
+    /// <summary>For half a second, or until a copy ends.</summary>
+    void Rest(FollowPhase phase)
+    {
+        var end = SteadyClock.Now + (Second / 2);
+        while (SteadyClock.Now < end && !_token.IsCancellationRequested && board.Report.Phase == phase)
+        {
+            _token.WaitHandle.WaitOne(Second / (phase < FollowPhase.Streaming ? 20 : 2));
         }
     }
 }

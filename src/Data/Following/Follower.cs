@@ -14,6 +14,9 @@ public sealed class Follower(
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     static readonly LuaScript[] Scripts = [SlotMarks.Script, SlotMarks.FreeingScript, ReportKey.Script];
 
+    readonly HashSet<string> _closed = [];
+    bool _staysClosed;
+
     /// <summary>Gets each change of the phase, and each new problem.</summary>
     public required Action<string> Log { get; init; }
 
@@ -21,7 +24,7 @@ public sealed class Follower(
     public Task RunAsync(CancellationToken token) => Workers.Start(() =>
     {
         using var finder = new SourceFinder(source, token);
-        var (isReplaced, isClean, isGuarded, said) = (false, false, false, "");
+        var (isReplaced, isClean, said) = (false, false, "");
         for (; !token.IsCancellationRequested; token.WaitHandle.WaitOne(Second))
         {
             try
@@ -37,7 +40,7 @@ public sealed class Follower(
                 {
                     try
                     {
-                        isGuarded = isGuarded || over.KeepsClosed is not { } bar || KeepClosed(finder, bar, token);
+                        KeepClosed(finder, over.KeepsClosed, token);
                     }
                     finally
                     {
@@ -55,12 +58,13 @@ public sealed class Follower(
         }
     });
 
-    /// <returns>Whether the source stays closed without the follower.</returns>
-    internal static bool KeepClosed(SourceFinder finder, int bar, CancellationToken token)
+    void KeepClosed(SourceFinder finder, int? bar, CancellationToken token)
     {
-        using var gate = new SourceGate(finder.Find(), token);
-        gate.CloseForGood(bar);
-        return gate.IsSlotwise;
+        if (bar is not null && !_staysClosed)
+        {
+            using var gate = new SourceGate(finder.Find(), token);
+            _staysClosed = gate.CloseForGood(bar.Value, _closed, Log);
+        }
     }
 
     /// <returns>Whether a later follower has taken over.</returns>
@@ -70,7 +74,7 @@ public sealed class Follower(
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
         try
         {
-            return new FollowLoop(board, finder, key, orders, Log, stop).Run();
+            return new FollowLoop(board, finder, key, orders, Log, stop).Run(bar => KeepClosed(finder, bar, token));
         }
         finally
         {

@@ -73,7 +73,8 @@ sealed class OwedKeys(SlotRouter router, SlotMarks marks, SourceMaster master, C
 
         var most = Math.Min(500, 2000 / owing.Count);
         var lists = router.Run(
-            owing.Select(at => (at, new RedisCommand("ZRANGEBYSCORE", FollowKeys.Owed(at), Owed, Owed, "LIMIT", 0, most))),
+            owing.Select(at =>
+                (at, new RedisCommand("ZRANGEBYSCORE", FollowKeys.Owed(at), Owed, Owed, "LIMIT", 0, most))),
             token);
         marks.Owing.ExceptWith(owing.Where((_, index) => lists[index].Items.IsEmpty));
         (_reader, _restsUntil) = (_reader ?? new KeyReader(master.Server, token), SteadyClock.Now);
@@ -113,7 +114,8 @@ sealed class OwedKeys(SlotRouter router, SlotMarks marks, SourceMaster master, C
         _copies.Add(copy);
         if (key.Value is not null && payload.IsLarge)
         {
-            _copies.Add(copy with { Command = key.Expiry is { } at ? ["PEXPIREAT", key.Name, at] : ["PERSIST", key.Name] });
+            _copies.Add(
+                copy with { Command = key.Expiry is { } at ? ["PEXPIREAT", key.Name, at] : ["PERSIST", key.Name] });
         }
 
         _restsUntil = _restsUntil.AddSeconds(key.Length / BytesPerSecond);

@@ -32,6 +32,14 @@ sealed class Payload(Target target) : OneWayStream(FileAccess.Write)
 
     public void WriteTo(KeyWriter writer, ReadOnlySpan<byte> key, KeyTimes times)
     {
+        // A short string that is not packed, and of whose use eviction knows nothing.
+        if (_file is null && _held.Written() is [(byte)RdbType.String, < 0x80 and var length, .. var rest]
+            && times is { IdleSeconds: null, Frequency: null })
+        {
+            writer.Set(key, length < 0x40 ? rest : rest[1..], times.Expiry);
+            return;
+        }
+
         if (_file is null)
         {
             writer.Begin(key, times, _held.Length);

@@ -29,7 +29,6 @@ sealed class Replay(
     (DateTimeOffset At, long Offset) _heard = (SteadyClock.Now, 0);
     DateTimeOffset _syncedAt;
     bool _lacksFunctions = true;
-    string? _verified;
 
     /// <summary>Why the master is away. What has arrived is applied even so.</summary>
     TransferException? _lost;
@@ -62,7 +61,8 @@ sealed class Replay(
 
     static SlotSet SlotsOf(StreamCommand command)
     {
-        var (named, first) = (new SlotSetBuilder(), command.Name == "TRIMSLOTS" ? 3 : command.Name == "CLUSTER" ? 2 : 1);
+        var (named, first) =
+            (new SlotSetBuilder(), command.Name == "TRIMSLOTS" ? 3 : command.Name == "CLUSTER" ? 2 : 1);
         for (var at = first; command.Number(at) is { } from; at += 2)
         {
             named.Add(from, command.Number(at + 1) ?? from);
@@ -174,7 +174,7 @@ sealed class Replay(
 
         if (command.Name is "FLUSHALL" or "FLUSHDB")
         {
-            SlotCopy.Run(_board.Target, marks, hit, link.History, _ => next, token);
+            SlotCopy.Run(_board.Target, marks, hit, stale: hit, link.History, _ => next, token);
             return;
         }
 
@@ -210,12 +210,7 @@ sealed class Replay(
 
     void Report()
     {
-        if (_board.Lineup is var lineup && lineup != _verified)
-        {
-            marks.Verify(_slots);
-            _verified = lineup;
-        }
-
+        marks.Verify(_slots, _board.Lineup);
         if (_lacksFunctions)
         {
             (feed.Functions, _lacksFunctions) = (Libraries.Read(master.Server, token), false);

@@ -51,7 +51,8 @@ sealed class ReportKey(SlotRouter target, CancellationToken token)
 
     public void RemoveMarks() => target.Run(
         SlotSet.Full.Select(slot =>
-            (slot, new RedisCommand("UNLINK", FollowKeys.Mark(slot), FollowKeys.Expiring(slot), FollowKeys.Owed(slot)))),
+            (slot, new RedisCommand(
+                "UNLINK", FollowKeys.Mark(slot), FollowKeys.Expiring(slot), FollowKeys.Owed(slot)))),
         token);
 
     public void Remove() => Run(new("UNLINK", FollowKeys.Report));

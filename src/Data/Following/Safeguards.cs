@@ -6,7 +6,9 @@ namespace Slotwise.Data.Following;
 /// <summary>What is checked before the follower replaces or deletes keys.</summary>
 static class Safeguards
 {
-    /// <summary>A source whose history is unknown may have this share of the target's keys without a question.</summary>
+    /// <summary>
+    /// A source whose history is unknown may have this share of the target's keys without a question.
+    /// </summary>
     const double LeastShare = 0.9;
 
     /// <summary>Before the first key: the keys fit, and the target has none that would be lost.</summary>
@@ -22,7 +24,8 @@ static class Safeguards
             isProven &= board.Orders.HandedOver is { } given && Libraries.Read(master.Server, token).HaveReceipt(given);
         }
 
-        var limits = cluster.Masters.Select(one => one.Info.MaxMemory > 0 ? one.Info.MaxMemory : one.Address.MemoryLimit);
+        var limits =
+            cluster.Masters.Select(one => one.Info.MaxMemory > 0 ? one.Info.MaxMemory : one.Address.MemoryLimit);
         if (limits.Aggregate((sum, limit) => sum + limit) is { } room && bytes > room)
         {
             throw new TransferException(

@@ -32,9 +32,10 @@ sealed class SlotCopy : IDisposable
         (_writer, _payload) = (new ClusterWriter(cluster, target, replaces: true, token), new Payload(target));
     }
 
-    /// <param name="fill">Adds the keys, and returns the mark that they stand for.</param>
+    /// <param name="fill">Adds the keys, and returns the mark that they stand for; null for none.</param>
+    /// <param name="stale">The slots whose marks and notes have to be taken back first.</param>
     public static void Run(
-        SlotRouter router, SlotMarks marks, SlotSet slots, string history, Func<SlotCopy, Mark> fill,
+        SlotRouter router, SlotMarks marks, SlotSet slots, SlotSet stale, string history, Func<SlotCopy, Mark?> fill,
         CancellationToken token)
     {
         using var cluster = ConnectedCluster.OpenAsync(router.Servers, new TransferProgress(), token).Await();
@@ -44,8 +45,8 @@ sealed class SlotCopy : IDisposable
         try
         {
             var hadKeys = CountKeys(cluster, slots, token) > 0;
-            marks.Move(slots, Mark.Copying(history), [Change.Forget], lineup);
             using var copy = new SlotCopy(router, cluster, slots, token);
+            marks.Move(stale, Mark.Copying(history), [Change.Forget], lineup);
             var mark = fill(copy);
             copy._writer.Finish();
             copy.NoteTtls();
@@ -56,7 +57,7 @@ sealed class SlotCopy : IDisposable
 
             // The marks follow the keys on the same masters, so no replica has a mark without its keys.
             cluster.AssertUnchangedAsync(token).Await();
-            marks.Move(slots, mark, [], lineup);
+            marks.Move(mark is null ? SlotSet.Empty : slots, mark!, [], lineup);
         }
         finally
         {
@@ -66,7 +67,7 @@ sealed class SlotCopy : IDisposable
 
     /// <summary>The target's keys in these slots, without the notes of the follower.</summary>
     public static long CountKeys(ConnectedCluster cluster, SlotSet slots, CancellationToken token) =>
-        cluster.Shards.Sum(shard =>
+        cluster.Shards.Where(HasKeys).Sum(shard =>
         {
             var own = shard.Node.Slots.Intersect(slots);
             var all = SourceMaster.CountKeys(shard.Master, own, token) - (own.Contains(FollowKeys.ReportSlot) ? 1 : 0);
@@ -127,6 +128,9 @@ sealed class SlotCopy : IDisposable
         _payload.Dispose();
         _added.Dispose();
     }
+
+    static bool HasKeys(Shard shard) =>
+        shard.Master.Info.KeyCount > (shard.Node.Slots.Contains(FollowKeys.ReportSlot) ? 1 : 0);
 
     void NoteTtls()
     {

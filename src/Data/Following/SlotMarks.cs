@@ -22,7 +22,8 @@ sealed record Mark(string Text, string History, long Offset, int Database)
 }
 
 /// <summary>The marks of the slots that one feed holds. Keys change only together with their slot's mark.</summary>
-sealed class SlotMarks(SlotRouter target, CancellationToken token)
+/// <param name="verified">The target's masters from before the first mark is read.</param>
+sealed class SlotMarks(SlotRouter target, string verified, CancellationToken token)
 {
     public static readonly LuaScript Script = new("apply.lua");
     public static readonly LuaScript FreeingScript = new("apply.lua", runsWhenFull: true);
@@ -43,25 +44,26 @@ sealed class SlotMarks(SlotRouter target, CancellationToken token)
         foreach (var some in slots.Chunk(4096))
         {
             var texts = target.Run(some.Select(slot => (slot, new RedisCommand("GET", FollowKeys.Mark(slot)))), token);
-            var owes = target.Run(some.Select(slot => (slot, new RedisCommand("EXISTS", FollowKeys.Owed(slot)))), token);
-            foreach (var (slot, text, owed) in some.Zip(texts, owes))
+            foreach (var (slot, mark) in some.Zip(texts.Select(text => Mark.Parse(text.AsText() ?? ""))))
             {
-                var mark = Mark.Parse(text.AsText() ?? "");
                 areSame &= mark == _marks.GetValueOrDefault(slot);
-                Note(slot, mark, owed);
+                _marks[slot] = mark;
+            }
+
+            var proven = Array.FindAll(some, slot => _marks[slot].IsProof);
+            var questions = proven.Select(slot => (slot, new RedisCommand("EXISTS", FollowKeys.Owed(slot))));
+            foreach (var (slot, owes) in proven.Zip(target.Run(questions, token)))
+            {
+                Note(slot, _marks[slot], owes);
             }
         }
 
         return areSame;
     }
 
-    public void Verify(SlotSet slots)
-    {
-        if (!Load(slots))
-        {
-            throw Lost();
-        }
-    }
+    /// <summary>After a failover, a slot without new writes would not show that it has lost some.</summary>
+    public void Verify(SlotSet slots, string lineup) =>
+        verified = lineup == verified || Load(slots) ? lineup : throw Lost();
 
     /// <param name="lineup">See <see cref="SlotRouter.Run"/>.</param>
     public void Move(IEnumerable<(int Slot, Mark Next, IEnumerable<Change> Changes)> moves, string? lineup = null)

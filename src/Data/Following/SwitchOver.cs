@@ -3,7 +3,9 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following;
 
-/// <summary>Closes the source, waits for its last write, and records that. The operator then opens the cluster.</summary>
+/// <summary>
+/// Closes the source, waits for its last write, and records that. The operator then opens the cluster.
+/// </summary>
 /// <param name="save">Changes the report, and returns when the target has it.</param>
 sealed class SwitchOver(
     FollowBoard board, SourceFinder source, Action<Func<FollowReport, FollowReport>> save, Action copyFunctions,
@@ -45,7 +47,9 @@ sealed class SwitchOver(
         }
     }
 
-    /// <summary>Ends what an attempt or an earlier process has left: backwards before the record, else forwards.</summary>
+    /// <summary>
+    /// Ends what an attempt or an earlier process has left: backwards before the record, else forwards.
+    /// </summary>
     public void Finish()
     {
         var report = board.Report;
@@ -67,7 +71,8 @@ sealed class SwitchOver(
     }
 
     /// <summary>Without a stream, the round that is under way has to end, and a whole one has to follow.</summary>
-    TimeSpan Patience => ArrivesWithin + (4 * board.Feeds.Aggregate(TimeSpan.Zero, (all, one) => all + one.Round ?? all));
+    TimeSpan Patience =>
+        ArrivesWithin + (4 * board.Feeds.Aggregate(TimeSpan.Zero, (all, one) => all + one.Round ?? all));
 
     static TransferException Failed(string why) => new(Failure.Interrupted, why);
 
@@ -79,6 +84,7 @@ sealed class SwitchOver(
         return report with
         {
             Phase = FollowPhase.Closing,
+            SourceIsSlotwise = gate.IsSlotwise,
             ClosedServers = [.. left.Union(gate.RunIds)],
             SourceRights = noted.UnionBy(rights, right => right.Key).ToDictionary(),
         };
@@ -89,13 +95,22 @@ sealed class SwitchOver(
         using var cluster = ConnectedCluster.OpenAsync(board.Target.Servers, new TransferProgress(), token).Await();
         using var gate = board.Orders.ClosesSource ? new SourceGate(shards, token) : null;
         var rights = gate?.Missing is { } missing ? throw missing : gate?.ReadRights();
-        gate?.AssertMayClose();
+        if (gate is not null)
+        {
+            AssertIsPrimary(gate, shards);
+            gate.AssertMayClose();
+        }
+
         board.Target.Refresh();
         board.Moves.TakeProofsBack(token);
 
         // A rehearsal: whatever is slow happens while the source still serves.
         var began = SteadyClock.Now;
-        AwaitWrites(cluster);
+        if (board.Feeds.Any(feed => feed.Round is null))
+        {
+            AwaitWrites(cluster);
+        }
+
         if (gate is not null)
         {
             save(report => NoteClosing(report, gate, rights!));
@@ -127,10 +142,21 @@ sealed class SwitchOver(
         }
 
         int? closing = gate is null ? null : Random.Shared.Next(WriteBar.FirstToken, int.MaxValue);
-        Promote(cluster, closing, needsReceipt: gate?.IsSlotwise == true);
+        Promote(cluster, closing);
     }
 
-    void Promote(ConnectedCluster cluster, int? closing, bool needsReceipt = false)
+    /// <summary>Closing any other server would leave the one open that takes the writes.</summary>
+    void AssertIsPrimary(SourceGate gate, IReadOnlyList<SourceShard> shards)
+    {
+        using var master = SourceMaster.Connect(shards.First(one => one.Slots.Contains(FollowKeys.ReportSlot)), token);
+        Safeguards.AssertIsAnother(board, master, token);
+        if ((master.IsInCluster && board.Report.Upstream is [_, ..]) || gate.WasHandedOver())
+        {
+            throw Failed("the source is a standby, or was closed by another switch-over: follow what takes the writes");
+        }
+    }
+
+    void Promote(ConnectedCluster cluster, int? closing)
     {
         foreach (var feed in board.Feeds)
         {
@@ -138,9 +164,10 @@ sealed class SwitchOver(
         }
 
         save(report => report with { Phase = FollowPhase.Decided, Token = closing });
-        foreach (var master in needsReceipt ? cluster.Masters : [])
+        foreach (var master in closing is not null && board.Report.SourceIsSlotwise ? cluster.Masters : [])
         {
-            master.Run(Libraries.WriteReceipt(closing!.Value), token);
+            // A full master refuses it, and the way back then asks the user.
+            master.Send([Libraries.WriteReceipt(closing!.Value)], token);
         }
 
         AwaitReplicas(cluster);

@@ -35,8 +35,8 @@ sealed class WholeCopy(Feed feed, SourceMaster master, SlotSet slots, Cancellati
         return Mark.At(link.History, link.Start, reader.StreamDatabase);
     }
 
-    /// <summary>Each key is of another moment, so the mark proves nothing.</summary>
-    public Mark ByScan(SlotCopy copy)
+    /// <summary>Each key is of another moment, so no mark can stand for the keys.</summary>
+    public Mark? ByScan(SlotCopy copy)
     {
         using var reader = new KeyReader(master.Server, token);
         foreach (var keys in master.Server.ScanKeys(200, token))
@@ -53,7 +53,7 @@ sealed class WholeCopy(Feed feed, SourceMaster master, SlotSet slots, Cancellati
 
         master.Look();
         AssertNoMove();
-        return Mark.Copying(master.History);
+        return null;
     }
 
     /// <summary>The keys that have left the master would be taken for deleted.</summary>

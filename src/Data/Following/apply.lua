@@ -11,6 +11,11 @@ if found ~= ARGV[1] then return found == ARGV[2] and 1 or -1 end
 local OWED = '9000000000000000'
 local expiring, owed, probe = mark .. ':expiring', mark .. ':owed', mark .. ':probe'
 local has_notes = call('EXISTS', expiring, owed, probe) > 0
+if not has_notes and (#ARGV == 2 or (#ARGV == 6 and ARGV[3] == 'forget')) then
+    call('SET', mark, ARGV[2])
+    return 0
+end
+
 local has_owed = has_notes and call('EXISTS', owed, probe) > 0
 local probed = has_owed and call('HGET', probe, 'offset')
 if probed == '' then return redis.error_reply('TRYAGAIN a comparison is reading the source') end

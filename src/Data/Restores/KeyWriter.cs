@@ -60,12 +60,23 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
             connection.WriteArgument(use);
         }
 
-        if (++_unanswered >= MostUnanswered)
+        CountCommand();
+    }
+
+    /// <summary>Replaces a key by a string, which costs a server half of a RESTORE.</summary>
+    public void Set(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long? expiry)
+    {
+        connection.Write(expiry is null ? "*3\r\n$3\r\nSET\r\n"u8 : "*5\r\n$3\r\nSET\r\n"u8);
+        connection.WriteArgument(key);
+        connection.WriteArgument(value);
+        if (expiry is { } at)
         {
-            Drain(until: MostUnanswered * 3 / 4);
+            connection.WriteArgument("PXAT"u8);
+            connection.WriteArgument(Math.Max(1, at));
         }
 
-        AwaitReplicas(sent: 0);
+        _ahead += key.Length + value.Length + 64;
+        CountCommand();
     }
 
     /// <summary>
@@ -102,4 +113,14 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     }
 
     public void Dispose() => connection.Dispose();
+
+    void CountCommand()
+    {
+        if (++_unanswered >= MostUnanswered)
+        {
+            Drain(until: MostUnanswered * 3 / 4);
+        }
+
+        AwaitReplicas(sent: 0);
+    }
 }

@@ -89,7 +89,8 @@ sealed class Survey(RdbFile file)
 
     /// <summary>Null for a key that stays away.</summary>
     public int? SlotOf(RdbReader reader, Target target) =>
-        SlotHash.Of(reader.Key) is var slot && (reader.Times.Expiry <= target.Now || !file.Holds(reader.Key, slot)) ? null
+        SlotHash.Of(reader.Key) is var slot
+            && (reader.Times.Expiry <= target.Now || !file.Holds(reader.Key, slot)) ? null
         : reader.Database == 0 ? slot
         : throw OtherDatabase(reader.Database);
 

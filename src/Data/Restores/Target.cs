@@ -16,7 +16,8 @@ sealed record Target(RdbVersion Version, long LongestValue, long Now)
             var payload = await master.AskAsync(ServerCommands.FunctionDump, token);
             return BinaryPrimitives.ReadUInt16LittleEndian(payload.AsSpan(^10));
         }));
-        var first = masters.Count > 0 ? masters[0] : throw new TransferException(Failure.Interrupted, "no master answers");
+        var first =
+            masters.Count > 0 ? masters[0] : throw new TransferException(Failure.Interrupted, "no master answers");
         var limits = await first.AskAsync(
             ServerCommands.ConfigGet("proto-max-bulk-len", "client-query-buffer-limit"), token);
         return new Target(

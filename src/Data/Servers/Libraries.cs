@@ -1,6 +1,8 @@
 namespace Slotwise.Data.Servers;
 
-/// <summary>The function libraries of a server. They belong to no slot, so they are compared and not replayed.</summary>
+/// <summary>
+/// The function libraries of a server. They belong to no slot, so they are compared and not replayed.
+/// </summary>
 /// <param name="Codes">By name, each byte as one character.</param>
 sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
 {

@@ -21,7 +21,9 @@ sealed class LuaScript
     public (int Slot, RedisCommand Command) OnKey(string key, params ReadOnlySpan<RedisArgument> arguments) =>
         (SlotHash.Of(key), new([.. _head, 1, key, .. arguments]));
 
-    /// <summary>The second key never exists. So servers refuse the call while the slot's keys are on two masters.</summary>
+    /// <summary>
+    /// The second key never exists. So servers refuse the call while the slot's keys are on two masters.
+    /// </summary>
     public (int Slot, RedisCommand Command) OnSlot(int slot, params ReadOnlySpan<RedisArgument> arguments)
     {
         var absent = Encoding.ASCII.GetBytes(FollowKeys.Mark(slot) + ":");

@@ -71,7 +71,8 @@ public static class SourceCheck
     static bool AllowsStream(Server server, CancellationToken token) =>
         Allows(server, new("REPLCONF", "capa", "eof"), token) && (KeyReader.IsRedis6(server.Info)
             ? Allows(server, new("PSYNC", "?", -1), token)
-            : server.Send([new("PSYNC", "?", "none")], token)[0].ErrorText.Contains("integer", StringComparison.Ordinal));
+            : server.Send([new("PSYNC", "?", "none")], token)[0].ErrorText
+                .Contains("integer", StringComparison.Ordinal));
 
     /// <summary>A server checks names and rights when it queues a command, and this transaction never runs.</summary>
     static bool Allows(Server server, RedisCommand command, CancellationToken token)

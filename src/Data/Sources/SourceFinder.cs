@@ -51,7 +51,9 @@ sealed class SourceFinder(Func<SourceAddress> read, CancellationToken token) : I
     /// <summary>The next question goes to wherever the user's address leads then.</summary>
     public void Dispose() => Interlocked.Exchange(ref _asked, null)?.Dispose();
 
-    /// <summary>A certificate seldom names addresses, so such a node has to prove the name that the user gave.</summary>
+    /// <summary>
+    /// A certificate seldom names addresses, so such a node has to prove the name that the user gave.
+    /// </summary>
     static ServerAddress AddressOf(SourceAddress source, string host, int port)
     {
         var (named, tls) = (source.Endpoint.Host, source.Endpoint.Tls);
@@ -122,7 +124,8 @@ sealed class SourceFinder(Func<SourceAddress> read, CancellationToken token) : I
 
         ServerAddress Reach(ClusterNode node) =>
             node is { IsMyself: true, Ip: "" } ? server.Address
-            : AddressOf(source, node.Hostname != "" && source.Endpoint.Tls != null ? node.Hostname : node.Ip, node.Port);
+            : AddressOf(
+                source, node.Hostname != "" && source.Endpoint.Tls != null ? node.Hostname : node.Ip, node.Port);
     }
 
     SourceShard AskSentinel(SourceAddress source, Server sentinel)

@@ -50,7 +50,9 @@ sealed class SourceGate : IDisposable
     /// <summary>Sets the values that the servers have, so that none is closed where another cannot be.</summary>
     public void AssertMayClose() => Change((_, value, _) => [SetBar(value)]);
 
-    /// <param name="follower">Goes into the bar, so that an earlier follower does not open what this one has closed.</param>
+    /// <param name="follower">
+    /// Goes into the bar, so that an earlier follower does not open what this one has closed.
+    /// </param>
     public void Close(IReadOnlyDictionary<string, string> rights, long follower) => Change((server, value, counts) =>
     {
         var bar = (Rank(follower) * WriteBar.Tentative) + (counts ? value % WriteBar.Tentative : 0);
@@ -64,19 +66,42 @@ sealed class SourceGate : IDisposable
             ? [.. SetRights(server, report.SourceRights!, commands => commands), SetBar(value % WriteBar.Tentative)]
             : []);
 
-    /// <summary>Also closes servers that have restarted or are new, except those of Slotwise.</summary>
-    /// <remarks>The source's address may lead to the promoted cluster by now, which must stay open.</remarks>
-    public void CloseForGood(int token)
+    /// <summary>Whether a switch-over has closed the source for good.</summary>
+    public bool WasHandedOver() => _servers.Exists(one => one.Value >= WriteBar.FirstToken) || IsKeptClosed();
+
+    /// <summary>
+    /// Gives the token to the servers that are closed, and closes those that have restarted or are new.
+    /// </summary>
+    /// <param name="known">The processes that were seen closed. If one of them is open, the user has opened it.</param>
+    /// <returns>Whether nothing is left to do, ever.</returns>
+    public bool CloseForGood(int token, ISet<string> known, Action<string> log)
     {
-        var (rights, least) = (ReadRights(), IsSlotwise ? WriteBar.Tentative : 0);
-        Change((server, value, counts) => IsDue(value) ? Closing(server, token, counts, rights) : []);
-        foreach (var (server, _, _) in _servers.Where(one => !IsSlotwise && IsDue(one.Value)))
+        // Without any bar, the source's address may lead to the promoted cluster by now.
+        if (IsSlotwise && (IsKeptClosed() || _servers.TrueForAll(one => one.Value < WriteBar.Tentative)))
         {
-            // Fails where the server has no file that it may write.
-            server.Send([new("CONFIG", "REWRITE")], _token);
+            return Missing is null;
         }
 
-        bool IsDue(int value) => value >= least && value < WriteBar.FirstToken;
+        var rights = ReadRights();
+        var due = _servers.Where(one => one.Value < WriteBar.FirstToken && !known.Contains(one.Server.Info.RunId))
+            .Select(one => one.Server)
+            .ToList();
+
+        // A server that was open may have taken writes, so it gets a token that proves nothing.
+        Change((server, value, counts) =>
+            due.Contains(server)
+                ? Closing(server, value < WriteBar.Tentative ? token + 1 : token, counts, rights) : []);
+        known.UnionWith(RunIds);
+        due.ForEach(server => log($"{server} is closed for good"));
+
+        // An operator looks at once when it loses a connection. A server may have no file that it can write.
+        foreach (var server in IsSlotwise ? due.Take(1) : due)
+        {
+            server.Send(
+                [IsSlotwise ? new("CLIENT", "KILL", "USER", "slotwise-operator") : new("CONFIG", "REWRITE")], _token);
+        }
+
+        return false;
     }
 
     /// <summary>Fails if a server has restarted or was opened, or if its masters are not these processes.</summary>
@@ -116,6 +141,10 @@ sealed class SourceGate : IDisposable
         let words = right.Key.Split(' ', 2)
         where words[0] == server.Info.RunId
         select ServerCommands.AclSetUser(words[1], change(right.Value).Split(' '));
+
+    bool IsKeptClosed() => IsSlotwise && _servers.Exists(one =>
+        $"{one.Server.Send([ServerCommands.AclList], _token)[0]}".Contains(
+            WriteBar.HandedOverMark, StringComparison.Ordinal));
 
     /// <summary>The bar is set first and lifted last. A full server would refuse a transaction.</summary>
     void Change(Func<Server, int, bool, RedisCommand[]> commandsOf) => Task.WhenAll(_servers.Select(async one =>

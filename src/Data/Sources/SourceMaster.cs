@@ -8,7 +8,9 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
 {
     static readonly RedisCommand<RedisInfo> AllInfo = ServerCommands.Info();
     static readonly string[] Overheads =
-        ["used_memory_startup", "mem_replication_backlog", "mem_clients_slaves", "mem_clients_normal", "mem_aof_buffer"];
+    [
+        "used_memory_startup", "mem_replication_backlog", "mem_clients_slaves", "mem_clients_normal", "mem_aof_buffer",
+    ];
 
     public Server Server => server;
 
@@ -53,11 +55,13 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
         RedisCommand[] questions = IsInCluster ? [AllInfo, ClusterCommands.Nodes, ClusterCommands.Info] : [AllInfo];
         var at = SteadyClock.Now;
         var replies = server.Send(questions, token).Zip(questions, (one, to) => server.Check(to.Name, one)).ToList();
-        var (info, node) = (AllInfo.Read(replies[0]), IsInCluster ? ClusterCommands.Nodes.Read(replies[1]).Myself : null);
+        var (info, node) =
+            (AllInfo.Read(replies[0]), IsInCluster ? ClusterCommands.Nodes.Read(replies[1]).Myself : null);
         if (!info.IsMaster || info.IsLoading
             || (IsInCluster && ($"{node?.Id}" != shard.Id || !ClusterCommands.Info.Read(replies[2]).IsOk)))
         {
-            throw new TransferException(Failure.SourceUnreachable, $"{server} serves as no master: check the source");
+            throw new TransferException(
+                Failure.SourceUnreachable, $"{server} is no master, or does not serve yet: check the source");
         }
 
         if (info.KeysByDatabase.Keys.FirstOrDefault(number => number > 0) is > 0 and var database)
@@ -71,7 +75,9 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
         Slots = node is null ? Slots : SettledSlots(node);
     }
 
-    /// <summary>The last offset of a history that this master has too; null for a history that is not its own.</summary>
+    /// <summary>
+    /// The last offset of a history that this master has too; null for a history that is not its own.
+    /// </summary>
     public long? EndOf(string history) =>
         history == History ? Info.MasterOffset
         : history == Info["master_replid2"] ? CopySources.Bytes(Info, "second_repl_offset") - 1

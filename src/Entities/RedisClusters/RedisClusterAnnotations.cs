@@ -12,6 +12,9 @@ public static class RedisClusterAnnotations
     /// <summary>The word from the condition Following lets the follower replace the cluster's keys, once.</summary>
     public const string ReplaceKeys = "slotwise.dev/replace-keys";
 
+    /// <summary>The word from the condition ReadOnly opens a cluster that a switch-over has closed.</summary>
+    public const string Reopen = "slotwise.dev/reopen";
+
     /// <summary>Any new value has every pod replaced, one shard at a time: <c>kubectl annotate rdc orders --overwrite slotwise.dev/restart="$(date)"</c>.</summary>
     public const string Restart = "slotwise.dev/restart";
 }

@@ -54,7 +54,8 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         new("slotwise.cluster.follow_lag", "s", "Age of the oldest write of the source that may be missing.",
             (cluster, _) => cluster.FollowLag is { } lag ? [(null, (long)lag.TotalSeconds)] : []),
         OfFollower("pending", "Writes of the source that are not applied.", one => one.LagBytes) with { Unit = Bytes },
-        OfFollower("phase", "0 checking, 1 copying, 2 streaming, 3 scanning, more switching over.", one => (int)one.Phase),
+        OfFollower("phase", "0 checking, 1 copying, 2 streaming, 3 scanning, more switching over.", one =>
+            (int)one.Phase),
         OfFollower("keys_left", "Keys that the running copies still lack.", one => one.TotalKeys - one.CopiedKeys),
         OfFollower("recopies", "Times that slots were copied again.", one => one.Recopies) with { IsCounter = true },
     ];

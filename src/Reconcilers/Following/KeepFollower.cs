@@ -16,7 +16,8 @@ public static class KeepFollower
     public static RuleResult Plan(ClusterView view)
     {
         var (seen, state) = (view.Observation, WriteState.Of(view));
-        var live = seen.Objects.Secrets.FirstOrDefault(one => one.Metadata.Name == FollowerObjects.NameOf(seen.Key.Name));
+        var live =
+            seen.Objects.Secrets.FirstOrDefault(one => one.Metadata.Name == FollowerObjects.NameOf(seen.Key.Name));
 
         // A container that restarts in place has to find the users as they are now.
         var pods = seen.Pods.Where(pod => state.Next is not null && pod.Server is not null);
@@ -37,7 +38,8 @@ public static class KeepFollower
         }
 
         var secret =
-            FollowerObjects.BuildSecret(seen.Cluster, task, OrdersOf(view), ServeJobs.ListServers(view), login.Password);
+            FollowerObjects.BuildSecret(
+                seen.Cluster, task, OrdersOf(view), ServeJobs.ListServers(view), login.Password);
         if (!ObjectApplier.IsApplied(secret, live))
         {
             return RuleResult.Of([.. steps, new ApplyObject<V1Secret>(secret, seen.Cluster.Metadata.Uid!)]);
@@ -58,7 +60,8 @@ public static class KeepFollower
     /// <summary>A slot that moves, or a master that changes, makes a copy start again. Healing never waits.</summary>
     public static Wait? FindHold(ClusterView view) =>
         WriteState.Of(view) is { Now.Stage: FollowStage.Following, IsReportFresh: true, Report: var report }
-        && report is { Problem: null } and ({ Phase: FollowPhase.Copying, TotalKeys: > 0 } or { Phase: FollowPhase.Closing })
+        && report is { Problem: null }
+            and ({ Phase: FollowPhase.Copying, TotalKeys: > 0 } or { Phase: FollowPhase.Closing })
             ? new Wait("Copying", "changes wait for the follower's copy or switch-over", TimeSpan.FromSeconds(2))
             : null;
 

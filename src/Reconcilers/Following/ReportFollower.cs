@@ -55,11 +55,13 @@ public static class ReportFollower
             return wanted is null ? null : new("FollowerStarting", "the follower waits for the cluster");
         }
 
-        return wanted.SourceName != record.Follow?.SourceName
-            ? Refuse("TargetHasKeys", "the cluster has keys, and is left as it is: remove the field, or remove "
-                + "spec.follow.promote and close the cluster with spec.readOnly: true")
+        return wanted.SourceName != record.Follow?.SourceName || record.IsHandedOver
+            ? Refuse(
+                "NotFollowing", "the cluster is left as it is; it begins to follow only without spec.follow.promote, "
+                + "and with spec.readOnly: true unless it is new: change that, or remove spec.follow")
             : state.IsOpening ? new("SwitchingOver", "clients are being let in", true)
-            : new(record.WasForced ? "PromotedByForce" : "Promoted", record.Result!);
+            : new(record.WasForced ? "PromotedByForce" : "Promoted",
+                record.Result + (view.Observation.Follower.Trouble is { } why ? $"; the follower fails: {why}" : ""));
     }
 
     static FollowVerdict? FindObstacle(ClusterView view, WriteState state)
@@ -73,7 +75,8 @@ public static class ReportFollower
 
         if (view.Spec is { Follow.Promote: not null, ReadOnly: true })
         {
-            return Refuse("StillReadOnly", "after the switch-over, neither side would take writes: remove spec.readOnly");
+            return Refuse(
+                "StillReadOnly", "after the switch-over, neither side would take writes: remove spec.readOnly");
         }
 
         if (follow.Image is null && seen.Jobs is { OperatorImage: null })
@@ -113,6 +116,7 @@ public static class ReportFollower
             FollowPhase.Copying when report.TotalKeys > 0 =>
                 new("Copying", $"{report.CopiedKeys:N0} of {report.TotalKeys:N0} keys of {source} are copied"),
             FollowPhase.Copying => new("Copying", $"catching up after a copy, {behind}"),
+            FollowPhase.Streaming when state.Lag > NotableLag => new("Lagging", behind),
             _ when report.Phase >= FollowPhase.Closing || view.Spec.Follow!.Promote is not null =>
                 new("SwitchingOver", $"waiting for the last write of {source}", KeepsUp: true),
             FollowPhase.Scanning => new(
@@ -120,7 +124,6 @@ public static class ReportFollower
                 $"{source} forbids PSYNC, so its keys are copied in rounds: they are of different moments and up to "
                 + "three rounds old, and a switch-over takes a whole round",
                 KeepsUp: true),
-            _ when state.Lag > NotableLag => new("Lagging", behind),
             _ => new("Streaming", $"less than {NotableLag.TotalSeconds} s behind {source}", KeepsUp: true),
         };
         string?[] parts = [verdict.Message, report.LastRecopy, .. report.Warnings ?? []];
@@ -130,5 +133,6 @@ public static class ReportFollower
     static string Since(FollowReport? report) =>
         report?.SyncedAt is { } at ? $" (the cluster has all writes until {at:yyyy-MM-dd HH:mm} UTC)" : "";
 
-    static FollowVerdict Refuse(string reason, string message) => new(reason, $"spec.follow: {message}", NeedsUser: true);
+    static FollowVerdict Refuse(string reason, string message) =>
+        new(reason, $"spec.follow: {message}", NeedsUser: true);
 }

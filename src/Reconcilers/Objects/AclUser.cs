@@ -85,7 +85,9 @@ public sealed record AclUser(string Name, string Login, string Rules)
         return new AclUser(name, string.Join(' ', login), string.Join(' ', rules));
     }
 
-    /// <summary>The user with further rules, also in each of its selectors, and with selectors that mark that.</summary>
+    /// <summary>
+    /// The user with further rules, also in each of its selectors, and with selectors that mark that.
+    /// </summary>
     public AclUser Deny(string denied, IEnumerable<string> marks)
     {
         var words = new List<string>();

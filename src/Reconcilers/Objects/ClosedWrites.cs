@@ -3,34 +3,49 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>Takes the right to write from the users of clients. The operator's own users go on moving keys.</summary>
 public static class ClosedWrites
 {
+    /// <summary>The key of the Secret with <see cref="AfterLoading"/>.</summary>
+    public const string AfterLoadingKey = "default-after-loading";
+
     /// <summary>A selector that allows no command marks a user who may not write.</summary>
     const string Mark = "(~slotwise-read-only";
 
-    public static bool Holds(AclUser reported) => reported.RuleWords.Any(word => word.TrimEnd(')') == Mark);
+    public static bool Holds(AclUser reported) => Has(reported, Mark);
+
+    /// <summary>Whether a server has closed the user exactly as the record says.</summary>
+    public static bool Fit(AclUser reported, WriteRecord record) =>
+        Credentials.IsOwn(reported)
+        || (Holds(reported), Has(reported, WriteBar.HandedOverMark)) == (record.IsReadOnly, record.IsHandedOver);
 
     /// <summary>The user as a running server should have it, by the Secret with the credentials.</summary>
     public static AclUser Apply(AclUser user, V1Secret? secret) =>
-        WriteRecord.Read(secret) is { IsReadOnly: true } && !Credentials.IsOwn(user)
-            ? Close(user, ModuleStages.Read(secret))
+        WriteRecord.Read(secret) is { IsReadOnly: true } record && !Credentials.IsOwn(user)
+            ? Close(user, record, ModuleStages.Read(secret))
             : user;
 
     /// <summary>
     /// The users with which a server starts. An append-only file is replayed with the rights of the user default
-    /// (<see cref="AclUser.SwitchedOff"/>), so that user stays off until the operator has seen the file loaded.
+    /// (<see cref="AclUser.SwitchedOff"/>), so that user stays off until the file is loaded.
     /// </summary>
     public static IEnumerable<AclUser> AtStart(RedisClusterSpec spec, ClientUsers clients) =>
         from user in clients.Users
         select clients.Writes is not { IsReadOnly: true } ? user
             : user.Name == AclUser.Default && (spec.Storage is not null || RedisConfig.IsAppendOnly(spec))
                 ? user with { Rules = AclUser.SwitchedOff }
-                : Close(user, clients.Modules);
+                : Close(user, clients.Writes, clients.Modules);
+
+    /// <summary>What start.sh then gives that user. Under earlier scripts, the user waits for the operator.</summary>
+    public static string AfterLoading(ClientUsers clients) =>
+        Close(new(AclUser.Default, "", "on resetkeys ~*"), clients.Writes!, clients.Modules).Rules;
 
     /// <summary>A module's commands need not be in any category, so with modules the keys are closed too.</summary>
-    static AclUser Close(AclUser user, ModuleStages modules)
+    static AclUser Close(AclUser user, WriteRecord record, ModuleStages modules)
     {
         var words = modules == ModuleStages.None ? user.RuleWords : user.RuleWords.Select(ForReading);
-        return (user with { Rules = string.Join(' ', words) }).Deny("-@write", [$"{Mark})"]);
+        string[] marks = record.IsHandedOver ? [$"{Mark})", $"{WriteBar.HandedOverMark})"] : [$"{Mark})"];
+        return (user with { Rules = string.Join(' ', words) }).Deny("-@write", marks);
     }
+
+    static bool Has(AclUser user, string mark) => user.RuleWords.Any(word => word.TrimEnd(')') == mark);
 
     static string ForReading(string word)
     {

@@ -127,8 +127,8 @@ public static class Credentials
             from login in logins
             let more = login.User == FollowerUser ? FollowingRules(clients.Writes) : ""
             select new AclUser(login.User, string.Join(' ', login.Accepted), RulesOf(login.User) + more);
-        var atStart = ClosedWrites.AtStart(cluster.Spec, clients);
-        var file = BuildAclFile(WithModuleRules(own, clients.Modules), [.. atStart]);
+        var atStart = ClosedWrites.AtStart(cluster.Spec, clients).ToList();
+        var file = BuildAclFile(WithModuleRules(own, clients.Modules), atStart);
         var inUse = string.Concat(logins.Select(login => ClientUsers.Hash(login.InUse)));
         var data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
         {
@@ -167,6 +167,11 @@ public static class Credentials
         if (clients.Writes is { IsReadOnly: true })
         {
             data[ClientUsers.OpenUsersKey] = Encoding.UTF8.GetBytes(BuildAclFile(own: [], clients.Users));
+        }
+
+        if (atStart is [{ Rules: AclUser.SwitchedOff }, ..] && !clients.AwaitRestore)
+        {
+            data[ClosedWrites.AfterLoadingKey] = Encoding.UTF8.GetBytes(ClosedWrites.AfterLoading(clients));
         }
 
         if (clients.Modules != ModuleStages.None)

@@ -70,7 +70,8 @@ public static class FollowerObjects
         var labels = new SortedDictionary<string, string>(given, StringComparer.Ordinal)
         {
             [RedisClusterLabels.Follower] = task.Cluster,
-            [RedisClusterLabels.Follows] = task.Follow.Cluster ?? given.GetValueOrDefault(RedisClusterLabels.Follows, ""),
+            [RedisClusterLabels.Follows] =
+                task.Follow.Cluster ?? given.GetValueOrDefault(RedisClusterLabels.Follows, ""),
             [RedisClusterLabels.Name] = application,
             [RedisClusterLabels.ManagedBy] = RedisClusterLabels.ManagedByValue,
         };

@@ -37,7 +37,7 @@ public sealed record WriteRecord
     /// <summary>Whether no key has changed since that token.</summary>
     public bool IsUnchanged { get; init; }
 
-    /// <summary>Whether that token alone keeps the cluster closed. <c>spec.readOnly</c> takes over from it.</summary>
+    /// <summary>Whether that token keeps the cluster closed, whatever the spec says or is reverted to.</summary>
     public bool IsHandedOver { get; init; }
 
     /// <summary>Null for a cluster that has always been open. A record that cannot be read opens nothing.</summary>
@@ -51,7 +51,7 @@ public sealed record WriteRecord
         }
         catch (JsonException)
         {
-            return new() { IsReadOnly = true, IsHandedOver = true };
+            return new() { IsReadOnly = true, IsHandedOver = true, OwnToken = 0 };
         }
     }
 

@@ -137,6 +137,20 @@ printf '%s\n' 'cluster-enabled yes' 'port 0' 'cluster-config-file /dev/null/node
 pass_gate
 prepare_modules
 
+# In a cluster that is closed to writes, the user default is off while the server replays its files with that user's
+# rights. It may read afterwards, also while no operator runs.
+admit_readers() {
+    until echo 'INFO persistence' | query "$POD_IP" "$data_port" | grep -q '^loading:0'; do
+        kill -0 $$ || return 0
+        sleep 0.1
+    done
+    echo 'ACL LIST' | query "$POD_IP" "$data_port" | grep -q 'user default off' || return 0
+    echo "ACL SETUSER default $1" | query "$POD_IP" "$data_port"
+}
+if reading=$(cat "$credentials/default-after-loading" 2> /dev/null); then
+    (exec 9<&- > /dev/null 2>&1 && admit_readers "$reading") &
+fi
+
 file="$run/redis${decision:+-$decision}.conf"
 {
     echo "include $config/redis.conf"

@@ -45,7 +45,11 @@ public sealed class ClusterInformers
             });
         var followers = AddNamed<V1Deployment>(
             IfFollowing,
-            key => new() { Namespace = key.Namespace, FieldSelector = $"metadata.name={FollowerObjects.NameOf(key.Name)}" });
+            key => new()
+            {
+                Namespace = key.Namespace,
+                FieldSelector = $"metadata.name={FollowerObjects.NameOf(key.Name)}",
+            });
         var followerPods = AddNamed<V1Pod>(
             IfFollowing,
             key => new() { Namespace = key.Namespace, LabelSelector = FollowerObjects.SelectorOf(key.Name) });

@@ -25,6 +25,7 @@ public sealed record FollowerObservation
             { LastState.Terminated.Reason: "OOMKilled" } or { State.Terminated.Reason: "OOMKilled" } =>
                 "it ran out of memory: raise spec.follow.resources.limits.memory",
             { State.Waiting.Message: { } message } => message,
-            _ => pod.Status?.Conditions?.FirstOrDefault(one => one is { Type: "PodScheduled", Status: "False" })?.Message,
+            _ => pod.Status?.Conditions?.FirstOrDefault(one =>
+                one is { Type: "PodScheduled", Status: "False" })?.Message,
         };
 }

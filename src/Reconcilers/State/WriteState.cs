@@ -5,6 +5,9 @@ namespace Slotwise.Reconcilers.State;
 /// <summary>The <see cref="WriteRecord"/> as it is, and as it has to be next.</summary>
 public sealed class WriteState
 {
+    /// <summary>Part of the result where no operator keeps the source closed.</summary>
+    public const string Guarded = "while spec.follow stands, its servers are closed again when they restart";
+
     static readonly WriteRecord Open = new();
 
     readonly ClusterView _view;
@@ -29,17 +32,14 @@ public sealed class WriteState
 
     public bool IsReportFresh => _view.Observation.At - Report?.At < FollowReport.StaleAfter;
 
-    /// <summary>The age of the oldest write that may be missing; before the first copy, the time since its start.</summary>
+    /// <summary>
+    /// The age of the oldest write that may be missing; before the first copy, the time since its start.
+    /// </summary>
     public TimeSpan Lag =>
         (IsReportFresh ? Report!.At : _view.Observation.At) - (Report?.SyncedAt ?? Now.FollowsSince) ?? default;
 
     /// <summary>The users of clients that some server has not closed.</summary>
-    public IEnumerable<string> Writers =>
-        from member in _view.Members
-        from user in member.Server.Users ?? ClientUsers.Open.Users
-        where !Credentials.IsOwn(user) && !ClosedWrites.Holds(user) && !user.RuleWords.Contains("off")
-        group user by user.Name into namesakes
-        select namesakes.Key;
+    public IEnumerable<string> Writers => _view.Members.SelectMany(WritersOn).Distinct();
 
     /// <summary>Whether a server has yet to be opened.</summary>
     public bool IsOpening =>
@@ -49,16 +49,32 @@ public sealed class WriteState
 
     /// <summary>Whether a follower has closed the server, and the users do not keep it closed yet.</summary>
     public bool NeedsBar(Member member) =>
-        WriteBar.Read(member.Server.Config) is >= WriteBar.Tentative and var bar
-        && (bar != Now.OwnToken || (Now.IsReadOnly && Writers.Any()));
+        BarOf(member) is >= WriteBar.Tentative and var bar && (Now.IsHandedOver ? Writers.Any() : bar != Now.OwnToken);
+
+    static int BarOf(Member member) => WriteBar.Read(member.Server.Config);
+
+    static IEnumerable<string> WritersOn(Member member) =>
+        from user in member.Server.Users ?? ClientUsers.Open.Users
+        where !Credentials.IsOwn(user) && !ClosedWrites.Holds(user) && !user.RuleWords.Contains("off")
+        select user.Name;
 
     WriteRecord NoteHandover(WriteRecord record)
     {
-        var bar = _view.Members.Select(member => WriteBar.Read(member.Server.Config)).DefaultIfEmpty().Max();
-        record = bar >= WriteBar.FirstToken && bar != record.OwnToken
-            ? record with { OwnToken = bar, IsHandedOver = true, IsUnchanged = record.Stage != FollowStage.Following }
-            : record;
-        return record with { IsHandedOver = record.IsHandedOver && _view.Spec.ReadOnly != true };
+        if (_view.Members.Select(BarOf).DefaultIfEmpty().Max() is >= WriteBar.FirstToken and var bar
+            && bar != record.OwnToken)
+        {
+            var isProof = !record.IsHandedOver && record.Stage != FollowStage.Following && _view.ServedSlots.IsFull;
+            record = record with { OwnToken = bar, IsHandedOver = true, IsUnchanged = isProof };
+        }
+
+        // A master that has restarted before its files were closed may have taken writes.
+        var word = _view.Observation.Cluster.Metadata.Annotations?.GetValueOrDefault(RedisClusterAnnotations.Reopen);
+        return record with
+        {
+            IsHandedOver = record.IsHandedOver && word != $"yes-{record.OwnToken}",
+            IsUnchanged = record.IsUnchanged
+                && _view.Masters.All(master => BarOf(master) >= WriteBar.Tentative || !WritersOn(master).Any()),
+        };
     }
 
     WriteRecord Advance(WriteRecord record)
@@ -71,9 +87,8 @@ public sealed class WriteState
             FollowStage.Following when Report is { Phase: FollowPhase.Promoted } => Promote(record, isForced: false),
             FollowStage.Following when wanted?.Promote == Promotion.Force => Promote(record, isForced: true),
 
-            // An empty cluster is no second copy. The report is a key too.
-            FollowStage.Following when wanted is null && Report?.Source is null && HasAtMost(Report is null ? 0 : 1) =>
-                ended,
+            // A cluster that has got no key is no second copy.
+            FollowStage.Following when wanted is null && (Report is { Source: null } || IsEmpty()) => ended,
             FollowStage.Following => record with
             {
                 // Only the source that was closed can be opened again.
@@ -96,18 +111,17 @@ public sealed class WriteState
         };
     }
 
-    /// <summary>A cluster that serves writers is never closed by <c>spec.follow</c> alone, as by a revert in Git.</summary>
-    bool MayBegin(WriteRecord record, RedisClusterFollow wanted)
-    {
-        var (isFirst, seen) = (record.Stage == FollowStage.None, _view.Observation);
-        var isUnused = isFirst && (seen is { CredentialsSecret: null, WasFormed: false } || HasAtMost(0));
-        return (isFirst || wanted.Promote is null) && !RestoreState.Of(_view).WasClosed
-            && (isUnused || record.IsReadOnly || _view.Spec.ReadOnly == true);
-    }
+    /// <summary>
+    /// A field that is left in Git, or comes back by a revert, must neither close a cluster that serves writers nor
+    /// promote a cluster that was made again.
+    /// </summary>
+    bool MayBegin(WriteRecord record, RedisClusterFollow wanted) =>
+        wanted.Promote is null && !RestoreState.Of(_view).WasClosed
+        && (record.IsHandedOver || _view.Observation is { CredentialsSecret: null, WasFormed: false }
+            || (_view.Spec.ReadOnly == true && wanted.SourceName != record.Follow?.SourceName));
 
-    bool HasAtMost(int keys) =>
-        _view.IsFormed && !_view.Masters.Any(master => master.Server.Info.IsLoading)
-        && _view.Masters.Sum(master => master.Server.Info.KeyCount) <= keys;
+    bool IsEmpty() =>
+        _view.IsFormed && !_view.Masters.Any(master => master.Server.Info.IsLoading || master.Server.HoldsKeys);
 
     WriteRecord Promote(WriteRecord record, bool isForced)
     {
@@ -121,7 +135,7 @@ public sealed class WriteState
         };
         var result = isForced ? $"{loss}; {source} was not closed: keep writers away from it"
             : Report!.Token is null ? $"every write has arrived; {source} is still open: keep writers away from it"
-            : $"every write has arrived, and {source} refuses writes";
+            : $"every write has arrived, and {source} refuses writes{(Report.SourceIsSlotwise ? "" : $"; {Guarded}")}";
         return record with
         {
             Stage = FollowStage.Cleaning,

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Slotwise.Entities.Json;
 using Slotwise.Kubernetes.Events;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Status;
@@ -49,14 +50,17 @@ public static class StatusReport
             }
         }
 
-        foreach (var type in (string[])[Conditions.Following, Conditions.ReadOnly])
+        var (followed, follows) = (Find(before, Conditions.Following), Find(after, Conditions.Following));
+        if (follows is { Reason: "Promoted" or "PromotedByForce" } && followed?.Reason != follows.Reason)
         {
-            if (Find(after, type) is { Reason: "Copying" or "Promoted" or "PromotedByForce" or "HandedOver" } turn
-                && Find(before, type)?.Reason != turn.Reason)
-            {
-                var kind = turn.Reason == "PromotedByForce" ? EventType.Warning : EventType.Normal;
-                yield return (kind, turn.Reason, turn.Message ?? "");
-            }
+            yield return (
+                follows.Reason == "Promoted" ? EventType.Normal : EventType.Warning, "SwitchedOver", follows.Message!);
+        }
+
+        if (follows is null && followed?.Message?.Contains(WriteState.Guarded, StringComparison.Ordinal) == true)
+        {
+            yield return (
+                EventType.Warning, "SourceUnguarded", "spec.follow is gone, so a restart may open the former source");
         }
 
         var password = Find(before, Conditions.PasswordRequired);

@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.State;
+using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
@@ -17,7 +18,7 @@ static class WriteConditions
         if (view.Members.FirstOrDefault(state.NeedsBar) is { } barred && !state.Now.IsReadOnly)
         {
             yield return new(
-                Conditions.ReadOnly, true, "SwitchingOver",
+                ReadOnly, true, "SwitchingOver",
                 $"a follower has closed {barred} for its switch-over; if that follower is gone for good, run CONFIG "
                 + $"SET {WriteBar.Directive} 0 on every server");
         }
@@ -26,14 +27,15 @@ static class WriteConditions
             var writers = string.Join(", ", state.Writers);
             var (reason, message) = record switch
             {
-                _ when writers != "" => ("Pending", $"these users can still write: {writers}; delete those made by hand"),
+                _ when writers != "" =>
+                    ("Pending", $"these users can still write: {writers}; delete those made by hand"),
                 _ when !view.ServedSlots.IsFull => ("Pending", "not every master answers"),
                 { Stage: FollowStage.Following } => ("Standby", "clients may only read until the promotion"),
                 { IsHandedOver: true } => ("HandedOver", "a follower was promoted and takes the writes now; to open "
-                    + "this cluster even so, set spec.readOnly to true, and then to false"),
+                    + $"this cluster even so, annotate it with {RedisClusterAnnotations.Reopen}=yes-{record.OwnToken}"),
                 _ => ("Requested", "spec.readOnly is true"),
             };
-            yield return new(Conditions.ReadOnly, reason != "Pending", reason, message);
+            yield return new(ReadOnly, reason != "Pending", reason, message);
         }
     }
 }

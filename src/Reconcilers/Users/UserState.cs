@@ -127,7 +127,7 @@ public sealed class UserState
         users.FirstOrDefault(user => user.Name == wanted.Name) is { } reported
         && wanted.IsLoginOf(reported)
         && ClosedModules.Fit(reported, closedModules)
-        && (Credentials.IsOwn(reported) || ClosedWrites.Holds(reported) == WriteState.Of(_view).Now.IsReadOnly)
+        && ClosedWrites.Fit(reported, WriteState.Of(_view).Now)
         && Readings.AreSame(wanted, reported);
 
     /// <summary>

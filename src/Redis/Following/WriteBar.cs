@@ -14,6 +14,9 @@ public static class WriteBar
     /// <summary>From here on the server is closed for good, and the number is the switch-over's token.</summary>
     public const int FirstToken = 1_000_000_000;
 
+    /// <summary>The users of a RedisCluster have this word once its operator keeps it closed without the bar.</summary>
+    public const string HandedOverMark = "(~slotwise-handed-over";
+
     public static int Read(IReadOnlyDictionary<string, string> directives) =>
         int.TryParse(directives.GetValueOrDefault(Directive), CultureInfo.InvariantCulture, out var value) ? value : 0;
 }

@@ -165,7 +165,8 @@ static class JobCommand
         ]);
     };
 
-    public static string ReadSecret(string key) => $"{JobObjects.SecretDirectory}/{key}" is var path && File.Exists(path)
+    public static string ReadSecret(string key) =>
+        $"{JobObjects.SecretDirectory}/{key}" is var path && File.Exists(path)
         ? File.ReadAllText(path)
         : throw new TransferException(Failure.ClusterUnavailable, "the cluster admits this pod no more: see its spec");
 }

@@ -12,10 +12,12 @@ static class CompareCommand
     public static Command Build()
     {
         var name = new Argument<string>("NAME") { Description = "A RedisCluster with spec.follow" };
-        var sample = new Option<int?>("--sample") { Description = "Only so many random keys of each side", HelpName = "N" };
+        var sample =
+            new Option<int?>("--sample") { Description = "Only so many random keys of each side", HelpName = "N" };
         var output = new Option<string>("--output", "-o") { Description = "For people or for programs" };
         var where = new LiveOptions();
-        var command = new Command("compare", "Compares a cluster with its source. Exit code 0: equal; 2: not; 1: failed")
+        var command =
+            new Command("compare", "Compares a cluster with its source. Exit code 0: equal; 2: not; 1: failed")
         {
             name, sample.Within(1, 10_000_000), output.AcceptOnlyFromAmong("text", "json"),
         };

@@ -71,7 +71,8 @@ static class FollowerCommand
             ?? Bound(Credentials.ClientPasswordKey);
         var ofSentinel =
             Password(FollowerObjects.SentinelPasswordFile, "sentinel.passwordSecret", follow.Sentinel?.PasswordSecret);
-        var roots = follow.Tls?.CaSecret is { } given ? Read(JobObjects.RootsFile, "tls.caSecret", given.Name, given.Key)
+        var roots =
+            follow.Tls?.CaSecret is { } given ? Read(JobObjects.RootsFile, "tls.caSecret", given.Name, given.Key)
             : follow is { Tls: not null, Cluster: null } ? SystemRoots
             : Bound(ServerCertificate.AuthoritiesKey);
         var tls = roots is null or "" ? null : new RedisTls(roots)
@@ -93,7 +94,8 @@ static class FollowerCommand
             : null;
 
         string Shown(string key) => Read(
-            $"{FollowerObjects.CertificateDirectory}/{key}", "tls.certificateSecret", follow.Tls.CertificateSecret.Name, key);
+            $"{FollowerObjects.CertificateDirectory}/{key}",
+                "tls.certificateSecret", follow.Tls.CertificateSecret.Name, key);
     }
 
     static string SystemRoots => field ??= File.Exists(PublicRoots)
@@ -108,7 +110,7 @@ static class FollowerCommand
             ? File.ReadAllText(path)
             : throw new TransferException(
                 Failure.SourceRefused,
-                $"{field} leads to key {key} of Secret {secret}, which this namespace lacks: correct it, or create that");
+                $"{field} leads to key {key} of Secret {secret}, which this namespace lacks: correct or create it");
 }
 
 /// <summary>The last line of a pod that a command has started. One of the three is set.</summary>

@@ -5,7 +5,9 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Following;
 
-/// <summary><c>slotwise promote NAME</c>: sets <c>spec.follow.promote</c>, as a change in Git would, and waits.</summary>
+/// <summary>
+/// <c>slotwise promote NAME</c>: sets <c>spec.follow.promote</c>, as a change in Git would, and waits.
+/// </summary>
 static class PromoteCommand
 {
     static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(30);
@@ -18,7 +20,8 @@ static class PromoteCommand
         {
             Description = "Your word that nobody writes to the source, for one that cannot be closed",
         };
-        var force = new Option<bool>("--force") { Description = "For a source that is gone: what has not arrived is lost" };
+        var force =
+            new Option<bool>("--force") { Description = "For a source that is gone: what has not arrived is lost" };
         var where = new LiveOptions();
         var command = new Command("promote", "Closes the source, waits for its last write, and opens the cluster")
         {
@@ -29,7 +32,8 @@ static class PromoteCommand
         {
             var way = (result.GetValue(stopped), result.GetValue(force)) switch
             {
-                (true, true) => throw new UserErrorException("--writers-stopped and --force exclude each other: give one"),
+                (true, true) =>
+                    throw new UserErrorException("--writers-stopped and --force exclude each other: give one"),
                 (true, _) => Promotion.WritersStopped,
                 (_, true) => Promotion.Force,
                 _ => Promotion.CloseSource,
@@ -46,7 +50,8 @@ static class PromoteCommand
 
     static bool IsDone(V1Condition? following) => following?.Reason is "Promoted" or "PromotedByForce";
 
-    static async Task<V1Condition> PromoteAsync(LiveCluster live, Promotion way, TextWriter log, CancellationToken token)
+    static async Task<V1Condition> PromoteAsync(
+        LiveCluster live, Promotion way, TextWriter log, CancellationToken token)
     {
         var (cluster, (ns, name)) = (await live.ReadResourceAsync(token), live.Name);
         var state = Following(cluster);
@@ -55,16 +60,21 @@ static class PromoteCommand
             return state!;
         }
 
-        if (cluster.Spec.Follow is null || cluster.Spec.Paused
-            || (way != Promotion.Force && state is not (null or { Status: "True" } or { Reason: "SourceNotClosed" })))
+        if (cluster.Spec.Follow is null || cluster.Spec.Paused || state is null or { Reason: "NotFollowing" })
         {
-            throw new UserErrorException(cluster.Spec.Follow is null || cluster.Spec.Paused
-                ? $"{name} follows nothing, or is paused: set spec.follow, and remove spec.paused"
-                : $"{name} does not keep up ({state!.Message}): wait, or use --force if the source is gone");
+            throw new UserErrorException($"{name} follows nothing yet, or is paused: see slotwise status {name}");
+        }
+
+        if (way != Promotion.Force
+            && state is not ({ Status: "True" } or { Reason: "SourceNotClosed" or "StillReadOnly" }))
+        {
+            throw new UserErrorException(
+                $"{name} does not keep up ({state.Message}): wait, or use --force if the source is gone");
         }
 
         using var api = live.Api.OpenForWriting();
-        await SetAsync(way, readOnly: null);
+        await SetAsync(way);
+        await log.WriteAsync(cluster.Spec.ReadOnly == true ? "spec.readOnly is removed: remove it in Git too.\n" : "");
         try
         {
             var said = "";
@@ -78,7 +88,8 @@ static class PromoteCommand
                     throw new UserErrorException($"{name} is not promoted: {state?.Message ?? "no operator reacts"}");
                 }
 
-                await log.WriteAsync(state is null || state.Message == said || IsDone(state) ? "" : $"{state.Message}\n");
+                await log.WriteAsync(
+                    state is null || state.Message == said || IsDone(state) ? "" : $"{state.Message}\n");
                 said = state?.Message;
             }
 
@@ -87,15 +98,15 @@ static class PromoteCommand
         catch (Exception error) when (error is UserErrorException or OperationCanceledException)
         {
             // Otherwise the source would be closed at some later time, when nobody expects it.
-            await SetAsync(cluster.Spec.Follow.Promote, cluster.Spec.ReadOnly);
+            await SetAsync(cluster.Spec.Follow.Promote);
             await log.WriteLineAsync($"spec.follow.promote is as before. See slotwise status {name} for the outcome.");
             throw;
         }
 
-        Task SetAsync(Promotion? promote, bool? readOnly)
+        Task SetAsync(Promotion? promote)
         {
             var spec = new JsonObject { ["follow"] = new JsonObject { ["promote"] = promote?.ToString() } };
-            spec["readOnly"] = readOnly;
+            spec["readOnly"] = null;
             return api.MergePatchAsync<RedisCluster>(ns, name, new() { ["spec"] = spec }, null, CancellationToken.None);
         }
     }

@@ -63,7 +63,8 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
         }
 
         if (wanted.Spec.Follow is { Promote: not Promotion.Force } follow
-            && (present.Spec.Follow is not { } old || follow with { Resources = old.Resources, PodLabels = old.PodLabels } != old)
+            && (present.Spec.Follow is not { } old
+                || follow with { Resources = old.Resources, PodLabels = old.PodLabels } != old)
             && forecast.Refusals.All(refusal => refusal.Reason != Invalid))
         {
             forecast = await SourceOutlook.AddAsync(forecast, live, wanted, cancellationToken);

@@ -20,7 +20,8 @@ static class SourceOutlook
         var forecast = new Forecast
         {
             Refusals = [.. problems.Select(problem => new Refusal("InvalidSpec", problem))],
-            Remarks = [$"RedisCluster {live.Name.Name} does not exist yet, so only its spec and its source are checked."],
+            Remarks =
+                [$"RedisCluster {live.Name.Name} does not exist yet, so only its spec and its source are checked."],
             IsComplete = false,
         };
         return forecast.Refusals.Count > 0 ? forecast : await AddAsync(forecast, live, wanted, token);
@@ -34,12 +35,14 @@ static class SourceOutlook
             ?? await FindImageAsync(api, ns: null, token);
         if (image is null || !await PodOutlook.MayAskAsync(api, live.Name.Namespace, token))
         {
-            var why = image is null ? "the operator's image is unknown: set spec.follow.image" : "you may not create pods";
+            var why =
+                image is null ? "the operator's image is unknown: set spec.follow.image" : "you may not create pods";
             return forecast with { Remarks = [.. forecast.Remarks, $"The source was not checked, as {why}."] };
         }
 
         var answer = await SourcePod.RunAsync(api, wanted, image, ["check"], token);
-        var room = RedisConfig.MaxMemory(wanted.Spec, RedisConfig.MemoryLimit(wanted.Spec.Resources)) * wanted.Spec.Shards;
+        var room =
+            RedisConfig.MaxMemory(wanted.Spec, RedisConfig.MemoryLimit(wanted.Spec.Resources)) * wanted.Spec.Shards;
         var failure = answer.Facts?.Bytes > room
             ? new JobReport("DoesNotFit", $"the masters have room for {ByteText.Of(room.Value)} only: "
                 + "raise spec.resources.limits.memory or spec.shards")

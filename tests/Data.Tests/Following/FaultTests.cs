@@ -70,7 +70,8 @@ public sealed class FaultTests
         await source.FailOverAsync(0);
         Assert.Equal(0, (await standby.CatchUpAsync()).Recopies);
 
-        var slots = CountingWriter.Keys.Select(SlotHash.Of).Where(slot => source.ShardOf(slot) == 1).Distinct().ToList();
+        var slots =
+            CountingWriter.Keys.Select(SlotHash.Of).Where(slot => source.ShardOf(slot) == 1).Distinct().ToList();
         await Task.WhenAll(standby.Cluster.MoveAsync(slots, 1, 0), source.MoveAsync(slots, 1, 0));
         await standby.Cluster.FailOverAsync(1);
         await standby.CatchUpAsync();
@@ -127,7 +128,8 @@ public sealed class FaultTests
         await using var source = await LocalCluster.StartSingleAsync("redis 7.0", 1, LongBacklog);
         var file = Path.GetTempFileName();
         await File.WriteAllTextAsync(
-            file, $"sentinel monitor shop 127.0.0.1 {source.Endpoint.Port} 1\nsentinel down-after-milliseconds shop 2000\n");
+            file,
+            $"sentinel monitor shop 127.0.0.1 {source.Endpoint.Port} 1\nsentinel down-after-milliseconds shop 2000\n");
         await using var sentinel =
             await RedisServer.StartAsync(["redis-server", file, "--sentinel"], "--cluster-enabled", "no");
         await using var standby = await Standby.MakeAsync(sentinel.Endpoint);

@@ -92,6 +92,8 @@ public sealed class SafeguardTests
         await Contents.FillAsync(source, seed: 1, hasFieldTtls: false, keys: 30);
         await first.CatchUpAsync();
         await second.AssertEqualsAsync(source);
+        second.Orders = new() { Promotes = true, ClosesSource = true };
+        Assert.Contains("is a standby", (await second.AwaitAsync(Failure.SourceNotClosed)).Problem);
 
         await first.KillAsync();
         first.Source = new(second.Cluster.Endpoint);
@@ -132,7 +134,8 @@ public sealed class SafeguardTests
         await source.RunAsync("XADD", "stream", "1-1", "a", "b");
         await standby.Start().CatchUpAsync();
 
-        foreach (var line in "INCR counter:1|LSET list:1 0 x|DEL key:1|EXPIRE key:2 99|SET \n 1|XDEL stream 1-1".Split('|'))
+        const string Damage = "INCR counter:1|LSET list:1 0 x|DEL key:1|EXPIRE key:2 99|SET \n 1|XDEL stream 1-1";
+        foreach (var line in Damage.Split('|'))
         {
             await standby.Cluster.RunAsync([.. line.Split(' ')]);
         }

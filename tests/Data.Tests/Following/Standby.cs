@@ -95,7 +95,8 @@ sealed class Standby(LocalCluster cluster, RedisClusterClient client, RedisEndpo
     public async Task<FollowReport> AssertEqualsAsync(LocalCluster other)
     {
         var report = await CatchUpAsync();
-        var (there, here) = (await Contents.DescribeAsync(other.Masters), await Contents.DescribeAsync(cluster.Masters));
+        var (there, here) =
+            (await Contents.DescribeAsync(other.Masters), await Contents.DescribeAsync(cluster.Masters));
         Assert.Empty(there.Except(here).Select(line => $"-{line}").Concat(here.Except(there)));
         return report;
     }

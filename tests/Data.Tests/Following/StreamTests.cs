@@ -41,12 +41,14 @@ public sealed class StreamTests
     public async Task Random_commands_within_and_across_slots_arrive_through_kills(string from, string to, int seed)
     {
         // A capital letter alone stands for one of a few keys of a type, and N for a number.
-        var forms = ("INCR S|APPEND S N|SET S N|SET S N NX|SET S N PX N|SET S N KEEPTTL|MSET S N S N|GETDEL S|DEL S L H|"
-            + "RENAME S S|COPY S S REPLACE|PEXPIRE S N|PERSIST S|BITOP OR S S S|RPUSH L N N|LPOP L|LMOVE L L LEFT RIGHT|"
-            + "PEXPIRE L N|SORT L STORE L|SADD T N N|SPOP T|SMOVE T T N|SUNIONSTORE T T T|ZADD Z N N|ZINCRBY Z 1 N|"
-            + "ZUNIONSTORE Z 2 Z Z AGGREGATE MAX|ZPOPMIN Z|HINCRBY H a 1|HINCRBYFLOAT H b 0.5|HSET H a N b N|HDEL H b|"
-            + "HPEXPIRE H N FIELDS 1 a|HPEXPIRE H N FIELDS 2 a b|HPERSIST H FIELDS 1 a|RENAME H H|PEXPIRE H N|PFADD P N|"
-            + "PFMERGE P P|XADD X MAXLEN ~ 5 * a N|EVAL redis.call('incr',KEYS[1]);redis.call('incr',KEYS[2]) 2 S S")
+        var forms = (
+            "INCR S|APPEND S N|SET S N|SET S N NX|SET S N PX N|SET S N KEEPTTL|MSET S N S N|GETDEL S|DEL S L H|"
+            + "RENAME S S|COPY S S REPLACE|PEXPIRE S N|PERSIST S|BITOP OR S S S|RPUSH L N N|LPOP L|"
+            + "LMOVE L L LEFT RIGHT|PEXPIRE L N|SORT L STORE L|SADD T N N|SPOP T|SMOVE T T N|SUNIONSTORE T T T|"
+            + "ZADD Z N N|ZINCRBY Z 1 N|ZUNIONSTORE Z 2 Z Z AGGREGATE MAX|ZPOPMIN Z|HINCRBY H a 1|"
+            + "HINCRBYFLOAT H b 0.5|HSET H a N b N|HDEL H b|HPEXPIRE H N FIELDS 1 a|HPEXPIRE H N FIELDS 2 a b|"
+            + "HPERSIST H FIELDS 1 a|RENAME H H|PEXPIRE H N|PFADD P N|PFMERGE P P|XADD X MAXLEN ~ 5 * a N|"
+            + "EVAL redis.call('incr',KEYS[1]);redis.call('incr',KEYS[2]) 2 S S")
             .Split('|');
         var random = new Random(seed);
         await using var source = await LocalCluster.StartSingleAsync(from, 0, "--repl-backlog-size", "64mb");
@@ -135,10 +137,12 @@ public sealed class StreamTests
         await using var standby = await Standby.MakeAsync(source.Endpoint, to, shards: 1);
         await standby.Start().CatchUpAsync();
 
-        var lines = "XADD s MAXLEN ~ 5 LIMIT 100 1-1 LIMIT 1|XADD s * a b|XTRIM s MINID ~ 0 LIMIT 9|XGROUP CREATE s g 0|"
+        var lines =
+            "XADD s MAXLEN ~ 5 LIMIT 100 1-1 LIMIT 1|XADD s * a b|XTRIM s MINID ~ 0 LIMIT 9|XGROUP CREATE s g 0|"
             + "XREADGROUP GROUP g c STREAMS s >|XACK s g 1-1|XAUTOCLAIM s g d 0 0|RPUSH {q}a 1 2|EXPIRE {q}a 900|"
             + "BLMOVE {q}a {q}b LEFT LEFT 0|ZADD z 1 a 2 b|BZPOPMIN z 0|SET l 1 NX EX 900|INCRBYFLOAT l 1.5";
-        await source.Masters.First().ExecuteAsync([.. lines.Split('|').Select(line => new RedisCommand([.. line.Split(' ')]))]);
+        await source.Masters.First()
+            .ExecuteAsync([.. lines.Split('|').Select(line => new RedisCommand([.. line.Split(' ')]))]);
 
         await standby.AssertEqualsAsync(source);
         Assert.DoesNotContain("cmdstat_dump", $"{await source.RunAsync("INFO", "commandstats")}");

@@ -35,9 +35,17 @@ public sealed class SwitchOverTests
         await source.RunOnAsync(1, "REPLICAOF", "NO", "ONE");
         await Assert.ThrowsAsync<RedisServerException>(() => source.RunOnAsync(1, "SET", "a", 1));
 
-        // As after a restart from a file that could not be rewritten.
+        // A server that comes later is closed too, and one that the user opens stays open.
         await source.RunAsync("CONFIG", "SET", WriteBar.Directive, 0);
-        await LocalCluster.UntilAsync(async () => await BarAsync(source) == standby.Orders.KeepsClosed);
+        await using var later = await LocalCluster.StartSingleAsync(server);
+        await source.RunAsync("ACL", "SETUSER", "default", "+psync");
+        await later.RunAsync("REPLICAOF", "127.0.0.1", source.Endpoint.Port);
+        await LocalCluster.UntilAsync(async () => await BarAsync(later) > standby.Orders.KeepsClosed);
+        Assert.Equal(0, await BarAsync(source));
+
+        await using var second = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        second.Start().Orders = new() { Promotes = true, ClosesSource = true };
+        Assert.Contains("another switch-over", (await second.AwaitAsync(Failure.SourceNotClosed)).Problem);
     }
 
     [Theory]
@@ -93,7 +101,8 @@ public sealed class SwitchOverTests
         await standby.PromoteAsync(closesSource: false);
 
         Assert.Equal(0, writer.Refused);
-        Assert.Equal(await Contents.DescribeAsync(source.Masters), await Contents.DescribeAsync(standby.Cluster.Masters));
+        Assert.Equal(
+            await Contents.DescribeAsync(source.Masters), await Contents.DescribeAsync(standby.Cluster.Masters));
     }
 
     static async Task<int> BarAsync(LocalCluster source) =>

@@ -28,13 +28,15 @@ public abstract class FollowTest(KubernetesFixture kubernetes) : EndToEndTest(ku
 
     internal static async Task<string> SlotwiseAsync(TestCluster cluster, string command, params string[] options)
     {
-        var result = await cluster.Kubernetes.SlotwiseAsync([command, cluster.Name, "-n", cluster.Namespace, .. options]);
+        var result =
+            await cluster.Kubernetes.SlotwiseAsync([command, cluster.Name, "-n", cluster.Namespace, .. options]);
         Assert.True(result.ExitCode == 0, $"{result}");
         return result.Output;
     }
 
     internal static async Task<bool> TakesWritesAsync(RedisClusterClient client) =>
-        (await client.ExecuteAsync([.. "abc".Select(key => new RedisCommand("DEL", $"{key}"))])).Any(one => !one.IsError);
+        (await client.ExecuteAsync([.. "abc".Select(key => new RedisCommand("DEL", $"{key}"))]))
+            .Any(one => !one.IsError);
 
     /// <summary>No acknowledged write is missing at the first moment at which the cluster takes a write.</summary>
     internal static async Task SwitchOverAsync(TestCluster cluster, CountingWriter writer, Func<Task> promote)

@@ -20,9 +20,11 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
         var ns = await CreateNamespaceAsync("bitnami");
         var pods = await StartAsync(ns, "old-redis-cluster", 6, $"{Server} --cluster-enabled yes --appendonly yes");
         await CliAsync(
-            pods[0], ["--cluster", "create", .. pods.Select(pod => $"{pod}:6379"), "--cluster-replicas", "1", "--cluster-yes"]);
+            pods[0],
+            ["--cluster", "create", .. pods.Select(pod => $"{pod}:6379"), "--cluster-replicas", "1", "--cluster-yes"]);
         await using var client = await RedisClusterClient.ConnectAsync([new(pods[0], 6379)], Login);
         await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
+        await writer.AwaitRoundsAsync(1);
 
         await MoveInAsync(ns, "Bitnami's chart", writer, "masters: 3", () => CliAsync(pods[5], "CLUSTER", "FAILOVER"));
     }
@@ -76,7 +78,8 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
     static string Block(string text, string language) =>
         Regex.Match(text, $"```{language}\n(.*?)```", RegexOptions.Singleline).Groups[1].Value;
 
-    async Task MoveInAsync(TestNamespace ns, string heading, CountingWriter writer, string planned, Func<Task> meanwhile)
+    async Task MoveInAsync(
+        TestNamespace ns, string heading, CountingWriter writer, string planned, Func<Task> meanwhile)
     {
         var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs/moving-in.md"));
         var (section, folder) = (page.Split($"## From {heading}")[1], Path.Combine(Kubernetes.Directory, ns.Name));
@@ -150,7 +153,8 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
                       readinessProbe: {tcpSocket: {port: {{port}} }, periodSeconds: 1}
             """);
         await ns.KubectlAsync("rollout", "status", $"statefulset/{name}");
-        var addresses = await ns.KubectlAsync("get", "pods", "-l", $"app={name}", "-o=jsonpath={.items[*].status.podIP}");
+        var addresses =
+            await ns.KubectlAsync("get", "pods", "-l", $"app={name}", "-o=jsonpath={.items[*].status.podIP}");
         return addresses.Split(' ');
     }
 }

@@ -42,7 +42,8 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
         await copy.ChangeAsync("\"follow\": null");
         await copy.WaitForConditionAsync("Stalled", "FollowRemoved");
         await SwitchOverAsync(copy, writer, () => copy.ChangeAsync($$"""
-            "follow": {"cluster": "old", "promote": "CloseSource", "tls": {"certificateSecret": {"name": "old-certificate"} } }
+            "follow": {"cluster": "old", "promote": "CloseSource",
+                "tls": {"certificateSecret": {"name": "old-certificate"} } }
             """));
         await source.WaitForConditionAsync("ReadOnly", "HandedOver");
         await SlotwiseAsync(copy, "compare");
@@ -64,7 +65,7 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
         await using var client = await ConnectAsync(copy);
 
         await copy.ChangeAsync("\"follow\": {\"cluster\": \"odl\"}");
-        await copy.WaitForConditionAsync("Stalled", "TargetHasKeys", "spec.readOnly");
+        await copy.WaitForConditionAsync("Stalled", "NotFollowing", "spec.readOnly");
         Assert.True(await TakesWritesAsync(client));
         await copy.ChangeAsync("\"readOnly\": true");
         await copy.WaitForConditionAsync("Stalled", "SourceRefused", "odl");
@@ -74,7 +75,8 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
         await ns.KubectlAsync("annotate", "rediscluster/orders", approval);
         await copy.WaitForConditionAsync("Following", "Streaming");
 
-        // One value that is larger than the follower's memory, and writes that the append-only file has as transactions.
+        // One value that is larger than the follower's memory, and writes that the append-only file has as
+        // transactions.
         await source.AskAllAsync("CONFIG", "SET", "rdbcompression", "no");
         await source.AskAllAsync("SETRANGE", "huge", $"{300 << 20}", "end");
         await source.AskAllAsync("COPY", "huge", "{huge}copy", "DB", "0");
@@ -85,12 +87,20 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
         await Kubernetes.LocalkubeAsync("kill", "old-0-0", "-n", ns.Name);
         await copy.WaitForConditionAsync("Stalled", "SourceLostKeys");
         await source.DeleteAsync();
+        await copy.ChangeAsync("\"paused\": true");
         await ns.KubectlAsync("delete", "pod/orders-0-0");
+        await EventuallyAsync("a restarted server serves reads without the operator", async () =>
+            await copy.AddressesAsync() is [var address]
+            && (await copy.CliAsync(["-h", address, "GET", "key:19"], seconds: 5)).Output == "value:19\n"
+                ? null : "no");
+        Assert.Contains("NOPERM", $"{await copy.CliAsync(["-h", (await copy.AddressesAsync())[0], "DEL", "a"])}");
+        await copy.ChangeAsync("\"paused\": false");
         await copy.WaitForConditionAsync("Following", "SourceUnreachable");
 
         Assert.Contains("--force", (await Kubernetes.SlotwiseAsync("promote", "orders", "-n", ns.Name)).Errors);
         Assert.Matches("writes after .* may be lost", await SlotwiseAsync(copy, "promote", "--force"));
-        await EventuallyAsync("the notes are gone", async () => await copy.CountKeysAsync() is not 20 and var n ? $"{n}" : null);
+        await EventuallyAsync("the notes are gone", async () =>
+            await copy.CountKeysAsync() is not 20 and var n ? $"{n}" : null);
         await copy.WriteKeysAsync(1);
     }
 
@@ -152,7 +162,8 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
     /// <summary>One Kubernetes reaches the other's node ports only through this machine, 40 ms away.</summary>
     static async Task<IEnumerable<SlowLink>> LinkAsync(TestCluster from, TestCluster to)
     {
-        var host = await to.Kubernetes.KubectlAsync("get", "nodes", "-o=jsonpath={.items[0].status.addresses[0].address}");
+        var host =
+            await to.Kubernetes.KubectlAsync("get", "nodes", "-o=jsonpath={.items[0].status.addresses[0].address}");
         return Enumerable.Range(FirstPort, 13).Select(port =>
             new SlowLink(new(host, port), new IPEndPoint(from.Kubernetes.OwnAddress(), port))
             {

@@ -282,6 +282,22 @@ tests:
               runbook_url: docs/operations.md#slotwisebackupoverdue
       - {eval_time: 40m, alertname: SlotwiseBackupOverdue, exp_alerts: []}
 
+  - name: a follower falls behind, and catches up
+    interval: 1m
+    input_series:
+      - series: slotwise_cluster_follow_lag_seconds{namespace="shop", rediscluster="orders"}
+        values: 0+60x14 0x5
+    alert_rule_test:
+      - {eval_time: 11m, alertname: SlotwiseFollowerBehind, exp_alerts: []}
+      - eval_time: 13m
+        alertname: SlotwiseFollowerBehind
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, severity: warning}
+            exp_annotations:
+              summary: shop/orders is 780 s behind its source.
+              runbook_url: docs/operations.md#slotwisefollowerbehind
+      - {eval_time: 16m, alertname: SlotwiseFollowerBehind, exp_alerts: []}
+
   - name: Load balancers take four minutes, and later an address leads elsewhere
     interval: 1m
     input_series:

@@ -35,6 +35,7 @@ public sealed partial class ConditionsPageTests
     [
         "ChangeTemplate.cs: reason", "Conditions.cs: outcome.Event ?? \"Refused\"", "MasterReplacement.cs: reason",
         "NewValue.cs: failure.Reason", "RedisBackupController.cs: reason", "RestoreCluster.cs: reason",
+        "ReportFollower.cs: verdict.Reason",
         "Plan.cs: reason", "Progress.cs: kind.ToString()", "RebalanceSlots.cs: kind.ToString()",
         "RecordOperation.cs: kind.ToString()", "RecoverUnclaimedSlots.cs: reason", "RecreateStatefulSets.cs: Reason",
         "RedisClusterController.cs: outcome.Event ?? \"Refused\"", "RedisClusterController.cs: reason",
@@ -79,7 +80,11 @@ public sealed partial class ConditionsPageTests
     [Fact]
     public void A_reason_of_one_condition_is_explained_in_its_section()
     {
-        var verdicts = Find(Verdict()).Select(match => (match.Groups["type"].Value, match.Groups["reason"].Value));
+        var verdicts = Find(Verdict()).Select(match => (match.Groups["type"].Value, match.Groups["reason"].Value))
+            .Concat(
+                from source in SourceReasons.Sources.Where(source => source.File == "ReportFollower.cs")
+                from reason in SourceReasons.WordsIn(source.Code).Except(["JobImageUnknown", "ClusterUnavailable"])
+                select (Conditions.Following, reason));
         var operations = SourceReasons.Operations
             .SelectMany(kind => new[] { (Conditions.Reconciling, kind), (Events, kind) });
         Assert.Equal(Types.Order(), verdicts.Select(verdict => verdict.Item1).Distinct().Order());

@@ -6,7 +6,9 @@ namespace Slotwise.Entities;
 /// <summary>The Redis whose keys a cluster copies and keeps up with. Set address or cluster.</summary>
 public sealed record RedisClusterFollow
 {
-    /// <summary>HOST:PORT of one server, of a Sentinel, or of any node of a cluster. The default port is 6379.</summary>
+    /// <summary>
+    /// HOST:PORT of one server, of a Sentinel, or of any node of a cluster. The default port is 6379.
+    /// </summary>
     [StringLength(300, MinimumLength = 1)]
     public string? Address { get; init; }
 
@@ -46,7 +48,8 @@ public sealed record RedisClusterFollow
     public IReadOnlyDictionary<string, string>? PodLabels { get; init; }
 
     [JsonIgnore]
-    public string SourceName => Address is null ? $"RedisCluster {Cluster}" : $"{Address} {Sentinel?.MasterName}".Trim();
+    public string SourceName =>
+        Address is null ? $"RedisCluster {Cluster}" : $"{Address} {Sentinel?.MasterName}".Trim();
 
     /// <summary>Null for an address that has more than a host and a port.</summary>
     public (string Host, int Port)? ParseAddress()

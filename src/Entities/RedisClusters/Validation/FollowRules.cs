@@ -12,7 +12,8 @@ static class FollowRules
 
         if (follow.Address is null == follow.Cluster is null)
         {
-            yield return new("spec.follow", follow.Cluster is null ? "" : "address, cluster", "needs address or cluster");
+            yield return new(
+                "spec.follow", follow.Cluster is null ? "" : "address, cluster", "needs address or cluster");
         }
         else if (follow.Address is { } address && follow.ParseAddress() is null)
         {

@@ -38,6 +38,10 @@ static class CommandTable
         var keys = server.Data.Keys;
         return name switch
         {
+            "HGETALL" when command.ArgumentText(1) == FollowKeys.Report =>
+                keys.TryGet(FollowKeys.Report, out var report)
+                ? RespValue.Array(RespValue.Text(FollowReport.Field), RespValue.Text(report.Text))
+                : RespValue.Array(),
             "GET" => keys.TryGet(command.ArgumentText(1), out var value) ? RespValue.Text(value.Text) : RespValue.Null,
             "SET" => Set(server, command),
             "DEL" => Delete(server, CommandKeys.Of(command, name)),

@@ -1,0 +1,160 @@
+using System.Text.Json;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Objects;
+using Slotwise.Redis;
+using Slotwise.Simulation.Redis.Data;
+using Slotwise.Simulation.Redis.Server;
+
+namespace Slotwise.Simulation.Passes.Following;
+
+/// <summary>When clients may write, under an operator that dies at every write. The tests play the follower.</summary>
+public sealed class FollowingTests
+{
+    const int Token = WriteBar.FirstToken + 7;
+
+    static readonly RedisClusterFollow Source = new() { Address = "old:6379" };
+
+    readonly ClusterCase _world = new();
+
+    public FollowingTests() => _world.CrashAtEveryWrite();
+
+    FollowOrders? Orders =>
+        Secret("orders-slotwise-follower")?.Data!.Single(file => file.Key[0] == 'o').Value is { } json
+            ? JsonSerializer.Deserialize(json, FollowJson.Default.FollowOrders)
+            : null;
+
+    [Fact]
+    public void Only_the_record_of_the_switch_over_opens_a_copy_and_no_revert_closes_it()
+    {
+        _world.Writing = () => Assert.DoesNotContain(_world.Redis.Running, TakesWrites);
+        Create(Source);
+        Report(FollowPhase.Streaming);
+        Await("Following", "Streaming");
+        _world.End(_world.Replica(0));
+        _world.Change(spec => spec with { Follow = null });
+        Await("Stalled", "FollowRemoved");
+        Promote(Promotion.CloseSource, readOnly: true);
+        Await("Stalled", "StillReadOnly");
+        Assert.False(Orders!.Promotes);
+        Promote(Promotion.CloseSource);
+        Report(FollowPhase.Decided);
+        Await("Stalled", "FollowerSilent");
+        Assert.True(Orders.Promotes);
+
+        _world.Writing = null;
+        Report(FollowPhase.Promoted);
+        Await("Following", "Promoted");
+        Promote(way: null, readOnly: true);
+        Await("ReadOnly", "Requested");
+        Promote(way: null);
+
+        AssertRests(takesWrites: true);
+        Assert.Equal(new() { IsOver = true, KeepsClosed = Token }, Orders);
+    }
+
+    [Fact]
+    public void Force_needs_no_follower_and_says_what_may_be_lost()
+    {
+        Create(Source);
+        Report(FollowPhase.Streaming);
+
+        Promote(Promotion.Force);
+
+        AssertRests(takesWrites: true);
+        Assert.Matches("writes after .* may be lost", _world.Condition("Following").Message);
+        Assert.Null(Orders!.KeepsClosed);
+    }
+
+    [Fact]
+    public void An_empty_cluster_opens_when_the_field_is_removed()
+    {
+        Create(Source);
+
+        _world.Change(spec => spec with { Follow = null });
+
+        AssertRests(takesWrites: true);
+        Assert.Null(Orders);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_cluster_that_was_handed_over_stays_closed_and_has_its_proof_until_it_is_opened(bool isOpened)
+    {
+        Create(follow: null);
+        _world.Fill(20);
+        SetBar(WriteBar.Tentative);
+        _world.Writing = () => Assert.DoesNotContain(_world.Redis.Running, TakesWrites);
+        AssertRests(takesWrites: false);
+        SetBar(Token);
+        AssertRests(takesWrites: false);
+        _world.End(_world.Master(0));
+        _world.Change(spec => spec with { Shards = 3, ReadOnly = true });
+        AssertRests(takesWrites: false);
+
+        _world.Writing = null;
+        _world.Change(spec => spec with { ReadOnly = null });
+        _world.Annotate(RedisClusterAnnotations.Reopen, isOpened ? $"yes-{Token}" : "true");
+        AssertRests(takesWrites: isOpened);
+        _world.Change(spec => spec with { ReadOnly = true, Follow = Source });
+
+        _world.RunUntil(() => Orders is not null);
+        Assert.Equal(isOpened ? null : Token, Orders!.HandedOver);
+        _world.AssertNoKeyLost();
+    }
+
+    [Fact]
+    public void The_field_alone_does_not_close_a_cluster_with_keys()
+    {
+        Create(follow: null);
+        _world.Fill(20);
+
+        _world.Change(spec => spec with { Follow = Source });
+
+        AssertRests(takesWrites: true);
+        Assert.Equal(("NotFollowing", null), (_world.Condition("Stalled").Reason, Orders));
+    }
+
+    static bool TakesWrites(ServerProcess server) =>
+        server.Users!.Has(AclUser.Default, "", AclUser.AllRules) && server.Config.MinReplicasToWrite == 0;
+
+    V1Secret? Secret(string name) => _world.Caches.Secrets.Get(ClusterCase.Key with { Name = name });
+
+    void Create(RedisClusterFollow? follow)
+    {
+        _world.Create(ClusterCase.NewCluster(2, 1, spec => ClusterCase.WithVolumes(spec) with { Follow = follow }));
+        _world.RunUntil(() => Orders is not null || _world.Condition("Ready").Status == "True", within: 200);
+        _world.Run(20);
+    }
+
+    void Promote(Promotion? way, bool? readOnly = null) =>
+        _world.Change(spec => spec with { Follow = Source with { Promote = way }, ReadOnly = readOnly });
+
+    void Await(string type, string reason) => _world.RunUntil(() => _world.Condition(type).Reason == reason, 200);
+
+    void SetBar(int value) =>
+        _world.Servers.ToList().ForEach(server => _world.Tell(server, "CONFIG", "SET", WriteBar.Directive, value));
+
+    void Report(FollowPhase phase)
+    {
+        var now = _world.Simulator.Time.GetUtcNow();
+        var report = new FollowReport(WriteRecord.Read(Secret("orders-credentials"))!.Run!)
+        {
+            At = now,
+            SyncedAt = now,
+            Phase = phase,
+            Source = Source.Address,
+            Token = phase >= FollowPhase.Decided ? Token : null,
+        };
+        _world.OwnerOf(FollowKeys.ReportSlot).Data.Write(new(WriteKind.Set, FollowKeys.Report, new(report.ToJson())));
+    }
+
+    void AssertRests(bool takesWrites)
+    {
+        _world.Run(400);
+        var writes = _world.Writes;
+        _world.Run(130);
+        Assert.Equal((writes, "True"), (_world.Writes, _world.Condition("Ready").Status));
+        Assert.All(_world.Servers, server => Assert.Equal(takesWrites, TakesWrites(server)));
+    }
+}
