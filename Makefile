@@ -87,7 +87,7 @@ conformance: restore ## what Slotwise relies on in Kubernetes
 	@build/conformance.sh
 
 end-to-end: setup ## scaling, mistakes, installing, networks and tools
-	@build/test.sh EndToEnd.Rest
+	@build/test.sh Localkube EndToEnd.Rest
 	@build/end-to-end.sh 900 tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -explicit only -class "*.LargestInputTests"
 
 availability: setup ## failovers, rolling updates and volumes

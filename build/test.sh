@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 
 configuration=${CONFIGURATION:-Release}
 workers=2
-apart="Scenarios Smoke"     # have a command of their own
+apart="Scenarios Smoke Localkube"     # have a command of their own
 alone="Reconcilers.Tests.Scripts EndToEnd EndToEnd.Rest"       # take both processors: share the machine with nobody
 background=Simulation    # has a clock of its own, so it can do with the processor time that all others leave
 # Which tests of a project. What is left out here and has no Rest is run by make availability, make backups, make following and make conformance.

@@ -19,26 +19,14 @@ static class FollowBenchmark
     public static async Task RunAsync(CancellationToken token)
     {
         Report.Header();
-        foreach (var (keys, runs) in new[] { (1_000_000, 5), (10_000_000, 1) })
+        foreach (var (keys, runs) in new[] { (1_000_000, 7), (10_000_000, 1) })
         {
             await using var source = await LocalCluster.StartAsync(Server, Shards);
             await using var target = await LocalCluster.StartAsync(Server, Shards);
             await source.FillAsync(keys);
-            var restore = await RestoreAsync(source, target, keys, runs, token);
+            var (copy, restore) = await CopyAsync(source, target, keys, runs, token);
             var (replicaCopy, replicaLag) = await ReplicateAsync(source, keys);
-            var copies = new List<TimeSpan>();
-            while (copies.Count < runs)
-            {
-                await target.FlushAsync();
-                using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
-                var copying = NewFollower(source.Endpoint, target.ListAsync).RunAsync(stop.Token);
-                copies.Add(await AwaitAsync(target));
-                await stop.CancelAsync();
-                await copying;
-            }
-
-            var copy = Report.Median(copies).TotalSeconds;
-            Report.Line($"first copy of {keys:N0} keys, beside a restore", copy, restore.TotalSeconds, "s");
+            Report.Line($"first copy of {keys:N0} keys, beside a restore", copy, restore, "s");
             Report.Line($"first copy of {keys:N0} keys, beside REPLICAOF", copy, replicaCopy.TotalSeconds, "s");
 
             // A new copy needs more memory than the first, as it also has to find the keys to delete.
@@ -97,19 +85,27 @@ static class FollowBenchmark
             FollowReport.Read.Read(await target.RunAsync("HGETALL", FollowKeys.Report));
     }
 
-    static async Task<TimeSpan> RestoreAsync(
+    /// <summary>Restores and copies in turn, in seconds.</summary>
+    static async Task<(double Copy, double Restore)> CopyAsync(
         LocalCluster source, LocalCluster target, int keys, int runs, CancellationToken token)
     {
-        var (folder, times) = (Directory.CreateTempSubdirectory("slotwise-bench-"), new List<TimeSpan>());
+        var folder = Directory.CreateTempSubdirectory("slotwise-bench-");
+        List<TimeSpan> copies = [], restores = [];
         using var store = new StoreAddress(folder.FullName).Open();
         await BackupBenchmark.BackUpAsync(source, store, token);
-        while (times.Count < runs)
+        while (copies.Count < runs)
         {
-            times.Add(await BackupBenchmark.RestoreAsync(target, store, keys, token));
+            restores.Add(await BackupBenchmark.RestoreAsync(target, store, keys, token));
+            await target.FlushAsync();
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
+            var copying = NewFollower(source.Endpoint, target.ListAsync).RunAsync(stop.Token);
+            copies.Add(await AwaitAsync(target));
+            await stop.CancelAsync();
+            await copying;
         }
 
         folder.Delete(recursive: true);
-        return Report.Median(times);
+        return (Report.Median(copies).TotalSeconds, Report.Median(restores).TotalSeconds);
     }
 
     static async Task<(TimeSpan Copy, double Lag)> ReplicateAsync(LocalCluster source, int keys)

@@ -177,7 +177,7 @@ public sealed class Comparison : IDisposable
     }
 
     /// <returns>What differs; empty if nothing does, and null if a side could not be read.</returns>
-    string? Judge(string key, Dictionary<string, KeyState> source, Dictionary<string, KeyState> target) =>
+    static string? Judge(string key, Dictionary<string, KeyState> source, Dictionary<string, KeyState> target) =>
         !source.TryGetValue(key, out var there) || !target.TryGetValue(key, out var here) ? null
         : here.Type is null
             ? there.Type is null || there.Expiry <= SteadyClock.Now.ToUnixTimeMilliseconds() ? "" : "only in the source"

@@ -52,7 +52,8 @@ sealed class Replay(
             _lost = error;
         }
 
-        Checkpoint();
+        // All marks, as the next server may have begun its backlog a moment ago.
+        Checkpoint(slack: 0);
         if ((_lost ?? link.End) is { } end)
         {
             throw end;
@@ -231,17 +232,16 @@ sealed class Replay(
         if (SteadyClock.Now - _checkpoint.At > Second
             && _place.Offset - _checkpoint.Offset > Math.Min(16 << 20, Backlog / 4))
         {
-            Checkpoint();
+            Checkpoint(slack: Math.Min(8 << 20, Backlog / 8));
         }
     }
 
     long Backlog => CopySources.Bytes(master.Info, "repl_backlog_size");
 
     /// <summary>Moves the marks of slots without writes, which would else fall out of the source's backlog.</summary>
-    void Checkpoint()
+    void Checkpoint(long slack)
     {
-        var oldest = _place.Offset - Math.Min(8 << 20, Backlog / 8);
-        marks.Move(marks.Where(_slots, mark => mark.Offset < oldest), _place, []);
+        marks.Move(marks.Where(_slots, mark => mark.Offset < _place.Offset - slack), _place, []);
         _checkpoint = (SteadyClock.Now, _place.Offset);
     }
 }

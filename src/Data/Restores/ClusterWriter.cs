@@ -75,6 +75,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
     /// <returns>How many keys the cluster had already.</returns>
     public long Finish()
     {
+        _writers.ForEach(writer => writer.EndStrings());
         _writers.ForEach(writer => writer.Drain());
         return _writers.Sum(writer => writer.Kept);
     }

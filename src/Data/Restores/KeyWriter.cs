@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Hashing;
 using Slotwise.Data.Rdb;
 using Slotwise.Data.Servers;
@@ -15,6 +16,9 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     const int MostAhead = 4 << 20;
 
     readonly Crc64 _crc = new(RdbInput.Crc);
+    readonly ArrayBufferWriter<byte> _strings = new();
+    readonly List<int> _lengths = [];
+    int _slot;
     int _unanswered;
     long _ahead;
 
@@ -63,19 +67,42 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
         CountCommand();
     }
 
-    /// <summary>Replaces a key by a string, which costs a server half of a RESTORE.</summary>
-    public void Set(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long? expiry)
+    /// <summary>
+    /// Replaces a key by a short string, which costs a server far less than a RESTORE. Neighbours of one slot go in one
+    /// command, so <see cref="EndStrings"/> has to follow the last.
+    /// </summary>
+    public void Set(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        connection.Write(expiry is null ? "*3\r\n$3\r\nSET\r\n"u8 : "*5\r\n$3\r\nSET\r\n"u8);
-        connection.WriteArgument(key);
-        connection.WriteArgument(value);
-        if (expiry is { } at)
+        if (slot != _slot || _strings.WrittenCount > 8 << 10)
         {
-            connection.WriteArgument("PXAT"u8);
-            connection.WriteArgument(Math.Max(1, at));
+            EndStrings();
         }
 
-        _ahead += key.Length + value.Length + 64;
+        _slot = slot;
+        _strings.Write(key);
+        _strings.Write(value);
+        _lengths.AddRange(key.Length, value.Length);
+    }
+
+    public void EndStrings()
+    {
+        if (_lengths.Count == 0)
+        {
+            return;
+        }
+
+        var left = _strings.WrittenSpan;
+        _ahead += left.Length + (16 * _lengths.Count);
+        connection.BeginCommand(1 + _lengths.Count);
+        connection.WriteArgument("MSET"u8);
+        foreach (var length in _lengths)
+        {
+            connection.WriteArgument(left[..length]);
+            left = left[length..];
+        }
+
+        _strings.ResetWrittenCount();
+        _lengths.Clear();
         CountCommand();
     }
 

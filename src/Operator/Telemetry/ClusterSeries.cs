@@ -1,6 +1,5 @@
 using System.Globalization;
 using Slotwise.Reconcilers.Telemetry;
-using Slotwise.Redis;
 
 namespace Slotwise.Operator.Telemetry;
 

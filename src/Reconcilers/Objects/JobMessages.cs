@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Slotwise.Kubernetes.Apply;
@@ -98,4 +99,5 @@ public sealed record JobServer(string Name, long? MemoryLimit);
 [JsonSerializable(typeof(JobServers))]
 [JsonSerializable(typeof(FollowTask))]
 [JsonSerializable(typeof(WriteRecord))]
+[SuppressMessage("ApiDesign", "RS0030", Justification = "Maps are only read, and keep the order of their text.")]
 public sealed partial class JobJson : JsonSerializerContext;

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Slotwise.Entities.Validation;
+using Slotwise.Kubernetes.Client;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Tools.Following;
 using Slotwise.Tools.Live;
@@ -60,7 +61,7 @@ static class SourceOutlook
     }
 
     /// <summary>The image gets the source's password, so none is chosen where pods with the label disagree.</summary>
-    static async Task<string?> FindImageAsync(IKubernetesApi api, string? ns, CancellationToken token)
+    static async Task<string?> FindImageAsync(KubernetesClient api, string? ns, CancellationToken token)
     {
         try
         {

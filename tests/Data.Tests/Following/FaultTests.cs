@@ -91,6 +91,7 @@ public sealed class FaultTests
     [Theory]
     [InlineData("redis 8.8")]
     [InlineData("valkey 9")]
+    [Trait("Suite", "Following")]
     public async Task Slots_that_servers_move_by_themselves_keep_their_keys(string server)
     {
         await using var source = await LocalCluster.StartAsync(server, 2, 0, LongBacklog);
@@ -123,6 +124,7 @@ public sealed class FaultTests
     }
 
     [Fact]
+    [Trait("Suite", "Following")]
     public async Task Sentinel_leads_the_follower_to_the_next_master()
     {
         await using var source = await LocalCluster.StartSingleAsync("redis 7.0", 1, LongBacklog);
@@ -133,7 +135,12 @@ public sealed class FaultTests
         await using var sentinel =
             await RedisServer.StartAsync(["redis-server", file, "--sentinel"], "--cluster-enabled", "no");
         await using var standby = await Standby.MakeAsync(sentinel.Endpoint);
-        await using var writer = new CountingWriter(command => source.Masters.First().ExecuteAsync(command));
+
+        // Sentinel ends the connections of a server that it promotes.
+        await using var pool = new RedisConnectionPool();
+        await using var writer = new CountingWriter(async command =>
+            (await pool.Get(source.Endpoint, $"{source.Endpoint}", null)
+                .ExecuteAsync([command], Blocking.AnswerWithin, default))[0]);
         await standby.Start().CatchUpAsync();
 
         // As in the middle of a failover: two servers lead, and the writes of one would be left behind.

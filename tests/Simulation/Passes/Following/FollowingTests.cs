@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
