@@ -58,7 +58,8 @@ public sealed class FaultTests
         await source.FillAsync(500);
         await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
         await standby.Start().CatchUpAsync();
-        Assert.Equal((0, 1), ((await source.InfoAsync(0)).Readers, (await source.InfoAsync(2)).Readers));
+        await LocalCluster.UntilAsync(async () => (await source.InfoAsync(2)).Readers == 1);
+        Assert.Equal(0, (await source.InfoAsync(0)).Readers);
 
         // The replica that takes over lacks the last writes.
         await standby.Cluster.RunOnAsync(2, "CONFIG", "SET", "masterauth", "wrong");

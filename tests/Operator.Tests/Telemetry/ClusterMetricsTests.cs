@@ -30,6 +30,12 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         MasterChanges = [13, 14, 15, 16],
     };
 
+    static readonly ClusterFigures Following = Figures with
+    {
+        FollowLag = TimeSpan.FromSeconds(17),
+        Follower = new("run") { LagBytes = 18, TotalKeys = 20, CopiedKeys = 1, Recopies = 21 },
+    };
+
     readonly OperatorTelemetry _telemetry = OperatorTelemetry.Start(isScraped: true, TimeProvider.System)!;
     readonly int _port = FreePort.Find();
     IAsyncDisposable? _server;
@@ -45,7 +51,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
     [Fact]
     public async Task Every_figure_has_its_series()
     {
-        _telemetry.Clusters.Keep(new NamespacedName("shop", "orders"), Figures);
+        _telemetry.Clusters.Keep(new NamespacedName("shop", "orders"), Following);
 
         string[] expected =
         [
@@ -55,6 +61,9 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
             $$"""replication_lag_bytes{{{Orders}},shard="0"} 7""", $$"""memory_used_bytes{{{Orders}},shard="0"} 8""", $$"""memory_limit_bytes{{{Orders}},shard="0"} 9""",
             $$"""moved_slots_total{{{Orders}}} 10""", $$"""moved_keys_total{{{Orders}}} 11""", $$"""moved_bytes_total{{{Orders}}} 12""", $$"""handovers_total{{{Orders}}} 13""",
             $$"""failovers_total{cause="process_ended",{{Orders}}} 14""", $$"""failovers_total{cause="pod_deleted",{{Orders}}} 15""", $$"""failovers_total{cause="unreachable",{{Orders}}} 16""",
+            $$"""follow_lag_seconds{{{Orders}}} 17""", $$"""follow_pending_bytes{{{Orders}}} 18""",
+            $$"""follow_keys_left{{{Orders}}} 19""", $$"""follow_recopies_total{{{Orders}}} 21""",
+            $$"""follow_phase{{{Orders}}} 0""",
         ];
         Assert.Equal(expected.Select(line => $"slotwise_cluster_{line}").Order(StringComparer.Ordinal), (await ClusterLinesAsync()).Order(StringComparer.Ordinal));
     }
@@ -82,7 +91,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
     [Fact]
     public async Task The_manual_lists_exactly_the_metrics_of_clusters()
     {
-        _telemetry.Clusters.Keep(new NamespacedName("shop", "orders"), Figures with { LastBackupTime = DateTime.UtcNow });
+        _telemetry.Clusters.Keep(new("shop", "orders"), Following with { LastBackupTime = DateTime.UtcNow });
 
         var listed = Regex.Matches(Repository.Read("docs/metrics.md"), @"^\| `(slotwise_cluster_\w+)` \|", RegexOptions.Multiline).Select(match => match.Groups[1].Value);
 

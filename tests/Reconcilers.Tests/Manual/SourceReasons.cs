@@ -22,6 +22,7 @@ static partial class SourceReasons
         ("FollowerObjects.cs", ["Opaque", "Exists", "NoExecute"]),
         ("FollowerObservation.cs", ["ReplicaFailure", "PodScheduled", "False"]),
         ("KeepFollower.cs", ["Running"]),
+        ("JobMessages.cs", ["ApiDesign"]),
         ("JobSecret.cs", ["Opaque"]),
         ("JobSteps.cs", ["Background"]),
         ("RedisBackupController.cs", ["Backup"]),

@@ -3,10 +3,13 @@ using System.Text;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Reconcilers.Users;
 using Slotwise.Redis;
 using Slotwise.Redis.SlotMoves;
+using Slotwise.Redis.Tests;
 using Slotwise.Redis.Tests.SlotMoves;
+using Slotwise.Testing;
 
 namespace Slotwise.Reconcilers.Tests.Objects;
 
@@ -180,6 +183,35 @@ public sealed class RightsTests : IDisposable
         await keys.AssertAsync(receiver);
         var cancelled = await session.ExecuteAsync([SlotJobCommands.CancelValkeyJobs]);
         Assert.Contains("No migrations ongoing", cancelled[0].ErrorText, StringComparison.OrdinalIgnoreCase);
+    }
+
+    [Theory]
+    [InlineData("redis", "7.0", "")]
+    [InlineData("redis", "7.0", "a.so Open")]
+    [InlineData("valkey", "9", "a.so Open")]
+    public async Task Users_of_a_closed_cluster_read_and_do_not_write(string product, string version, string modules)
+    {
+        string[] rules = [AclUser.AllRules, "allkeys allcommands", "(~k +@all)", "%R~k +@all (%W~k +set) (+@all %W~k)"];
+        var users = rules.Select((text, index) => new AclUser($"user{index}", AclUser.NoPassword, text)).ToList();
+        var clients = new ClientUsers([.. ClientUsers.Open.Users, .. users], [])
+        {
+            Writes = new() { IsReadOnly = true, IsHandedOver = true },
+            Modules = new(modules),
+        };
+        var secret = Credentials.BuildSecret(Given.Cluster(1).Build().Observation.Cluster, "a", "b", clients);
+        await File.WriteAllBytesAsync(_file, secret.Data![Credentials.AclFileKey]);
+        await using var server = await RedisServer.StartAsync(
+            ServerPrograms.Find(product, version).Server, "--aclfile", _file, "--cluster-enabled", "no");
+
+        foreach (var user in clients.Users)
+        {
+            await using var client = await server.ConnectAsync(new(user.Name, "any"));
+            var replies = await client.ExecuteAsync(
+                [new("GET", "k"), new("SET", "k", 1), new("FLUSHALL"), new("EVAL", "redis.call('set', 'k', 1)", 0)]);
+            Assert.Equal([false, true, true, true], replies.Select(reply => reply.IsError));
+        }
+
+        Assert.Equal(clients.Users, ClientUsers.Read(secret)!.Users);
     }
 
     public void Dispose() => File.Delete(_file);

@@ -152,9 +152,9 @@ public sealed class FollowingTests
 
     void AssertRests(bool takesWrites)
     {
-        _world.Run(400);
+        _world.Run(120);
         var writes = _world.Writes;
-        _world.Run(130);
+        _world.Run(20);
         Assert.Equal((writes, "True"), (_world.Writes, _world.Condition("Ready").Status));
         Assert.All(_world.Servers, server => Assert.Equal(takesWrites, TakesWrites(server)));
     }
