@@ -48,7 +48,15 @@ sealed class SourceGate : IDisposable
     }
 
     /// <summary>Sets the values that the servers have, so that none is closed where another cannot be.</summary>
-    public void AssertMayClose() => Change((_, value, _) => [SetBar(value)]);
+    public void AssertMayClose()
+    {
+        Change((_, value, _) => [SetBar(value)]);
+        if (IsSlotwise && !AnyLists(new("CLIENT", "LIST", "TYPE", "normal"), $" name={WriteBar.OperatorName} "))
+        {
+            throw new TransferException(
+                Failure.SourceRefused, "no operator would keep the source closed: upgrade or start the one there");
+        }
+    }
 
     /// <param name="follower">
     /// Goes into the bar, so that an earlier follower does not open what this one has closed.
@@ -142,9 +150,10 @@ sealed class SourceGate : IDisposable
         where words[0] == server.Info.RunId
         select ServerCommands.AclSetUser(words[1], change(right.Value).Split(' '));
 
-    bool IsKeptClosed() => IsSlotwise && _servers.Exists(one =>
-        $"{one.Server.Send([ServerCommands.AclList], _token)[0]}".Contains(
-            WriteBar.HandedOverMark, StringComparison.Ordinal));
+    bool IsKeptClosed() => IsSlotwise && AnyLists(ServerCommands.AclList, WriteBar.HandedOverMark);
+
+    bool AnyLists(RedisCommand list, string text) =>
+        _servers.Exists(one => $"{one.Server.Run(list, _token)}".Contains(text, StringComparison.Ordinal));
 
     /// <summary>The bar is set first and lifted last. A full server would refuse a transaction.</summary>
     void Change(Func<Server, int, bool, RedisCommand[]> commandsOf) => Task.WhenAll(_servers.Select(async one =>

@@ -10,6 +10,9 @@ public sealed record RedisConnectionOptions
     /// <summary>For a command or batch whose caller sets no time-out; 1 s.</summary>
     public TimeSpan CommandTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>What CLIENT LIST shows of a connection that logs in; null for nothing.</summary>
+    public string? Name { get; init; }
+
     public RespLimits Limits { get; init; } = RespLimits.Default;
 
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;

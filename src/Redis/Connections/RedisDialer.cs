@@ -68,7 +68,7 @@ static class RedisDialer
         {
             var stream = await OpenStreamAsync(socket, endpoint.Tls?.For(endpoint), deadline.Token);
             var connection = new RedisConnection(endpoint, options, socket, stream);
-            connection.Protocol = await GreetAsync(connection, credentials, deadline.Token);
+            connection.Protocol = await GreetAsync(connection, credentials, options.Name, deadline.Token);
             return connection;
         }
         catch (OperationCanceledException e)
@@ -95,11 +95,13 @@ static class RedisDialer
         return encrypted;
     }
 
-    static async Task<int> GreetAsync(RedisConnection connection, RedisCredentials? credentials, CancellationToken cancellationToken)
+    static async Task<int> GreetAsync(
+        RedisConnection connection, RedisCredentials? credentials, string? name, CancellationToken cancellationToken)
     {
+        RedisArgument[] naming = name is null ? [] : ["SETNAME", name];
         var hello = credentials is null
             ? new RedisCommand("HELLO", 3)
-            : new RedisCommand("HELLO", 3, "AUTH", credentials.User, credentials.Password);
+            : new RedisCommand(["HELLO", 3, "AUTH", credentials.User, credentials.Password, .. naming]);
         var reply = await AskAsync(hello);
         if (!reply.IsError)
         {

@@ -17,6 +17,9 @@ public static class WriteBar
     /// <summary>The users of a RedisCluster have this word once its operator keeps it closed without the bar.</summary>
     public const string HandedOverMark = "(~slotwise-handed-over";
 
+    /// <summary>The name of the connections of an operator that honours the bar. Earlier ones would reset it.</summary>
+    public const string OperatorName = "slotwise-keeps-closed";
+
     public static int Read(IReadOnlyDictionary<string, string> directives) =>
         int.TryParse(directives.GetValueOrDefault(Directive), CultureInfo.InvariantCulture, out var value) ? value : 0;
 }

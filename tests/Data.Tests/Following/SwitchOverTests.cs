@@ -1,5 +1,6 @@
 using Slotwise.Data.Sources;
 using Slotwise.Redis;
+using Slotwise.Redis.Tests;
 
 namespace Slotwise.Data.Tests.Following;
 
@@ -103,6 +104,23 @@ public sealed class SwitchOverTests
         Assert.Equal(0, writer.Refused);
         Assert.Equal(
             await Contents.DescribeAsync(source.Masters), await Contents.DescribeAsync(standby.Cluster.Masters));
+    }
+
+    [Fact]
+    public async Task A_RedisCluster_is_not_closed_under_an_operator_that_would_open_it_again()
+    {
+        var file = $"{Directory.CreateDirectory("/run/slotwise").FullName}/{Guid.NewGuid()}.conf";
+        await File.WriteAllTextAsync(file, "repl-diskless-sync-delay 0\n");
+        await using var source = await RedisServer.StartAsync(["redis-server", file], "--cluster-enabled", "no");
+        File.Delete(file);
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+
+        standby.Start().Orders = new() { Promotes = true, ClosesSource = true };
+
+        Assert.Contains("upgrade", (await standby.AwaitAsync(Failure.SourceNotClosed)).Problem);
+        await using var upgraded = await RedisConnection.ConnectAsync(
+            source.Endpoint, new("default", "any"), new() { Name = WriteBar.OperatorName });
+        Assert.NotNull((await standby.PromoteAsync()).Token);
     }
 
     static async Task<int> BarAsync(LocalCluster source) =>
