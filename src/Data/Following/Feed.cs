@@ -153,7 +153,8 @@ sealed class Feed : IDisposable
             return null;
         }
 
-        if (_link?.History == master.History && (_link.End is null || _link.Received > _offsets.Applied + (8 << 20))
+        // A link that has ended is read until its end has been met.
+        if (_link?.History == master.History && (_link.End is null || _link.End != Problem)
             && _link.TrySeek(proven.Min(slot => marks[slot].Offset)))
         {
             return proven;

@@ -17,9 +17,9 @@ sealed class FollowLoop(
     (string Lineup, Libraries?[] Sources) _functions = ("", []);
     bool _isReplaced;
 
-    /// <param name="keepClosed">Gets the token, from the promotion until the operator has seen it.</param>
+    /// <param name="keepClosed">Gets the report, from the promotion until the operator has seen it.</param>
     /// <returns>Whether a later follower has taken over.</returns>
-    public bool Run(Action<int?> keepClosed)
+    public bool Run(Action<FollowReport> keepClosed)
     {
         var switchOver = new SwitchOver(board, source, Save, CopyFunctions, key.Number, _token);
         var reporting = Workers.Start(Report);
@@ -60,12 +60,12 @@ sealed class FollowLoop(
         }
     }
 
-    void Step(SwitchOver switchOver, Action<int?> keepClosed)
+    void Step(SwitchOver switchOver, Action<FollowReport> keepClosed)
     {
         switchOver.Finish();
         if (board.Report is { Phase: FollowPhase.Promoted } done)
         {
-            keepClosed(done.Token);
+            keepClosed(done);
             return;
         }
 

@@ -16,6 +16,7 @@ public sealed class Follower(
 
     readonly HashSet<string> _closed = [];
     bool _staysClosed;
+    string? _sourceUid;
 
     /// <summary>Gets each change of the phase, and each new problem.</summary>
     public required Action<string> Log { get; init; }
@@ -63,7 +64,7 @@ public sealed class Follower(
         if (bar is not null && !_staysClosed)
         {
             using var gate = new SourceGate(finder.Find(), token);
-            _staysClosed = gate.CloseForGood(bar.Value, _closed, Log);
+            _staysClosed = gate.CloseForGood(bar.Value, _closed, _sourceUid, Log);
         }
     }
 
@@ -74,7 +75,11 @@ public sealed class Follower(
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
         try
         {
-            return new FollowLoop(board, finder, key, orders, Log, stop).Run(bar => KeepClosed(finder, bar, token));
+            return new FollowLoop(board, finder, key, orders, Log, stop).Run(report =>
+            {
+                _sourceUid = report.SourceUid;
+                KeepClosed(finder, report.Token, token);
+            });
         }
         finally
         {
@@ -84,7 +89,7 @@ public sealed class Follower(
                 using var last = new CancellationTokenSource(Blocking.AnswerWithin);
                 using var again = new SourceFinder(source, last.Token);
                 using var gate = new SourceGate(again.Find(), last.Token);
-                gate.Open(report, key.Number);
+                gate.Open(report, key.Number, again.IsSentinel);
             }
         }
     }

@@ -58,7 +58,7 @@ sealed class SwitchOver(
         {
             // A server that is away now is opened when it is back.
             using var gate = new SourceGate(source.Find(), token);
-            gate.Open(report, follower);
+            gate.Open(report, follower, source.IsSentinel);
             _nextOpening = SteadyClock.Now + ArrivesWithin;
             string[] left = [.. report.ClosedServers!.Except(gate.RunIds)];
             save(old => old with { Phase = FollowPhase.Streaming, ClosedServers = left });
@@ -84,7 +84,7 @@ sealed class SwitchOver(
         return report with
         {
             Phase = FollowPhase.Closing,
-            SourceIsSlotwise = gate.IsSlotwise,
+            SourceUid = gate.Uid,
             ClosedServers = [.. left.Union(gate.RunIds)],
             SourceRights = noted.UnionBy(rights, right => right.Key).ToDictionary(),
         };
@@ -116,7 +116,11 @@ sealed class SwitchOver(
             save(report => NoteClosing(report, gate, rights!));
             AwaitReplicas(cluster);
             _closings++;
-            gate.Close(rights!, follower);
+            if (gate.Close(rights!, follower) is [_, ..] taken)
+            {
+                save(report => report with { ClosedServers = [.. report.ClosedServers!.Except(taken)] });
+                throw Failed("the source was closed by another switch-over just now");
+            }
         }
 
         token.Sleep(gate is null ? QuietFor : TimeSpan.Zero);
@@ -150,7 +154,7 @@ sealed class SwitchOver(
     {
         using var master = SourceMaster.Connect(shards.First(one => one.Slots.Contains(FollowKeys.ReportSlot)), token);
         Safeguards.AssertIsAnother(board, master, token);
-        if ((master.IsInCluster && board.Report.Upstream is [_, ..]) || gate.WasHandedOver())
+        if ((master.IsInCluster && board.Report.Upstream is [_, ..]) || gate.IsClosedByAnother(board.Report))
         {
             throw Failed("the source is a standby, or was closed by another switch-over: follow what takes the writes");
         }
@@ -164,7 +168,7 @@ sealed class SwitchOver(
         }
 
         save(report => report with { Phase = FollowPhase.Decided, Token = closing });
-        foreach (var master in closing is not null && board.Report.SourceIsSlotwise ? cluster.Masters : [])
+        foreach (var master in closing is not null && board.Report.SourceUid is not null ? cluster.Masters : [])
         {
             // A full master refuses it, and the way back then asks the user.
             master.Send([Libraries.WriteReceipt(closing!.Value)], token);

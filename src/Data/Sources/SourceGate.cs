@@ -25,11 +25,15 @@ sealed class SourceGate : IDisposable
     /// <summary>Why a server is left out; null if none is.</summary>
     public TransferException? Missing { get; private set; }
 
-    /// <summary>Whether an operator keeps the source closed, once it has seen the token.</summary>
-    public bool IsSlotwise =>
-        _servers.Exists(one => one.Server.Info.ConfigFile.StartsWith("/run/slotwise/", StringComparison.Ordinal));
+    /// <summary>Of a RedisCluster, whose operator keeps it closed after the token; null for any other source.</summary>
+    public string? Uid =>
+        _servers is [var first, ..] && first.Server.Info.ConfigFile.Split('/') is ["", "run", "slotwise", var uid, ..]
+            ? uid
+            : null;
 
     public IEnumerable<string> RunIds => _servers.Select(one => one.Server.Info.RunId);
+
+    bool IsSlotwise => Uid is not null;
 
     /// <summary>Scripts of Redis 6 write whatever the bar says, so there the users lose them.</summary>
     public SortedDictionary<string, string> ReadRights()
@@ -61,31 +65,47 @@ sealed class SourceGate : IDisposable
     /// <param name="follower">
     /// Goes into the bar, so that an earlier follower does not open what this one has closed.
     /// </param>
-    public void Close(IReadOnlyDictionary<string, string> rights, long follower) => Change((server, value, counts) =>
+    /// <returns>The processes that the follower of another cluster has closed a moment earlier.</returns>
+    public string[] Close(IReadOnlyDictionary<string, string> rights, long follower)
     {
-        var bar = (Rank(follower) * WriteBar.Tentative) + (counts ? value % WriteBar.Tentative : 0);
-        return Closing(server, Math.Max(value, bar), counts, rights);
-    });
+        var replies = Change((server, value, counts) =>
+        {
+            var bar = (Rank(follower) * WriteBar.Tentative) + (counts ? value % WriteBar.Tentative : 0);
+            return [Bar, .. Closing(server, Math.Max(value, bar), counts, rights)];
+        });
+        var changed = _servers.Where((one, index) => WriteBar.Read(Bar.Read(replies[index][0])) != one.Value);
+        return [.. changed.Select(one => one.Server.Info.RunId)];
+    }
 
     /// <summary>Opens the servers that the report names, unless they are closed for good.</summary>
-    public void Open(FollowReport report, long follower) => Change((server, value, _) =>
-        value >= WriteBar.Tentative && value / WriteBar.Tentative <= Rank(follower)
-        && report.ClosedServers!.Contains(server.Info.RunId)
-            ? [.. SetRights(server, report.SourceRights!, commands => commands), SetBar(value % WriteBar.Tentative)]
-            : []);
+    /// <param name="hasSentinel">A Sentinel that has failed over meanwhile has written the bar to the files.</param>
+    public void Open(FollowReport report, long follower, bool hasSentinel)
+    {
+        var replies = Change((server, value, _) =>
+            value >= WriteBar.Tentative && value / WriteBar.Tentative <= Rank(follower)
+            && report.ClosedServers!.Contains(server.Info.RunId)
+                ? [.. SetRights(server, report.SourceRights!, commands => commands), SetBar(value % WriteBar.Tentative)]
+                : []);
+        foreach (var (server, _, _) in _servers.Where((_, index) => hasSentinel && replies[index].Count > 0))
+        {
+            server.Send([new("CONFIG", "REWRITE")], _token);
+        }
+    }
 
-    /// <summary>Whether a switch-over has closed the source for good.</summary>
-    public bool WasHandedOver() => _servers.Exists(one => one.Value >= WriteBar.FirstToken) || IsKeptClosed();
+    /// <summary>Whether another switch-over has closed the source, for good or for now.</summary>
+    public bool IsClosedByAnother(FollowReport own) => IsKeptClosed() || _servers.Exists(one => one.Value
+        >= (own.ClosedServers?.Contains(one.Server.Info.RunId) == true ? WriteBar.FirstToken : WriteBar.Tentative));
 
     /// <summary>
     /// Gives the token to the servers that are closed, and closes those that have restarted or are new.
     /// </summary>
     /// <param name="known">The processes that were seen closed. If one of them is open, the user has opened it.</param>
+    /// <param name="uid">The RedisCluster that this process has closed, if any.</param>
     /// <returns>Whether nothing is left to do, ever.</returns>
-    public bool CloseForGood(int token, ISet<string> known, Action<string> log)
+    public bool CloseForGood(int token, ISet<string> known, string? uid, Action<string> log)
     {
         // Without any bar, the source's address may lead to the promoted cluster by now.
-        if (IsSlotwise && (IsKeptClosed() || _servers.TrueForAll(one => one.Value < WriteBar.Tentative)))
+        if (IsSlotwise && (IsKeptClosed() || (Uid != uid && _servers.All(one => one.Value < WriteBar.Tentative))))
         {
             return Missing is null;
         }
@@ -156,14 +176,13 @@ sealed class SourceGate : IDisposable
         _servers.Exists(one => $"{one.Server.Run(list, _token)}".Contains(text, StringComparison.Ordinal));
 
     /// <summary>The bar is set first and lifted last. A full server would refuse a transaction.</summary>
-    void Change(Func<Server, int, bool, RedisCommand[]> commandsOf) => Task.WhenAll(_servers.Select(async one =>
-    {
-        var commands = commandsOf(one.Server, one.Value, one.Counts);
-        foreach (var reply in await one.Server.SendAsync(commands, Blocking.AnswerWithin, _token))
+    List<RespValue>[] Change(Func<Server, int, bool, RedisCommand[]> commandsOf) =>
+        Task.WhenAll(_servers.Select(async one =>
         {
-            one.Server.Check("CONFIG SET or ACL SETUSER", reply);
-        }
-    })).Await();
+            var commands = commandsOf(one.Server, one.Value, one.Counts);
+            var replies = await one.Server.SendAsync(commands, Blocking.AnswerWithin, _token);
+            return replies.Select(reply => one.Server.Check("CONFIG SET or ACL SETUSER", reply)).ToList();
+        })).Await();
 
     async Task ConnectAsync(ServerAddress address)
     {

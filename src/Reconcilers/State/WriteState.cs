@@ -135,7 +135,7 @@ public sealed class WriteState
         };
         var result = isForced ? $"{loss}; {source} was not closed: keep writers away from it"
             : Report!.Token is null ? $"every write has arrived; {source} is still open: keep writers away from it"
-            : $"every write has arrived, and {source} refuses writes{(Report.SourceIsSlotwise ? "" : $"; {Guarded}")}";
+            : $"every write has arrived, and {source} refuses writes{(Report.SourceUid is null ? $"; {Guarded}" : "")}";
         return record with
         {
             Stage = FollowStage.Cleaning,

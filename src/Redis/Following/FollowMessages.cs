@@ -72,8 +72,8 @@ public sealed record FollowReport(string Run)
     /// <summary>See <see cref="WriteBar.FirstToken"/>; null where the source is not closed by the follower.</summary>
     public int? Token { get; init; }
 
-    /// <summary>Whether the source is a RedisCluster, whose operator keeps it closed.</summary>
-    public bool SourceIsSlotwise { get; init; }
+    /// <summary>Of a source that is a RedisCluster, whose operator keeps it closed.</summary>
+    public string? SourceUid { get; init; }
 
     /// <summary>The processes of the source that an attempt may have closed, until each was opened again.</summary>
     public IReadOnlyList<string>? ClosedServers { get; init; }

@@ -113,6 +113,9 @@ public sealed class SafeguardTests
         await standby.AwaitAsync(report => report is { Reason: nameof(Failure.DoesNotFit), LagBytes: > 0 });
         await writer.DisposeAsync();
         await source.FillAsync(20_000);
+        await source.RunAsync("SET", "key:1", new byte[9 << 20]);
+        await standby.AwaitAsync(report => report.LagBytes > 12_000_000);
+        await source.RunAsync("CLIENT", "KILL", "TYPE", "replica");
         await standby.Cluster.RunAsync("CONFIG", "SET", "maxmemory", "0");
 
         Assert.Equal(0, (await standby.CatchUpAsync()).Recopies);

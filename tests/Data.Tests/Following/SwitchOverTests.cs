@@ -123,6 +123,23 @@ public sealed class SwitchOverTests
         Assert.NotNull((await standby.PromoteAsync()).Token);
     }
 
+    [Fact]
+    public async Task Of_two_standbys_that_are_promoted_together_only_one_opens()
+    {
+        await using var source = await LocalCluster.StartSingleAsync("redis 7.0");
+        await using var link = new SlowLink(source.Endpoint) { Delay = TimeSpan.FromMilliseconds(200) };
+        await using var first = await Standby.MakeAsync(link.Endpoint, shards: 1);
+        await using var second = await Standby.MakeAsync(link.Endpoint, shards: 1);
+        await Task.WhenAll(first.Start().CatchUpAsync(), second.Start().CatchUpAsync());
+
+        first.Orders = second.Orders = new() { Promotes = true, ClosesSource = true };
+
+        var ends = await Task.WhenAll(new[] { first, second }.Select(one => one.AwaitAsync(report =>
+            report.Phase == FollowPhase.Promoted || $"{report.Problem}".Contains("another switch-over"))));
+        Assert.Single(ends, report => report.Phase == FollowPhase.Promoted);
+        Assert.InRange(await BarAsync(source), WriteBar.Tentative, int.MaxValue);
+    }
+
     static async Task<int> BarAsync(LocalCluster source) =>
         WriteBar.Read(await source.Masters.First().ExecuteAsync(ServerCommands.ConfigGet(WriteBar.Directive)));
 }
