@@ -8,6 +8,7 @@ namespace Slotwise.Data.Following;
 sealed class Feed : IDisposable
 {
     static readonly TimeSpan LongestRest = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan MovesWithin = TimeSpan.FromSeconds(10);
     static readonly TimeSpan SeeksReplicaEvery = TimeSpan.FromSeconds(10);
 
     readonly CancellationTokenSource _stop;
@@ -16,6 +17,7 @@ sealed class Feed : IDisposable
     ReplicationLink? _link;
     (long Applied, long Known) _offsets;
     Task<bool>? _seeking;
+    (int? Slot, DateTimeOffset Since) _open;
     int _failures;
     int _unfinishedCopies;
     DateTimeOffset _copiedAt;
@@ -38,7 +40,7 @@ sealed class Feed : IDisposable
     public string? RunId { get; private set; }
 
     /// <summary>The history that the feed follows now; null while it does not.</summary>
-    public string? History => Problem is null && !IsRetired ? _link?.History : null;
+    public string? History => Problem is null or { MayPass: true } && !IsRetired ? _link?.History : null;
 
     public TransferException? Problem { get; private set; }
 
@@ -67,10 +69,16 @@ sealed class Feed : IDisposable
         }
     }
 
-    public void NoteProgress(long applied, long known)
+    public void NoteProgress(SourceMaster master, long applied)
     {
-        (_offsets, Problem, _failures) = ((applied, Math.Max(applied, known)), null, 0);
+        var known = master.Info.MasterOffset;
+        (_offsets, _failures) = ((applied, Math.Max(applied, known)), 0);
         _unfinishedCopies = applied >= known ? 0 : _unfinishedCopies;
+        _open = master.OpenSlot == _open.Slot ? _open : (master.OpenSlot, SteadyClock.Now);
+        Problem = _open.Slot is { } slot && SteadyClock.Now - _open.Since > MovesWithin
+            ? new(Failure.Interrupted, $"slot {slot} is leaving {master.Server}, and is followed only after its move: "
+                + "if that move is stuck, run redis-cli --cluster fix on the source")
+            : null;
     }
 
     /// <summary>Seeks beside the stream, as a replica that cannot be reached costs seconds.</summary>
@@ -207,8 +215,11 @@ sealed class Feed : IDisposable
                 Board.NoteRecopy($"the keys of {master.Server}", "its stream cannot go on where the cluster stands");
             }
 
-            using var replica = master.FindReplica(Shard.Replicas);
-            var hasStream = TryLink(master, replica, after: null);
+            // A managed service may count replicas that nobody else can reach.
+            var mayStream =
+                (Round is null && !master.CountsReplicas()) || SourceCheck.AllowsStream(master.Server, _token);
+            using var replica = master.FindReplica(mayStream ? Shard.Replicas : []);
+            var hasStream = mayStream && TryLink(master, replica, after: null);
             (_unfinishedCopies, NeedsCopy) = (_unfinishedCopies + 1, false);
             var reading = new WholeCopy(this, master, slots, _token);
             var stale = marks.Where(slots, mark => hasStream || mark.IsProof || mark.History != master.History);
@@ -242,7 +253,7 @@ sealed class Feed : IDisposable
         }
 
         (Functions, Round) = (Libraries.Read(master.Server, _token), SteadyClock.Now - began);
-        NoteProgress(0, 0);
+        NoteProgress(master, master.Info.MasterOffset);
         Board.NoteSynced(slots, began);
         return null;
     }

@@ -228,7 +228,7 @@ sealed class Replay(
             _board.NoteSynced(_slots.Except(SlotSet.Of([.. marks.Owing])), _syncedAt);
         }
 
-        feed.NoteProgress(_place.Offset, master.Info.MasterOffset);
+        feed.NoteProgress(master, _place.Offset);
         if (SteadyClock.Now - _checkpoint.At > Second
             && _place.Offset - _checkpoint.Offset > Math.Min(16 << 20, Backlog / 4))
         {

@@ -68,7 +68,7 @@ public static class SourceCheck
     }
 
     /// <summary>From Redis 7 on, PSYNC cannot be queued, and a wrong offset starts no copy.</summary>
-    static bool AllowsStream(Server server, CancellationToken token) =>
+    internal static bool AllowsStream(Server server, CancellationToken token) =>
         Allows(server, new("REPLCONF", "capa", "eof"), token) && (KeyReader.IsRedis6(server.Info)
             ? Allows(server, new("PSYNC", "?", -1), token)
             : server.Send([new("PSYNC", "?", "none")], token)[0].ErrorText

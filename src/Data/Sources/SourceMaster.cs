@@ -22,6 +22,9 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     /// <summary>The slots that it owns, without those that are moving.</summary>
     public SlotSet Slots { get; private set; } = SlotSet.Full;
 
+    /// <summary>The first slot that is moving away; null if none is.</summary>
+    public int? OpenSlot { get; private set; }
+
     public bool IsInCluster { get; } = server.Info["cluster_enabled"] == "1";
 
     /// <summary>The replication id: offsets of one history can be compared.</summary>
@@ -71,7 +74,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
                 $"{server} has keys in database {database}, and a cluster has only database 0: MOVE or delete them");
         }
 
-        (Info, AskedAt) = (info, at);
+        (Info, AskedAt, OpenSlot) = (info, at, node?.Migrating is [var open, ..] ? open.Slot : null);
         Slots = node is null ? Slots : SettledSlots(node);
     }
 

@@ -185,6 +185,34 @@ public sealed class SafeguardTests
         await standby.AssertEqualsAsync(source);
     }
 
+    [Fact]
+    public async Task A_move_that_is_stuck_on_the_source_is_named()
+    {
+        await using var source = await LocalCluster.StartAsync("redis 7.0", 2);
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        var other = await source.Masters.Last().ExecuteAsync(ClusterCommands.MyId);
+        await source.RunAsync("SET", "b", 1);
+        await source.Masters.First().ExecuteAsync(ClusterCommands.SetSlotMigrating(SlotHash.Of("b"), other));
+
+        Assert.Contains("slot 3300", (await standby.Start().AwaitAsync(Failure.Interrupted)).Problem);
+
+        await source.MoveAsync([SlotHash.Of("b")], 0, 1);
+        await standby.AssertEqualsAsync(source);
+    }
+
+    [Fact]
+    public async Task A_master_that_counts_its_replicas_is_only_scanned()
+    {
+        await using var source = await LocalCluster.StartSingleAsync("redis 7.0", 0, "--min-replicas-to-write", "1");
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+
+        Assert.Contains(WriteBar.Directive, (await standby.Start().AwaitAsync(Failure.SourceUnreachable)).Problem);
+        await source.RunAsync("ACL", "SETUSER", "default", "-psync", "-config");
+
+        Assert.Equal(FollowPhase.Scanning, (await standby.CatchUpAsync()).Phase);
+        Assert.Equal("0", (await source.InfoAsync(0))["sync_full"]);
+    }
+
     static string[] DocumentedRights() =>
         File.ReadLines(Path.Combine(AppContext.BaseDirectory, "following.md"))
             .Single(line => line.StartsWith("%R~* ", StringComparison.Ordinal)).Split(' ');
