@@ -83,9 +83,8 @@ sealed class FollowLoop(
             Save(report => report with { Source = board.SourceName, Question = null });
         }
 
+        board.Moves.Review(board, _token);
         KeepFeeds(shards);
-        board.Target.Refresh(unlessWithin: Second);
-        board.Moves.TakeProofsBack(_token);
         CopyFunctions();
         if (board.Orders.Promotes)
         {

@@ -16,13 +16,38 @@ sealed class MovedSlots
     readonly Dictionary<int, DateTimeOffset> _movedAt = [];
     IReadOnlyList<ClusterNode> _masters = [];
     SlotSet _doubted = SlotSet.Empty;
+    bool _hasInherited;
 
     public MovedSlots(SlotRouter target) => (_target, target.OnRefresh) = (target, Note);
 
     /// <summary>How often marks were taken back.</summary>
     public int Doubts { get; private set; }
 
-    public void TakeProofsBack(CancellationToken token)
+    /// <summary>Also doubts shards whose slots changed while no follower ran, if a master has gone.</summary>
+    public void Review(FollowBoard board, CancellationToken token)
+    {
+        _target.Refresh(unlessWithin: TimeSpan.FromSeconds(_hasInherited ? 1 : 0));
+        var (lineup, report) = (_target.Lineup, board.Report);
+        var layout = _masters.Select(master => master.Slots).ToList();
+        var isWhole = layout.Sum(slots => slots.Count) == SlotSet.SlotCount;
+        if (isWhole && !_hasInherited && report.Lineup?.Split(' ').Except(lineup.Split(' ')).Any() == true)
+        {
+            var changed = layout.Where(slots => !report.Layout!.Contains($"{slots}"));
+            lock (_gate)
+            {
+                _doubted = changed.Aggregate(_doubted, (all, slots) => all.Union(slots));
+            }
+        }
+
+        _hasInherited |= isWhole;
+        TakeProofsBack(token);
+        if (isWhole)
+        {
+            board.Change(old => old with { Lineup = lineup, Layout = [.. layout.Select(slots => $"{slots}")] });
+        }
+    }
+
+    void TakeProofsBack(CancellationToken token)
     {
         if (_doubted is { IsEmpty: false } slots)
         {

@@ -102,7 +102,7 @@ sealed class SwitchOver(
         }
 
         board.Target.Refresh();
-        board.Moves.TakeProofsBack(token);
+        board.Moves.Review(board, token);
 
         // A rehearsal: whatever is slow happens while the source still serves.
         var began = SteadyClock.Now;

@@ -66,6 +66,12 @@ public sealed record FollowReport(string Run)
 
     public IReadOnlyList<string>? Warnings { get; init; }
 
+    /// <summary>The processes that led the cluster when its marks were last trusted.</summary>
+    public string? Lineup { get; init; }
+
+    /// <summary>The slots of each of them.</summary>
+    public IReadOnlyList<string>? Layout { get; init; }
+
     /// <summary>The runs of the followers through which the keys come.</summary>
     public IReadOnlyList<string>? Upstream { get; init; }
 

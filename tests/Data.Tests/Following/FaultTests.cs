@@ -89,6 +89,24 @@ public sealed class FaultTests
         Assert.Contains("moved", (await standby.AssertEqualsAsync(source)).LastRecopy);
     }
 
+    [Fact]
+    [Trait("Suite", "Following")]
+    public async Task A_key_that_a_move_and_a_failover_lose_while_no_follower_runs_comes_back()
+    {
+        await using var source = await LocalCluster.StartSingleAsync("redis 7.0");
+        await using var standby = await Standby.MakeAsync(source.Endpoint, replicas: 1);
+        await source.RunAsync("SET", "a", 1);
+        await standby.Start().CatchUpAsync();
+        await standby.KillAsync();
+
+        await standby.Cluster.MoveAsync([SlotHash.Of("a")], 1, 0);
+        await standby.Cluster.RunOnAsync(0, "DEL", "a");
+        await Task.Delay(2000);
+        await standby.Cluster.FailOverAsync(0);
+
+        await standby.Start().AssertEqualsAsync(source);
+    }
+
     [Theory]
     [InlineData("redis 8.8")]
     [InlineData("valkey 9")]
