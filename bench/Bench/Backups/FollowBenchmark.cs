@@ -23,7 +23,7 @@ static class FollowBenchmark
         {
             await using var source = await LocalCluster.StartAsync(Server, Shards);
             await using var target = await LocalCluster.StartAsync(Server, Shards);
-            await source.FillAsync(keys);
+            await source.FillAsync(keys, isMixed: true);
             var (copy, restore) = await CopyAsync(source, target, keys, runs, token);
             var (replicaCopy, replicaLag) = await ReplicateAsync(source, keys);
             Report.Line($"first copy of {keys:N0} keys, beside a restore", copy, restore, "s");

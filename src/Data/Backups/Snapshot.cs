@@ -23,6 +23,12 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
     {
         RedisArgument[] wish = wantsStream ? ["capa", "psync2"] : ["rdb-only", 1];
         await server.RunAsync(new(["REPLCONF", "capa", "eof", .. wish]), token);
+        if (wantsStream && await IsNearAsync(server, token))
+        {
+            // Packing the values takes a third of the fork's time. Older servers refuse this wish.
+            await server.SendAsync([new("REPLCONF", "rdb-no-compress", 1)], Server.AnswerWithin, token);
+        }
+
         if (server.Info.ValkeyVersion is { } version)
         {
             // Without it, Valkey 9 writes an older format and breaks off at a field's TTL. Valkey 7 refuses it.
@@ -70,6 +76,20 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
     }
 
     public void Dispose() => connection.Dispose();
+
+    /// <summary>Between regions, bytes cost more than processor time does.</summary>
+    static async Task<bool> IsNearAsync(Server server, CancellationToken token)
+    {
+        var isNear = false;
+        for (var tries = 0; tries < 10 && !isNear; tries++)
+        {
+            var trip = Stopwatch.StartNew();
+            await server.RunAsync(new("PING"), token);
+            isNear = trip.ElapsedMilliseconds < 1;
+        }
+
+        return isNear;
+    }
 
     IEnumerable<ReadOnlyMemory<byte>> ReadUntil(byte[] mark, byte[] buffer)
     {

@@ -12,21 +12,30 @@ public sealed class Follower(
     string run, string sourceName, Func<SourceAddress> source, ServerList servers, Func<FollowOrders> orders)
 {
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan RestartsWithin = TimeSpan.FromMinutes(10);
     static readonly LuaScript[] Scripts = [SlotMarks.Script, SlotMarks.FreeingScript, ReportKey.Script];
 
     readonly HashSet<string> _closed = [];
     bool _staysClosed;
     string? _sourceUid;
+    string? _foundOpen;
+    DateTimeOffset? _sourceWholeAt;
 
     /// <summary>Gets each change of the phase, and each new problem.</summary>
     public required Action<string> Log { get; init; }
+
+    /// <summary>A server of the closed source that is away may come back open at any moment.</summary>
+    TimeSpan Rest =>
+        !_staysClosed && SteadyClock.Now - _sourceWholeAt is { } away && away > Second && away < RestartsWithin
+            ? Second / 10
+            : Second;
 
     /// <summary>Ends only by the token.</summary>
     public Task RunAsync(CancellationToken token) => Workers.Start(() =>
     {
         using var finder = new SourceFinder(source, token);
         var (isReplaced, isClean, said) = (false, false, "");
-        for (; !token.IsCancellationRequested; token.WaitHandle.WaitOne(Second))
+        for (; !token.IsCancellationRequested; token.WaitHandle.WaitOne(Rest))
         {
             try
             {
@@ -47,6 +56,12 @@ public sealed class Follower(
                     {
                         isClean = isClean || Clean(key);
                     }
+
+                    if (_foundOpen is { } found)
+                    {
+                        key.TellOpen(run, found);
+                        _foundOpen = null;
+                    }
                 }
             }
             catch (Exception error) when (error is TransferException or OperationCanceledException)
@@ -65,6 +80,8 @@ public sealed class Follower(
         {
             using var gate = new SourceGate(finder.Find(), token);
             _staysClosed = gate.CloseForGood(bar.Value, _closed, _sourceUid, Log);
+            _foundOpen = gate.FoundOpen ?? _foundOpen;
+            _sourceWholeAt = gate.Missing is null ? SteadyClock.Now : _sourceWholeAt;
         }
     }
 

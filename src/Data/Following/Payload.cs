@@ -32,11 +32,11 @@ sealed class Payload(Target target) : OneWayStream(FileAccess.Write)
 
     public void WriteTo(KeyWriter writer, ReadOnlySpan<byte> key, KeyTimes times)
     {
-        // A short string that is not packed, and has neither a TTL nor figures for eviction.
+        // A short string that is not packed, and has no figures for eviction.
         if (_file is null && _held.Written() is [(byte)RdbType.String, < 0x80 and var length, .. var rest]
-            && times == default)
+            && times is { Frequency: null, IdleSeconds: null, Expiry: null or > 0 })
         {
-            writer.Set(SlotHash.Of(key), key, length < 0x40 ? rest : rest[1..]);
+            writer.Set(SlotHash.Of(key), key, length < 0x40 ? rest : rest[1..], times.Expiry);
             return;
         }
 

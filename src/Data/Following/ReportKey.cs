@@ -55,6 +55,14 @@ sealed class ReportKey(SlotRouter target, CancellationToken token)
                 "UNLINK", FollowKeys.Mark(slot), FollowKeys.Expiring(slot), FollowKeys.Owed(slot)))),
         token);
 
+    /// <summary>After the promotion. The operator keeps the news, so the key may expire.</summary>
+    public void TellOpen(string run, string found)
+    {
+        var report = new FollowReport(run) { Phase = FollowPhase.Promoted, FoundOpen = found };
+        Run(new("HSET", FollowKeys.Report, FollowReport.Field, report.ToJson()));
+        Run(new("EXPIRE", FollowKeys.Report, 3600));
+    }
+
     public void Remove() => Run(new("UNLINK", FollowKeys.Report));
 
     RespValue Run(RedisCommand command) => target.Run([(FollowKeys.ReportSlot, command)], token)[0];

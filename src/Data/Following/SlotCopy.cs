@@ -46,7 +46,9 @@ sealed class SlotCopy : IDisposable
         {
             var hadKeys = CountKeys(cluster, slots, token) > 0;
             using var copy = new SlotCopy(router, cluster, slots, token);
-            marks.Move(stale, Mark.Copying(history), [Change.Forget], lineup);
+            var unmarked = marks.Where(stale, mark => !hadKeys && mark.Text == "");
+            marks.Create(unmarked, Mark.Copying(history), lineup);
+            marks.Move(stale.Except(unmarked), Mark.Copying(history), [Change.Forget], lineup);
             var mark = fill(copy);
             copy._writer.Finish();
             copy.NoteTtls();
@@ -138,7 +140,7 @@ sealed class SlotCopy : IDisposable
             from slot in _expiring.GroupBy(one => one.Slot, one => one.Fingerprint)
             from some in slot.Chunk(100)
             select (slot.Key, new RedisCommand(["SADD", FollowKeys.Expiring(slot.Key), .. some]));
-        foreach (var some in commands.Chunk(500))
+        foreach (var some in commands.Chunk(2000))
         {
             _router.Run(some, _token);
         }

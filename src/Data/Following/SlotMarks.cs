@@ -81,6 +81,16 @@ sealed class SlotMarks(SlotRouter target, string verified, CancellationToken tok
     public void Move(SlotSet slots, Mark next, IEnumerable<Change> changes, string? lineup = null) =>
         Move(slots.Select(slot => (slot, next, changes)), lineup);
 
+    /// <summary>Gives slots their first mark without a script, which is quicker. A full server refuses that.</summary>
+    public void Create(SlotSet slots, Mark first, string lineup)
+    {
+        var sets = slots.Select(at => (at, new RedisCommand("SET", FollowKeys.Mark(at), first.Text, "NX", "GET")));
+        foreach (var (slot, found) in slots.Zip(target.Run(sets, token, lineup)))
+        {
+            _marks[slot] = (found.AsText() ?? first.Text) == first.Text ? first : throw Lost();
+        }
+    }
+
     static TransferException Lost() => new(Failure.Interrupted, "the cluster has lost some writes in a failover");
 
     (int, RedisCommand) Call(int slot, Mark next, IEnumerable<Change> changes)

@@ -71,8 +71,21 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     /// Replaces a key by a short string, which costs a server far less than a RESTORE. Neighbours of one slot go in one
     /// command, so <see cref="EndStrings"/> has to follow the last.
     /// </summary>
-    public void Set(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    public void Set(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long? expiry)
     {
+        if (expiry is { } at)
+        {
+            connection.BeginCommand(5);
+            connection.WriteArgument("SET"u8);
+            connection.WriteArgument(key);
+            connection.WriteArgument(value);
+            connection.WriteArgument("PXAT"u8);
+            connection.WriteArgument(at);
+            _ahead += key.Length + value.Length + 64;
+            CountCommand();
+            return;
+        }
+
         if (slot != _slot || _strings.WrittenCount > 8 << 10)
         {
             EndStrings();

@@ -25,6 +25,9 @@ sealed class SourceGate : IDisposable
     /// <summary>Why a server is left out; null if none is.</summary>
     public TransferException? Missing { get; private set; }
 
+    /// <summary>See <see cref="FollowReport.FoundOpen"/>; null if <see cref="CloseForGood"/> has found none.</summary>
+    public string? FoundOpen { get; private set; }
+
     /// <summary>Of a RedisCluster, whose operator keeps it closed after the token; null for any other source.</summary>
     public string? Uid =>
         _servers is [var first, ..] && first.Server.Info.ConfigFile.Split('/') is ["", "run", "slotwise", var uid, ..]
@@ -119,6 +122,13 @@ sealed class SourceGate : IDisposable
         Change((server, value, counts) =>
             due.Contains(server)
                 ? Closing(server, value < WriteBar.Tentative ? token + 1 : token, counts, rights) : []);
+        FoundOpen = _servers
+            .Where(one => one is { Value: < WriteBar.Tentative, Server.Info.IsMaster: true })
+            .Select(one => one.Server)
+            .Intersect(due)
+            .Select(server => $"{server} had restarted, and was open for up to "
+                + $"{server.Info.Uptime.TotalSeconds + 1} s until {SteadyClock.Now:yyyy-MM-dd HH:mm:ss} UTC")
+            .FirstOrDefault();
         known.UnionWith(RunIds);
         due.ForEach(server => log($"{server} is closed for good"));
 

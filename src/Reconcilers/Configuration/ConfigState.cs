@@ -116,6 +116,10 @@ public sealed class ConfigState
     public DirectiveChange Change(string name, string value, IReadOnlyList<Member> servers) =>
         new(name, value, IsNew: File?.ContainsKey(name) != true, [.. servers.Select(member => member.Reference)]);
 
+    /// <summary>A promoted cache has to evict from its first write on, so its policy waits for no trial.</summary>
+    public bool IsGivenBack(string name) =>
+        name == EvictionPolicy && WriteState.Of(_view).Next?.Stage == FollowStage.Cleaning;
+
     /// <summary>Whether servers take the directive only when they start.</summary>
     public bool IsFixed(string name) => _fixed.Contains(name);
 

@@ -92,10 +92,10 @@ public static class Credentials
         + "+exists +multi +exec +append +rpush +sadd +hset +zadd +strlen +llen +scard +hlen +zcard "
         + "+expire +pexpireat +persist +renamenx +unlink +scan";
 
-    /// <summary>After the promotion, a follower can only read, and remove its own notes.</summary>
+    /// <summary>After the promotion, a follower can only read, and change its own notes.</summary>
     const string FollowerRules =
         $"%R~* ~{FollowKeys.Prefix}* resetchannels -@all +ping +info +time +multi +exec +cluster|nodes +cluster|info "
-        + "+script|load +scan +randomkey +dump +pexpiretime +hgetall +memory|usage +unlink";
+        + "+script|load +scan +randomkey +dump +pexpiretime +hgetall +memory|usage +unlink +hset +expire";
 
     /// <summary>The users that only some clusters have, with their rules, in the order of the ACL file.</summary>
     public static readonly IReadOnlyList<AclUser> OptionalUsers =

@@ -28,6 +28,9 @@ public sealed record WriteRecord
 
     public bool WasForced { get; init; }
 
+    /// <summary>See <see cref="FollowReport.FoundOpen"/>.</summary>
+    public string? FoundOpen { get; init; }
+
     /// <summary>The token with which this cluster has closed its source.</summary>
     public int? SourceToken { get; init; }
 

@@ -8,6 +8,9 @@ public sealed class WriteState
     /// <summary>Part of the result where no operator keeps the source closed.</summary>
     public const string Guarded = "while spec.follow stands, its servers are closed again when they restart";
 
+    /// <summary>Comes before <see cref="WriteRecord.FoundOpen"/> in the status.</summary>
+    public const string WasOpen = "; writes may have gone to the source since: ";
+
     static readonly WriteRecord Open = new();
 
     readonly ClusterView _view;
@@ -81,7 +84,7 @@ public sealed class WriteState
     {
         var (seen, wanted) = (_view.Observation, _view.Spec.Follow);
         var follow = wanted is null ? null : wanted with { Promote = null };
-        var ended = record with { Stage = FollowStage.None, Follow = null, SourceToken = null };
+        var ended = record with { Stage = FollowStage.None, Follow = null, SourceToken = null, FoundOpen = null };
         return record.Stage switch
         {
             FollowStage.Following when Report is { Phase: FollowPhase.Promoted } => Promote(record, isForced: false),
@@ -104,9 +107,11 @@ public sealed class WriteState
                 Run = ContentHash.Of($"{seen.Cluster.Metadata.Uid} {seen.At:O}"),
                 FollowsSince = seen.At,
             },
-            FollowStage.Cleaning when seen.Follower is { IsReportRead: true, Report: null } =>
+            FollowStage.Cleaning when seen.Follower is { IsReportRead: true, Report: null or { FoundOpen: not null } } =>
                 record with { Stage = FollowStage.Promoted },
             FollowStage.Promoted when wanted is null => ended,
+            FollowStage.Promoted when Report?.FoundOpen is { } found && found != record.FoundOpen =>
+                record with { FoundOpen = found },
             _ => follow?.SourceName == record.Follow?.SourceName ? record with { Follow = follow } : record,
         };
     }

@@ -57,6 +57,11 @@ public static class StatusReport
                 follows.Reason == "Promoted" ? EventType.Normal : EventType.Warning, "SwitchedOver", follows.Message!);
         }
 
+        if (follows?.Message?.Split(WriteState.WasOpen) is [_, var found] && followed?.Message != follows.Message)
+        {
+            yield return (EventType.Warning, "SourceWasOpen", $"{found}; check that no client still writes there");
+        }
+
         if (follows is null && followed?.Message?.Contains(WriteState.Guarded, StringComparison.Ordinal) == true)
         {
             yield return (

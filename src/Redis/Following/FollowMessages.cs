@@ -87,6 +87,9 @@ public sealed record FollowReport(string Run)
     /// <summary>On Redis 6, the commands of each user from before the source was closed.</summary>
     public IReadOnlyDictionary<string, string>? SourceRights { get; init; }
 
+    /// <summary>After the promotion: which server of the source was last found open, and for how long.</summary>
+    public string? FoundOpen { get; init; }
+
     public string ToJson() => JsonSerializer.Serialize(this, FollowJson.Default.FollowReport);
 
     static FollowReport? Parse(RespValue reply)

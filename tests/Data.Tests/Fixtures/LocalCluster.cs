@@ -139,16 +139,24 @@ sealed class LocalCluster : IAsyncDisposable
     }
 
     /// <summary>Writes keys with 100 hexadecimal digits each.</summary>
-    public async Task FillAsync(int keys)
+    public async Task FillAsync(int keys, bool isMixed = false)
     {
         var random = new Random(1);
         foreach (var batch in Enumerable.Range(0, keys).Select(number => $"key:{number}").Chunk(10_000))
         {
             await Task.WhenAll(batch.GroupBy(key => ShardOf(SlotHash.Of(key))).Select(shard =>
                 Nodes[shard.Key].Connection.ExecuteAsync(
-                    [.. shard.Select(key => new RedisCommand("SET", key, random.GetHexString(100)))],
+                    [.. shard.Select(key => Write(key, random.GetHexString(100)))],
                     Patience, default)));
         }
+
+        RedisCommand Write(string key, string value) => (isMixed ? random.Next(4) : 0) switch
+        {
+            0 => new("SET", key, value),
+            1 => new("SET", key, value, "EX", 86_400),
+            2 => new("HSET", key, "a", value[..50], "b", value[50..]),
+            _ => new("RPUSH", key, value[..50], value[50..]),
+        };
     }
 
     public async Task<long> CountAsync() =>

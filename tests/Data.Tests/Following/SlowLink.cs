@@ -26,6 +26,9 @@ sealed class SlowLink : IAsyncDisposable
 
     public bool IsCut { get; set; }
 
+    /// <summary>A connection that is used meanwhile stays open, and carries nothing ever again.</summary>
+    public bool IsSilent { get; set; }
+
     /// <summary>Nothing passes after this text, until it is set to null.</summary>
     public string? CutsAfter { get; set => (field, IsCut) = (value, false); }
 
@@ -55,6 +58,12 @@ sealed class SlowLink : IAsyncDisposable
     {
         for (var buffer = new byte[1 << 20]; await from.GetStream().ReadAsync(buffer) is > 0 and var count && !IsCut;)
         {
+            if (IsSilent)
+            {
+                await from.GetStream().CopyToAsync(Stream.Null);
+                return;
+            }
+
             await Task.Delay(delay);
             IsCut |= CutsAfter is { } text && buffer.AsSpan(0, count).IndexOf(Encoding.ASCII.GetBytes(text)) >= 0;
             await to.GetStream().WriteAsync(buffer.AsMemory(0, count));

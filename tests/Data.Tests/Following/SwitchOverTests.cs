@@ -49,6 +49,27 @@ public sealed class SwitchOverTests
         Assert.Contains("another switch-over", (await second.AwaitAsync(Failure.SourceNotClosed)).Problem);
     }
 
+    [Fact]
+    public async Task A_silent_cut_loses_nothing_and_a_source_that_restarts_later_is_closed_and_reported()
+    {
+        await using var source = await LocalCluster.StartSingleAsync("redis 7.0");
+        await using var link = new SlowLink(source.Endpoint);
+        await using var standby = await Standby.MakeAsync(link.Endpoint);
+        await using var writer = new CountingWriter(command => source.Masters.First().ExecuteAsync(command));
+        await standby.Start().CatchUpAsync();
+
+        link.IsSilent = true;
+        await standby.AwaitAsync(Failure.SourceUnreachable);
+        link.IsSilent = false;
+        standby.Orders = new() { IsOver = true, KeepsClosed = (await standby.PromoteAsync()).Token };
+        await writer.AssertArrivedAsync(standby.AskAsync);
+
+        await using var restarted = await LocalCluster.StartSingleAsync("redis 7.0");
+        link.Server = restarted.Endpoint;
+        Assert.Contains("had restarted", (await standby.AwaitAsync(report => report.FoundOpen is not null)).FoundOpen);
+        await Assert.ThrowsAsync<RedisServerException>(() => restarted.RunAsync("SET", "a", 1));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

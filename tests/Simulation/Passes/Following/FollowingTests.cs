@@ -54,6 +54,28 @@ public sealed class FollowingTests
     }
 
     [Fact]
+    public void A_cache_evicts_as_soon_as_it_is_promoted_and_the_status_tells_of_a_source_that_was_open()
+    {
+        Create(Source);
+        var config = new Dictionary<string, IntOrString> { ["maxmemory-policy"] = "allkeys-lru" };
+        _world.Change(spec => spec with { Config = config });
+        _world.Run(100);
+        Assert.All(_world.Servers, server => Assert.Equal("noeviction", PolicyOf(server)));
+
+        Report(FollowPhase.Promoted);
+        Await("Following", "Promoted");
+        Assert.All(_world.Servers, server => Assert.Equal("allkeys-lru", PolicyOf(server)));
+
+        Report(FollowPhase.Promoted, foundOpen: "old had restarted");
+        _world.Run(60);
+        _world.Tell(_world.OwnerOf(FollowKeys.ReportSlot), "DEL", FollowKeys.Report);
+        AssertRests(takesWrites: true);
+        Assert.Contains("to the source since: old had restarted", _world.Condition("Following").Message);
+
+        static string? PolicyOf(ServerProcess server) => server.Config.Find("maxmemory-policy");
+    }
+
+    [Fact]
     public void Force_needs_no_follower_and_says_what_may_be_lost()
     {
         Create(Source);
@@ -136,7 +158,7 @@ public sealed class FollowingTests
     void SetBar(int value) =>
         _world.Servers.ToList().ForEach(server => _world.Tell(server, "CONFIG", "SET", WriteBar.Directive, value));
 
-    void Report(FollowPhase phase)
+    void Report(FollowPhase phase, string? foundOpen = null)
     {
         var now = _world.Simulator.Time.GetUtcNow();
         var report = new FollowReport(WriteRecord.Read(Secret("orders-credentials"))!.Run!)
@@ -144,6 +166,7 @@ public sealed class FollowingTests
             At = now,
             SyncedAt = now,
             Phase = phase,
+            FoundOpen = foundOpen,
             Source = Source.Address,
             Token = phase >= FollowPhase.Decided ? Token : null,
         };
