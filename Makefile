@@ -16,7 +16,8 @@ DOTNET_BUILD = dotnet build --no-restore --nologo -v quiet -c $(CONFIGURATION)
 .PHONY: help demo cluster cluster-down setup restore build lint manifests downloads clean unit test test-all smoke \
 	conformance end-to-end availability secured families clients backups scenarios simulate mutants walks soak \
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
-	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following
+	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
+	capacity
 
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
@@ -126,6 +127,12 @@ following: setup ## moving in from other servers, and a standby in a second Kube
 	@IMAGES="redis:7.0 redis:8.8 valkey/valkey:9.1" build/end-to-end.sh 2400 \
 		tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -showLiveOutput \
 		-parallelMode none -namespace Slotwise.EndToEnd.Following
+
+capacity: setup ## balance by memory and load, autoscaling and resizing
+	@$(DOTNET_BUILD) tests/EndToEnd
+	@IMAGES="redis:7.0 redis:8.8 valkey/valkey:9.1" build/end-to-end.sh 3000 \
+		tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -showLiveOutput \
+		-parallelMode none -namespace Slotwise.EndToEnd.Capacity
 
 scenarios: setup ## faults under load (SCENARIO=, SHAPE=, OPERATOR=)
 	@$(DOTNET_BUILD) tests/Scenarios

@@ -5,7 +5,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 
 suites=(
-    test lint conformance smoke 'smoke SERVER=redis:7.0-alpine NDOTS=2' 'demo ONCE=1' backups following
+    test lint conformance smoke 'smoke SERVER=redis:7.0-alpine NDOTS=2' 'demo ONCE=1' backups following capacity
     mutants simulate 'simulate FIRST=1000000 SEEDS=50' 'simulate FIRST='{2,3}'000000 SEEDS=400'
     end-to-end availability secured families clients 'clients SERVER=valkey/valkey:9.1 BY_NAME=1'
     'walks WALKS=5' 'soak TRIES=5' 'scenarios OPERATOR=lives SHAPE='{3,2,1}x1 'scenarios OPERATOR=killed'

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
+using Slotwise.Reconcilers.Autoscaling;
 using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
@@ -85,7 +86,8 @@ public sealed partial class RedisClusterController(
         var observation = await ObserveAsync(cluster, cancellationToken);
         _dismissal.Remember(observation);
         var dismissesAgain = await _dismissal.DismissAsync(key, cancellationToken);
-        var view = new ClusterView(observation, Results.Of(cluster));
+        var lasting = Results.Of(observation.Cluster);
+        var view = new ClusterView(await OtherAutoscalers.AddToAsync(observation, lasting, kubernetes, time), lasting);
         var plan = _plan(view);
         var refused = _refusals.StillRefused(cluster, plan.Steps);
         var steps = plan.Steps.Where(step => !refused.Any(refusal => refusal.Step == step));
@@ -100,6 +102,7 @@ public sealed partial class RedisClusterController(
         var reportAgain = await ReportAsync(view, plan, status, cancellationToken);
         measure.Conclude(plan, ends);
         var lookAgain = dismissesAgain ? AfterFailure : LookAgain(key, plan, [.. refused, .. outcomes]);
+        lookAgain = UsageWatch.FindInterval(view) is { } interval && interval < lookAgain ? interval : lookAgain;
         if (WriteState.Of(view).Now.Stage is FollowStage.Following or FollowStage.Cleaning)
         {
             lookAgain = lookAgain < ReportFollower.LooksEvery ? lookAgain : ReportFollower.LooksEvery;

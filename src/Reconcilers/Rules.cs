@@ -1,6 +1,8 @@
 using Slotwise.Reconcilers.Access;
 using Slotwise.Reconcilers.Addresses;
+using Slotwise.Reconcilers.Autoscaling;
 using Slotwise.Reconcilers.Backups;
+using Slotwise.Reconcilers.Balancing;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Failover;
@@ -126,6 +128,10 @@ public static class Rules
         // failures are noticed late.
         ConfigureRunningServers.Plan,
         AnnounceServers.PlanZones,
+        CountSlotLoad.Plan,
+
+        // It disturbs no client, and more memory may be what a cluster in trouble needs.
+        ResizePods.Plan,
 
         // Independent of all others: a password is changed also while a shard is down.
         ManageUsers.Plan,
@@ -210,6 +216,7 @@ public static class Rules
         plan.Add(PublishBinding.Plan(view));
         plan.Add(ProvideServices.Plan(view));
         plan.Add(ExposeServers.Plan(view));
+        plan.Add(Autoscale.Plan(view, plan.Build().IsSettled));
         return plan.Build();
     }
 

@@ -15,7 +15,7 @@ public sealed partial class SourceTests
     [
         "Objects", "State", "Masters", "Projection", "Steps", "Planning", "Failover", "Slots",
         "Forming", "Trials", "Configuration", "Addresses", "Encryption", "Users", "Modules", "Access",
-        "Rollout", "Scaling", "Storage", "Backups", "Following", "Provisioning",
+        "Rollout", "Balancing", "Scaling", "Autoscaling", "Storage", "Backups", "Following", "Provisioning",
         "Status", "Telemetry",
     ];
 

@@ -152,7 +152,8 @@ public sealed class KubernetesClient(
         // with a version, the second try of a patch that got through would be a conflict
         var repeatable = patch["metadata"]?["resourceVersion"] is null;
         var body = JsonSerializer.SerializeToUtf8Bytes(patch, ClientJson.Default.JsonObject);
-        var call = new Call(HttpMethod.Patch, RequestUri.Object<T>(ns, name, subresource), repeatable, body, "application/merge-patch+json");
+        var type = $"application/{(subresource == V1Pod.Resize ? "strategic-" : "")}merge-patch+json";
+        var call = new Call(HttpMethod.Patch, RequestUri.Object<T>(ns, name, subresource), repeatable, body, type);
         return ReadOneAsync(call, T.JsonTypeInfo, cancellationToken);
     }
 

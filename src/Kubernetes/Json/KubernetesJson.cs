@@ -15,6 +15,7 @@ namespace Slotwise.Kubernetes.Json;
 [JsonSerializable(typeof(V1Secret))]
 [JsonSerializable(typeof(V1Node))]
 [JsonSerializable(typeof(V1PersistentVolumeClaim))]
+[JsonSerializable(typeof(V1HorizontalPodAutoscaler))]
 [JsonSerializable(typeof(V1ResourceQuota))]
 [JsonSerializable(typeof(V1StatefulSet))]
 [JsonSerializable(typeof(V1Deployment))]

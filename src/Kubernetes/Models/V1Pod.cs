@@ -3,6 +3,9 @@ namespace Slotwise.Kubernetes.Models;
 [KubernetesEntity(ApiVersion = "v1", Kind = "Pod", PluralName = "pods")]
 public sealed record V1Pod : KubernetesObject<V1Pod>, IKubernetesObject<V1Pod>
 {
+    /// <summary>The subresource for the resources of a running pod. Its patches merge containers by name.</summary>
+    public const string Resize = "resize";
+
     public static JsonTypeInfo<V1Pod> JsonTypeInfo => KubernetesJson.Default.V1Pod;
 
     public V1PodSpec? Spec { get; init; }
@@ -143,6 +146,9 @@ public sealed record V1ContainerStatus
     public bool? Started { get; init; }
 
     public int RestartCount { get; init; }
+
+    /// <summary>What the running container has; null where the kubelet cannot resize it.</summary>
+    public V1ResourceRequirements? Resources { get; init; }
 
     public V1ContainerState? State { get; init; }
 

@@ -14,7 +14,7 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
     const string ShardLabel = "shard";
 
     /// <summary>More than a status has.</summary>
-    const int MaxConditions = 18;
+    const int MaxConditions = 20;
 
     static readonly (string Cause, MasterChange Change)[] Failovers =
         [("process_ended", MasterChange.ProcessEnded), ("pod_deleted", MasterChange.PodDeleted), ("unreachable", MasterChange.Unreachable)];
@@ -33,6 +33,9 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         Gauge("desired_nodes", "Servers that the spec asks for.", cluster => cluster.DesiredNodes),
         Gauge("owned_slots", "Slots that a reachable master owns, of 16384.", cluster => cluster.OwnedSlots),
         Gauge("moving_slots", "Slots that still have to move.", cluster => cluster.MovingSlots),
+        Gauge("memory_skew_percent", "How far a shard's keys are from the mean.", cluster => cluster.MemorySkew),
+        new("slotwise.cluster.load_skew_percent", null, "How far a shard's load is from the mean.",
+            (cluster, _) => cluster.LoadSkew is { } skew ? [(null, skew)] : []),
         Counter("moved_slots", "Slots that went to another shard.", cluster => cluster.Moved.Slots),
         Counter("moved_keys", "Keys that went to another shard.", cluster => cluster.Moved.Keys),
         Counter("moved", "Memory of the keys that went to another shard.", cluster => cluster.Moved.Bytes) with { Unit = Bytes },

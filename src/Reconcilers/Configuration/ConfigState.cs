@@ -11,6 +11,7 @@ namespace Slotwise.Reconcilers.Configuration;
 public sealed class ConfigState
 {
     const string EvictionPolicy = "maxmemory-policy";
+    const long UsualMemory = 32 << 20;
 
     readonly ClusterView _view;
 
@@ -116,9 +117,18 @@ public sealed class ConfigState
     public DirectiveChange Change(string name, string value, IReadOnlyList<Member> servers) =>
         new(name, value, IsNew: File?.ContainsKey(name) != true, [.. servers.Select(member => member.Reference)]);
 
-    /// <summary>A promoted cache has to evict from its first write on, so its policy waits for no trial.</summary>
-    public bool IsGivenBack(string name) =>
-        name == EvictionPolicy && WriteState.Of(_view).Next?.Stage == FollowStage.Cleaning;
+    /// <summary>
+    /// A promoted cache has to evict from its first write on. What follows from a memory limit of a usual size is the
+    /// operator's own value, and <see cref="MemoryLimit"/> checks that the keys fit.
+    /// </summary>
+    public bool NeedsNoTrial(string name) => name switch
+    {
+        EvictionPolicy => WriteState.Of(_view).Next?.Stage == FollowStage.Cleaning,
+        MemoryLimit.Directive or MemoryLimit.Backlog => MaxMemory >= UsualMemory
+            && !_view.Spec.Config.Keys.Any(own => own.Equals(name, StringComparison.OrdinalIgnoreCase)
+                || own.Equals("maxmemory-clients", StringComparison.OrdinalIgnoreCase)),
+        _ => false,
+    };
 
     /// <summary>Whether servers take the directive only when they start.</summary>
     public bool IsFixed(string name) => _fixed.Contains(name);
@@ -224,7 +234,13 @@ public sealed class ConfigState
         var containers =
             from pod in view.Observation.Pods
             select pod.Pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer);
-        var resources = containers.Select(container => container?.Resources);
+
+        // A kubelet may not have resized its pod yet, and the next pod comes from the template.
+        var resized = view.Observation.Pods.Where(pod => ResizeNote.Of(pod) is not null).ToList();
+        var templates = resized.Select(pod => view.StatefulSet(pod.Shard)?.Spec?.Template).OfType<V1PodTemplateSpec>();
+        var resources = containers.Concat(templates.Select(PodTemplates.RedisOf))
+            .Select(container => container?.Resources)
+            .Concat(resized.Select(pod => pod.Container?.Resources));
         return resources.Append(view.Spec.Resources).Min(RedisConfig.MemoryLimit);
     }
 

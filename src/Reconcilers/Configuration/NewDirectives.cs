@@ -39,7 +39,7 @@ public sealed class NewDirectives
                     _abandoned.Add(Describe(name, value, lacking) with { IsDue = false, Objection = null });
                 }
             }
-            else if (!_config.IsGivenBack(name) && (inFile != value || IsInFileUntried(name, value, lacking)))
+            else if (!_config.NeedsNoTrial(name) && (inFile != value || IsInFileUntried(name, value, lacking)))
             {
                 _new[name] = Describe(name, value, lacking);
             }

@@ -36,7 +36,7 @@ public sealed class ProjectedCluster
 
         _model = _nodes.Values.First() with
         {
-            Overhead = view.Members.Min(member => member.Server.Info.UsedMemory - member.Server.Info.DatasetMemory),
+            Overhead = view.Members.Min(member => member.Server.Info.UsedMemory - member.Server.Info.KeyMemory),
         };
         foreach (var pod in Seen.Pods.Where(pod => pod is { Server: null, IsTerminating: false }))
         {
@@ -175,9 +175,10 @@ public sealed class ProjectedCluster
             IsMaster = leader?.Id == member.Id,
             Service = member.AnnouncedAddress == member.Address ? null : member.AnnouncedAddress,
             Slots = server.IsMaster ? server.Slots : SlotSet.Empty,
-            Data = (info.KeyCount, info.DatasetMemory, info.FunctionLibraries, info.SearchIndexes),
-            Overhead = Math.Max(0, info.UsedMemory - data.DatasetMemory),
+            Data = (info.KeyCount, info.KeyMemory, info.FunctionLibraries, info.SearchIndexes),
+            Overhead = Math.Max(0, info.UsedMemory - data.KeyMemory),
             Process = info.RunId,
+            EvictablePart = info.EvictablePart,
             Version = ServerVersion.Of(info),
             Config = server.Config,
             Users = server.Users,
@@ -238,6 +239,7 @@ public sealed class ProjectedCluster
         return new ProjectedNode(shard, ordinal, pod, id, Seen.At)
         {
             Overhead = _model.Overhead,
+            EvictablePart = model.EvictablePart,
             Version = twin?.Version ?? ServerVersion.Expect(container?.Image ?? "") ?? model.Version,
             Config = config,
             Users = model.Users,

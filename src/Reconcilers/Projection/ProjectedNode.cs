@@ -20,6 +20,8 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
     /// <summary>Bytes that it uses besides the data.</summary>
     public long Overhead { get; init; }
 
+    public double EvictablePart { get; init; }
+
     /// <summary>Its run_id.</summary>
     public string Process { get; init; } = "";
 
@@ -71,6 +73,9 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
             Name = ClusterNames.RedisContainer,
             Ready = true,
             Started = true,
+            Resources = seen.Pods.Any(one => one.Container?.Resources is not null)
+                ? PodTemplates.RedisOf(new() { Spec = Pod.Spec })?.Resources ?? new()
+                : null,
             State = new V1ContainerState(Running: new V1ContainerStateRunning { StartedAt = StartedAt }),
         };
         var ready = new V1Condition { Type = "Ready", Status = "True" };
@@ -103,10 +108,11 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
             used_memory:{Overhead + master.Data.Bytes}
             used_memory_dataset:{master.Data.Bytes}
             maxmemory:{DirectiveText.Amount(Config.GetValueOrDefault("maxmemory", "0"))}
+            maxmemory_policy:{Config.GetValueOrDefault("maxmemory-policy")}
             number_of_libraries:{master.Data.Functions}
             search_number_of_indexes:{(DoIndexesTravel(seen.Cluster.Spec) ? 0 : Data.Indexes)}
             aof_enabled:{(Config.GetValueOrDefault("appendonly") == "yes" ? 1 : 0)}
-            db0:keys={master.Data.Keys}
+            db0:keys={master.Data.Keys},expires={master.Data.Keys * master.EvictablePart:0}
             """));
 
     /// <summary>Whether search indexes reach the target of a move by themselves.</summary>

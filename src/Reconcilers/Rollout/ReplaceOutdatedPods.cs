@@ -34,6 +34,7 @@ public static class ReplaceOutdatedPods
     {
         if (view.Spec.Update.Paused
             || !RollState.Of(view).Shards.Any(shard => shard.IsDue)
+            || ResizePods.AreUnderWay(view)
             || RefuseImage.Refuse(view) is not null
             || RefuseUpdate.Refuse(view) is not null
             || RefuseLessMemory.RefusePods(view) is not null)

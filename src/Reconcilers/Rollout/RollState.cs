@@ -1,3 +1,5 @@
+using System.Text.Json;
+using Slotwise.Kubernetes.Json;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Masters;
@@ -99,6 +101,18 @@ public sealed class RollState
             set => scripts.PodsAndTemplates.Any(made => stamps.Of(made) == PodTemplates.WithScriptSet(stamp, set)),
             needsNewRoots: TlsState.Of(view).WillLockOut);
         return extras with { ScriptSet = number };
+    }
+
+    /// <summary>The stamp that the wanted template would have with these resources, and the first scripts.</summary>
+    public string StampWith(ShardRoll shard, V1ResourceRequirements? resources)
+    {
+        var (cluster, extras) = (_view.Observation.Cluster, Extras(_view, RestartOf(shard.Pattern.Metadata)));
+        var other = cluster with { Spec = cluster.Spec with { Resources = resources! } };
+        var amounts = JsonSerializer.Serialize(other.Spec.Resources, KubernetesJson.Default.V1ResourceRequirements);
+        return _view.Lasting.GetOrDerive(
+            $"{nameof(StampWith)} {amounts}",
+            extras,
+            () => PodTemplates.StampOf(PodTemplates.Build(other, 0, extras).Metadata)!);
     }
 
     /// <summary>Whether a pod of the template with this stamp works. Others will, too.</summary>

@@ -1,5 +1,7 @@
+using Slotwise.Reconcilers.Balancing;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
 using static Slotwise.Reconcilers.State.MemoryRoom;
 
 namespace Slotwise.Reconcilers.Scaling;
@@ -20,7 +22,7 @@ public static class MemoryCheck
             return ([], []);
         }
 
-        var shortages = FindShortages(view, plan);
+        var shortages = FindShortages(view, plan.Holders, plan.Transfers);
         var refused = plan.Transfers.Where(IsShort).ToList();
 
         // A surplus shard is emptied completely or not at all: half a drain would fill the others up for nothing.
@@ -36,17 +38,21 @@ public static class MemoryCheck
         bool IsDrain(SlotTransfer transfer) => !plan.Holders[transfer.From].Stays;
     }
 
+    public static bool Admits(ClusterView view, IReadOnlyList<SlotHolder> holders, IReadOnlyList<SlotTransfer> moves) =>
+        view.AllowsEviction || FindShortages(view, holders, moves).Count == 0;
+
     /// <summary>
     /// Of each master that is about to get slots, the server with the least room, if the keys do not fit there: each of
     /// its replicas has to store them, too.
     /// </summary>
-    static List<Shortage> FindShortages(ClusterView view, SlotPlan plan) =>
+    static List<Shortage> FindShortages(
+        ClusterView view, IReadOnlyList<SlotHolder> holders, IReadOnlyList<SlotTransfer> transfers) =>
     [
-        .. from transfer in plan.Transfers
-           let size = MoveSize.Of(plan.Holders[transfer.From].Master, transfer.Slots.Count)
+        .. from transfer in transfers
+           let size = MoveSize.Of(view, holders[transfer.From].Master, transfer.Slots)
            group size.Bytes by transfer.To into incoming
            orderby incoming.Key
-           let tightest = FindTightest(view, plan.Holders[incoming.Key].Master)
+           let tightest = FindTightest(view, holders[incoming.Key].Master)
            where tightest is not null && incoming.Sum() > RoomOf(view, tightest)
            select new Shortage(incoming.Key, tightest, incoming.Sum()),
     ];
@@ -60,7 +66,7 @@ public static class MemoryCheck
         var server = shortage.Server;
         var usage = $"it uses {ByteText.Of(server.Server.Info.UsedMemory)} "
             + $"of {ByteText.Of(CapacityOf(view, server) ?? 0)}, {KeptPercent} % are kept free";
-        var remedy = view.SurplusShards.Count > 0 ? "set spec.shards higher, " : "";
+        var remedy = view.SurplusShards.Count > 0 ? $"set {Phrases.ShardsField(view)} higher, " : "";
         var command = $"kubectl annotate rediscluster.redis.slotwise.dev {view.Observation.Key.Name} "
             + $"-n {view.Observation.Key.Namespace} {RedisClusterAnnotations.AllowEviction}=true";
         return new Refusal(

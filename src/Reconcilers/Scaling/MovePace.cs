@@ -17,7 +17,7 @@ public sealed record MovePace(MoveSize Size, TimeSpan Took)
     public static string? Begin(ClusterView view, SlotPlan plan) => plan.Transfers.Count == 0
         ? null
         : Write(
-            MoveSize.Sum(plan.Transfers.Select(move => MoveSize.Of(plan.Holders[move.From].Master, move.Slots.Count))),
+            MoveSize.Sum(plan.Transfers.Select(move => MoveSize.Of(view, plan.Holders[move.From].Master, move.Slots))),
             view.Spec.Shards);
 
     /// <summary>The notes to write once the last slot has arrived; empty before and afterwards.</summary>

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Balancing;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Slots;
@@ -14,14 +15,12 @@ namespace Slotwise.Reconcilers.Scaling;
 /// </summary>
 public static class RebalanceSlots
 {
-    /// <summary>Servers do not announce the end of a job.</summary>
-    static readonly TimeSpan JobInterval = TimeSpan.FromMilliseconds(200);
-
     public static RuleResult Plan(ClusterView view)
     {
         // No slot moves before RecordOperation has recorded why: the next operator could not finish it after a crash.
         if (SlotPlan.Of(view) is not { Operation: { } operation, Kind: { } kind, Remaining: > 0 } plan
-            || operation.Kind != kind)
+            || operation.Kind != kind
+            || plan.Goal != view.Annotation(0, SlotGoal.Annotation))
         {
             return RuleResult.Nothing;
         }
@@ -31,7 +30,10 @@ public static class RebalanceSlots
         if (plan.Jobs.Count > 0)
         {
             var moving = plan.Jobs.Sum(job => job.Slots.Count);
-            waits.Add(new Wait(kind.ToString(), $"the servers are moving {moving} slots", JobInterval));
+
+            // Servers do not announce the end of a job.
+            var soon = view.IntervalAfter(TimeSpan.FromSeconds(2));
+            waits.Add(new Wait(kind.ToString(), $"the servers are moving {moving} slots", soon));
         }
 
         if (ScalingGates.FirstClosed(view, plan) is { } closed)
@@ -140,6 +142,8 @@ public static class RebalanceSlots
     static MoveSlots NewMove(ClusterView view, Member source, Member target, SlotSet slots, SlotMoveMethod method)
     {
         var others = view.Members.Where(member => member.Id != source.Id && member.Id != target.Id);
+        var isAgainstSkew = view.Spec.Rebalance.Measure != RebalanceMeasure.Slots
+            && SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing;
         return new MoveSlots(
             source.Node,
             target.Node,
@@ -149,11 +153,11 @@ public static class RebalanceSlots
             ObjectReference.Of(view.StatefulSet(source.Shard)!))
         {
             NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
-            AllowEviction = view.AllowsEviction,
+            AllowEviction = view.AllowsEviction && !isAgainstSkew,
             Reshapes = true,
             WithoutIndexes = ModuleMoves.ExplainMissingIndex(source, target, method),
-            Reason = SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing
-                ? "the slots are spread unevenly"
+            Reason = isAgainstSkew ? $"spec.rebalance.by is {view.Spec.Rebalance.Measure}"
+                : SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing ? "the slots are spread unevenly"
                 : Phrases.Shards(view),
         };
     }

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Balancing;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
@@ -34,6 +35,12 @@ public static class RecordOperation
 
         var set = ObjectReference.Of(first);
         var notes = MovePace.End(view, plan);
+        var goal = plan.Kind is null && view.IsFormed ? null : plan.Goal;
+        if (goal != view.Annotation(0, SlotGoal.Annotation))
+        {
+            notes[SlotGoal.Annotation] = goal;
+        }
+
         if (plan.Kind is { } kind && kind != plan.Operation?.Kind)
         {
             notes[ClusterMetadata.OperationAnnotation] = new Operation(kind, view.Observation.At).ToString();
@@ -47,7 +54,7 @@ public static class RecordOperation
         }
         else if (notes.Count > 0)
         {
-            steps.Add(new ChangeStatefulSet(set, notes, "record how long the slots took to move"));
+            steps.Add(new ChangeStatefulSet(set, notes, "record where slots go, or how long they took"));
         }
 
         return RuleResult.Of(steps);
@@ -64,7 +71,14 @@ public static class RecordOperation
         {
             OperationKind.ScalingOut => $"scaling out to {WantedShards(view)}: {moves}",
             OperationKind.ScalingIn => $"scaling in to {WantedShards(view)}: {moves}, then {surplus} will be removed",
-            _ => $"rebalancing: {moves}",
+            _ => Weighing.MeasureOf(view) switch
+            {
+                RebalanceMeasure.Memory when Skew.OfMemory(view.Masters) is { } skew =>
+                    $"rebalancing, as {skew.InBytes}: {moves}",
+                RebalanceMeasure.Load when Skew.OfLoad(view.Masters, view.Observation.Usage.Figures) is { } skew =>
+                    $"rebalancing, as the load of shard {skew.Shard} is {skew.Distance}: {moves}",
+                _ => $"rebalancing: {moves}",
+            },
         };
     }
 

@@ -16,18 +16,18 @@ public static class ScalingGates
     /// <summary>The first gate that is closed; null when slots may move.</summary>
     public static Wait? FirstClosed(ClusterView view, SlotPlan plan) =>
         Gates.Select(gate => gate(view)).FirstOrDefault(reason => reason is not null) is { } reason
-            ? Explain(plan, reason, view.GossipInterval)
+            ? Explain(view, plan, reason, view.GossipInterval)
             : null;
 
     /// <summary>Reports slots that cannot move because of what holds all changes of the cluster.</summary>
     public static RuleResult Explain(ClusterView view, Wait hold) =>
         SlotPlan.Of(view) is { Remaining: > 0, Kind: not null } plan
-            ? RuleResult.Of(Explain(plan, hold.Message, hold.LookAgain))
+            ? RuleResult.Of(Explain(view, plan, hold.Message, hold.LookAgain))
             : RuleResult.Nothing;
 
-    static Wait Explain(SlotPlan plan, string reason, TimeSpan lookAgain)
+    static Wait Explain(ClusterView view, SlotPlan plan, string reason, TimeSpan lookAgain)
     {
-        var wayOut = plan.Kind == OperationKind.Rebalancing
+        var wayOut = plan.Kind == OperationKind.Rebalancing || view.Spec.Autoscaling is not null
             ? ""
             : "; if this cannot be fixed, set spec.shards back to its previous value";
         return new Wait($"{plan.Kind}", $"{plan.Remaining} slots are waiting to move: {reason}{wayOut}", lookAgain);

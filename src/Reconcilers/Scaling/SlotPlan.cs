@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Slotwise.Reconcilers.Balancing;
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.State;
 using Slotwise.Redis.SlotMoves;
@@ -7,7 +8,7 @@ namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
 /// Who owns slots, who should, and which moves are left. It is computed anew from every observation; only the
-/// <see cref="Operation"/> is recorded anywhere.
+/// <see cref="Operation"/> and the <see cref="Goal"/> are recorded.
 /// </summary>
 public sealed class SlotPlan
 {
@@ -15,28 +16,37 @@ public sealed class SlotPlan
 
     SlotPlan(ClusterView view)
     {
-        var spec = view.Spec;
         Operation = Operation.Parse(view.Annotation(0, ClusterMetadata.OperationAnnotation));
         Holders = FindHolders(view);
         Jobs = FindJobs();
-        var shares = FindShares();
-        var isBalanced = SlotBalancer.IsBalanced(shares, spec.Rebalance.TolerancePercent);
-        var balancing = SlotBalancer.Plan(shares, rebalance: true);
-        var mayRebalance = spec.Rebalance.Mode == RebalanceMode.Auto
-            || Operation?.Kind is OperationKind.ScalingOut or OperationKind.Rebalancing;
-        if (!mayRebalance && !isBalanced && Holders.All(holder => holder.Stays || holder.Slots.IsEmpty))
-        {
-            var proposal = new RebalanceProposal(Identify(balancing), balancing);
-            var annotations = view.Observation.Cluster.Metadata.Annotations;
-            mayRebalance = annotations?.GetValueOrDefault(RedisClusterAnnotations.ApproveRebalance) == proposal.Id;
-            Proposal = mayRebalance ? null : proposal;
-        }
+        var shares = SlotBalancer.After(
+            Holders.Select((holder, index) => new ShardShare(index, holder.Slots, holder.Stays)),
+            Jobs.Select(job => new SlotTransfer(job.From, job.To, job.Slots)));
 
-        var rebalances = mayRebalance && (Operation is not null || !isBalanced);
-        Transfers = rebalances ? balancing : SlotBalancer.Plan(shares, rebalance: false);
+        // Under a balance by weight, the numbers of slots matter only while shards come or go.
+        var goesByNumber = view.Spec.Rebalance.Measure == RebalanceMeasure.Slots
+            || !SlotBalancer.AreInUse(shares)
+            || Operation?.Kind is OperationKind.ScalingOut or OperationKind.ScalingIn;
+        var rebalances = goesByNumber && MayEvenOut(view, shares);
+        var even = SlotBalancer.Plan(shares, rebalances);
+        var noted = Operation is null ? null : SlotGoal.Read(view, shares);
+        var weighed = noted is not null && MemoryCheck.Admits(view, Holders, noted) ? noted
+            : !goesByNumber ? (Operation is null ? PlanAgainstSkew(view, shares) : null)
+            : even.Count == 0 && noted is null ? null
+            : Weighing.PlanScaling(view, shares, rebalances) is { } fresh
+                && (noted is null || MemoryCheck.Admits(view, Holders, fresh)) ? fresh
+            : noted;
+
+        Goal = weighed is null ? null
+            : weighed == noted ? view.Annotation(0, SlotGoal.Annotation)
+            : SlotGoal.Write(view, weighed);
+        Transfers = weighed ?? even;
         Remaining = Transfers.Sum(transfer => transfer.Slots.Count) + Jobs.Sum(job => job.Slots.Count);
         Kind = FindKind(view, rebalances);
     }
+
+    /// <summary>The <see cref="SlotGoal"/> that has to be noted; null where slots are taken by number.</summary>
+    public string? Goal { get; }
 
     /// <summary>The operation as recorded; null when none is.</summary>
     public Operation? Operation { get; }
@@ -57,11 +67,12 @@ public sealed class SlotPlan
     public int Remaining { get; }
 
     /// <summary>Moves that wait for the user's approval; null when none do.</summary>
-    public RebalanceProposal? Proposal { get; }
+    public RebalanceProposal? Proposal { get; private set; }
 
     /// <summary>Jobs whose target should not get slots any more.</summary>
     public IEnumerable<RunningJob> UnwantedJobs =>
-        Jobs.Where(job => !Holders[job.To].Stays || Transfers.Any(transfer => transfer.From == job.To));
+        Jobs.Where(job => !Holders[job.To].Stays || Transfers.Any(transfer =>
+            transfer.From == job.To && (Goal is null || transfer.Slots.Overlaps(job.Slots))));
 
     /// <summary>
     /// The plan; null before the cluster was formed, and while a slot has no owner or two, which other rules settle
@@ -111,19 +122,35 @@ public sealed class SlotPlan
     int IndexOf(NodeId? master) =>
         Holders.ToList().FindIndex(holder => master is not null && holder.Master?.Id == master);
 
-    /// <summary>What every master will own when the running jobs have ended.</summary>
-    List<ShardShare> FindShares()
+    /// <summary>Whether any shard may give slots, and not only those that go.</summary>
+    bool MayEvenOut(ClusterView view, IReadOnlyList<ShardShare> shares)
     {
-        var shares = Holders
-            .Select((holder, index) => new ShardShare(index, holder.Slots, holder.Stays))
-            .ToList();
-        foreach (var (from, to, slots, _) in Jobs)
+        var isBalanced = SlotBalancer.IsBalanced(shares, view.Spec.Rebalance.TolerancePercent);
+        if (view.Spec.Rebalance.Mode == RebalanceMode.Auto
+            || Operation?.Kind is OperationKind.ScalingOut or OperationKind.Rebalancing)
         {
-            shares[from] = shares[from] with { Slots = shares[from].Slots.Except(slots) };
-            shares[to] = shares[to] with { Slots = shares[to].Slots.Union(slots) };
+            return Operation is not null || !isBalanced;
         }
 
-        return shares;
+        var moves = SlotBalancer.Plan(shares, rebalance: true);
+        return !isBalanced && Holders.All(holder => holder.Stays || holder.Slots.IsEmpty)
+            && IsApproved(view, new(Identify(moves), moves));
+    }
+
+    /// <summary>These moves change with every survey, so the user approves one balancing of the present layout.</summary>
+    IReadOnlyList<SlotTransfer>? PlanAgainstSkew(ClusterView view, IReadOnlyList<ShardShare> shares) =>
+        Weighing.PlanAgainstSkew(view, shares) is { } moves
+        && MemoryCheck.Admits(view, Holders, moves)
+        && (view.Spec.Rebalance.Mode == RebalanceMode.Auto || IsApproved(view, new(
+            Identify([.. shares.Select(one => new SlotTransfer(one.Shard, one.Shard, one.Slots))]), moves)))
+            ? moves
+            : null;
+
+    bool IsApproved(ClusterView view, RebalanceProposal proposal)
+    {
+        var notes = view.Observation.Cluster.Metadata.Annotations;
+        Proposal = notes?.GetValueOrDefault(RedisClusterAnnotations.ApproveRebalance) == proposal.Id ? null : proposal;
+        return Proposal is null;
     }
 
     /// <summary>Other moves have another id, so that users approve exactly the moves that they saw.</summary>

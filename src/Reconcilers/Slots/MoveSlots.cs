@@ -91,8 +91,7 @@ public sealed record MoveSlots(
     public void Project(ProjectedCluster cluster) => cluster.Change(Source, Target, (source, target) =>
     {
         var slots = Slots.Intersect(source.Slots);
-        var share = source.Data.Keys == 0 ? 0 : (double)slots.Count / Math.Max(1, source.Slots.Count);
-        var (keys, bytes) = ((long)Math.Round(source.Data.Keys * share), (long)Math.Ceiling(source.Data.Bytes * share));
+        var (_, keys, bytes) = MoveSize.Of(cluster.Seen, slots, source.Slots, source.Data.Keys, source.Data.Bytes);
         source.Data = source.Data with { Keys = source.Data.Keys - keys, Bytes = source.Data.Bytes - bytes };
         target.Data = target.Data with { Keys = target.Data.Keys + keys, Bytes = target.Data.Bytes + bytes };
         (source.Slots, target.Slots) = (source.Slots.Except(slots), target.Slots.Union(slots));
@@ -101,7 +100,7 @@ public sealed record MoveSlots(
     public IEnumerable<ForecastAction> Explain(ClusterView view)
     {
         var (source, target) = (view.Find(Source.Id)!, view.Find(Target.Id)!);
-        var size = MoveSize.Of(source, Slots.Count);
+        var size = MoveSize.Of(view, source, Slots);
         var move = new ForecastMove(source.Shard, target.Shard, Slots, size, MemoryRoom.RoomBehind(view, target));
         return [new(this, ActionKind.MoveSlots, move.Text, Reason) { Move = move }];
     }

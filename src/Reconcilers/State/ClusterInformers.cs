@@ -224,13 +224,12 @@ public sealed class ClusterInformers
             [
                 .. from container in pod.Spec?.Containers ?? []
                    where container.Name == ClusterNames.RedisContainer
-                   let limits = container.Resources?.Limits
                    select new V1Container
                    {
                        Name = container.Name,
                        Env = container.Env?.Where(one => PodOrigin.Needs(one) || one.Name == ModuleLines.Variable)
                            .ToArray(),
-                       Resources = new V1ResourceRequirements { Limits = limits },
+                       Resources = container.Resources,
                    },
             ],
         },

@@ -11,6 +11,11 @@ public sealed record ClusterObservation
 
     public required RedisCluster Cluster { get; init; }
 
+    /// <summary>The user's <c>spec.shards</c>. <see cref="Cluster"/> has the <see cref="AutoscaledShards"/>.</summary>
+    public int AskedShards { get => field > 0 ? field : Cluster.Spec.Shards; init; }
+
+    public UsageObservation Usage { get; init; } = new();
+
     /// <summary>The scripts that this operator brings.</summary>
     public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
 
@@ -132,6 +137,10 @@ public sealed record ClusterObservation
     public bool HadAllSlotsAssigned => WasFormed || OwnedSlots.IsFull;
 
     // ---- look-ups
+
+    /// <summary>The same servers and objects under another version of the resource.</summary>
+    public ClusterObservation Under(RedisCluster resource) =>
+        this with { Cluster = AutoscaledShards.ApplyTo(resource, Objects), AskedShards = resource.Spec.Shards };
 
     public PodObservation? Pod(int shard, int ordinal) =>
         Pods.FirstOrDefault(pod => pod.Shard == shard && pod.Ordinal == ordinal);

@@ -1,4 +1,5 @@
 using Slotwise.Kubernetes.Cache;
+using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Reconcilers.State;
 
@@ -27,6 +28,9 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
 
     public ServiceChecks Services { get; init; } = new();
 
+    /// <summary>Null for a command, which looks only once.</summary>
+    public UsageWatches? Usage { get; init; } = new(time);
+
     /// <summary>The scripts that this operator brings.</summary>
     public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
 
@@ -41,6 +45,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var watchedSince = WatchedSince;
         var key = NamespacedName.Of(cluster);
         var objects = caches.Read(key);
+        var askedShards = cluster.Spec.Shards;
+        cluster = AutoscaledShards.ApplyTo(cluster, objects);
         cluster = ClusterPorts.WithBusInUse(cluster, objects.StatefulSets, objects.ConfigMaps);
         var secret = ClusterObservation.FindCredentials(cluster, objects);
         var credentials = Credentials.ForOperator(secret);
@@ -57,6 +63,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         [
             .. ConfigMaps.DirectiveNames(cluster, objects.ConfigMaps),
             VolumeReport.Directive, RedisConfig.Zone, RedisConfig.BusPort, LackingPrograms.Directive,
+            SlotStats.Directive,
             .. objects.ConfigMaps.SelectMany(map => TrialNotes.Of(map).Directives),
             .. doors.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.Names : Array.Empty<string>(),
             .. arePasswordsEdited ? [Credentials.MasterLoginDirective] : Array.Empty<string>(),
@@ -70,6 +77,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var uid = PodOrigin.FindServersUid(cluster, objects.StatefulSets, labelled);
         var servers = new ServerObserver(redis, uid, doors, credentials, config, listsUsers, cancellationToken)
         {
+            WantsCounters = cluster.Spec.Autoscaling is not null,
             NextCredentials = OwnLogin.Read(secret, Credentials.OperatorUser) is { } own && own.Wanted != own.InUse
                 ? new RedisCredentials(own.User, own.Wanted)
                 : null,
@@ -81,6 +89,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             At = time.GetUtcNow(),
             WatchedSince = watchedSince,
             Cluster = cluster,
+            AskedShards = askedShards,
             ServersUid = uid,
             Scripts = Scripts,
             Place = Place,
@@ -109,6 +118,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             UnknownNodes = await unknownNodes,
             MissingBytes = await missingBytes,
             UnreachedServices = await unreached,
+            Usage = await (Usage?.Of(key).LookAsync(observation, details.Ask, cancellationToken)
+                ?? new UsageWatch(time).GlanceAsync(observation, details.Ask, cancellationToken)),
             RestoreMarks = clients is { AwaitRestore: true } ? await details.ReadRestoreMarksAsync() : null,
             Follower = clients?.Writes is { Follow: not null, Run: { } run }
                 ? await details.AddReportAsync(caches.Followers(key), run)
@@ -123,6 +134,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         Gateways.Forget(cluster);
         _strayKeys.Forget(cluster);
         Services.Forget(cluster);
+        Usage?.Forget(cluster);
     }
 
     internal static SortedDictionary<string, T?> ReadNamed<T>(INamedObjects<T> cache, IEnumerable<NamespacedName> names)

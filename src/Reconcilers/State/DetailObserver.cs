@@ -222,7 +222,7 @@ sealed class DetailObserver(
         }
     }
 
-    IRedisNode Ask(Member member) =>
+    public IRedisNode Ask(Member member) =>
         redis.Get(member.Reference.Endpoint, member.Reference.PodUid, credentials);
 
     /// <summary>The answers of those that gave one.</summary>

@@ -1,15 +1,24 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Slots with their keys. Keys and bytes are estimates: those of the source, spread over its slots.</summary>
+/// <summary>Slots with their keys. Keys and bytes are estimates.</summary>
 public readonly record struct MoveSize(int Slots, long Keys, long Bytes)
 {
-    public static MoveSize Of(Member? source, int slots) => source is { Server: { HoldsKeys: true } server }
-        && server.Slots.Count is > 0 and var owned
-            ? new MoveSize(
-                slots,
-                (long)Math.Round((double)server.Info.KeyCount * slots / owned),
-                (long)Math.Ceiling((double)server.Info.DatasetMemory * slots / owned))
-            : new MoveSize(slots, 0, 0);
+    public static MoveSize Of(ClusterView view, Member? source, SlotSet slots) => source is { Server: var server }
+        ? Of(view.Observation, slots, server.Slots, server.Info.KeyCount, server.Info.KeyMemory)
+        : new(slots.Count, 0, 0);
+
+    /// <summary>The part that some slots have of what their master holds now. Without figures, all are equal.</summary>
+    public static MoveSize Of(ClusterObservation seen, SlotSet slots, SlotSet owned, long keys, long bytes)
+    {
+        return new(
+            slots.Count,
+            (long)Math.Round(keys * PartOf(seen.Usage.Figures?.Keys)),
+            (long)Math.Ceiling(bytes * PartOf(seen.Usage.Figures?.Bytes)));
+
+        double PartOf(SlotWeights? weights) => keys == 0 || owned.IsEmpty ? 0
+            : weights?.Of(owned) is > 0 and var all ? weights.Of(slots) / all
+            : (double)slots.Count / owned.Count;
+    }
 
     public static MoveSize Sum(IEnumerable<MoveSize> sizes) => sizes.Aggregate(
         default(MoveSize), (sum, size) => new(sum.Slots + size.Slots, sum.Keys + size.Keys, sum.Bytes + size.Bytes));

@@ -1,3 +1,4 @@
+using Slotwise.Redis.Sizes;
 using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.State;
@@ -56,6 +57,9 @@ public sealed record ServerObservation(
 
     /// <summary>What the start script's gate decided before it started this process.</summary>
     public StartDecision Start { get; } = ServerIdentity.DecisionOf(Info);
+
+    public bool CountsSlotLoad =>
+        Config.GetValueOrDefault(SlotStats.Directive)?.Split(' ').Any(word => word is "yes" or "cpu") == true;
 
     public bool HoldsKeys => Info.KeysByDatabase.Values.Any(keys => keys > 0);
 

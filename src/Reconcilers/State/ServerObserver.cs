@@ -27,8 +27,11 @@ sealed class ServerObserver(
 
     const string CrashLoop = "CrashLoopBackOff";
 
-    static readonly RedisCommand<RedisInfo> Info =
-        ServerCommands.Info("server", "clients", "memory", "persistence", "replication", "keyspace", "modules");
+    static readonly string[] Sections =
+        ["server", "clients", "memory", "persistence", "replication", "keyspace", "modules"];
+
+    static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info(Sections);
+    static readonly RedisCommand<RedisInfo> InfoWithCounters = ServerCommands.Info([.. Sections, "cpu", "stats"]);
 
     /// <summary>The gate answers these two itself (gate.sh).</summary>
     static readonly RedisCommand WaitsFor = new("GET", "waits");
@@ -38,6 +41,8 @@ sealed class ServerObserver(
     /// The login that is about to come into use; null if there is none. A gate of an earlier release accepts no other.
     /// </summary>
     public RedisCredentials? NextCredentials { get; init; }
+
+    public bool WantsCounters { get; init; }
 
     public async Task<PodObservation> AskAsync(PodObservation pod)
     {
@@ -95,7 +100,8 @@ sealed class ServerObserver(
     {
         RedisCommand[] commands =
         [
-            Info, ClusterCommands.Info, ClusterCommands.Nodes, SlotJobCommands.Method, config,
+            WantsCounters ? InfoWithCounters : Info,
+            ClusterCommands.Info, ClusterCommands.Nodes, SlotJobCommands.Method, config,
             .. listsUsers ? [ServerCommands.AclList] : Array.Empty<RedisCommand>(),
         ];
         var replies = await node.ExecuteAsync(commands, AnswerTimeout, cancellationToken);

@@ -26,6 +26,12 @@ public static class VolumeReport
     /// </summary>
     public const string Directive = "proc-title-template";
 
+    /// <summary>The size of the largest volume that is at least 80 % full; null if none is.</summary>
+    public static Quantity? FindLargestFull(ClusterObservation seen) => (
+        from pod in seen.Members
+        where pod.Server!.Config.GetValueOrDefault(Directive)?.EndsWith("% full", StringComparison.Ordinal) == true
+        select seen.ClaimOf(pod.Name) is { } claim ? VolumeClaims.CapacityOf(claim) : null).Max();
+
     /// <summary>Reads the level. A title without one means that there is room.</summary>
     public static VolumeLevel Read(IReadOnlyDictionary<string, string> directives, RedisInfo info)
     {

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Balancing;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
@@ -33,6 +34,8 @@ public static class Conditions
     public const string Restored = "Restored";
     public const string Following = "Following";
     public const string ReadOnly = "ReadOnly";
+    public const string Skewed = "Skewed";
+    public const string Autoscaling = "Autoscaling";
 
     /// <summary>How many messages a condition quotes before it only counts the others.</summary>
     const int MaxMessages = 3;
@@ -69,6 +72,7 @@ public static class Conditions
             .. JudgeTls(view),
             .. BackupConditions.Judge(view),
             .. WriteConditions.Judge(view),
+            .. CapacityConditions.Judge(view),
             .. ExposedCondition.Judge(view, outcomes, Find(view, Exposed)),
         ];
         return [.. verdicts.Select(verdict => Stamp(view, verdict))];
@@ -200,6 +204,7 @@ public static class Conditions
                 let source = plan.Holders[transfer.From].Shard
                 let target = plan.Holders[transfer.To].Shard
                 select $"{transfer.Slots.Count} slots from shard {source} to {target}";
+            moves = view.Spec.Rebalance.Measure == RebalanceMeasure.Slots ? moves : ["what slotwise plan shows"];
             return new(
                 Balanced,
                 false,
@@ -207,6 +212,11 @@ public static class Conditions
                 $"to be moved: {Join(moves)}; approve it with "
                 + $"kubectl annotate rediscluster.redis.slotwise.dev {key.Name} -n {key.Namespace} "
                 + $"--overwrite {RedisClusterAnnotations.ApproveRebalance}={proposal.Id}");
+        }
+
+        if (view.Spec.Rebalance.Measure != RebalanceMeasure.Slots)
+        {
+            return CapacityConditions.JudgeBalance(view);
         }
 
         // What the shards own now, not what they will own when the moves under way have ended.

@@ -32,7 +32,7 @@ public sealed record Progress(string Reason, string Message)
         }
 
         return !view.Spec.Update.Paused && RollState.Of(view) is { Reason: { } reason } roll
-            ? new Progress("Updating", DescribeRoll(roll, reason))
+            ? new Progress("Updating", DescribeRoll(view, roll, reason))
             : null;
     }
 
@@ -51,12 +51,13 @@ public sealed record Progress(string Reason, string Message)
         };
     }
 
-    static string DescribeRoll(RollState roll, string reason)
+    static string DescribeRoll(ClusterView view, RollState roll, string reason)
     {
         var left = Count(roll.PodsLeft, "pod is", "pods are");
         var now = roll.Shards.Where(shard => shard.IsRolling).Select(shard => $"shard {shard.Shard}").ToList();
-        return $"updating ({reason}): {left} still to be replaced"
-            + (now.Count == 0 ? "" : $", now of {string.Join(", ", now)}");
+        return $"updating ({reason}): {left} still to be {(ResizePods.AreUnderWay(view) ? "resized" : "replaced")}"
+            + (now.Count == 0 ? "" : $", now of {string.Join(", ", now)}")
+            + (ResizePods.ExplainFallback(view) is { } why ? $"; {why}" : "");
     }
 
     static string Count(int count, string one, string many) => $"{count} {(count == 1 ? one : many)}";

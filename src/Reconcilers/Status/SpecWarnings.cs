@@ -14,6 +14,11 @@ public static class SpecWarnings
             yield return new(SpecWarning, true, "MaxMemoryAboveLimit", warning);
         }
 
+        foreach (var found in CapacityConditions.FindWarnings(view))
+        {
+            yield return found;
+        }
+
         if (view.Spec is { IsExposed: false, Access: { } access } && FindIgnored(access) is [_, ..] ignored)
         {
             yield return new(

@@ -41,6 +41,7 @@ public static class StatusBuilder
             ObservedGeneration = cluster.Metadata.Generation,
             Conditions = Conditions.Build(view, plan, outcomes, ready, wanted),
             ShardCount = view.Observation.Objects.StatefulSets.Count(view.IsOurs),
+            DesiredShards = cluster.Spec.Shards == view.Observation.AskedShards ? null : cluster.Spec.Shards,
             Selector = RedisClusterLabels.ScaleSelector(cluster.Metadata.Name!),
             SlotsAssigned = view.ServedSlots.Count,
             ReadyNodes = ready,

@@ -40,7 +40,12 @@ static class Phrases
         return action with { Text = $"{words} pod{(pods is [_] ? "" : "s")} {string.Join(", ", pods)}", Pods = pods };
     }
 
-    public static string Shards(ClusterView view) => $"spec.shards is {view.Spec.Shards}";
+    public static string Shards(ClusterView view) =>
+        $"{(view.Spec.Autoscaling is null ? "spec.shards is" : "spec.autoscaling asks for")} {view.Spec.Shards}";
+
+    /// <summary>The field by which the user keeps shards.</summary>
+    public static string ShardsField(ClusterView view) =>
+        view.Spec.Autoscaling is null ? "spec.shards" : "spec.autoscaling.minShards and maxShards";
 
     /// <summary>The field that decides how many pods the object's shard has.</summary>
     public static string ShapeOf(ClusterView view, IKubernetesObject obj) =>

@@ -15,6 +15,9 @@ public static class GrowVolumes
     /// <summary>The API server reports how far the storage is. This is for a lost report.</summary>
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(5);
 
+    /// <summary>Servers look at their volumes every 10 s, so a younger report may be about the former size.</summary>
+    static readonly TimeSpan FullFor = TimeSpan.FromSeconds(30);
+
     public static RuleResult Plan(ClusterView view)
     {
         if (view.Spec.Storage is not { } storage)
@@ -22,6 +25,7 @@ public static class GrowVolumes
             return RuleResult.Nothing;
         }
 
+        var wanted = FindSize(view, storage);
         var steps = new List<IStep>();
         var waits = new List<Wait>();
         var growing = new List<V1PersistentVolumeClaim>();
@@ -46,13 +50,13 @@ public static class GrowVolumes
                 continue;
             }
 
-            if (VolumeClaims.RequestOf(claim) < storage.Size)
+            if (VolumeClaims.RequestOf(claim) < wanted)
             {
                 growing.Add(claim);
             }
-            else if (VolumeClaims.CapacityOf(claim) < storage.Size)
+            else if (VolumeClaims.CapacityOf(claim) < wanted)
             {
-                var size = $"{VolumeClaims.CapacityOf(claim)} of {storage.Size}";
+                var size = $"{VolumeClaims.CapacityOf(claim)} of {wanted}";
                 var why = $"claim {claim.Metadata.Name} has {size}{Progress(claim)}";
                 waits.Add(new Wait("GrowingVolumes", why, Slow) { IsLocal = true });
             }
@@ -62,10 +66,26 @@ public static class GrowVolumes
         {
             var smaller = growing.Select(ObjectReference.Of).ToList();
             var before = VolumeClaims.RequestOf(growing[0])!.Value;
-            steps.Add(new GrowClaims(smaller, storage.Size, before, view.LargestVolume!.Value));
+            steps.Add(new GrowClaims(smaller, wanted, before, view.LargestVolume!.Value)
+            {
+                IsAutomatic = wanted > storage.Size,
+            });
         }
 
         return new RuleResult(steps, waits, []);
+    }
+
+    /// <summary>With a maxSize, all volumes follow the largest one, and that grows by half when it fills up.</summary>
+    static Quantity FindSize(ClusterView view, RedisClusterStorage storage)
+    {
+        var (seen, size) = (view.Observation, view.LargestVolume ?? storage.Size);
+        if (seen.At - seen.Usage.VolumesFullSince >= FullFor && VolumeReport.FindLargestFull(seen) is { } full
+            && full >= size)
+        {
+            size = $"{Math.Ceiling(full.Amount * 1.5m / (1 << 20))}Mi";
+        }
+
+        return storage.MaxSize is not { } most || size <= storage.Size ? storage.Size : size < most ? size : most;
     }
 
     /// <summary>
@@ -136,9 +156,13 @@ public static class GrowVolumes
 public sealed record GrowClaims(
     IReadOnlyList<ObjectReference> Claims, Quantity Size, Quantity Before, Quantity Largest) : IObjectStep
 {
+    public bool IsAutomatic { get; init; }
+
     public string Description => Claims.Count == 1
         ? $"grow claim {Claims[0]} to {Size}"
         : $"grow {Claims.Count} claims to {Size}";
+
+    string Field => IsAutomatic ? "spec.storage.maxSize" : "spec.storage.size";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
@@ -178,14 +202,15 @@ public sealed record GrowClaims(
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => Claims.Select(claim =>
-        this.Changes<V1PersistentVolumeClaim>(claim.Name, "the size", $"spec.storage.size is {Size}"));
+        this.Changes<V1PersistentVolumeClaim>(claim.Name, "the size", IsAutomatic ? Field : $"{Field} is {Size}"));
 
     string Explain(ObjectReference claim, string refusal, Quantity largest)
     {
-        var wayBack = largest < Size
+        var wayBack = IsAutomatic ? ", or remove that field" : largest < Size
             ? $", or set spec.storage.size back to {largest}"
             : $"; the size cannot be set back, as other claims ask for {largest} already";
-        return $"spec.storage.size {Size}: claim {claim} stays at {Before}: {refusal}. The cluster keeps running. "
+        return $"{Field} {(IsAutomatic ? "allows " : "")}{Size}: "
+            + $"claim {claim} stays at {Before}: {refusal}. The cluster keeps running. "
             + "Allow it in the StorageClass (allowVolumeExpansion: true) and in the namespace (ResourceQuota)"
             + wayBack;
     }

@@ -20,6 +20,11 @@ public sealed record ClusterFigures
 
     public required int DesiredShards { get; init; }
 
+    /// <summary>In percent.</summary>
+    public int MemorySkew { get; init; }
+
+    public int? LoadSkew { get; init; }
+
     public required int ReadyNodes { get; init; }
 
     public required int DesiredNodes { get; init; }
@@ -67,6 +72,10 @@ public sealed record ClusterFigures
             IsPaused = view.Spec.Paused,
             ShardCount = status.ShardCount,
             DesiredShards = view.Spec.Shards,
+            MemorySkew = (int)(Skew.OfMemory(view.Masters)?.Percent ?? 0),
+            LoadSkew = view.Observation.Usage.Figures is { Load: not null } figures
+                ? (int)(Skew.OfLoad(view.Masters, figures)?.Percent ?? 0)
+                : null,
             ReadyNodes = status.ReadyNodes,
             DesiredNodes = desiredNodes,
             OwnedSlots = status.SlotsAssigned,

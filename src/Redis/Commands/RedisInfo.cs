@@ -90,6 +90,30 @@ public sealed class RedisInfo
     /// <summary>Bytes that the keys take, without buffers and the server's own needs.</summary>
     public long DatasetMemory => Number("used_memory_dataset");
 
+    /// <summary>Bytes of the keys with their entries in the server's tables: what moves with them.</summary>
+    public long KeyMemory => _fields.FindNumber("used_memory_startup") is { } empty
+        ? Math.Max(0, UsedMemory - empty - ClientMemory - Number("mem_total_replication_buffers")
+            - Number("mem_cluster_links") - Number("mem_aof_buffer"))
+        : DatasetMemory;
+
+    public long ResidentMemory => Math.Max(UsedMemory, Number("used_memory_rss"));
+
+    /// <summary>The part of the keys that the maxmemory-policy may evict, from 0 to 1.</summary>
+    public double EvictablePart => this["maxmemory_policy"]?.Split('-')[0] switch
+    {
+        "allkeys" => 1,
+        "volatile" when this["db0"]?.Split('=', ',') is [_, _, "expires", var expiring, ..] =>
+            Fraction(expiring) / Math.Max(1, KeyCount),
+        _ => 0,
+    };
+
+    /// <summary>From the section stats.</summary>
+    public long EvictedKeys => Number("evicted_keys");
+
+    /// <summary>Of the thread that runs the commands, from the section cpu.</summary>
+    public double ProcessorSeconds =>
+        Fraction(this["used_cpu_sys_main_thread"]) + Fraction(this["used_cpu_user_main_thread"]);
+
     /// <summary>Since Redis 7.0.</summary>
     public int FunctionLibraries => (int)Number("number_of_libraries");
 
@@ -141,6 +165,8 @@ public sealed class RedisInfo
     public static RedisInfo Parse(string text) => new(Encoding.UTF8.GetBytes(text));
 
     internal static RedisInfo Read(RespValue reply) => new(Replies.Bytes(reply));
+
+    static double Fraction(string? text) => double.TryParse(text, CultureInfo.InvariantCulture, out var all) ? all : 0;
 
     long Number(string field) => _fields.FindNumber(field) ?? 0;
 }

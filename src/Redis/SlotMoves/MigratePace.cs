@@ -13,7 +13,7 @@ sealed class MigratePace
 
     // In-memory bytes moved in a second, with some room. Measured on a busy machine: a hash of 2.6 million fields, 196
     // MB, 5 s; a sorted set of 2 million members, 193 MB, 2.4 s; a list of large strings, 105 MB, 1.1 s.
-    const double BytesPerSecond = 25 << 20;
+    const double BytesPerSecond = SlotMove.StallingKey;
 
     static readonly TimeSpan Aim = TimeSpan.FromMilliseconds(1);
 

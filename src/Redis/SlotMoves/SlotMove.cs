@@ -2,6 +2,9 @@ namespace Slotwise.Redis.SlotMoves;
 
 public sealed record SlotMove
 {
+    /// <summary>The bytes of a key for which both servers may stand still for a second.</summary>
+    public const long StallingKey = 25 << 20;
+
     /// <summary>The longest that a server may stand still for one key; 30 s.</summary>
     public static readonly TimeSpan LongestStall = TimeSpan.FromSeconds(30);
 

@@ -31,6 +31,7 @@ static class DoctorCommand
 
             if (file is not null)
             {
+                text = FindingsText.Write(visit, [.. findings.Select(finding => finding with { HashTag = null })]);
                 var files = await new Bundle(live.Api, visit).CollectAsync(text, cancellationToken);
                 await file.WriteAsync(visit.Examination.View.Observation, files, cancellationToken);
                 await output.WriteLineAsync($"\nWrote {file.Path} with {files.Count} files. Look through it before you share it.");

@@ -18,6 +18,7 @@ static class FindingsText
         foreach (var finding in findings)
         {
             text.Append($"\n{finding.Urgency.ToString().ToUpperInvariant(),-9}{finding.Check}: {finding.Problem.ReplaceLineEndings(" ")}\n");
+            text.Append(finding.HashTag is { } tag ? $"         Hash tag: {tag}\n" : "");
             text.Append($"         Remedy: {finding.Remedy}\n");
         }
 

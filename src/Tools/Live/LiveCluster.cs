@@ -70,6 +70,7 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
             {
                 WatchedSince = cluster.Metadata.CreationTimestamp ?? DateTimeOffset.UnixEpoch,
                 TriesServices = false,
+                Usage = null,
                 Gateways = new GatewayObserver(caches, findOperatorImage: FindGatewayImage),
             }.ObserveAsync(cluster, cancellationToken);
 

@@ -118,7 +118,7 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
     {
         var view = await live.ObserveAsync(wanted, cancellationToken);
         var trouble = LiveCluster.FindHungServer(view)
-            ?? await live.FindMissingOperatorAsync(new ClusterView(view.Observation with { Cluster = present }), cancellationToken);
+            ?? await live.FindMissingOperatorAsync(new ClusterView(view.Observation.Under(present)), cancellationToken);
         return trouble is null ? view.Observation : throw new UserErrorException(trouble);
     }
 

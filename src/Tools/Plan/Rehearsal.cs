@@ -49,7 +49,7 @@ public sealed class Rehearsal
             return new Forecast { Refusals = errors };
         }
 
-        var waits = Rules.Plan(new ClusterView(observation with { Cluster = present })).Waits;
+        var waits = Rules.Plan(new ClusterView(observation.Under(present))).Waits;
         var forecast = rehearsal.Run(mayGoOn);
         List<Refusal> refusals = [.. rehearsal.FindFaults().Union(forecast.Refusals)];
         return forecast with
@@ -116,7 +116,8 @@ public sealed class Rehearsal
                 return Conclude(view, plan, $"it takes too long to compute. At its last step: {left}");
             }
 
-            view = new ClusterView(cluster.Value.Observe(), _first.Lasting);
+            var next = cluster.Value.Observe();
+            view = new ClusterView(next, next.Cluster.Spec.Shards == view.Spec.Shards ? view.Lasting : null);
         }
     }
 
@@ -212,7 +213,7 @@ public sealed class Rehearsal
                 var (source, target) = (plan.Holders[from], plan.Holders[to]);
                 var taken = moves.Where(move => move.To == target.Shard).Sum(move => move.Size.Bytes);
                 long? room = MemoryRoom.RoomBehind(view, target.Master) is { } free ? Math.Max(0, free - taken) : null;
-                moves.Add(new(source.Shard, target.Shard, slots, MoveSize.Of(source.Master, slots.Count), room));
+                moves.Add(new(source.Shard, target.Shard, slots, MoveSize.Of(view, source.Master, slots), room));
             }
         }
 

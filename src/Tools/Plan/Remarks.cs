@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Autoscaling;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
@@ -5,6 +6,7 @@ using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Users;
+using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Tools.Plan;
 
@@ -48,6 +50,22 @@ static class Remarks
             var slots = proposal.Transfers.Sum(transfer => transfer.Slots.Count);
             yield return $"{slots} slots move only after you approve it "
                 + $"with the annotation {RedisClusterAnnotations.ApproveRebalance}={proposal.Id}.";
+        }
+
+        var moving = actions.Aggregate(SlotSet.Empty, (all, action) => all.Union(action.Move?.Slots ?? SlotSet.Empty));
+        foreach (var warning in SkewCheck.WarnOfLargeKeys(first, moving))
+        {
+            yield return $"Warning: {warning}.";
+        }
+
+        if (Demand.Of(last) is { } demand)
+        {
+            yield return $"Autoscaling: {demand.Figures}. {DescribeNext(demand, last.Spec.Shards)}.";
+        }
+
+        if (ResizePods.ExplainFallback(first) is { } fallback)
+        {
+            yield return $"{fallback}.";
         }
 
         var replaced = actions.Where(action => action.Kind == ActionKind.ReplacePod).ToList();
@@ -99,6 +117,12 @@ static class Remarks
         where stalled.Type == Conditions.Stalled && stalled.Status == bool.TrueString
         where !refusals.Any(refusal => refusal.Reason == stalled.Reason)
         select $"The plan assumes that the operator's present stall ends ({stalled.Reason}: {stalled.Message}).";
+
+    static string DescribeNext(Demand demand, int shards) =>
+        demand.Needed > shards ? $"{demand.Needed} shards are needed: see the condition Autoscaling"
+        : demand.FitsFewer()
+            ? $"Next: {shards - 1} shards, after {demand.Range.ShrinkAfterSeconds} s of low load without evictions"
+        : $"Next: {shards} shards stay, unless the keys or the load outgrow the targets";
 
     static bool Runs(ClusterView view, string image) => view.Members.Any(member =>
         member.Pod.Pod.Spec?.Containers.Any(container => container.Image == image) == true);

@@ -28,6 +28,6 @@ static class ClusterList
     {
         var picture = new ClusterPicture(cluster, []);
         var state = picture.IsDeleting ? "being deleted" : (cluster.Spec.Paused ? "paused; " : "") + ClusterText.State(picture).ReplaceLineEndings(" ");
-        return [cluster.Metadata.NamespaceProperty!, cluster.Metadata.Name!, $"{cluster.Spec.Shards}", cluster.Status?.Ready ?? "-", cluster.Status?.Slots ?? "-", state];
+        return [cluster.Metadata.NamespaceProperty!, cluster.Metadata.Name!, $"{cluster.Status?.DesiredShards ?? cluster.Spec.Shards}", cluster.Status?.Ready ?? "-", cluster.Status?.Slots ?? "-", state];
     }
 }

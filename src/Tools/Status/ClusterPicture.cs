@@ -8,7 +8,16 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
     /// <summary>How fast slots move, where they do and somebody watches.</summary>
     public MoveProgress? Moves { get; init; }
 
-    public RedisClusterSpec Spec => Resource.Spec;
+    public RedisClusterSpec Spec =>
+        Resource.Status?.DesiredShards is { } shards ? Resource.Spec with { Shards = shards } : Resource.Spec;
+
+    public Skew? Skew => Skew.Find(
+        [
+            .. from pod in Pods
+               where pod.Node is { Myself.Slots.IsEmpty: false }
+               select (pod.Shard, pod.Node!.Info.KeyMemory),
+        ],
+        Skew.LeastBytes);
 
     public int WantedPods => Spec.Shards * Spec.NodesPerShard;
 

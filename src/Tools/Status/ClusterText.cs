@@ -92,9 +92,12 @@ static class ClusterText
         ];
     }
 
-    /// <summary>Pods that Kubernetes cannot bring up, a line each.</summary>
+    /// <summary>Pods that Kubernetes cannot bring up, and a skew, a line each.</summary>
     public static IReadOnlyList<string> Troubles(ClusterPicture picture) =>
-        [.. from pod in picture.Pods where pod.Trouble is not null select $"{pod.Name}: {pod.Trouble}"];
+    [
+        .. from pod in picture.Pods where pod.Trouble is not null select $"{pod.Name}: {pod.Trouble}",
+        .. picture is { IsReady: true, Skew: { IsNotable: true } skew } ? [skew.InBytes] : Array.Empty<string>(),
+    ];
 
     /// <summary>The table of shards.</summary>
     public static string Table(ClusterPicture picture) => Columns([ShardRow.Headings, .. ShardRow.BuildAll(picture).Select(row => row.Cells)]);

@@ -40,12 +40,14 @@ public static class OperatorRights
 
         // Those that work are replaced only if their disruption budget allows it.
         new("", "pods/eviction", ["create"]),
+        new("", "pods/resize", ["patch"]),
 
         // Those of spec.access are deleted with it.
         new("", "secrets", ["delete", .. Apply]),
         new("", "services", ["delete", .. Apply]),
         new("apps", "deployments", ["delete", .. Apply]),
         new("apps", "statefulsets", ["create", "delete", "get", "list", "patch", "watch"]),
+        new("autoscaling", "horizontalpodautoscalers", ["list"]),
         new("batch", "jobs", ["create", "delete", .. Read]),
         new("cert-manager.io", "certificates", Apply),
         new("events.k8s.io", "events", ["create", "patch"]),

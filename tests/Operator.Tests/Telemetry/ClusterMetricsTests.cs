@@ -24,6 +24,8 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         DesiredNodes = 6,
         OwnedSlots = 16384,
         MovingSlots = 5461,
+        MemorySkew = 41,
+        LoadSkew = 22,
         NotWholeSince = null,
         Shards = [new(0) { Lag = 7, UsedMemory = 8, MemoryLimit = 9 }, new(1)],
         Moved = new MoveCounts(10, 11, 12),
@@ -64,6 +66,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
             $$"""follow_lag_seconds{{{Orders}}} 17""", $$"""follow_pending_bytes{{{Orders}}} 18""",
             $$"""follow_keys_left{{{Orders}}} 19""", $$"""follow_recopies_total{{{Orders}}} 21""",
             $$"""follow_phase{{{Orders}}} 0""",
+            $$"""memory_skew_percent{{{Orders}}} 41""", $$"""load_skew_percent{{{Orders}}} 22""",
         ];
         Assert.Equal(expected.Select(line => $"slotwise_cluster_{line}").Order(StringComparer.Ordinal), (await ClusterLinesAsync()).Order(StringComparer.Ordinal));
     }

@@ -1,5 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Slotwise.Reconcilers.Balancing;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Redis;
 

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Balancing;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Redis;
 

@@ -28,13 +28,14 @@ sealed partial class ClusterCase
     public const string Operator = "operator";
 
     /// <summary>Between two passes, unless the operator wants to look again sooner; events would have it look at once.</summary>
-    const double LongestPause = 0.5;
+    public double LongestPause { get; set; } = 0.5;
     const double ShortestPause = 0.05;
 
     readonly SeededPasswords _passwords;
     readonly ServiceChecks _serviceChecks = new();
     readonly ResultsByCluster _results = new();
     Process? _process;
+    UsageWatches? _usage;
     SortedSet<string>? _deaths;
 
     /// <param name="hosts">How many there are, each in a zone of its own.</param>
@@ -148,6 +149,7 @@ sealed partial class ClusterCase
                 WatchedSince = WatchedSince,
                 Scripts = Scripts,
                 Services = _serviceChecks,
+                Usage = _usage ??= new(Simulator.Time),
                 Jobs = Jobs,
             },
             api,
@@ -295,6 +297,7 @@ sealed partial class ClusterCase
         }
 
         Simulator.Trace.Add(Operator, $"dies {point}");
+        _usage = null;
         _process!.Kill();
         return true;
     }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Slotwise.Entities;
 
 /// <summary>How slots are spread over the shards.</summary>
@@ -10,6 +12,15 @@ public sealed record RedisClusterRebalance
     public RebalanceMode Mode { get; init; }
 
     /// <summary>
+    /// What the shards get equal parts of: the number of Slots, which is the default, their Memory, or their Load.
+    /// Memory and Load move slots when a shard stays more than 10 % from the mean. Load needs Valkey 8 or Redis 8.2.
+    /// </summary>
+    public RebalanceMeasure? By { get; init; }
+
+    [JsonIgnore]
+    public RebalanceMeasure Measure => By ?? RebalanceMeasure.Slots;
+
+    /// <summary>
     /// Moves that run at a time, each between two shards that take part in no other one, 1 to 50. More is faster and takes more of the servers' time.
     /// </summary>
     [Range(1, 50)]
@@ -17,7 +28,7 @@ public sealed record RedisClusterRebalance
 
     /// <summary>
     /// How far the slots of a shard may be from the mean before any are moved, in percent of the mean, 0 to 50. Once some move, all shards get their exact share;
-    /// an empty shard is always filled.
+    /// an empty shard is always filled. It applies only to a balance by Slots.
     /// </summary>
     [Range(0, 50)]
     public int TolerancePercent { get; set; } = 2;
@@ -28,4 +39,12 @@ public enum RebalanceMode
 {
     Auto,
     Manual,
+}
+
+/// <summary>What is spread evenly.</summary>
+public enum RebalanceMeasure
+{
+    Slots,
+    Memory,
+    Load,
 }

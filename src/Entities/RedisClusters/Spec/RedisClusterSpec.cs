@@ -10,13 +10,21 @@ public sealed record RedisClusterSpec
     /// <summary>How many replicas a master may have.</summary>
     public const int MaxReplicasPerShard = 5;
 
+    public const int MaxShards = 500;
+
     /// <summary>
     /// Number of shards, 1 to 500; the scale subresource sets it. More shards are added and filled, fewer are emptied and removed from the highest index down,
     /// without losing a key. With 1 or 2 shards there is no majority of masters to vote when one fails, see recovery.quorumLoss.
     /// shards x (1 + replicasPerShard) must not exceed 1000, the size up to which the gossip of Redis Cluster is sound.
     /// </summary>
-    [Range(1, 500)]
+    [Range(1, MaxShards)]
     public required int Shards { get; init; }
+
+    /// <summary>
+    /// Lets the operator choose the number of shards; shards is then only the number to begin with. It needs a memory
+    /// limit. When this field is removed, the shards stay until shards is changed.
+    /// </summary>
+    public RedisClusterAutoscaling? Autoscaling { get; init; }
 
     /// <summary>
     /// Number of replicas of each master, 0 to 5. With 0, a pod that ends takes its slots away until it is back, and without storage the keys in them are lost.
@@ -41,7 +49,7 @@ public sealed record RedisClusterSpec
 
     /// <summary>
     /// Processor and memory of each server. Set a memory limit: maxmemory is derived from it, and without one a server may grow until its host ends it.
-    /// A change replaces the pods.
+    /// A change resizes the running pods where Kubernetes can do that, and else replaces them.
     /// </summary>
     public V1ResourceRequirements Resources { get; init => field = value ?? new(); } = new();
 

@@ -3,13 +3,24 @@ namespace Slotwise.Entities;
 /// <summary>The volume of each server.</summary>
 public sealed record RedisClusterStorage
 {
+    const string SizePattern =
+        "^([0-9]*[1-9][0-9]*(\\.[0-9]*)?|[0-9]*\\.[0-9]*[1-9][0-9]*)([kMGTPE]|[KMGTPE]i|[eE][0-9]{1,2})?$";
+
     /// <summary>
     /// Size of each volume, such as 10Gi. It may grow, where the storage class allows it, but never shrink; where it is not allowed, it can be
     /// taken back to status.volumeSize. An append-only file takes up to three times the memory limit while it is rewritten.
     /// </summary>
     [StringLength(32)]
-    [RegularExpression("^([0-9]*[1-9][0-9]*(\\.[0-9]*)?|[0-9]*\\.[0-9]*[1-9][0-9]*)([kMGTPE]|[KMGTPE]i|[eE][0-9]{1,2})?$")]
+    [RegularExpression(SizePattern)]
     public required Quantity Size { get; init; }
+
+    /// <summary>
+    /// With this field, all volumes grow by half whenever one of them is 80 % full, up to this size. The storage class
+    /// has to allow that.
+    /// </summary>
+    [StringLength(32)]
+    [RegularExpression(SizePattern)]
+    public Quantity? MaxSize { get; init; }
 
     /// <summary>The storage class, or the default one of the Kubernetes cluster. An empty text asks for none, hence for volumes that were made by hand. It cannot be changed.</summary>
     [StringLength(253)]

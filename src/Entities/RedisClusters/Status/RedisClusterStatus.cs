@@ -13,12 +13,16 @@ public sealed record RedisClusterStatus
     /// CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed.
     /// With backup also BackupOverdue, and with restoreFrom also Restored.
     /// With follow also Following, and while writes are refused also ReadOnly.
+    /// With autoscaling also Autoscaling, and while the shards carry unequal parts also Skewed.
     /// </summary>
     [ListMap("type")]
     public IReadOnlyList<V1Condition> Conditions { get; init => field = value ?? []; } = [];
 
     /// <summary>Shards that exist, those being filled or emptied included; read by the scale subresource.</summary>
     public int ShardCount { get; init; }
+
+    /// <summary>The shards that autoscaling has chosen; absent where that is spec.shards.</summary>
+    public int? DesiredShards { get; init; }
 
     /// <summary>Selects one pod of each shard; read by the scale subresource for autoscalers.</summary>
     public string? Selector { get; init; }

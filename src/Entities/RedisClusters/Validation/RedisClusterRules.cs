@@ -6,7 +6,7 @@ public static partial class RedisClusterRules
     /// <summary>Leaves room for the index of a shard, the ordinal of a pod and the hash of a revision in the 63 characters of a label.</summary>
     const int MaxNameLength = 40;
 
-    const int MaxNodes = 1000;
+    internal const int MaxNodes = 1000;
 
     const string ServiceName = "^[a-z]([-a-z0-9]*[a-z0-9])?$";
 

@@ -11,7 +11,8 @@ public static class RedisClusterValidation
     public static bool TryValidate(RedisCluster resource, out IReadOnlyList<FieldError> errors)
     {
         // First and alone, as the other checks would take long and find much in so much.
-        errors = [.. RepeatedSize.Check(resource.Spec)];
+        var most = Math.Max(resource.Spec.Shards, resource.Spec.Autoscaling?.MaxShards ?? 0);
+        errors = [.. RepeatedSize.Check(resource.Spec with { Shards = most })];
         if (errors.Count > 0)
         {
             return false;
@@ -27,6 +28,7 @@ public static class RedisClusterValidation
             .. ModuleRules.Check(resource.Spec.Modules),
             .. BackupRules.Check(resource.Spec),
             .. FollowRules.Check(resource),
+            .. AutoscalingRules.Check(resource.Spec),
             .. NetworkPolicyRules.Check(resource.Spec.NetworkPolicy),
             .. resource.Spec.Metrics is { Enabled: true } metrics ? CheckExporter(resource.Spec, metrics) : [],
         ];

@@ -16,6 +16,7 @@ public static class Checks
         (VolumeCheck.Find, false),
         (BackupAgeCheck.Find, false),
         (MemoryUseCheck.Find, false),
+        (SkewCheck.Find, true),
         (CredentialCheck.Find, false),
         (ExposureCheck.Find, false),
         (NetworkPolicyCheck.Find, false),

@@ -5,7 +5,11 @@ namespace Slotwise.Tools.Doctor.Diagnosis;
 /// <param name="Check">The check that found it, as docs/doctor.md names it.</param>
 /// <param name="Problem">What is wrong, and what follows from it.</param>
 /// <param name="Remedy">What to do.</param>
-public sealed record Finding(Urgency Urgency, string Check, string Problem, string Remedy);
+public sealed record Finding(Urgency Urgency, string Check, string Problem, string Remedy)
+{
+    /// <summary>Part of a key's name, so it stays out of bundles.</summary>
+    public string? HashTag { get; init; }
+}
 
 /// <summary>The most urgent comes first.</summary>
 public enum Urgency

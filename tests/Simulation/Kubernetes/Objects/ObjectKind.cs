@@ -22,6 +22,8 @@ sealed class ObjectKind
         [typeof(V1Node)] = Define<V1Node>((obj, metadata) => obj with { Metadata = metadata }, hasStatus: true),
         [typeof(V1Service)] = Define<V1Service>((obj, metadata) => obj with { Metadata = metadata }, hasStatus: true),
         [typeof(V1Deployment)] = Define<V1Deployment>((obj, metadata) => obj with { Metadata = metadata }, hasStatus: true, hasGeneration: true),
+        [typeof(V1HorizontalPodAutoscaler)] =
+            Define<V1HorizontalPodAutoscaler>((obj, metadata) => obj with { Metadata = metadata }),
         [typeof(V1ResourceQuota)] = Define<V1ResourceQuota>((obj, metadata) => obj with { Metadata = metadata }),
         [typeof(V1ConfigMap)] = Define<V1ConfigMap>((obj, metadata) => obj with { Metadata = metadata }),
         [typeof(V1Secret)] = Define<V1Secret>((obj, metadata) => obj with { Metadata = metadata }),

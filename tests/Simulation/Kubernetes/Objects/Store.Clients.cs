@@ -29,6 +29,11 @@ sealed partial class Store
     {
         var kind = ObjectKind.Of<T>();
         var before = Get(kind, ns, name);
+        if (subresource == V1Pod.Resize)
+        {
+            return (T)(object)Resize((V1Pod)before.Object, patch);
+        }
+
         var live = kind.Write(before.Object);
         var wanted = (JsonObject)live.DeepClone();
         Merge(wanted, patch);

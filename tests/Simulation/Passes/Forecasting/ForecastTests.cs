@@ -272,7 +272,7 @@ public sealed class ForecastTests
 
     static Forecast Foresee(ClusterCase world, Change change, int passes = 500)
     {
-        var observer = new ClusterObserver(world.Caches, world.Redis.NodesFor(ClusterCase.Operator), world.Simulator.Time) { WatchedSince = world.WatchedSince };
+        var observer = new ClusterObserver(world.Caches, world.Redis.NodesFor(ClusterCase.Operator), world.Simulator.Time) { WatchedSince = world.WatchedSince, Usage = null };
         ClusterObservation? observation = null;
         world.Simulator.Run(async () => observation = await observer.ObserveAsync(world.Cluster with { Spec = change(world.Cluster.Spec) }, CancellationToken.None));
         return Rehearsal.Run(observation!, world.Cluster, refuse: _ => null, mayGoOn: () => --passes > 0);

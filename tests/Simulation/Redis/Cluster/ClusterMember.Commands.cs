@@ -30,6 +30,8 @@ sealed partial class ClusterMember
         "CLUSTER ADDSLOTS" or "CLUSTER ADDSLOTSRANGE" or "CLUSTER DELSLOTS" or "CLUSTER DELSLOTSRANGE" => AssignSlots(command, name),
         "CLUSTER FLUSHSLOTS" => FlushSlots(),
         "CLUSTER COUNTKEYSINSLOT" => CountKeys(command),
+        "CLUSTER SLOT-STATS" =>
+            _server.Counters.Report(int.Parse(command.ArgumentText(3), null), int.Parse(command.ArgumentText(4), null)),
         "CLUSTER GETKEYSINSLOT" => ListKeys(command),
         "CLUSTER KEYSLOT" => RespValue.Integer(SlotHash.Of(command.ArgumentText(2))),
         _ => ExecuteTransfer(command, name),

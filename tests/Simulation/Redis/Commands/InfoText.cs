@@ -15,6 +15,8 @@ static class InfoText
         AppendMemory(text, server);
         AppendPersistence(text, server);
         AppendReplication(text, server);
+        text.Append(CultureInfo.InvariantCulture, $"evicted_keys:{server.Counters.Evicted}\r\n");
+        text.Append(CultureInfo.InvariantCulture, $"used_cpu_user_main_thread:{server.Counters.Seconds}\r\n");
         text.Append("\r\n# Cluster\r\ncluster_enabled:1\r\n\r\n# Keyspace\r\n");
         if (server.Data.Keys.Count > 0)
         {

@@ -27,6 +27,9 @@ public sealed class RedisWorld(Simulator simulator, Network network)
     /// <summary>What answers at an address whose server may not start yet; null where none waits.</summary>
     public Func<string, Func<RedisCredentials?, RedisCommand, RespValue>?>? FindGate { get; set; }
 
+    /// <summary>The cores that the clients of each slot keep busy.</summary>
+    public SortedDictionary<int, double> Traffic { get; } = [];
+
     /// <summary>
     /// Asked about every command before it takes effect: whether it takes effect, and whether the connection breaks. May also do anything to the world.
     /// </summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Simulation.Redis.Server;
 
@@ -20,6 +21,7 @@ sealed class ServerConfig
         if (setup.Profile.IsValkey)
         {
             _values[Zone] = "";
+            _values[SlotStats.Directive] = "no";
         }
 
         _values["cluster-announce-ip"] = setup.Address;
@@ -121,7 +123,7 @@ sealed class ServerConfig
     }
 
     /// <summary>Whether only some versions know the directive, and this server does.</summary>
-    bool IsOfThisVersion(string name) => name is Protection or Zone && _values.ContainsKey(name);
+    bool IsOfThisVersion(string name) => name is Protection or Zone or SlotStats.Directive && _values.ContainsKey(name);
 
     /// <summary>The server judges the state that all changes together lead to.</summary>
     bool LacksProtection(IReadOnlyList<(string Name, string Value)> changes)

@@ -34,6 +34,8 @@ public sealed class ServerProcess
 
     public ServerSetup Setup { get; }
 
+    public SlotCounters Counters => field ??= new(this);
+
     public string Name => Setup.Name;
 
     public string Address => Setup.Address;

@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Scaling;
+namespace Slotwise.Reconcilers.Balancing;
 
 /// <summary>
 /// Decides which slots go where, so that every shard owns its share and as few slots as possible move. A plan made
@@ -48,11 +48,13 @@ public static class SlotBalancer
     }
 
     /// <summary>The transfers that bring every shard to its target.</summary>
-    public static IReadOnlyList<SlotTransfer> Plan(IReadOnlyList<ShardShare> shards, bool rebalance)
+    public static IReadOnlyList<SlotTransfer> Plan(IReadOnlyList<ShardShare> shards, bool rebalance) =>
+        Plan(shards, Targets(shards, rebalance));
+
+    public static IReadOnlyList<SlotTransfer> Plan(IReadOnlyList<ShardShare> shards, IReadOnlyList<int> targets)
     {
         // Ordered by index and not by size: planned again half-way, each slot still goes to the same shard, and long
         // ranges arrive in one piece.
-        var targets = Targets(shards, rebalance);
         var changes = shards
             .Select((shard, index) => (Shard: shard, Surplus: shard.Slots.Count - targets[index]))
             .OrderBy(change => change.Shard.Shard)
@@ -82,6 +84,22 @@ public static class SlotBalancer
 
         return transfers;
     }
+
+    /// <summary>What shards that are numbered by their places will own.</summary>
+    public static IReadOnlyList<ShardShare> After(IEnumerable<ShardShare> shards, IEnumerable<SlotTransfer> transfers)
+    {
+        var shares = shards.ToList();
+        foreach (var (from, to, slots) in transfers)
+        {
+            shares[from] = shares[from] with { Slots = shares[from].Slots.Except(slots) };
+            shares[to] = shares[to] with { Slots = shares[to].Slots.Union(slots) };
+        }
+
+        return shares;
+    }
+
+    /// <summary>Whether exactly the shards that stay own slots.</summary>
+    public static bool AreInUse(IEnumerable<ShardShare> shards) => shards.All(one => one.Stays != one.Slots.IsEmpty);
 
     /// <summary>Whether every shard is close to its share, and none that should own slots is empty.</summary>
     /// <param name="shards">The shards, each once.</param>

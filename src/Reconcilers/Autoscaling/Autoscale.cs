@@ -1,0 +1,73 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Autoscaling;
+
+/// <summary>Chooses the number of shards. The rules for scaling then carry it out as they do for the spec.</summary>
+public static class Autoscale
+{
+    /// <summary>Until shards whose pods did not start are tried again.</summary>
+    public static readonly TimeSpan TriesAgainAfter = TimeSpan.FromMinutes(5);
+
+    /// <summary>A pod that does not exist by then is refused, as by a quota.</summary>
+    static readonly TimeSpan CreatedWithin = TimeSpan.FromSeconds(30);
+
+    /// <summary>Long enough for a new host.</summary>
+    static readonly TimeSpan RunsWithin = TimeSpan.FromMinutes(10);
+
+    /// <param name="isSettled">Whether no other rule has anything to do.</param>
+    public static RuleResult Plan(ClusterView view, bool isSettled) =>
+        view.ConfigMap is not null && Decide(view, isSettled) is { } step ? RuleResult.Of([step]) : RuleResult.Nothing;
+
+    public static AutoscaledShards? NoteOf(ClusterView view) =>
+        AutoscaledShards.Read(view.Observation.Cluster, view.Observation.Objects);
+
+    static NoteShards? Decide(ClusterView view, bool isSettled)
+    {
+        var (seen, note, shards) = (view.Observation, NoteOf(view), view.Spec.Shards);
+        var map = view.ConfigMap!.Metadata;
+        if (view.Spec.Autoscaling is null)
+        {
+            return note is not null && shards == seen.AskedShards ? new(map, null, "forget autoscaling") : null;
+        }
+
+        // A restore has checked that its keys fit, and must not meet new shards.
+        if (Demand.Of(view) is not { } demand || RestoreState.Of(view).WasClosed)
+        {
+            return null;
+        }
+
+        if (note?.Shards != shards || note.Asked != seen.AskedShards)
+        {
+            return new(map, new(shards, seen.AskedShards, seen.At), "note the number of shards");
+        }
+
+        if (FindUnstarted(view, seen.At - note.At) is { } unstarted && unstarted >= demand.Range.MinShards)
+        {
+            return To(unstarted, $"the pods of shard {unstarted} do not start", wasCutBack: true);
+        }
+
+        if (Math.Min(demand.Needed, demand.Range.MaxShards) is var needed && needed > shards)
+        {
+            return note.WasCutBack && seen.At - note.At < TriesAgainAfter ? null : To(needed, demand.Figures);
+        }
+
+        return isSettled && demand.HasBeenCalm() && demand.FitsFewer() ? To(shards - 1, demand.Figures) : null;
+
+        NoteShards To(int next, string why, bool wasCutBack = false) =>
+            new(map, new(next, seen.AskedShards, seen.At, wasCutBack), $"scale from {shards} to {next} shards")
+            {
+                Reason = why,
+            };
+    }
+
+    /// <summary>No slot moves before all pods run, so one shard without pods would keep the other new ones empty.</summary>
+    static int? FindUnstarted(ClusterView view, TimeSpan waited) => (
+        from shard in Enumerable.Range(0, view.Spec.Shards).Reverse().TakeWhile(shard => view.MasterOf(shard) is null)
+        from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+        let pod = view.Observation.Pod(shard, ordinal)
+        let age = view.Observation.At - view.StatefulSet(shard)?.Metadata.CreationTimestamp
+        let patience = pod is null ? CreatedWithin : RunsWithin
+        where pod?.Server is null && waited > patience && age > patience
+        select (int?)shard).Min();
+}

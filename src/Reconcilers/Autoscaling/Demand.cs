@@ -1,0 +1,135 @@
+using Slotwise.Reconcilers.Balancing;
+using Slotwise.Reconcilers.Scaling;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Autoscaling;
+
+/// <summary>How many shards the keys and the traffic need, by the masters' own figures.</summary>
+public sealed class Demand
+{
+    /// <summary>Of maxmemory.</summary>
+    const double DefaultTarget = 0.7;
+
+    /// <summary>Of the targets: what the shards that stay may reach when one goes.</summary>
+    const double ShrinksBelow = 0.75;
+
+    /// <summary>New shards need this long to take keys, so a steady growth counts for so long ahead.</summary>
+    static readonly TimeSpan Lead = TimeSpan.FromMinutes(1);
+
+    static readonly TimeSpan GrowthLasts = TimeSpan.FromSeconds(15);
+    static readonly TimeSpan LoadLasts = TimeSpan.FromMinutes(1);
+
+    readonly ClusterView _view;
+    readonly SlotPlan _plan;
+    readonly List<RedisInfo> _masters;
+
+    /// <summary>The bytes of keys, and the cores, with which one shard meets the targets.</summary>
+    readonly (double Bytes, double Cores) _budget;
+
+    Demand(ClusterView view, SlotPlan plan, RedisClusterAutoscaling range)
+    {
+        (_view, _plan, Range) = (view, plan, range);
+        _masters = [.. view.Masters.Where(master => !master.Server.Slots.IsEmpty).Select(master => master.Server.Info)];
+        var limits = view.Spec.Resources.Limits!;
+
+        // A limit that is being changed counts with its larger value: a typing mistake must not add shards.
+        var wanted = RedisConfig.Directives(view.Observation.Cluster, limits["memory"].Amount)["maxmemory"];
+        var asked = DirectiveText.Amount(wanted) is > 0 and var bytes ? bytes : (double)limits["memory"].Amount;
+        var capacity = Math.Max(asked, _masters.Min(info => info.MaxMemory));
+        var part = range.TargetMemoryPercent / 100.0 * (double)limits["memory"].Amount / asked;
+        var target = capacity * Math.Min(part ?? DefaultTarget, 1 - (MemoryRoom.KeptPercent / 100.0));
+        var cores = limits.GetValueOrDefault("cpu").Amount is > 0 and < 1 and var limit ? (double)limit : 1;
+        _budget = (
+            Math.Max(target / 2, target - _masters.Min(info => info.UsedMemory - info.KeyMemory)),
+            Math.Max(0.1, cores) * range.TargetCpuPercent / 100);
+    }
+
+    public RedisClusterAutoscaling Range { get; }
+
+    /// <summary>Whether the servers may evict any key. Such a cluster fills whatever memory it gets.</summary>
+    public bool IsCache => _masters.TrueForAll(info => info.EvictablePart == 1);
+
+    /// <summary>The shards that are needed now or within the lead, whatever the range allows.</summary>
+    public int Needed => (int)Math.Min(short.MaxValue, Math.Ceiling(Math.Max(
+        Math.Max(ExpectedBytes / _budget.Bytes, (LastingCores ?? 0) / _budget.Cores),
+        RelievesFullest() ? Shards + 1 : 1)));
+
+    public string Figures =>
+        $"the keys take {ByteText.Of(Bytes)}"
+        + (GrowthPerSecond > 0 ? $" and grow by {ByteText.Of((long)GrowthPerSecond)} a second" : "")
+        + $", {ByteText.Of(_masters.Max(info => info.KeyMemory))} on the fullest shard"
+        + (Samples is [.., { Cores: { } cores }] ? $"; the masters use {cores:0.00} cores" : "")
+        + $"; the targets leave a shard {ByteText.Of((long)_budget.Bytes)} and {_budget.Cores:0.00} cores";
+
+    int Shards => _view.Spec.Shards;
+
+    long Bytes => _masters.Sum(info => info.KeyMemory);
+
+    IReadOnlyList<UsageSample> Samples => _view.Observation.Usage.Samples;
+
+    bool IsAtRest => _plan is { Kind: null, Operation: null };
+
+    double ExpectedBytes => _masters.Sum(info => info.KeyMemory * (1 - info.EvictablePart))
+        * (1 + Math.Min(1, GrowthPerSecond * Lead.TotalSeconds / Math.Max(1, Bytes)));
+
+    double? LastingCores => Since(LoadLasts)?.Min(sample => sample.Cores ?? 0);
+
+    /// <summary>The slowest of the last samples, so that one large write is no trend.</summary>
+    double GrowthPerSecond => Since(GrowthLasts) is [_, _, ..] last
+        ? Math.Max(0, last.Zip(last.Skip(1), (a, b) => (b.Bytes - a.Bytes) / (b.At - a.At).TotalSeconds).Min())
+        : 0;
+
+    /// <summary>Null without autoscaling, with an invalid spec, and while a slot has no master.</summary>
+    public static Demand? Of(ClusterView view) => view.GetOrDerive(nameof(Demand), view =>
+        view.Spec.Autoscaling is { } range && Planning.InvalidSpec.Of(view).Count == 0 && SlotPlan.Of(view) is { } plan
+            ? new Demand(view, plan, range)
+            : null);
+
+    /// <summary>Whether the keys would fit well into one shard less, right now.</summary>
+    public bool FitsFewer() =>
+        IsAtRest && Shards > Math.Max(Range.MinShards, Needed) && Bytes <= ShrinksBelow * _budget.Bytes * (Shards - 1)
+        && _view.Observation.Usage.Figures?.WithKeysAbove(Redis.SlotMoves.SlotMove.StallingKey)
+            .Overlaps(_plan.Holders[^1].Slots) != true
+        && FullestWith(Shards - 1) <= _budget.Bytes;
+
+    /// <summary>Whether one shard less would have done for the whole time that the spec asks.</summary>
+    public bool HasBeenCalm() =>
+        Since(TimeSpan.FromSeconds(Range.ShrinkAfterSeconds))?.TrueForAll(sample =>
+            !sample.HasEvicted
+            && sample.Bytes <= ShrinksBelow * _budget.Bytes * (Shards - 1)
+            && sample.Cores <= ShrinksBelow * _budget.Cores * (Shards - 1)) == true;
+
+    /// <summary>The samples that cover this time; null if it began before the first.</summary>
+    List<UsageSample>? Since(TimeSpan span) =>
+        Samples.Count(sample => sample.At <= _view.Observation.At - span) is > 0 and var earlier
+            ? [.. Samples.Skip(earlier - 1)]
+            : null;
+
+    /// <summary>A mean hides one shard that is about to refuse writes. A balance by memory relieves it anyway.</summary>
+    bool RelievesFullest() =>
+        IsAtRest && Weighing.MeasureOf(_view) != RebalanceMeasure.Memory
+        && _masters.MaxBy(info => info.KeyMemory) is { MaxMemory: > 0 } fullest
+        && fullest.KeyMemory * (1 - fullest.EvictablePart) > _budget.Bytes
+        && fullest.UsedMemory > Weighing.NearlyFull * fullest.MaxMemory
+        && _view.Observation.Usage.Figures is not null
+        && FullestWith(Shards + 1) < 0.9 * fullest.KeyMemory;
+
+    double FullestWith(int shards)
+    {
+        var holders = _plan.Holders;
+        List<ShardShare> shares =
+        [
+            .. from index in Enumerable.Range(0, Math.Max(shards, holders.Count))
+               select new ShardShare(index, holders.ElementAtOrDefault(index)?.Slots ?? SlotSet.Empty, index < shards),
+        ];
+        var bytes = shares.ConvertAll(one => holders.ElementAtOrDefault(one.Shard)?.Master?.Server.Info.KeyMemory ?? 0);
+        foreach (var move in Weighing.PlanScaling(_view, shares, true) ?? SlotBalancer.Plan(shares, rebalance: true))
+        {
+            var size = MoveSize.Of(_view, holders[move.From].Master, move.Slots).Bytes;
+            bytes[move.From] -= size;
+            bytes[move.To] += size;
+        }
+
+        return bytes.Max();
+    }
+}

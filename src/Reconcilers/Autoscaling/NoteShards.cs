@@ -1,0 +1,37 @@
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Autoscaling;
+
+/// <summary>Writes the <see cref="AutoscaledShards"/>, unless the ConfigMap has changed since it was read.</summary>
+public sealed record NoteShards(V1ObjectMeta Map, AutoscaledShards? Note, string Description) : IObjectStep
+{
+    /// <summary>The figures of a decision; null where the number stays.</summary>
+    public string? Reason { get; init; }
+
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    {
+        var metadata = new JsonObject
+        {
+            ["resourceVersion"] = Map.ResourceVersion,
+            ["annotations"] = new JsonObject { [AutoscaledShards.Annotation] = Note?.ToString() },
+        };
+        await ObjectReference.Of(Map).PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
+        return Reason is null
+            ? new(StepResult.Done, Description)
+            : StepOutcome.Done("Autoscaled", $"{Description}: {Reason}") with { IsWarning = Note!.WasCutBack };
+    }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        cluster.Objects.Note<V1ConfigMap>(Map.Name!, [new(AutoscaledShards.Annotation, Note?.ToString())]);
+        if (Note is { Shards: var shards } && cluster.Seen is { Cluster: var resource } seen)
+        {
+            cluster.Change(seen with { Cluster = resource with { Spec = resource.Spec with { Shards = shards } } });
+        }
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        Reason is null ? [] : [this.Configures($"spec.autoscaling: {Reason}")];
+}

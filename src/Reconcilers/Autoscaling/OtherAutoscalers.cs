@@ -1,0 +1,38 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Autoscaling;
+
+/// <summary>Finds a HorizontalPodAutoscaler that scales a cluster with <c>spec.autoscaling</c> too.</summary>
+static class OtherAutoscalers
+{
+    static readonly TimeSpan LooksEvery = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1);
+
+    public static async Task<ClusterObservation> AddToAsync(
+        ClusterObservation seen, LastingResults lasting, IKubernetesApi api, TimeProvider time)
+    {
+        var name = seen.Cluster.Spec.Autoscaling is null
+            ? null
+            : await lasting.GetOrDerive(
+                nameof(OtherAutoscalers), seen.At.Ticks / LooksEvery.Ticks, () => FindAsync(seen, api, time));
+        return name is null ? seen : seen with { Usage = seen.Usage with { OtherAutoscaler = name } };
+    }
+
+    /// <summary>Null also if the API server does not tell, as under the roles of an earlier release.</summary>
+    static async Task<string?> FindAsync(ClusterObservation seen, IKubernetesApi api, TimeProvider time)
+    {
+        try
+        {
+            using var bound = new CancellationTokenSource(AnswerWithin, time);
+            var all = await api.ListAsync<V1HorizontalPodAutoscaler>(
+                seen.Key.Namespace, new() { ResourceVersion = "0" }, bound.Token);
+            var target = new V1ScaleTarget(seen.Cluster.Kind, seen.Key.Name);
+            return all.Items.FirstOrDefault(one => one.Spec?.ScaleTargetRef == target)?.Metadata.Name;
+        }
+        catch (Exception error)
+            when (error is KubernetesApiException or KubernetesUnreachableException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Redis.Sizes;
+
+namespace Slotwise.Reconcilers.Balancing;
+
+/// <summary>
+/// Has a server count processor time by slot. The directive stays out of redis.conf, as older servers would not start.
+/// </summary>
+public sealed record CountSlotLoad(ServerReference Server) : IStep
+{
+    public IReadOnlyList<ServerReference> Servers => [];
+
+    public string Description => $"set {SlotStats.Directive} on {Server}";
+
+    public static RuleResult Plan(ClusterView view) => RuleResult.Of(
+    [
+        .. from member in view.Members
+           where view.Spec.Rebalance.Measure == RebalanceMeasure.Load
+           where !member.Server.CountsSlotLoad && IsPossible(view, member)
+           select new CountSlotLoad(member.Reference),
+    ]);
+
+    /// <summary>The user's own value of the directive wins.</summary>
+    public static bool IsPossible(ClusterView view, Member member) =>
+        member.Server.Config.ContainsKey(SlotStats.Directive)
+        && !view.Spec.Config.Keys.Contains(SlotStats.Directive, StringComparer.OrdinalIgnoreCase);
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        // Since Redis 8.6, yes includes the memory, which can be switched on only at the start.
+        return await SetAsync("yes") is { Result: not StepResult.Failed } outcome ? outcome : await SetAsync("cpu");
+
+        async Task<StepOutcome> SetAsync(string value) => StepOutcome.Of(
+            await context.ExecuteAsync(
+                Server, _ => null, [ServerCommands.ConfigSet(SlotStats.Directive, value)], cancellationToken),
+            $"could not {Description}",
+            new(StepResult.Done, Description));
+    }
+
+    public void Project(ProjectedCluster cluster) => cluster.Configure([Server], [new(SlotStats.Directive, "yes")]);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Configures("spec.rebalance.by is Load", $"set {SlotStats.Directive} on running servers")];
+}

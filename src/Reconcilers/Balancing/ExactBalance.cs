@@ -1,0 +1,90 @@
+namespace Slotwise.Reconcilers.Balancing;
+
+/// <summary>
+/// Tries all layouts that could beat the present one. Few heavy slots are where a greedy plan is far from the best.
+/// </summary>
+sealed class ExactBalance(SlotLayout layout)
+{
+    const int MostSlots = 64;
+
+    readonly int[] _slots = [.. layout.Movable.Take(MostSlots + 1).OrderByDescending(at => layout.Problem.Weights[at])];
+    readonly int[] _chosen = new int[MostSlots];
+    readonly double[] _rooms = [.. layout.Problem.Rooms];
+
+    /// <summary>Of each shard: the weight that is placed, and that of its own slots that are not.</summary>
+    readonly (double Placed, double Open)[] _weights = new (double, double)[layout.Problem.Shards.Count];
+
+    (double Excess, double Bytes, int[] Owners) _best = (layout.Excess, layout.MovedBytes, []);
+
+    /// <summary>The fewest bytes for which a unit of weight moves.</summary>
+    double _price;
+
+    int _effort = 3_000_000;
+
+    public void Run()
+    {
+        if (_slots.Length is 0 or > MostSlots)
+        {
+            return;
+        }
+
+        var (weights, movable) = (layout.Problem.Weights, SlotSet.Of(_slots));
+        _price = _slots.Min(slot => layout.Problem.Bytes[slot] / weights[slot]);
+        foreach (var (shard, slots, _) in layout.Problem.Shards)
+        {
+            _weights[shard] = (weights.Of(slots.Except(movable)), weights.Of(slots.Intersect(movable)));
+        }
+
+        Place(0, weights.Of(movable), bytes: 0);
+        _slots.Zip(_best.Owners).ToList().ForEach(move => layout.Move(move.First, move.Second));
+    }
+
+    void Place(int index, double left, double bytes)
+    {
+        var (excess, toMove) = FindBounds(left);
+        var isCheaper = bytes + (Math.Max(0, toMove - _best.Excess) * _price) < _best.Bytes * 0.99;
+        if ((_effort -= layout.Staying.Length) < 0 || excess > _best.Excess + (isCheaper ? 1 : -1) * layout.Grain)
+        {
+            return;
+        }
+
+        if (index == _slots.Length)
+        {
+            _best = (excess, bytes, [.. _chosen]);
+            return;
+        }
+
+        var slot = _slots[index];
+        var (weight, origin) = (layout.Problem.Weights[slot], layout.OriginOf(slot));
+        _weights[origin].Open -= weight;
+        for (var turn = 0; turn < layout.Staying.Length; turn++)
+        {
+            var shard = _chosen[index] = layout.Staying[(origin + turn) % layout.Staying.Length];
+            var (cost, room, before) = (layout.CostOf(slot, shard), _rooms[shard], _weights[shard].Placed);
+            if (cost <= room)
+            {
+                (_rooms[shard], _weights[shard].Placed) = (room - cost, before + weight);
+                Place(index + 1, left - weight, bytes + cost);
+                (_rooms[shard], _weights[shard].Placed) = (room, before);
+            }
+        }
+
+        _weights[origin].Open += weight;
+    }
+
+    /// <summary>The least excess that can still be reached, and the least weight that has to move for none.</summary>
+    (double Excess, double ToMove) FindBounds(double left)
+    {
+        var (over, under, surplus, lack) = (0.0, 0.0, 0.0, 0.0);
+        foreach (var shard in layout.Staying)
+        {
+            var (placed, open) = _weights[shard];
+            over += Math.Max(0, placed - layout.High);
+            under += Math.Max(0, layout.Low - placed);
+            surplus += Math.Max(0, placed + open - layout.High);
+            lack += Math.Max(0, layout.Low - placed - open);
+        }
+
+        return (over + Math.Max(0, under - left), Math.Max(surplus, lack));
+    }
+}

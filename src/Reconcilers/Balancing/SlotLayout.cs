@@ -1,0 +1,90 @@
+namespace Slotwise.Reconcilers.Balancing;
+
+/// <summary>Where the slots with weight would lie, while a plan is being made.</summary>
+sealed class SlotLayout
+{
+    readonly short[] _origins = new short[SlotSet.SlotCount];
+    readonly short[] _owners = new short[SlotSet.SlotCount];
+    readonly SlotSet[] _movable;
+    readonly double[] _weights;
+    readonly double[] _rooms;
+
+    /// <param name="tolerance">How far from the mean a shard may be, as a part of the mean.</param>
+    public SlotLayout(BalanceProblem problem, double tolerance)
+    {
+        Problem = problem;
+        _rooms = [.. problem.Rooms];
+        _weights = [.. problem.Shards.Select(shard => problem.Weights.Of(shard.Slots))];
+        _movable =
+        [
+            .. from shard in problem.Shards
+               let free = shard.Stays ? shard.Slots.Except(problem.Pinned) : shard.Slots
+               select SlotSet.Of([.. free.Where(slot => problem.Weights[slot] > 0)]),
+        ];
+        foreach (var (shard, slots) in _movable.Index())
+        {
+            slots.ToList().ForEach(slot => _origins[slot] = _owners[slot] = (short)shard);
+        }
+
+        Staying = [.. from shard in problem.Shards where shard.Stays select shard.Shard];
+        Mean = _weights.Sum() / Staying.Length;
+        (Low, High) = (Mean * (1 - tolerance), Mean * (1 + tolerance));
+    }
+
+    public BalanceProblem Problem { get; }
+
+    public int[] Staying { get; }
+
+    public double Mean { get; }
+
+    public double Low { get; }
+
+    public double High { get; }
+
+    /// <summary>Differences below this are errors of rounding.</summary>
+    public double Grain => Mean / 1e7;
+
+    public IEnumerable<int> Movable => _movable.SelectMany(slots => slots);
+
+    /// <summary>The weight that lies outside of the tolerance; without end if a shard lacks room.</summary>
+    public double Excess => Staying.Sum(shard => _rooms[shard] < -1 ? double.PositiveInfinity : ExcessOf(this[shard]));
+
+    public double MovedBytes => Movable.Where(HasMoved).Sum(slot => Problem.Bytes[slot]);
+
+    public IReadOnlyList<SlotTransfer> Transfers =>
+    [
+        .. from slot in Movable.Where(HasMoved)
+           group slot by (From: _origins[slot], To: _owners[slot]) into slots
+           orderby slots.Key
+           select new SlotTransfer(slots.Key.From, slots.Key.To, SlotSet.Of([.. slots])),
+    ];
+
+    /// <summary>The weight of a shard.</summary>
+    public double this[int shard] => _weights[shard];
+
+    public SlotSet MovableOf(int shard) => _movable[shard];
+
+    public int OriginOf(int slot) => _origins[slot];
+
+    public double RoomOf(int shard) => _rooms[shard];
+
+    public bool HasMoved(int slot) => _owners[slot] != _origins[slot];
+
+    public double ExcessOf(double weight) => Math.Max(0, Math.Max(weight - High, Low - weight));
+
+    public double CostOf(int slot, int shard) => shard == _origins[slot] ? 0 : Problem.Bytes[slot];
+
+    public bool Fits(int slot, int shard) => shard == _origins[slot] || Problem.Bytes[slot] <= _rooms[shard];
+
+    public void Move(int slot, int to)
+    {
+        var (from, one) = (_owners[slot], SlotSet.Of(slot));
+        _weights[from] -= Problem.Weights[slot];
+        _weights[to] += Problem.Weights[slot];
+        _rooms[from] += CostOf(slot, from);
+        _rooms[to] -= CostOf(slot, to);
+        _movable[from] = _movable[from].Except(one);
+        _movable[to] = _movable[to].Union(one);
+        _owners[slot] = (short)to;
+    }
+}

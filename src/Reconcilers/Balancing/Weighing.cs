@@ -1,0 +1,115 @@
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.State;
+using Slotwise.Redis.SlotMoves;
+
+namespace Slotwise.Reconcilers.Balancing;
+
+/// <summary>Puts a cluster's figures before the <see cref="WeightBalancer"/>, and says when a skew is worth moves.</summary>
+public static class Weighing
+{
+    /// <summary>Of maxmemory. From here on a shard may refuse writes soon.</summary>
+    public const double NearlyFull = 0.8;
+
+    /// <summary>Sizes are estimates, and clients go on writing.</summary>
+    const double UsableRoom = 0.95;
+
+    static readonly TimeSpan SkewLasts = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan UrgentSkewLasts = TimeSpan.FromSeconds(10);
+
+    /// <summary><c>spec.rebalance.by</c>, but memory stands in for a load that the servers cannot tell.</summary>
+    public static RebalanceMeasure MeasureOf(ClusterView view) =>
+        view.Spec.Rebalance.Measure is var by && by == RebalanceMeasure.Load && !view.Masters.All(master =>
+            master.Server.CountsSlotLoad || CountSlotLoad.IsPossible(view, master))
+            ? RebalanceMeasure.Memory
+            : by;
+
+    public static bool HasLastingMemorySkew(ClusterView view) =>
+        view.Observation.At - view.Observation.Usage.SkewedSince
+            >= (IsAnyFuller(view, NearlyFull) ? UrgentSkewLasts : SkewLasts);
+
+    /// <summary>The moves for shards that come or go; null where only the number of slots counts.</summary>
+    public static IReadOnlyList<SlotTransfer>? PlanScaling(
+        ClusterView view, IReadOnlyList<ShardShare> shards, bool rebalance)
+    {
+        if (view.Observation.Usage.Figures is not { } figures)
+        {
+            return null;
+        }
+
+        var by = MeasureOf(view);
+        var byLoad = by == RebalanceMeasure.Load && figures.Load?.Total > Skew.LeastLoad && !IsAnyFuller(view, 0.5);
+        var moves = Recall(view, $"scaling {rebalance}", shards, () => by == RebalanceMeasure.Slots
+            ? WeightBalancer.PlanEvenNumbers(Describe(view, shards, byLoad: false), rebalance)
+            : WeightBalancer.PlanScaling(Describe(view, shards, byLoad), rebalance));
+        return moves is not null && (!rebalance || SlotBalancer.AreInUse(SlotBalancer.After(shards, moves)))
+            ? moves
+            : null;
+    }
+
+    /// <summary>The moves that lessen a lasting skew; null if there is none, or if they gain too little.</summary>
+    public static IReadOnlyList<SlotTransfer>? PlanAgainstSkew(ClusterView view, IReadOnlyList<ShardShare> shards)
+    {
+        var (usage, by) = (view.Observation.Usage, MeasureOf(view));
+        var skew = by switch
+        {
+            RebalanceMeasure.Load => Skew.OfLoad(view.Masters, usage.Figures),
+            RebalanceMeasure.Memory when HasLastingMemorySkew(view) && usage.Figures?.At >= usage.SkewedSince =>
+                Skew.OfMemory(view.Masters),
+            _ => null,
+        };
+        return skew is not { IsNotable: true } ? null : Recall(view, "skew", shards, () =>
+        {
+            var problem = Describe(view, shards, by == RebalanceMeasure.Load, fillsUpTo: NearlyFull);
+            var (moves, gain) = WeightBalancer.Plan(problem);
+            var after = SlotBalancer.After(shards, moves);
+            var rest = Skew.Find([.. after.Select(shard => (shard.Shard, problem.Weights.Of(shard.Slots)))], 0);
+
+            // Where the skew stays, noise must not trade two heavy slots to and fro.
+            var least = rest is { IsNotable: true }
+                ? Math.Max(skew.Mean / 20, moves.Sum(move => problem.Weights.Of(move.Slots)) / 4)
+                : skew.Mean / 200;
+            return gain > least && SlotBalancer.AreInUse(after) ? moves : null;
+        });
+    }
+
+    static bool IsAnyFuller(ClusterView view, double part) =>
+        view.Masters.Any(master => master.Server.Info.UsedMemory > part * MemoryRoom.CapacityOf(view, master));
+
+    /// <summary>A plan takes up to some tenths of a second, and holds until the next survey or move.</summary>
+    static IReadOnlyList<SlotTransfer>? Recall(
+        ClusterView view, string what, IReadOnlyList<ShardShare> shards, Func<IReadOnlyList<SlotTransfer>?> plan) =>
+        view.Lasting.GetOrDerive(
+            $"{nameof(Weighing)} {what} {shards.Count(shard => shard.Stays)}",
+            (view.Observation.Usage.Figures!.At, view.AllowsEviction, string.Concat(shards)),
+            () => ValueTuple.Create(plan())).Item1;
+
+    /// <param name="fillsUpTo">For moves that nobody has asked for: the part of maxmemory that they may fill.</param>
+    static BalanceProblem Describe(
+        ClusterView view, IReadOnlyList<ShardShare> shards, bool byLoad, double? fillsUpTo = null)
+    {
+        var figures = view.Observation.Usage.Figures!;
+
+        // An idle slot with keys gets a little weight, so that it is placed where it has room.
+        var perByte = byLoad ? figures.Load!.Total / 1000 / Math.Max(1, figures.Bytes.Total) : 0;
+        var weights = byLoad ? new(slot => figures.Load![slot] + (perByte * figures.Bytes[slot])) : figures.Bytes;
+        return new(shards, weights, figures.Bytes, [.. shards.Select(RoomOf)])
+        {
+            Pinned = figures.WithKeysAbove(SlotMove.StallingKey),
+        };
+
+        double RoomOf(ShardShare shard)
+        {
+            var master = view.LeaderOf(shard.Shard);
+            if (MemoryRoom.CapacityOf(view, master ?? view.Masters[0]) is not { } capacity
+                || (view.AllowsEviction && fillsUpTo is null))
+            {
+                return long.MaxValue;
+            }
+
+            var room = UsableRoom * (MemoryRoom.RoomBehind(view, master) ?? (NearlyFull * capacity));
+            var coming = figures.Bytes.Of(shard.Slots.Except(master?.Server.Slots ?? SlotSet.Empty));
+            var most = byLoad ? (fillsUpTo * capacity) - master?.Server.Info.UsedMemory : null;
+            return Math.Max(0, Math.Min(room, most ?? room) - coming);
+        }
+    }
+}

@@ -1,0 +1,88 @@
+namespace Slotwise.Reconcilers.Balancing;
+
+/// <summary>Decides which slots go where when slots differ in size or load. All of it is pure.</summary>
+public static class WeightBalancer
+{
+    /// <summary>Less than the tolerated skew, so that a balanced cluster is not skewed again at once.</summary>
+    public const double Aim = 0.09;
+
+    /// <summary>A closer balance is taken if it costs at most so many times the bytes.</summary>
+    const double Allowance = 1.2;
+
+    static readonly double[] CloserAims = [0.01, 0.04, 0.07];
+
+    /// <summary>Brings every shard close to the mean weight. Slots without weight are left out.</summary>
+    /// <returns>The moves, and the weight that they bring within the aim.</returns>
+    public static (IReadOnlyList<SlotTransfer> Transfers, double Gain) Plan(BalanceProblem problem)
+    {
+        problem = problem.WithoutOversized();
+        var least = Solve(problem, Aim);
+        var closer = CloserAims.Where(_ => least.Excess <= least.Grain)
+            .Select(aim => Solve(problem, aim))
+            .FirstOrDefault(one => one.Excess <= one.Grain && one.MovedBytes <= Allowance * least.MovedBytes);
+        return ((closer ?? least).Transfers, new SlotLayout(problem, Aim).Excess - least.Excess);
+    }
+
+    /// <summary>The same, and the empty slots are spread by their number, for the keys to come.</summary>
+    /// <param name="rebalance">See <see cref="SlotBalancer.Targets"/>.</param>
+    public static IReadOnlyList<SlotTransfer> PlanScaling(BalanceProblem problem, bool rebalance)
+    {
+        var empty = SlotSet.Of([.. SlotSet.Full.Where(slot => problem.Weights[slot] == 0)]);
+        return Join(
+            Plan(rebalance ? problem : problem with { Pinned = SlotSet.Full }).Transfers,
+            SlotBalancer.Plan(Only(problem.Shards, empty), rebalance));
+    }
+
+    /// <summary>
+    /// Gives every shard the number of slots that <see cref="SlotBalancer"/> would. The heavy slots are placed by their
+    /// weight, and light ones make up the numbers. Null if no slot is heavy, or too few are light.
+    /// </summary>
+    public static IReadOnlyList<SlotTransfer>? PlanEvenNumbers(BalanceProblem problem, bool rebalance)
+    {
+        var (shards, notable) = (problem.Shards, 4 * problem.Weights.Total / SlotSet.SlotCount);
+        var light = SlotSet.Of([.. SlotSet.Full.Where(at => problem.Weights[at] <= notable)]).Except(problem.Pinned);
+        if (light.IsFull)
+        {
+            return null;
+        }
+
+        var targets = SlotBalancer.Targets(shards, rebalance);
+        var even = SlotBalancer.Plan(shards, rebalance);
+        var expected = even.Select(move => move with { Slots = move.Slots.Intersect(light) }).ToList();
+        var keeping = shards.Where(shard => shard.Slots.Count <= targets[shard.Shard]);
+        var (heavy, _) = Plan(problem with
+        {
+            Shards = SlotBalancer.After(shards, expected),
+            Pinned = keeping.Aggregate(light.Union(problem.Pinned), (pinned, shard) => pinned.Union(shard.Slots)),
+            Rooms = [.. problem.Rooms.Select(RoomForHeavy)],
+        });
+
+        var placed = SlotBalancer.After(shards, heavy);
+        List<int> wanted = [.. placed.Select(shard => targets[shard.Shard] - shard.Slots.Except(light).Count)];
+        return wanted.Min() < 0 ? null : Join(heavy, SlotBalancer.Plan(Only(shards, light), wanted));
+
+        double RoomForHeavy(double room, int shard) =>
+            expected.FindAll(move => move.To == shard) is [_, ..] incoming
+                ? Math.Max(0, room - incoming.Sum(move => problem.Bytes.Of(move.Slots)))
+                : 0;
+    }
+
+    static SlotLayout Solve(BalanceProblem problem, double aim)
+    {
+        var layout = new SlotLayout(problem, aim);
+        new GreedyBalance(layout).Run();
+        new ExactBalance(layout).Run();
+        return layout;
+    }
+
+    static List<ShardShare> Only(IReadOnlyList<ShardShare> shards, SlotSet slots) =>
+        [.. shards.Select(shard => shard with { Slots = shard.Slots.Intersect(slots) })];
+
+    static List<SlotTransfer> Join(IEnumerable<SlotTransfer> some, IEnumerable<SlotTransfer> others) =>
+    [
+        .. from move in some.Concat(others)
+           group move.Slots by (move.From, move.To) into pair
+           orderby pair.Key
+           select new SlotTransfer(pair.Key.From, pair.Key.To, pair.Aggregate((one, other) => one.Union(other))),
+    ];
+}

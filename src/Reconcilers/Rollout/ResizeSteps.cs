@@ -1,0 +1,91 @@
+using System.Text.Json;
+using Slotwise.Kubernetes.Json;
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>Notes a resize on its pod, and then asks for it. So a change that is taken back finds the pod.</summary>
+public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceRequirements Resources) : IObjectStep
+{
+    const int LongestFailure = 300;
+
+    public string Description => $"resize pod {Pod} in place";
+
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    {
+        await Pod.NoteAsync<V1Pod>(api, ResizeNote.Annotation, $"{Note}", cancellationToken);
+        var container = new JsonObject
+        {
+            ["name"] = ClusterNames.RedisContainer,
+            ["resources"] = JsonSerializer.SerializeToNode(Resources, KubernetesJson.Default.V1ResourceRequirements),
+
+            // A webhook may have set a policy by which all servers would restart at once.
+            ["resizePolicy"] = new JsonArray(WithoutRestart("cpu"), WithoutRestart("memory")),
+        };
+        var patch = new JsonObject
+        {
+            ["metadata"] = new JsonObject { ["uid"] = Pod.Uid },
+            ["spec"] = new JsonObject { ["containers"] = new JsonArray(container) },
+        };
+        try
+        {
+            await api.MergePatchAsync<V1Pod>(Pod.Namespace, Pod.Name, patch, V1Pod.Resize, cancellationToken);
+            return new(StepResult.Done, Description);
+        }
+        catch (KubernetesApiException error) when (error.IsInvalid || error.IsForbidden || error.IsNotFound)
+        {
+            var failure = string.Concat(error.Message.ReplaceLineEndings(" ").Take(LongestFailure));
+            return await new EndResize(Pod, Note with { Failure = failure }).ExecuteAsync(api, cancellationToken);
+        }
+
+        static JsonObject WithoutRestart(string name) =>
+            new() { ["resourceName"] = name, ["restartPolicy"] = "NotRequired" };
+    }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        cluster.Change(Pod.Name, node => node.Pod = node.Pod with
+        {
+            Spec = node.Pod.Spec! with
+            {
+                Containers =
+                [
+                    .. from one in node.Pod.Spec.Containers
+                       select one.Name == ClusterNames.RedisContainer ? one with { Resources = Resources } : one,
+                ],
+            },
+        });
+        new EndResize(Pod, Note).Project(cluster);
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Changes<V1Pod>(Pod.Name, "the resources", "spec.resources") with { Text = Description }];
+}
+
+/// <summary>Gives a resized pod its new stamp, or notes why it could not be resized.</summary>
+public sealed record EndResize(ObjectReference Pod, ResizeNote Note) : IObjectStep
+{
+    public string Description => $"note how the resize of {Pod} ended";
+
+    KeyValuePair<string, string?>[] Notes => Note.Failure is null
+        ? [new(ResizeNote.Annotation, Note.Basis), new(ClusterMetadata.TemplateAnnotation, Note.Wanted)]
+        : [new(ResizeNote.Annotation, $"{Note}")];
+
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    {
+        var notes = new JsonObject(Notes.Select(note => KeyValuePair.Create<string, JsonNode?>(note.Key, note.Value)));
+        await Pod.PatchAsync<V1Pod>(api, new() { ["annotations"] = notes }, spec: null, cancellationToken);
+        return Note.Failure is null
+            ? StepOutcome.Done("Resized", $"{Pod} has its new resources, without a restart")
+            : StepOutcome.Done("NotResized", $"{Pod} cannot be resized in place: {Note.Failure}");
+    }
+
+    public void Project(ProjectedCluster cluster) => cluster.Change(Pod.Name, node => node.Pod = node.Pod with
+    {
+        Metadata = node.Pod.Metadata with { Annotations = ProjectedObjects.With(node.Pod.Metadata.Annotations, Notes) },
+    });
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
+}

@@ -1,0 +1,54 @@
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>
+/// The number of shards that autoscaling has chosen. It is a note on the ConfigMap, as the operator never writes the
+/// spec. All rules see it in the place of <c>spec.shards</c>.
+/// </summary>
+/// <param name="Asked">The last <c>spec.shards</c> under autoscaling.</param>
+/// <param name="WasCutBack">Whether more shards were wanted, and their pods did not start.</param>
+public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, bool WasCutBack = false)
+{
+    public const string Annotation = "slotwise.dev/autoscaled";
+
+    public static AutoscaledShards? Read(RedisCluster cluster, ClusterObjects objects) =>
+        objects.ConfigMaps.FirstOrDefault(map => map.Metadata.Name == ClusterNames.ConfigMap(cluster.Metadata.Name!))
+            is { } map
+        && Belongs(map, cluster)
+        && map.Metadata.Annotations?.GetValueOrDefault(Annotation)?.Split(' ')
+            is [var chosen, var given, var time, .. var rest]
+        && int.TryParse(chosen, CultureInfo.InvariantCulture, out var shards)
+        && shards is >= 1 and <= RedisClusterSpec.MaxShards
+        && int.TryParse(given, CultureInfo.InvariantCulture, out var asked)
+        && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var at)
+            ? new(shards, asked, at, rest is [_])
+            : null;
+
+    /// <summary>After autoscaling, its shards stay until the user changes <c>spec.shards</c>.</summary>
+    public static RedisCluster ApplyTo(RedisCluster cluster, ClusterObjects objects)
+    {
+        var (spec, note) = (cluster.Spec, Read(cluster, objects));
+        var shards = spec.Autoscaling is { } range
+            ? Math.Max(range.MinShards, Math.Min(range.MaxShards, note?.Shards ?? CountPresent(cluster, objects)))
+            : note?.Asked == spec.Shards ? Math.Max(note.Shards, spec.Shards) : spec.Shards;
+        return shards == spec.Shards ? cluster : cluster with { Spec = spec with { Shards = shards } };
+    }
+
+    public override string ToString() =>
+        $"{Shards} {Asked} {At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'}{(WasCutBack ? " cut-back" : "")}";
+
+    static bool Belongs(IKubernetesObject obj, RedisCluster cluster) =>
+        obj.Metadata.IsControlledBy(cluster.Metadata.Uid) || obj.Metadata.IsOrphanOf(cluster.Metadata.Name!);
+
+    /// <summary>A cluster that is made again needs a shard for each volume that its predecessor has left.</summary>
+    static int CountPresent(RedisCluster cluster, ClusterObjects objects)
+    {
+        var sets = objects.StatefulSets.Where(set => Belongs(set, cluster)).Select(set => set.Metadata).ToList();
+        var isNew = !sets.Exists(set => set.Annotations?.ContainsKey(ClusterMetadata.FormedAnnotation) == true);
+        var claims = objects.Claims.Where(claim => isNew && !VolumeClaims.WillBeDeleted(claim, cluster));
+        return sets.Where(set => set.Annotations?.ContainsKey(ClusterMetadata.DrainingAnnotation) != true)
+            .Concat(claims.Select(claim => claim.Metadata))
+            .Select(metadata => ClusterMetadata.ShardOf(metadata) + 1 ?? 0)
+            .Append(cluster.Spec.Shards)
+            .Max();
+    }
+}

@@ -1,0 +1,23 @@
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>On a pod that is or was resized in place.</summary>
+/// <param name="Basis">The stamp of the pod's template without its resources.</param>
+/// <param name="Wanted">The stamp that the pod gets once it has its resources; null after that.</param>
+/// <param name="Failure">Why the pod has to be replaced instead.</param>
+public sealed record ResizeNote(
+    string Basis, string? Wanted = null, DateTimeOffset Since = default, string? Failure = null)
+{
+    public const string Annotation = "slotwise.dev/resize";
+
+    public static ResizeNote? Of(PodObservation pod) =>
+        pod.Pod.Metadata.Annotations?.GetValueOrDefault(Annotation)?.Split(' ', 4) switch
+        {
+            [var basis] => new(basis),
+            [var basis, var wanted, var time, .. var failure]
+                when DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var since) =>
+                new(basis, wanted, since, failure.FirstOrDefault()),
+            _ => null,
+        };
+
+    public override string ToString() => Wanted is null ? Basis : $"{Basis} {Wanted} {Since:O} {Failure}".TrimEnd();
+}

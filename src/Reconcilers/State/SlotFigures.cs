@@ -1,0 +1,38 @@
+using Slotwise.Redis.Sizes;
+
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>One number for each slot.</summary>
+public sealed class SlotWeights(Func<int, double> weigh)
+{
+    readonly float[] _values = [.. Enumerable.Range(0, SlotSet.SlotCount).Select(slot => (float)weigh(slot))];
+
+    public double this[int slot] => _values[slot];
+
+    public double Total => Of(SlotSet.Full);
+
+    public double Of(SlotSet slots) => slots.Sum(slot => this[slot]);
+
+    /// <summary>The slots that alone put a shard beyond the tolerance, by at least this weight.</summary>
+    public IReadOnlyList<int> FindOversized(int shards, double least)
+    {
+        var share = Total / shards;
+        return [.. SlotSet.Full.Where(at => this[at] - share > Math.Max(least, share * Skew.TolerancePercent / 100))];
+    }
+}
+
+/// <summary>What each slot held when the masters were last surveyed. It stays true when slots move.</summary>
+public sealed record SlotFigures(DateTimeOffset At, SlotWeights Keys, SlotWeights Bytes)
+{
+    /// <summary>Microseconds of processor time a second; null while that is not known.</summary>
+    public SlotWeights? Load { get; init; }
+
+    /// <summary>The largest and the busiest slots, and those with large keys.</summary>
+    public IReadOnlyList<SlotSize> Notable { get; init; } = [];
+
+    /// <summary>Shards with much memory that no sampled key explains, so that a large key may be missed.</summary>
+    public IReadOnlyList<(int Shard, long Bytes)> Unexplained { get; init; } = [];
+
+    public SlotSet WithKeysAbove(long bytes) =>
+        SlotSet.Of([.. from slot in Notable where slot.LargestKey > bytes select slot.Stats.Slot]);
+}

@@ -1,0 +1,107 @@
+using Slotwise.Redis.Sizes;
+
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>Surveys the slots of one cluster again and again, with rests that keep its cost low.</summary>
+/// <param name="samplesFor">How long one survey may look at keys.</param>
+sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
+{
+    public static readonly TimeSpan ShortestRest = TimeSpan.FromSeconds(30);
+
+    /// <summary>A server rests this many times as long as it was asked, so it spends at most 1 % of a core.</summary>
+    const int RestFactor = 100;
+
+    const int MastersAtOnce = 32;
+    const int MostNotable = 32;
+
+    readonly LoadRates _load = new();
+
+    public SlotFigures? Figures { get; private set; }
+
+    public DateTimeOffset RestsUntil { get; private set; }
+
+    /// <summary>If a master does not answer, the figures stay as they are.</summary>
+    /// <param name="readings">See <see cref="LoadRates.Lasting"/>; null where the load is not wanted.</param>
+    public async Task RunAsync(
+        IReadOnlyList<Member> masters, Func<Member, IRedisNode> ask, int? readings, CancellationToken token)
+    {
+        var (start, samplers) = (time.GetTimestamp(), new List<SlotSampler>());
+        try
+        {
+            foreach (var some in masters.Chunk(MastersAtOnce))
+            {
+                var end = samplesFor * (samplers.Count + some.Length) / masters.Count;
+                samplers.AddRange(await Task.WhenAll(some.Select(master =>
+                    SampleAsync(master, new(ask(master), () => time.GetElapsedTime(start) > end, token)))));
+            }
+
+            Figures = Combine([.. masters.Zip(samplers)], readings);
+        }
+        catch (Exception error) when (error is RedisException or FormatException)
+        {
+            // Without figures, all slots of a shard count as equally large.
+        }
+
+        var rest = RestFactor * time.GetElapsedTime(start);
+        RestsUntil = time.GetUtcNow() + (rest > ShortestRest ? rest : ShortestRest);
+    }
+
+    /// <summary>MEMORY USAGE leaves out the server's tables, which take up to a third with small keys.</summary>
+    static long FindUnexplained(Member master, SlotSampler sampler)
+    {
+        var info = master.Server.Info;
+        var missing = Math.Min(info.DatasetMemory, info.KeyMemory) - (long)sampler.Bytes;
+        return missing > Math.Max(Skew.LeastBytes, info.KeyMemory / 10) ? missing : 0;
+    }
+
+    async Task<SlotSampler> SampleAsync(Member master, SlotSampler sampler)
+    {
+        await sampler.CountAsync(master.Server.Slots, master.Server.Config.ContainsKey(SlotStats.Directive));
+        await sampler.SampleAsync(Figures?.WithKeysAbove(SlotSize.LargeKey) ?? SlotSet.Empty);
+        if (FindUnexplained(master, sampler) > 0)
+        {
+            await sampler.SearchAsync(new Random(time.GetUtcNow().Millisecond));
+        }
+
+        return sampler;
+    }
+
+    SlotFigures Combine(List<(Member Master, SlotSampler Sampler)> shards, int? readings)
+    {
+        var (keys, bytes) = (new float[SlotSet.SlotCount], new float[SlotSet.SlotCount]);
+        foreach (var (master, sampler) in shards)
+        {
+            var (usual, scale) = (sampler.UsualKey, master.Server.Info.KeyMemory / Math.Max(1, sampler.Bytes));
+            foreach (var slot in sampler.Slots.Where(slot => slot.Stats.Keys > 0))
+            {
+                keys[slot.Stats.Slot] = slot.Stats.Keys;
+                bytes[slot.Stats.Slot] = (float)(slot.Estimate(usual) * scale);
+            }
+        }
+
+        var slots = shards.SelectMany(shard => shard.Sampler.Slots).ToList();
+        _load.Add(
+            time.GetUtcNow(),
+            from shard in shards.Where(_ => readings is not null)
+            select (shard.Master.Server.Info.RunId, shard.Sampler.Slots.Select(slot => slot.Stats)));
+        var load = readings is { } least ? _load.Lasting(least) : null;
+        return new(time.GetUtcNow(), new(slot => keys[slot]), new(slot => bytes[slot]))
+        {
+            Load = load,
+            Notable =
+            [
+                .. Top(slot => bytes[slot.Stats.Slot]).Union(Top(slot => load?[slot.Stats.Slot] ?? 0))
+                    .Union(slots.Where(slot => slot.LargestKey > SlotSize.LargeKey)),
+            ],
+            Unexplained =
+            [
+                .. from shard in shards
+                   let missing = FindUnexplained(shard.Master, shard.Sampler)
+                   where missing > 0 && shard.Sampler.Slots.Any(slot => slot.Sampled < slot.Stats.Keys)
+                   select (shard.Master.Shard, missing),
+            ],
+        };
+
+        IEnumerable<SlotSize> Top(Func<SlotSize, double> weigh) => slots.OrderByDescending(weigh).Take(MostNotable);
+    }
+}

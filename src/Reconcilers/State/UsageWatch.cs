@@ -1,0 +1,132 @@
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>Measures what one cluster uses, from pass to pass. Slots are surveyed only when a rule needs it.</summary>
+public sealed class UsageWatch(TimeProvider time)
+{
+    static readonly TimeSpan SamplesEvery = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    UsageObservation _usage = new();
+    SlotSurvey? _survey;
+    (string Processes, double Seconds, long Evicted) _counters;
+    Quantity? _fullVolume;
+
+    /// <summary>How soon the figures need the next pass; null for the usual time.</summary>
+    public static TimeSpan? FindInterval(ClusterView view) =>
+        view.Spec is { Autoscaling: not null } or { Storage.MaxSize: not null }
+            ? SamplesEvery * Math.Max(1, view.Members.Count / 50.0)
+            : view.Spec.Rebalance.Measure == RebalanceMeasure.Slots ? null : SlotSurvey.ShortestRest / 2;
+
+    /// <summary>For a command, which has no past: it takes what it sees within a second or so for lasting.</summary>
+    internal async Task<UsageObservation> GlanceAsync(
+        ClusterObservation seen, Func<Member, IRedisNode> ask, CancellationToken token)
+    {
+        var (survey, wantsLoad) = (new SlotSurvey(time, 3 * Second), WantsLoad(seen));
+        if (FindMasters(seen) is { } masters && (wantsLoad || HoldMuch(masters)))
+        {
+            await survey.RunAsync(masters, ask, readings: 1, token);
+            if (masters.TrueForAll(master => master.Server.CountsSlotLoad))
+            {
+                await Task.Delay(Second, time, token);
+                await survey.RunAsync(masters, ask, readings: 1, token);
+            }
+        }
+
+        var isSkewed = Skew.OfMemory(FindMasters(seen) ?? []) is { IsNotable: true };
+        return new() { Figures = survey.Figures, SkewedSince = isSkewed ? DateTimeOffset.UnixEpoch : null };
+    }
+
+    internal async Task<UsageObservation> LookAsync(
+        ClusterObservation seen, Func<Member, IRedisNode> ask, CancellationToken token)
+    {
+        var full = VolumeReport.FindLargestFull(seen);
+        var since = full is null ? null : full == _fullVolume ? _usage.VolumesFullSince : seen.At;
+        (_usage, _fullVolume) = (_usage with { VolumesFullSince = since }, full);
+        if (FindMasters(seen) is not { } masters)
+        {
+            return _usage;
+        }
+
+        var spec = seen.Cluster.Spec;
+        var isChanging = masters.Count != spec.Shards || seen.Objects.StatefulSets.Any(set =>
+            set.Metadata.Annotations?.ContainsKey(ClusterMetadata.OperationAnnotation) == true);
+
+        // A skew at the very edge must not come and go in the status.
+        var edge = Skew.TolerancePercent - (_usage.SkewedSince is null ? 0 : 0.5);
+        var isSkewed = !isChanging && Skew.OfMemory(masters)?.Percent > edge;
+        var wantsSizes = isChanging || (isSkewed && spec.Rebalance.Measure == RebalanceMeasure.Memory)
+            || spec.Autoscaling is not null;
+        if (!(seen.At < _survey?.RestsUntil))
+        {
+            _survey = WantsLoad(seen) || (wantsSizes && HoldMuch(masters)) ? _survey ?? new(time, Second) : null;
+            if (_survey is not null && (_survey.Figures is null || !masters.Exists(one => one.Server.IsMovingSlots)))
+            {
+                await _survey.RunAsync(masters, ask, WantsLoad(seen) ? LoadRates.Readings : null, token);
+            }
+        }
+
+        return _usage = _usage with
+        {
+            Figures = _survey?.Figures,
+            SkewedSince = isSkewed ? _usage.SkewedSince ?? seen.At : null,
+            Samples = spec.Autoscaling is { } autoscaling ? AddSample(seen.At, masters, autoscaling, isChanging) : [],
+        };
+    }
+
+    static bool WantsLoad(ClusterObservation seen) => seen.Cluster.Spec.Rebalance.Measure == RebalanceMeasure.Load;
+
+    static bool HoldMuch(List<Member> masters) => masters.Exists(one => one.Server.Info.KeyMemory > Skew.LeastBytes);
+
+    /// <summary>Null unless every slot has one owner. No survey may hold a failover up.</summary>
+    static List<Member>? FindMasters(ClusterObservation seen) =>
+        Member.Of(seen.Pods).FindAll(member => member.Server is { IsMaster: true, Slots.IsEmpty: false }) is var masters
+        && new SlotOwners(masters) is { Claimed.IsFull: true, Contested.IsEmpty: true }
+            ? masters
+            : null;
+
+    IReadOnlyList<UsageSample> AddSample(
+        DateTimeOffset now, List<Member> masters, RedisClusterAutoscaling autoscaling, bool isChanging)
+    {
+        var gap = _usage.Samples is [.., var last] ? now - last.At : TimeSpan.MaxValue;
+        if (gap.Duration() < SamplesEvery - Second)
+        {
+            return _usage.Samples;
+        }
+
+        var (infos, before) = (masters.ConvertAll(master => master.Server.Info), _counters);
+        _counters = (
+            isChanging ? "" : string.Concat(infos.Select(info => info.RunId)),
+            infos.Sum(info => info.ProcessorSeconds),
+            infos.Sum(info => info.EvictedKeys));
+        var isComparable = !isChanging && _counters.Processes == before.Processes && _usage.Samples.Count > 0;
+        var sample = new UsageSample(
+            now,
+            infos.Sum(info => info.KeyMemory),
+            isComparable ? (_counters.Seconds - before.Seconds) / gap.TotalSeconds : null,
+            _counters.Evicted != before.Evicted);
+        var oldest = now - TimeSpan.FromSeconds(autoscaling.ShrinkAfterSeconds) - TimeSpan.FromMinutes(5);
+        return [.. _usage.Samples.Where(one => one.At > oldest && one.At < now), sample];
+    }
+}
+
+/// <summary>The watch of every cluster.</summary>
+public sealed class UsageWatches(TimeProvider time)
+{
+    readonly SortedDictionary<NamespacedName, UsageWatch> _watches = [];
+
+    public UsageWatch Of(NamespacedName cluster)
+    {
+        lock (_watches)
+        {
+            return _watches[cluster] = _watches.GetValueOrDefault(cluster) ?? new(time);
+        }
+    }
+
+    public void Forget(NamespacedName cluster)
+    {
+        lock (_watches)
+        {
+            _watches.Remove(cluster);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using Slotwise.Reconcilers.Autoscaling;
+using Slotwise.Reconcilers.Balancing;
+using Slotwise.Reconcilers.Scaling;
+using Slotwise.Reconcilers.State;
+using Slotwise.Redis.Sizes;
+using static Slotwise.Reconcilers.Status.Conditions;
+
+namespace Slotwise.Reconcilers.Status;
+
+/// <summary>Skew and autoscaling. The messages have no figures, as those change with traffic.</summary>
+static class CapacityConditions
+{
+    const string SeeDoctor = "slotwise doctor has the figures";
+
+    public static IEnumerable<Condition> Judge(ClusterView view) =>
+        new[] { JudgeLoadSkew(view) ?? JudgeMemorySkew(view), JudgeAutoscaling(view) }.OfType<Condition>();
+
+    /// <summary>The condition Balanced where slots are not spread by their number.</summary>
+    public static Condition JudgeBalance(ClusterView view)
+    {
+        var byLoad = Weighing.MeasureOf(view) == RebalanceMeasure.Load;
+        return SlotPlan.Of(view) is not { Kind: null } ? new(Balanced, false, "Unbalanced", "slots have to move")
+            : (byLoad ? JudgeLoadSkew(view) : JudgeMemorySkew(view)) is { } skew
+                ? new(Balanced, false, "Unbalanced", skew.Message)
+            : new(Balanced, true, "Balanced", $"no lasting skew of {(byLoad ? "load" : "memory")} is known");
+    }
+
+    public static IEnumerable<Condition> FindWarnings(ClusterView view)
+    {
+        var (spec, seen) = (view.Spec, view.Observation);
+        if (Weighing.MeasureOf(view) != spec.Rebalance.Measure)
+        {
+            yield return new(SpecWarning, true, "LoadUnknown", "spec.rebalance.by is Load, but the servers do not tell "
+                + "the load of a slot, so slots are spread by memory: use Valkey 8 or Redis 8.2, and leave "
+                + $"{SlotStats.Directive} out of spec.config");
+        }
+
+        if (seen.Usage.OtherAutoscaler is { } other)
+        {
+            yield return new(SpecWarning, true, "TwoAutoscalers", $"HorizontalPodAutoscaler {other} sets spec.shards, "
+                + "which has no effect beside spec.autoscaling: remove one of them");
+        }
+
+        if (spec.Autoscaling is null && spec.Shards != seen.AskedShards)
+        {
+            yield return new(SpecWarning, true, "ShardsKept", $"spec.shards is {seen.AskedShards}, but the "
+                + $"{spec.Shards} shards of autoscaling stay until you change that field: set it to {spec.Shards}");
+        }
+    }
+
+    static Condition? JudgeMemorySkew(ClusterView view)
+    {
+        if (!Weighing.HasLastingMemorySkew(view))
+        {
+            return null;
+        }
+
+        var remedy = Weighing.MeasureOf(view) == RebalanceMeasure.Memory ? "" : "set spec.rebalance.by to Memory; ";
+        return NameOversized(view, view.Observation.Usage.Figures?.Bytes, Skew.LeastBytes) is { } slots
+            ? new(Skewed, true, "LargeSlot", $"too large for any shard's share: slot {slots}; {SeeDoctor}")
+            : new(Skewed, true, "MemorySkew", $"the shards hold unequal amounts of keys: {remedy}{SeeDoctor}");
+    }
+
+    static Condition? JudgeLoadSkew(ClusterView view) =>
+        Skew.OfLoad(view.Masters, view.Observation.Usage.Figures) is not { IsNotable: true } ? null
+        : NameOversized(view, view.Observation.Usage.Figures!.Load, Skew.LeastLoad) is { } slots
+            ? new(Skewed, true, "HotSlot", $"too busy for any shard's share: slot {slots}; {SeeDoctor}")
+        : new(Skewed, true, "LoadSkew", $"the shards have unequal loads: {SeeDoctor}");
+
+    static string? NameOversized(ClusterView view, SlotWeights? weights, long least) =>
+        weights?.FindOversized(view.Spec.Shards, least) is [_, ..] slots ? string.Join(", ", slots) : null;
+
+    static Condition? JudgeAutoscaling(ClusterView view)
+    {
+        const string Type = Conditions.Autoscaling;
+        if (Demand.Of(view) is not { } demand)
+        {
+            return view.Spec.Autoscaling is null ? null : new(Type, false, "Pending", "see Ready and Stalled");
+        }
+
+        var (shards, range) = (view.Spec.Shards, demand.Range);
+        var within = $"{shards} shards of {range.MinShards} to {range.MaxShards}";
+        return (demand.Needed > shards) switch
+        {
+            true when shards == range.MaxShards => new(Type, false, "AtMaxShards", $"more than {shards} shards are "
+                + "needed: raise spec.autoscaling.maxShards or spec.resources.limits"),
+            true when Autoscale.NoteOf(view) is { WasCutBack: true } => new(Type, false, "NoRoomForPods", "the pods of "
+                + $"shard {shards} did not start: raise the namespace's quota, add hosts, or lower spec.autoscaling."
+                + $"maxShards; the operator tries every {Autoscale.TriesAgainAfter.TotalMinutes} minutes"),
+            _ when demand.IsCache =>
+                new(Type, true, "Cache", $"{within}; the keys may be evicted, so only processor time adds shards"),
+            _ => new(Type, true, "WithinRange", within),
+        };
+    }
+}

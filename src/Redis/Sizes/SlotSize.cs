@@ -1,0 +1,47 @@
+namespace Slotwise.Redis.Sizes;
+
+/// <summary>One slot, and the sizes of some of its keys.</summary>
+public sealed class SlotSize(SlotStats stats)
+{
+    public const long LargeKey = 1 << 20;
+
+    /// <summary>Fewer keys say less about the slot's other keys than the server's average does.</summary>
+    const int TellingSample = 8;
+
+    const int LongestTag = 60;
+
+    long _sampledBytes;
+
+    public SlotStats Stats => stats;
+
+    public int Sampled { get; private set; }
+
+    /// <summary>Up to three, the largest first.</summary>
+    public IReadOnlyList<long> LargestKeys { get; private set; } = [];
+
+    public long LargestKey => LargestKeys is [var first, ..] ? first : 0;
+
+    /// <summary>The hash tag of the largest key, with its braces; null if that key has none.</summary>
+    public string? Tag { get; private set; }
+
+    public double MeanKey => (double)_sampledBytes / Math.Max(1, Sampled);
+
+    /// <summary>The largest key counts once, as it may be the only one of its kind.</summary>
+    public double Estimate(double usualKey) => stats.Bytes ?? (_sampledBytes + (Math.Max(0, stats.Keys - Sampled)
+        * (Sampled < TellingSample ? usualKey : (_sampledBytes - LargestKey) / (Sampled - 1.0))));
+
+    internal void Note(List<(byte[] Name, long Bytes)> keys)
+    {
+        keys.Sort((one, other) => other.Bytes.CompareTo(one.Bytes));
+        (Sampled, _sampledBytes) = (keys.Count, keys.Sum(key => key.Bytes));
+        LargestKeys = keys.Take(3).Select(key => key.Bytes).ToArray();
+        Tag = keys is [var first, ..] ? TagOf(first.Name) : null;
+    }
+
+    static string? TagOf(ReadOnlySpan<byte> key)
+    {
+        var rest = key.IndexOf((byte)'{') is >= 0 and var start ? key[(start + 1)..] : [];
+        var tag = Encoding.UTF8.GetString(rest[..Math.Clamp(rest.IndexOf((byte)'}'), 0, LongestTag)]);
+        return tag == "" ? null : $"{{{string.Concat(tag.Select(letter => char.IsControl(letter) ? '?' : letter))}}}";
+    }
+}

@@ -1,0 +1,108 @@
+using System.Diagnostics;
+using Slotwise.EndToEnd.Clusters;
+using Slotwise.EndToEnd.Ledger;
+using Slotwise.EndToEnd.Scaling;
+using Slotwise.Entities.Tests;
+using Slotwise.Redis;
+
+namespace Slotwise.EndToEnd.Capacity;
+
+public sealed class GrowthTests(KubernetesFixture kubernetes) : CapacityTest(kubernetes)
+{
+    [Fact]
+    public async Task A_cluster_that_is_filled_steadily_grows_to_six_shards_and_shrinks_when_it_is_emptied()
+    {
+        const int KeysPerSecond = 500, Seconds = 170;
+        await using var client = await StartAsync(
+            "growing", Redis, "128Mi", "autoscaling: {minShards: 3, maxShards: 6, shrinkAfterSeconds: 15}");
+        await using var load = await FullLoad.StartAsync(Cluster, keys: 2000, rate: 300);
+        var (picture, time, keys) = (new GrowthPicture(), Stopwatch.StartNew(), 0);
+
+        for (; keys < KeysPerSecond * Seconds; keys += KeysPerSecond)
+        {
+            var commands = Enumerable.Range(keys, KeysPerSecond).Select(key => new RedisCommand("SET", key, Value));
+            await Task.WhenAll(SendAsync(client, commands), LookAsync());
+        }
+
+        await AwaitShardsAsync(6);
+        Assert.Contains("Autoscaling: the keys take", await RunAsync("plan"));
+        Assert.All(await ReadMastersAsync(), info => Assert.Null(info["errorstat_OOM"]));
+        foreach (var some in Enumerable.Range(0, keys).Chunk(2000))
+        {
+            var replies = await client.ExecuteAsync([.. some.Select(key => new RedisCommand("DEL", key))]);
+            Assert.All(replies, reply => Assert.Equal(RespValue.Integer(1), reply));
+        }
+
+        await AwaitShardsAsync(3);
+        (await load.StopAsync()).AssertNothingWasNoticedByWhoFollows();
+        Say(string.Join('\n', (await Cluster.EventsAsync()).Where(line => line.Contains("scale from"))));
+        Assert.Equal(1, (int)(await Cluster.GetAsync())["metadata"]!["generation"]!);
+        await File.WriteAllTextAsync(Path.Combine(Repository.Root, "dist/autoscaling.svg"), picture.Draw());
+
+        async Task<int> LookAsync()
+        {
+            var (second, masters) = (Task.Delay(1000), await ReadMastersAsync());
+            picture.Add(time.Elapsed, masters);
+            await second;
+            return masters.Count;
+        }
+
+        Task AwaitShardsAsync(int shards) => Eventually.SeenAsync($"{shards} shards", OneAtATime.ScalesWithin, async () =>
+            await LookAsync() == shards && (await Cluster.GetAsync())["status"]!["operation"] is null ? null : "not yet");
+    }
+
+    [Fact]
+    public async Task Pods_are_resized_up_and_down_without_a_broken_connection()
+    {
+        await using var client = await StartAsync("resized", Redis, "256Mi");
+        await using var load = await FullLoad.StartAsync(Cluster, keys: 2000, rate: 300);
+        var processes = await Cluster.ProcessesAsync();
+        var connections = await Task.WhenAll((await EndpointsAsync()).Select(one => RedisConnection.ConnectAsync(one)));
+        await Task.Delay(TimeSpan.FromSeconds(10));
+
+        foreach (var (memory, cpu) in new[] { (512, "50m"), (128, "20m"), (256, "20m") })
+        {
+            var time = Stopwatch.StartNew();
+            await Cluster.ChangeAsync(
+                $"\"resources\": {{\"limits\": {{\"memory\": \"{memory}Mi\"}}, \"requests\": {{\"cpu\": \"{cpu}\"}}}}");
+            await Cluster.WaitUntilReadyAsync();
+            await EventuallyAsync("maxmemory follows", async () =>
+                (await Task.WhenAll(connections.Select(one => one.ExecuteAsync(ServerCommands.Info("memory")))))
+                    .FirstOrDefault(info => info.MaxMemory != memory * 3L / 4 * Mega)?["maxmemory"]);
+            Say($"to {memory}Mi: {time.Elapsed.TotalSeconds:0.0} s");
+
+            var limits = await Kubernetes.KubectlAsync(
+                "get", "pods", "-n", Cluster.Namespace, "-l", Cluster.Selector,
+                "-o", "jsonpath={..containerStatuses[0].resources.limits.memory}");
+            Assert.Equal(Enumerable.Repeat($"{memory}Mi", 6), limits.Trim().Split(' '));
+        }
+
+        Assert.Equal(processes, await Cluster.ProcessesAsync());
+        (await load.StopAsync()).AssertNothingWasNoticed();
+        await Task.WhenAll(connections.Select(one => one.DisposeAsync().AsTask()));
+    }
+
+    [Theory]
+    [InlineData("many-redis", Redis)]
+    [InlineData("many-valkey", Valkey)]
+    public async Task Two_million_keys_go_from_three_shards_to_five(string name, string image)
+    {
+        const int Keys = 2_000_000;
+        await using var client = await StartAsync(name, image, "1Gi");
+        await SendAsync(client, Enumerable.Range(0, Keys).Select(key => new RedisCommand("SET", key, Value[..100])));
+        var (time, longest) = (Stopwatch.StartNew(), TimeSpan.Zero);
+
+        await Cluster.ChangeAsync("\"shards\": 5");
+        var scaling = Cluster.WaitUntilShapedAsync(5, 1, OneAtATime.ScalesWithin);
+        for (var key = 0; !scaling.IsCompleted; key++, await Task.Delay(2))
+        {
+            var write = Stopwatch.StartNew();
+            await SendAsync(client, [new("SET", key, key)]);
+            longest = write.Elapsed > longest ? write.Elapsed : longest;
+        }
+
+        await scaling;
+        Say($"{image}: {time.Elapsed.TotalSeconds:0.0} s, the longest write {longest.TotalSeconds:0.00} s");
+        Assert.Equal(Keys, await Cluster.CountKeysAsync());
+    }
+}

@@ -1,0 +1,91 @@
+using System.Diagnostics;
+using Slotwise.EndToEnd.Clusters;
+using Slotwise.EndToEnd.Ledger;
+using Slotwise.EndToEnd.Scaling;
+using Slotwise.Redis;
+
+namespace Slotwise.EndToEnd.Capacity;
+
+public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kubernetes)
+{
+    static readonly string[] Measuring =
+        ["cluster|countkeysinslot", "cluster|getkeysinslot", "cluster|slot-stats", "memory|usage"];
+
+    [Theory]
+    [InlineData("tenants-redis", Redis)]
+    [InlineData("tenants-valkey", Valkey)]
+    public async Task Sixty_tenants_end_within_a_tenth_of_the_mean(string name, string image)
+    {
+        await using var client = await StartAsync(name, image, "256Mi");
+        var keys = await FillAsync(client);
+        await using var load = await FullLoad.StartAsync(Cluster, keys: 2000, rate: 300);
+        Assert.Contains("% above the mean", await RunAsync("status"));
+        Assert.Contains("set spec.rebalance.by to Memory", await RunAsync("doctor"));
+
+        await Cluster.ChangeAsync("\"rebalance\": {\"by\": \"Memory\"}");
+
+        await Eventually.SeenAsync("the shards are even", OneAtATime.ScalesWithin, async () =>
+            FindSkew((await ReadMastersAsync()).ConvertAll(info => (double)info.UsedMemory)));
+        await Cluster.WaitUntilReadyAsync();
+        Assert.DoesNotContain("the mean", await RunAsync("status"));
+        (await load.StopAsync()).AssertNothingWasNoticedByWhoFollows();
+        Assert.Equal(keys, await Cluster.CountKeysAsync());
+    }
+
+    [Fact]
+    public async Task They_fit_into_two_shards_with_equal_numbers_of_slots()
+    {
+        await using var client = await StartAsync("tenants-fewer", Redis, "256Mi");
+        var keys = await FillAsync(client);
+        Assert.DoesNotContain("InsufficientMemory", await RunAsync("plan", "--shards", "2"));
+
+        await Cluster.ChangeAsync("\"shards\": 2");
+
+        await Cluster.WaitUntilShapedAsync(2, 1, OneAtATime.ScalesWithin);
+        Assert.Contains(await Cluster.EventsAsync(), line => line.Contains("with 8192 slots each"));
+        Assert.Equal(keys, await Cluster.CountKeysAsync());
+    }
+
+    [Theory]
+    [InlineData("busy-valkey", Valkey)]
+    [InlineData("busy-redis", "redis:8.8")]
+    public async Task Busy_tenants_are_spread_and_measuring_them_is_cheap(string name, string image)
+    {
+        await using var client = await StartAsync(name, image, "256Mi", "rebalance: {by: Load}");
+        await SendAsync(client, Enumerable.Range(0, 100_000).Select(key => new RedisCommand("SET", key, key)));
+        var busy = SlotSet.FromRange(100, 159);
+        const string Script = "for i = 1, 100000 do end return redis.call('incr', KEYS[1])";
+        var time = Stopwatch.StartNew();
+
+        while (await CountOwnersAsync() < 3)
+        {
+            Assert.InRange(time.Elapsed, TimeSpan.Zero, 2 * OneAtATime.ScalesWithin);
+            await SendAsync(client, busy.Select(slot => new RedisCommand("EVAL", Script, 1, SlotTags.Of(slot))));
+            await Task.Delay(300);
+        }
+
+        var spent = (await ReadMastersAsync()).Max(info =>
+            Measuring.Sum(command => long.Parse(info[$"cmdstat_{command}"]?.Split('=', ',')[3] ?? "0", null)));
+        Say($"spread after {time.Elapsed}; measuring took {spent / time.Elapsed.TotalMicroseconds:P3} of a core");
+        Assert.InRange(spent, 1, time.Elapsed.TotalMicroseconds / 100);
+
+        async Task<int> CountOwnersAsync() => (await Cluster.GetAsync())["status"]!["shards"]!.AsArray()
+            .Count(shard => SlotSet.Parse($"{shard!["slots"]}").Intersect(busy).Count >= 12);
+    }
+
+    static string? FindSkew(List<double> shards) =>
+        shards.TrueForAll(one => Math.Abs((one / shards.Average()) - 1) <= 0.1) ? null : string.Join(", ", shards);
+
+    /// <summary>With their backlogs, the servers then use about 145, 82 and 81 MiB.</summary>
+    async Task<int> FillAsync(RedisClusterClient client)
+    {
+        await SendAsync(
+            client,
+            from shard in Enumerable.Range(0, 3)
+            from tenant in Enumerable.Range(1, 20)
+            let tag = SlotTags.Of((shard * 5462) + (tenant * 7 % 20 * 270))
+            from key in Enumerable.Range(0, (shard == 0 ? 134 : 72) * 256 * tenant / 210)
+            select new RedisCommand("SET", $"{tag}{key}", Value));
+        return await Cluster.CountKeysAsync();
+    }
+}
