@@ -74,6 +74,45 @@ spec:
                 format: int32
                 minimum: 1
                 maximum: 500
+              autoscaling:
+                description: Lets the operator choose the number of shards; shards is then only the number to begin with. It needs a memory limit. When this field is removed, the shards stay until shards is changed.
+                type: object
+                properties:
+                  minShards:
+                    description: The fewest shards, 1 to 500.
+                    type: integer
+                    format: int32
+                    minimum: 1
+                    maximum: 500
+                  maxShards:
+                    description: The most shards, 1 to 500.
+                    type: integer
+                    format: int32
+                    minimum: 1
+                    maximum: 500
+                  targetMemoryPercent:
+                    description: The memory of a master above which the cluster grows, in percent of the memory limit, 10 to 90. It has to be below maxMemoryPercent. By default, 70 % of maxmemory. Keys that may be evicted make no cluster grow.
+                    type: integer
+                    format: int32
+                    minimum: 10
+                    maximum: 90
+                  targetCpuPercent:
+                    description: The mean processor time of the masters above which the cluster grows, 10 to 90, in percent of one core or of a lower processor limit.
+                    type: integer
+                    format: int32
+                    minimum: 10
+                    maximum: 90
+                    default: 70
+                  shrinkAfterSeconds:
+                    description: How long a shard has to be needless before it is removed, 15 to 7200.
+                    type: integer
+                    format: int32
+                    minimum: 15
+                    maximum: 7200
+                    default: 900
+                required:
+                - minShards
+                - maxShards
               replicasPerShard:
                 description: Number of replicas of each master, 0 to 5. With 0, a pod that ends takes its slots away until it is back, and without storage the keys in them are lost.
                 type: integer
@@ -112,7 +151,7 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               resources:
-                description: 'Processor and memory of each server. Set a memory limit: maxmemory is derived from it, and without one a server may grow until its host ends it. A change replaces the pods.'
+                description: 'Processor and memory of each server. Set a memory limit: maxmemory is derived from it, and without one a server may grow until its host ends it. A change resizes the running pods where Kubernetes can do that, and else replaces them.'
                 type: object
                 properties:
                   limits:
@@ -159,6 +198,17 @@ spec:
                 properties:
                   size:
                     description: Size of each volume, such as 10Gi. It may grow, where the storage class allows it, but never shrink; where it is not allowed, it can be taken back to status.volumeSize. An append-only file takes up to three times the memory limit while it is rewritten.
+                    x-kubernetes-int-or-string: true
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    maximum: 9007199254740991
+                    minimum: 0
+                    minLength: 0
+                    maxLength: 32
+                    pattern: ^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([kMGTPE]|[KMGTPE]i|[eE][0-9]{1,2})?$
+                  maxSize:
+                    description: With this field, all volumes grow by half whenever one of them is 80 % full, up to this size. The storage class has to allow that.
                     x-kubernetes-int-or-string: true
                     anyOf:
                     - type: integer
@@ -1525,15 +1575,22 @@ spec:
                     - Auto
                     - Manual
                     default: Auto
+                  by:
+                    description: 'What the shards get equal parts of: the number of Slots, which is the default, their Memory, or their Load. Memory and Load move slots when a shard stays more than 10 % from the mean. Load needs Valkey 8 or Redis 8.2.'
+                    type: string
+                    enum:
+                    - Slots
+                    - Memory
+                    - Load
                   maxParallelMoves:
-                    description: Moves that run at a time, each between two shards that take part in no other one, 1 to 50. More is faster and takes more of the servers' time.
+                    description: Moves that run at a time, each from another shard, 1 to 50. More is faster and takes more of the servers' time.
                     type: integer
                     format: int32
                     minimum: 1
                     maximum: 50
                     default: 4
                   tolerancePercent:
-                    description: How far the slots of a shard may be from the mean before any are moved, in percent of the mean, 0 to 50. Once some move, all shards get their exact share; an empty shard is always filled.
+                    description: How far the slots of a shard may be from the mean before any are moved, in percent of the mean, 0 to 50. Once some move, all shards get their exact share; an empty shard is always filled. It applies only to a balance by Slots.
                     type: integer
                     format: int32
                     minimum: 0
@@ -2661,7 +2718,7 @@ spec:
                 type: integer
                 format: int64
               conditions:
-                description: "Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one host or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed. With backup also BackupOverdue, and with restoreFrom also Restored. With follow also Following, and while writes are refused also ReadOnly."
+                description: "Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one host or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed. With backup also BackupOverdue, and with restoreFrom also Restored. With follow also Following, and while writes are refused also ReadOnly. With autoscaling also Autoscaling, and while the shards carry unequal parts also Skewed."
                 type: array
                 items:
                   description: A condition as kstatus and kubectl wait read it.
@@ -2695,6 +2752,10 @@ spec:
                 - type
               shardCount:
                 description: Shards that exist, those being filled or emptied included; read by the scale subresource.
+                type: integer
+                format: int32
+              desiredShards:
+                description: The shards that autoscaling has chosen; absent where that is spec.shards.
                 type: integer
                 format: int32
               selector:

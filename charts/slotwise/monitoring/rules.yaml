@@ -18,6 +18,14 @@ groups:
         expr: |
           max by (namespace, rediscluster) (slotwise_cluster_owned_slots)
           or max by (namespace, rediscluster) (last_over_time(slotwise_cluster_owned_slots[2m]))
+      - record: rediscluster:slotwise_cluster_memory_skew_percent:last
+        expr: |
+          max by (namespace, rediscluster) (slotwise_cluster_memory_skew_percent)
+          or max by (namespace, rediscluster) (last_over_time(slotwise_cluster_memory_skew_percent[2m]))
+      - record: rediscluster:slotwise_cluster_load_skew_percent:last
+        expr: |
+          max by (namespace, rediscluster) (slotwise_cluster_load_skew_percent)
+          or max by (namespace, rediscluster) (last_over_time(slotwise_cluster_load_skew_percent[2m]))
       - record: rediscluster:slotwise_cluster_follow_lag_seconds:last
         expr: |
           max by (namespace, rediscluster) (slotwise_cluster_follow_lag_seconds)
@@ -153,6 +161,30 @@ groups:
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} is {{ $value }} s behind its source."
           runbook_url: docs/operations.md#slotwisefollowerbehind
+
+      # A balance by load accepts unequal memory.
+      - alert: SlotwiseShardsSkewed
+        expr: |
+          (
+            rediscluster:slotwise_cluster_load_skew_percent:last
+            or rediscluster:slotwise_cluster_memory_skew_percent:last
+          ) > 25
+          and on (namespace, rediscluster) rediscluster:slotwise_cluster_condition:last{condition="Skewed"} == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A shard of {{ $labels.namespace }}/{{ $labels.rediscluster }} is {{ $value }} % from the mean."
+          runbook_url: docs/operations.md#slotwiseshardsskewed
+
+      - alert: SlotwiseCannotGrow
+        expr: rediscluster:slotwise_cluster_condition:last{condition="Autoscaling"} == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Autoscaling cannot add a shard to {{ $labels.namespace }}/{{ $labels.rediscluster }}."
+          runbook_url: docs/operations.md#slotwisecannotgrow
 
       # Longer than a load balancer takes.
       - alert: SlotwiseNotExposed

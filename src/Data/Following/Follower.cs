@@ -78,10 +78,17 @@ public sealed class Follower(
     {
         if (bar is not null && !_staysClosed)
         {
+            _sourceWholeAt ??= SteadyClock.Now;
             using var gate = new SourceGate(finder.Find(), token);
-            _staysClosed = gate.CloseForGood(bar.Value, _closed, _sourceUid, Log);
-            _foundOpen = gate.FoundOpen ?? _foundOpen;
             _sourceWholeAt = gate.Missing is null ? SteadyClock.Now : _sourceWholeAt;
+            try
+            {
+                _staysClosed = gate.CloseForGood(bar.Value, _closed, _sourceUid, Log);
+            }
+            finally
+            {
+                _foundOpen = gate.FoundOpen ?? _foundOpen;
+            }
         }
     }
 

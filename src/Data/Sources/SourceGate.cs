@@ -117,11 +117,6 @@ sealed class SourceGate : IDisposable
         var due = _servers.Where(one => one.Value < WriteBar.FirstToken && !known.Contains(one.Server.Info.RunId))
             .Select(one => one.Server)
             .ToList();
-
-        // A server that was open may have taken writes, so it gets a token that proves nothing.
-        Change((server, value, counts) =>
-            due.Contains(server)
-                ? Closing(server, value < WriteBar.Tentative ? token + 1 : token, counts, rights) : []);
         FoundOpen = _servers
             .Where(one => one is { Value: < WriteBar.Tentative, Server.Info.IsMaster: true })
             .Select(one => one.Server)
@@ -129,6 +124,11 @@ sealed class SourceGate : IDisposable
             .Select(server => $"{server} had restarted, and was open for up to "
                 + $"{server.Info.Uptime.TotalSeconds + 1} s until {SteadyClock.Now:yyyy-MM-dd HH:mm:ss} UTC")
             .FirstOrDefault();
+
+        // A server that was open may have taken writes, so it gets a token that proves nothing.
+        Change((server, value, counts) =>
+            due.Contains(server)
+                ? Closing(server, value < WriteBar.Tentative ? token + 1 : token, counts, rights) : []);
         known.UnionWith(RunIds);
         due.ForEach(server => log($"{server} is closed for good"));
 

@@ -22,6 +22,8 @@ public sealed record V1Container
 
     public V1ResourceRequirements? Resources { get; init; }
 
+    public IReadOnlyList<V1ContainerResizePolicy>? ResizePolicy { get; init; }
+
     public IReadOnlyList<V1VolumeMount>? VolumeMounts { get; init; }
 
     public V1Probe? StartupProbe { get; init; }
@@ -286,3 +288,5 @@ public sealed record V1ProjectedSecret(
     string? Name = null,
     bool? Optional = null,
     IReadOnlyList<V1KeyToPath>? Items = null);
+
+public sealed record V1ContainerResizePolicy(string? ResourceName = null, string? RestartPolicy = null);

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Autoscaling;
 public static class Autoscale
 {
     /// <summary>Until shards whose pods did not start are tried again.</summary>
-    public static readonly TimeSpan TriesAgainAfter = TimeSpan.FromMinutes(5);
+    public const int RetrySeconds = 300;
 
     /// <summary>A pod that does not exist by then is refused, as by a quota.</summary>
     static readonly TimeSpan CreatedWithin = TimeSpan.FromSeconds(30);
@@ -39,23 +39,29 @@ public static class Autoscale
 
         if (note?.Shards != shards || note.Asked != seen.AskedShards)
         {
-            return new(map, new(shards, seen.AskedShards, seen.At), "note the number of shards");
+            var kept = note?.Shards == shards ? note with { Asked = seen.AskedShards } : null;
+            return new(map, kept ?? new(shards, seen.AskedShards, seen.At), "note the number of shards");
         }
 
         if (FindUnstarted(view, seen.At - note.At) is { } unstarted && unstarted >= demand.Range.MinShards)
         {
-            return To(unstarted, $"the pods of shard {unstarted} do not start", wasCutBack: true);
+            // Later shards may have taken the room that one shard needs.
+            var rest = shards - unstarted > 1 ? 1 : RetrySeconds;
+            return To(unstarted, $"the pods of shard {unstarted} do not start", rest);
         }
 
-        if (Math.Min(demand.Needed, demand.Range.MaxShards) is var needed && needed > shards)
+        if (Math.Min(demand.Needed, demand.Range.MaxShards) is var needed && needed > shards && !demand.WouldEvict)
         {
-            return note.WasCutBack && seen.At - note.At < TriesAgainAfter ? null : To(needed, demand.Figures);
+            return note.RetryAfter is not { } seconds ? To(needed, demand.Figures)
+                : demand.IsAtRest && seen.At > note.At.AddSeconds(seconds)
+                    ? To(shards + 1, demand.Figures, needed > shards + 1 ? 0 : null)
+                : null;
         }
 
         return isSettled && demand.HasBeenCalm() && demand.FitsFewer() ? To(shards - 1, demand.Figures) : null;
 
-        NoteShards To(int next, string why, bool wasCutBack = false) =>
-            new(map, new(next, seen.AskedShards, seen.At, wasCutBack), $"scale from {shards} to {next} shards")
+        NoteShards To(int next, string why, int? retryAfter = null) =>
+            new(map, new(next, seen.AskedShards, seen.At, retryAfter), $"scale from {shards} to {next} shards")
             {
                 Reason = why,
             };

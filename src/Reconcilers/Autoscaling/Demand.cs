@@ -1,6 +1,8 @@
 using Slotwise.Reconcilers.Balancing;
+using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.State;
+using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Autoscaling;
 
@@ -50,9 +52,14 @@ public sealed class Demand
     public bool IsCache => _masters.TrueForAll(info => info.EvictablePart == 1);
 
     /// <summary>The shards that are needed now or within the lead, whatever the range allows.</summary>
-    public int Needed => (int)Math.Min(short.MaxValue, Math.Ceiling(Math.Max(
+    public double Need => Math.Max(
         Math.Max(ExpectedBytes / _budget.Bytes, (LastingCores ?? 0) / _budget.Cores),
-        RelievesFullest() ? Shards + 1 : 1)));
+        RelievesFullest() ? Shards + 1 : 0);
+
+    public int Needed => (int)Math.Ceiling(Need);
+
+    /// <summary>Clients would fill the new shards of a full cache before all slots have arrived there.</summary>
+    public bool WouldEvict => IsCache && !_view.AllowsEviction && Weighing.IsAnyFuller(_view, Weighing.NearlyFull);
 
     public string Figures =>
         $"the keys take {ByteText.Of(Bytes)}"
@@ -67,7 +74,7 @@ public sealed class Demand
 
     IReadOnlyList<UsageSample> Samples => _view.Observation.Usage.Samples;
 
-    bool IsAtRest => _plan is { Kind: null, Operation: null };
+    public bool IsAtRest => _plan is { Kind: null, Operation: null };
 
     double ExpectedBytes => _masters.Sum(info => info.KeyMemory * (1 - info.EvictablePart))
         * (1 + Math.Min(1, GrowthPerSecond * Lead.TotalSeconds / Math.Max(1, Bytes)));
@@ -81,14 +88,14 @@ public sealed class Demand
 
     /// <summary>Null without autoscaling, with an invalid spec, and while a slot has no master.</summary>
     public static Demand? Of(ClusterView view) => view.GetOrDerive(nameof(Demand), view =>
-        view.Spec.Autoscaling is { } range && Planning.InvalidSpec.Of(view).Count == 0 && SlotPlan.Of(view) is { } plan
+        view.Spec.Autoscaling is { } range && InvalidSpec.Of(view).Count == 0 && SlotPlan.Of(view) is { } plan
             ? new Demand(view, plan, range)
             : null);
 
     /// <summary>Whether the keys would fit well into one shard less, right now.</summary>
     public bool FitsFewer() =>
         IsAtRest && Shards > Math.Max(Range.MinShards, Needed) && Bytes <= ShrinksBelow * _budget.Bytes * (Shards - 1)
-        && _view.Observation.Usage.Figures?.WithKeysAbove(Redis.SlotMoves.SlotMove.StallingKey)
+        && _view.Observation.Usage.Figures?.WithKeysAbove(SlotMove.StallingKey)
             .Overlaps(_plan.Holders[^1].Slots) != true
         && FullestWith(Shards - 1) <= _budget.Bytes;
 

@@ -28,6 +28,24 @@ public sealed record BalanceProblem(
         return (found, Math.Max(0, left) / (shards - found.Count));
     }
 
+    /// <summary>Slots that weigh next to nothing even together count as empty. Moves would scatter them.</summary>
+    internal BalanceProblem WithoutDust()
+    {
+        var (weight, bytes) = (Weights.Total / Shards.Count, Bytes.Total / Shards.Count);
+        var dust = SlotSet.Of([.. SlotSet.Full.Where(slot => Weights[slot] < weight / 10_000)]);
+        return Weights.Of(dust) > weight / 100 || Bytes.Of(dust) > bytes / 100
+            ? this
+            : this with { Weights = new(slot => dust.Contains(slot) ? 0 : Weights[slot]) };
+    }
+
+    /// <summary>The slots with the short runs of empty slots between them, so that they form ranges.</summary>
+    internal SlotSet WithGaps(SlotSet slots)
+    {
+        const int LongestGap = 32;
+        var gaps = slots.Ranges.Zip(slots.Ranges.Skip(1), (one, next) => SlotSet.FromRange(one.Last + 1, next.First - 1));
+        return gaps.Where(gap => gap.Count <= LongestGap && Weights.Of(gap) == 0).Aggregate(slots, (a, b) => a.Union(b));
+    }
+
     /// <summary>An oversized slot counts as one share, so that it gets its shard for itself.</summary>
     internal BalanceProblem WithoutOversized()
     {

@@ -1,13 +1,20 @@
 namespace Slotwise.Reconcilers.Balancing;
 
 /// <summary>
-/// Tries all layouts that could beat the present one. Few heavy slots are where a greedy plan is far from the best.
+/// Tries all places for the heaviest slots that could beat the present layout. With few heavy slots, a greedy plan
+/// can be far from the best.
 /// </summary>
 sealed class ExactBalance(SlotLayout layout)
 {
     const int MostSlots = 64;
+    const int FewSlots = 12;
 
-    readonly int[] _slots = [.. layout.Movable.Take(MostSlots + 1).OrderByDescending(at => layout.Problem.Weights[at])];
+    readonly int[] _slots =
+    [
+        .. layout.Movable.OrderByDescending(slot => layout.Problem.Weights[slot])
+            .TakeWhile((slot, rank) => rank < (layout.IsHeavy(slot) ? MostSlots : FewSlots)),
+    ];
+
     readonly int[] _chosen = new int[MostSlots];
     readonly double[] _rooms = [.. layout.Problem.Rooms];
 
@@ -19,23 +26,27 @@ sealed class ExactBalance(SlotLayout layout)
     /// <summary>The fewest bytes for which a unit of weight moves.</summary>
     double _price;
 
-    int _effort = 3_000_000;
+    int _effort = 1_500_000;
 
     public void Run()
     {
-        if (_slots.Length is 0 or > MostSlots)
+        if (!_slots.Any(layout.IsHeavy))
         {
             return;
         }
 
         var (weights, movable) = (layout.Problem.Weights, SlotSet.Of(_slots));
         _price = _slots.Min(slot => layout.Problem.Bytes[slot] / weights[slot]);
+        var bytes = _best.Bytes;
         foreach (var (shard, slots, _) in layout.Problem.Shards)
         {
-            _weights[shard] = (weights.Of(slots.Except(movable)), weights.Of(slots.Intersect(movable)));
+            var present = layout.MovableOf(shard).Intersect(movable);
+            var cost = present.Sum(slot => layout.CostOf(slot, shard));
+            _weights[shard] = (layout[shard] - weights.Of(present), weights.Of(slots.Intersect(movable)));
+            (_rooms[shard], bytes) = (Math.Max(0, layout.RoomOf(shard) + cost), bytes - cost);
         }
 
-        Place(0, weights.Of(movable), bytes: 0);
+        Place(0, weights.Of(movable), bytes);
         _slots.Zip(_best.Owners).ToList().ForEach(move => layout.Move(move.First, move.Second));
     }
 

@@ -3,22 +3,27 @@ namespace Slotwise.Reconcilers.Balancing;
 /// <summary>Empties the shards that go, and then pours weight from the heaviest shard into the lightest.</summary>
 sealed class GreedyBalance(SlotLayout layout)
 {
+    const int NoSlot = -1;
+
     /// <summary>Slots or pairs of them that are looked at. It bounds the time of a pass.</summary>
     int _effort = 2_000_000;
 
     public void Run()
     {
         Drain();
-        while (Pairs().Any(pair => Pour(pair.From, pair.To)) || Pairs().Any(pair => Trade(pair.From, pair.To)))
+        while (Pairs().Any(pair => Pour(pair.From, pair.To) || Trade(pair.From, pair.To, [NoSlot]))
+            || Pairs().Any(pair => Trade(pair.From, pair.To, Fitting(pair.To, pair.From))))
         {
-            _effort -= layout.Staying.Length;
+            _effort--;
         }
     }
 
-    double WeightOf(int slot) => slot < 0 ? 0 : layout.Problem.Weights[slot];
+    double WeightOf(int slot) => slot == NoSlot ? 0 : layout.Problem.Weights[slot];
+
+    double BytesOf(int slot) => slot == NoSlot ? 0 : layout.Problem.Bytes[slot];
 
     /// <summary>Light slots keep their order, so that they arrive in ranges.</summary>
-    double RankOf(int slot) => WeightOf(slot) > layout.Mean / 100 ? WeightOf(slot) : 0;
+    double RankOf(int slot) => layout.IsHeavy(slot) ? WeightOf(slot) : 0;
 
     /// <summary>A slot that fits nowhere goes to the largest room, and the plan is refused for it later.</summary>
     void Drain()
@@ -53,7 +58,7 @@ sealed class GreedyBalance(SlotLayout layout)
         double[] bounds = [layout[from] - layout.High, layout.Low - layout[to]];
         var left = bounds.Where(bound => bound > 0).Append((layout[from] - layout[to]) / 2).Min();
         var slots = layout.MovableOf(from).Where(slot => WeightOf(slot) <= left && layout.Fits(slot, to)).ToList();
-        var usual = slots.Sum(WeightOf) / slots.Sum(slot => 1 + layout.Problem.Bytes[slot]);
+        var usual = slots.Sum(WeightOf) / slots.Sum(slot => 1 + BytesOf(slot));
         _effort -= layout.MovableOf(from).Count;
         foreach (var slot in slots.OrderByDescending(slot => (layout.HasMoved(slot), YieldOf(slot), RankOf(slot))))
         {
@@ -67,37 +72,28 @@ sealed class GreedyBalance(SlotLayout layout)
         return slots.Count > 0;
 
         // Weight for each byte, in coarse steps.
-        double YieldOf(int slot) => Math.Round(Math.Log2(WeightOf(slot) / (1 + layout.Problem.Bytes[slot]) / usual));
+        double YieldOf(int slot) => Math.Round(Math.Log2(WeightOf(slot) / (1 + BytesOf(slot)) / usual));
     }
 
-    /// <summary>Makes the move of one slot that gains most for its bytes; if none gains, such a swap of two.</summary>
-    bool Trade(int from, int to)
+    /// <summary>Swaps one slot for one of the returns: the two that gain most for their bytes.</summary>
+    bool Trade(int from, int to, List<int> returns)
     {
         var before = layout.ExcessOf(layout[from]) + layout.ExcessOf(layout[to]);
-        var (given, taken) = (Fitting(from, to), Fitting(to, from));
-        return Choose([-1]) || Choose(taken);
-
-        bool Choose(List<int> returns)
+        var best = (Yield: 0.0, Out: NoSlot, Back: NoSlot);
+        foreach (var one in Fitting(from, to).TakeWhile(_ => (_effort -= returns.Count) > 0))
         {
-            var best = (Yield: 0.0, Out: -1, Back: -1);
-            foreach (var one in given.TakeWhile(_ => (_effort -= returns.Count) > 0))
+            foreach (var back in returns)
             {
-                foreach (var back in returns)
-                {
-                    var shift = WeightOf(one) - WeightOf(back);
-                    var gain = before - layout.ExcessOf(layout[from] - shift) - layout.ExcessOf(layout[to] + shift);
-                    var yield = gain / (1 + layout.Problem.Bytes[one] + (back < 0 ? 0 : layout.Problem.Bytes[back]));
-                    best = gain > layout.Grain && yield > best.Yield ? (yield, one, back) : best;
-                }
+                var shift = WeightOf(one) - WeightOf(back);
+                var gain = before - layout.ExcessOf(layout[from] - shift) - layout.ExcessOf(layout[to] + shift);
+                var yield = gain / (1 + BytesOf(one) + BytesOf(back));
+                best = gain > layout.Grain && yield > best.Yield ? (yield, one, back) : best;
             }
-
-            foreach (var (slot, shard) in new[] { (best.Out, to), (best.Back, from) }.Where(move => move.Item1 >= 0))
-            {
-                layout.Move(slot, shard);
-            }
-
-            return best.Out >= 0;
         }
+
+        (int Slot, int To)[] moves = [(best.Out, to), (best.Back, from)];
+        moves.Where(move => move.Slot != NoSlot).ToList().ForEach(move => layout.Move(move.Slot, move.To));
+        return best.Out != NoSlot;
     }
 
     List<int> Fitting(int from, int to) => [.. layout.MovableOf(from).Where(slot => layout.Fits(slot, to))];

@@ -68,6 +68,8 @@ sealed class SlotLayout
 
     public double RoomOf(int shard) => _rooms[shard];
 
+    public bool IsHeavy(int slot) => Problem.Weights[slot] > Mean / 100;
+
     public bool HasMoved(int slot) => _owners[slot] != _origins[slot];
 
     public double ExcessOf(double weight) => Math.Max(0, Math.Max(weight - High, Low - weight));

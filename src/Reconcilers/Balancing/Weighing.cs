@@ -13,6 +13,10 @@ public static class Weighing
     /// <summary>Sizes are estimates, and clients go on writing.</summary>
     const double UsableRoom = 0.95;
 
+    /// <summary>Of maxmemory. Moves for the load must fill no shard so far that autoscaling adds one.</summary>
+    const double FilledForLoad = 0.7;
+
+    static readonly long UnmovableKey = SlotMove.StallingKey * (long)SlotMove.LongestStall.TotalSeconds;
     static readonly TimeSpan SkewLasts = TimeSpan.FromMinutes(1);
     static readonly TimeSpan UrgentSkewLasts = TimeSpan.FromSeconds(10);
 
@@ -38,12 +42,23 @@ public static class Weighing
 
         var by = MeasureOf(view);
         var byLoad = by == RebalanceMeasure.Load && figures.Load?.Total > Skew.LeastLoad && !IsAnyFuller(view, 0.5);
-        var moves = Recall(view, $"scaling {rebalance}", shards, () => by == RebalanceMeasure.Slots
-            ? WeightBalancer.PlanEvenNumbers(Describe(view, shards, byLoad: false), rebalance)
-            : WeightBalancer.PlanScaling(Describe(view, shards, byLoad), rebalance));
+        var moves = Recall(view, $"scaling {rebalance}", shards, () =>
+        {
+            // Large keys stay, unless a shard would then get too little relief.
+            var gentle = Describe(view, shards, byLoad, view.AllowsEviction);
+            var first = Plan(gentle);
+            var heaviest = SlotBalancer.After(shards, first ?? []).Max(shard => gentle.Weights.Of(shard.Slots));
+            return gentle.Pinned.IsEmpty || heaviest < 1.25 * gentle.Weights.Total / shards.Count(one => one.Stays)
+                ? first
+                : Plan(gentle with { Pinned = figures.WithKeysAbove(UnmovableKey) });
+        });
         return moves is not null && (!rebalance || SlotBalancer.AreInUse(SlotBalancer.After(shards, moves)))
             ? moves
             : null;
+
+        IReadOnlyList<SlotTransfer>? Plan(BalanceProblem problem) => by == RebalanceMeasure.Slots
+            ? WeightBalancer.PlanEvenNumbers(problem, rebalance)
+            : WeightBalancer.PlanScaling(problem, rebalance);
     }
 
     /// <summary>The moves that lessen a lasting skew; null if there is none, or if they gain too little.</summary>
@@ -59,7 +74,7 @@ public static class Weighing
         };
         return skew is not { IsNotable: true } ? null : Recall(view, "skew", shards, () =>
         {
-            var problem = Describe(view, shards, by == RebalanceMeasure.Load, fillsUpTo: NearlyFull);
+            var problem = Describe(view, shards, by == RebalanceMeasure.Load, mayEvict: false);
             var (moves, gain) = WeightBalancer.Plan(problem);
             var after = SlotBalancer.After(shards, moves);
             var rest = Skew.Find([.. after.Select(shard => (shard.Shard, problem.Weights.Of(shard.Slots)))], 0);
@@ -72,7 +87,7 @@ public static class Weighing
         });
     }
 
-    static bool IsAnyFuller(ClusterView view, double part) =>
+    public static bool IsAnyFuller(ClusterView view, double part) =>
         view.Masters.Any(master => master.Server.Info.UsedMemory > part * MemoryRoom.CapacityOf(view, master));
 
     /// <summary>A plan takes up to some tenths of a second, and holds until the next survey or move.</summary>
@@ -83,9 +98,7 @@ public static class Weighing
             (view.Observation.Usage.Figures!.At, view.AllowsEviction, string.Concat(shards)),
             () => ValueTuple.Create(plan())).Item1;
 
-    /// <param name="fillsUpTo">For moves that nobody has asked for: the part of maxmemory that they may fill.</param>
-    static BalanceProblem Describe(
-        ClusterView view, IReadOnlyList<ShardShare> shards, bool byLoad, double? fillsUpTo = null)
+    static BalanceProblem Describe(ClusterView view, IReadOnlyList<ShardShare> shards, bool byLoad, bool mayEvict)
     {
         var figures = view.Observation.Usage.Figures!;
 
@@ -100,16 +113,15 @@ public static class Weighing
         double RoomOf(ShardShare shard)
         {
             var master = view.LeaderOf(shard.Shard);
-            if (MemoryRoom.CapacityOf(view, master ?? view.Masters[0]) is not { } capacity
-                || (view.AllowsEviction && fillsUpTo is null))
+            if (MemoryRoom.CapacityOf(view, master ?? view.Masters[0]) is not { } capacity || mayEvict)
             {
                 return long.MaxValue;
             }
 
             var room = UsableRoom * (MemoryRoom.RoomBehind(view, master) ?? (NearlyFull * capacity));
             var coming = figures.Bytes.Of(shard.Slots.Except(master?.Server.Slots ?? SlotSet.Empty));
-            var most = byLoad ? (fillsUpTo * capacity) - master?.Server.Info.UsedMemory : null;
-            return Math.Max(0, Math.Min(room, most ?? room) - coming);
+            var most = byLoad ? (FilledForLoad * capacity) - (master?.Server.Info.UsedMemory ?? 0) : room;
+            return Math.Max(0, Math.Min(room, most) - coming);
         }
     }
 }

@@ -15,22 +15,29 @@ public static class WeightBalancer
     /// <returns>The moves, and the weight that they bring within the aim.</returns>
     public static (IReadOnlyList<SlotTransfer> Transfers, double Gain) Plan(BalanceProblem problem)
     {
-        problem = problem.WithoutOversized();
+        problem = problem.WithoutDust().WithoutOversized();
         var least = Solve(problem, Aim);
         var closer = CloserAims.Where(_ => least.Excess <= least.Grain)
             .Select(aim => Solve(problem, aim))
             .FirstOrDefault(one => one.Excess <= one.Grain && one.MovedBytes <= Allowance * least.MovedBytes);
-        return ((closer ?? least).Transfers, new SlotLayout(problem, Aim).Excess - least.Excess);
+        var moves =
+            from move in (closer ?? least).Transfers
+            let free = problem.Shards[move.From].Slots.Except(problem.Pinned).Union(move.Slots)
+            select move with { Slots = problem.WithGaps(move.Slots).Intersect(free) };
+        return ([.. moves], new SlotLayout(problem, Aim).Excess - least.Excess);
     }
 
     /// <summary>The same, and the empty slots are spread by their number, for the keys to come.</summary>
     /// <param name="rebalance">See <see cref="SlotBalancer.Targets"/>.</param>
     public static IReadOnlyList<SlotTransfer> PlanScaling(BalanceProblem problem, bool rebalance)
     {
-        var empty = SlotSet.Of([.. SlotSet.Full.Where(slot => problem.Weights[slot] == 0)]);
-        return Join(
-            Plan(rebalance ? problem : problem with { Pinned = SlotSet.Full }).Transfers,
-            SlotBalancer.Plan(Only(problem.Shards, empty), rebalance));
+        var (shards, plain) = (problem.Shards, problem.WithoutDust());
+        var keeping = shards.Where(shard => shard.Stays && !rebalance);
+        var (moves, _) = Plan(problem with { Pinned = keeping.Aggregate(problem.Pinned, (a, b) => a.Union(b.Slots)) });
+        var weighty = SlotSet.Of([.. SlotSet.Full.Where(slot => plain.Weights[slot] > 0)]);
+        var placed = SlotBalancer.After(shards, moves).Aggregate(
+            SlotSet.Empty, (all, one) => all.Union(plain.WithGaps(one.Slots.Intersect(weighty)).Intersect(one.Slots)));
+        return Join(moves, SlotBalancer.Plan(Only(shards, placed.Complement()), rebalance));
     }
 
     /// <summary>
@@ -39,6 +46,7 @@ public static class WeightBalancer
     /// </summary>
     public static IReadOnlyList<SlotTransfer>? PlanEvenNumbers(BalanceProblem problem, bool rebalance)
     {
+        problem = problem.WithoutDust();
         var (shards, notable) = (problem.Shards, 4 * problem.Weights.Total / SlotSet.SlotCount);
         var light = SlotSet.Of([.. SlotSet.Full.Where(at => problem.Weights[at] <= notable)]).Except(problem.Pinned);
         if (light.IsFull)

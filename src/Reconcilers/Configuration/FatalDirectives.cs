@@ -34,7 +34,8 @@ public static class FatalDirectives
     static string? FindProblem(RedisClusterSpec spec, string name, string value, long maxMemory)
     {
         // The two links to every other node count as clients, and so do replicas.
-        var leastClients = (2 * spec.Shards * spec.NodesPerShard) + spec.ReplicasPerShard + OwnConnections;
+        var shards = spec.Autoscaling?.MaxShards ?? spec.Shards;
+        var leastClients = (2 * shards * spec.NodesPerShard) + spec.ReplicasPerShard + OwnConnections;
         return name switch
         {
             "maxclients" when DirectiveText.Amount(value) is > 0 and var clients && clients < leastClients =>

@@ -4,8 +4,8 @@ namespace Slotwise.Reconcilers.Planning;
 
 /// <summary>
 /// Combines the answers of the rules into one plan. A Redis node goes to the first step that claims it.
-/// There is one exception. Finishing an interrupted slot move can be refused in every pass until the user decides, so
-/// its servers may also start to move other slots, which happens after it.
+/// Several moves may share a target. And finishing an interrupted slot move can be refused in every pass until the
+/// user decides, so its servers may also start to move other slots, which happens after it.
 /// </summary>
 /// <param name="maxMoves">How many slot moves may be finished, and how many started, at a time.</param>
 sealed class PlanBuilder(int maxMoves)
@@ -67,7 +67,8 @@ sealed class PlanBuilder(int maxMoves)
     {
         var pods = step.Servers.Select(server => server.PodUid).ToList();
         var isLater = step.Stage == Stages.Reshaping;
-        if (_busyPods.Overlaps(pods) || (!isLater && _podsFinishingMoves.Overlaps(pods)))
+        var shared = step.Shared is { } one && _steps.Exists(other => other.Shared == one) ? one.PodUid : null;
+        if (_busyPods.Overlaps(pods.Where(pod => pod != shared)) || (!isLater && _podsFinishingMoves.Overlaps(pods)))
         {
             return;
         }

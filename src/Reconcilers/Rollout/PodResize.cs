@@ -20,11 +20,11 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
 
     public V1ResourceRequirements Wanted { get; } = Complete(PodTemplates.RedisOf(Template));
 
-    /// <summary>Kernels round, so the kubelet may report a little less or more.</summary>
-    public bool HasArrived =>
-        Has(Pod.Container!.Resources, Wanted, slack: 0.001m) && IsRequested && Trouble is null;
+    public bool HasArrived => Fits(Pod, Template) && Trouble is null;
 
-    public bool IsRequested => Has(PodTemplates.RedisOf(new() { Spec = Pod.Pod.Spec })?.Resources, Wanted, slack: 0);
+    public bool IsRequested => Has(ContainerOf(Pod)?.Resources, Wanted, slack: 0);
+
+    public bool HasRestarted => Note is { } note && (Pod.Restarts > note.Restarts || !Pod.IsRunning);
 
     /// <summary>What the kubelet says of a resize that it has put off or cannot make.</summary>
     public string? Trouble => (
@@ -36,22 +36,28 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
 
     /// <summary>The new limit, if it is below the present one or there is none yet.</summary>
     public decimal? Lowered(string name) =>
-        Amount(Wanted.Limits, name) is { } next && !(Amount(Pod.Container!.Resources?.Limits, name) <= next)
+        Amount(Wanted.Limits, name) is { } next && !(Amount(Pod.Container?.Resources?.Limits, name) <= next)
             ? next
             : null;
 
     /// <summary>Why the pod has to be replaced; null while it may be resized.</summary>
-    public string? FindObstacle(RedisClusterSpec spec)
+    public string? FindObstacle()
     {
         var former = Complete(PodTemplates.RedisOf(Former));
-        return Note?.Failure ?? this switch
+        return this switch
         {
+            { HasRestarted: true } => "its server has ended meanwhile",
+            { Note: not null, HasArrived: true } => null,
+            { Note.Failure: { } failure } => failure,
             { Pod.Container.Resources: null } => "the kubelet does not resize pods, as before Kubernetes 1.33",
             _ when ClassOf(Former) != ClassOf(Template) => $"the QoS class changes to {ClassOf(Template)}",
-            _ when Drops(former.Limits, Wanted.Limits) || Drops(former.Requests, Wanted.Requests) =>
-                "a limit or a request is removed",
-            _ when spec.PodTemplate?.GetRawText().Contains("RestartContainer", StringComparison.Ordinal) == true =>
-                "spec.podTemplate has a resizePolicy that restarts containers",
+            _ when Drops(former.Limits, Wanted.Limits) || Drops(Wanted.Limits, former.Limits) =>
+                "a limit is added or removed",
+            _ when Drops(former.Requests, Wanted.Requests) => "a request is removed",
+            _ when Wanted.Requests!.Except(former.Requests!).Any(entry => !Resizable.Contains(entry.Key)) =>
+                "more than processor and memory changes",
+            _ when ContainerOf(Pod)?.ResizePolicy?.Any(one => one.RestartPolicy == "RestartContainer") == true =>
+                "its resizePolicy would restart the server",
             { IsRequested: true } => null,
             _ when Lowered("cpu") < LeastCores => "a processor limit below 100m has to prove itself on a new pod",
             { Shrinks: true, Pod.Server: null } => "its server does not answer",
@@ -64,6 +70,15 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
         static bool Drops(IReadOnlyDictionary<string, Quantity>? was, IReadOnlyDictionary<string, Quantity>? next) =>
             was!.Keys.Except(next!.Keys).Any();
     }
+
+    /// <summary>Kernels round, so the kubelet may report a little less or more.</summary>
+    public static bool Fits(PodObservation pod, V1PodTemplateSpec template)
+    {
+        var wanted = Complete(PodTemplates.RedisOf(template));
+        return Has(ContainerOf(pod)?.Resources, wanted, slack: 0) && Has(pod.Container?.Resources, wanted, 0.001m);
+    }
+
+    static V1Container? ContainerOf(PodObservation pod) => PodTemplates.RedisOf(new() { Spec = pod.Pod.Spec });
 
     static decimal? Amount(IReadOnlyDictionary<string, Quantity>? amounts, string name) =>
         amounts?.GetValueOrDefault(name).Amount is > 0 and var amount ? amount : null;

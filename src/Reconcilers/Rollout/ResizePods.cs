@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
 /// Gives running pods other memory and processor time without a restart. A pod that has them gets the stamp of the new
-/// template. <see cref="ReplaceOutdatedPods"/> then changes the templates, and replaces the pods that are left.
+/// template, and its StatefulSet follows. <see cref="ReplaceOutdatedPods"/> replaces the pods that are left.
 /// </summary>
 public static class ResizePods
 {
@@ -17,40 +17,63 @@ public static class ResizePods
     /// <summary>Another pod of the host may be shrinking right now.</summary>
     static readonly TimeSpan PatienceInTrouble = TimeSpan.FromSeconds(10);
 
-    public static RuleResult Plan(ClusterView view) => RuleResult.Join(FindPossible(view).Select(pod => Plan(view, pod)));
+    /// <summary>From the request for the first pod until its server has to answer.</summary>
+    static readonly TimeSpan Trial = TimeSpan.FromSeconds(2);
 
-    public static bool AreUnderWay(ClusterView view) => FindPossible(view).Any();
+    public static RuleResult Plan(ClusterView view) => RuleResult.Join(
+    [
+        .. FindPossible(view).Select(pod => Plan(view, pod)),
+        .. FindResized(view).Take(1).Select(shard => RuleResult.Of([RollSteps.ChangeTemplate(view, shard)])),
+    ]);
+
+    public static bool AreUnderWay(ClusterView view) => FindPossible(view).Count > 0 || FindResized(view).Any();
 
     /// <summary>Why a pod is replaced though only its resources change; null if none is.</summary>
     public static string? ExplainFallback(ClusterView view) => (
         from resize in FindAll(view)
-        let why = resize.FindObstacle(view.Spec)
+        let why = resize.FindObstacle()
         where why is not null
         select $"{resize.Pod.Name} cannot be resized in place: {why}").FirstOrDefault();
 
-    static IEnumerable<PodResize> FindPossible(ClusterView view) =>
-        FindAll(view).Where(resize => resize.FindObstacle(view.Spec) is null);
+    /// <summary>Once one pod could not shrink, no other begins to: the rolling update is the slower trial.</summary>
+    static List<PodResize> FindPossible(ClusterView view) => view.GetOrDerive(nameof(FindPossible), view =>
+    {
+        var possible = FindAll(view).FindAll(resize => resize.FindObstacle() is null);
+        var areAll = possible.Count == FindAll(view).Count;
+        return possible.FindAll(resize => areAll || !resize.Shrinks || resize.Note is not null);
+    });
+
+    /// <summary>A higher maxmemory waits for the templates, so those must not wait for a healthy cluster.</summary>
+    static IEnumerable<ShardRoll> FindResized(ClusterView view) => RollState.Of(view).Shards.Where(shard =>
+        shard.LiveStamp != shard.Stamp && !view.Spec.Update.Paused && shard is { Outdated: [], Pods: [_, ..] }
+        && shard.Pods.All(pod => pod.IsRunning && ResizeNote.Of(pod) is not null));
 
     static RuleResult Plan(ClusterView view, PodResize resize)
     {
         var (pod, note) = (ObjectReference.Of(resize.Pod.Pod), resize.Note);
-        if (note is not null && resize.HasArrived)
+        var age = view.Observation.At - note?.Since;
+        var hasPassed = IsProven(view, resize) || !FindPossible(view).Exists(other => other.Shrinks)
+            || (age >= Trial && resize.Pod.Server is not null) || age > Patience;
+        if (note is not null && resize.HasArrived && hasPassed)
         {
-            return RuleResult.Of([new EndResize(pod, note)]);
+            return RuleResult.Of([new EndResize(pod, note with { Failure = null })]);
         }
 
-        if (view.Observation.At - note?.Since > (resize.Trouble is null ? Patience : PatienceInTrouble))
+        if (age > (resize.Trouble is null ? Patience : PatienceInTrouble))
         {
             var failure = resize.Trouble ?? $"it has not got its resources within {Patience.TotalSeconds} s";
             return RuleResult.Of([new EndResize(pod, note! with { Failure = failure })]);
         }
 
         var awaited = note is not null && resize.IsRequested ? "its kubelet" : FindAwaited(view, resize);
+        var soon = view.IntervalAfter(Trial + (age ?? Trial));
         return awaited is null
             ? RuleResult.Of([new ResizePod(pod, note ?? resize.Next, resize.Wanted)])
-            : RuleResult.Of(new Wait("Updating", $"the resize of {pod} waits for {awaited}", view.IntervalAfter(
-                TimeSpan.FromSeconds(5))) { IsLocal = true });
+            : RuleResult.Of(new Wait("Updating", $"the resize of {pod} waits for {awaited}", soon) { IsLocal = true });
     }
+
+    static bool IsProven(ClusterView view, PodResize resize) =>
+        view.Members.Any(one => PodTemplates.StampOf(one.Pod.Pod.Metadata) == resize.Next.Wanted);
 
     /// <summary>More harms no server. Less goes to one replica first (law 14), and after a lower maxmemory.</summary>
     static string? FindAwaited(ClusterView view, PodResize resize)
@@ -60,9 +83,10 @@ public static class ResizePods
             return null;
         }
 
-        var isProven = view.Members.Any(one => PodTemplates.StampOf(one.Pod.Pod.Metadata) == resize.Next.Wanted);
-        var first = isProven ? resize : FindPossible(view).MinBy(one => (one.Note is null, one.Pod.Server?.IsMaster))!;
-        return first.Pod != resize.Pod ? $"that of {first.Pod.Name}"
+        var first = IsProven(view, resize) ? resize.Pod
+            : view.Observation.Pods.FirstOrDefault(pod => PodTemplates.StampOf(pod.Pod.Metadata) == resize.Next.Wanted)
+                ?? FindPossible(view).MinBy(one => (one.Note is null, one.Pod.Server?.IsMaster))!.Pod;
+        return first != resize.Pod ? $"the server of {first.Name}"
             : resize.Lowered("memory") is null ? null
             : info.MaxMemory == 0 || info.MaxMemory > ConfigState.Of(view).MaxMemory ? "a lower maxmemory"
             : info.IsAofBehind || info["rdb_bgsave_in_progress"] == "1" ? "the end of its server's fork"
@@ -75,8 +99,7 @@ public static class ResizePods
         var due = (
             from shard in roll.Shards
             from pod in shard.Pods
-            where pod is { IsRunning: true, IsTerminating: false }
-            where !shard.IsCurrent(pod) || ResizeNote.Of(pod)?.Wanted is not null
+            where !pod.IsTerminating && ((pod.IsRunning && !shard.IsCurrent(pod)) || IsNoted(pod))
             select (shard, pod)).ToList();
         return due.Count == 0 || !view.Observation.WasFormed || view.Spec.Update.Paused
             || InvalidSpec.Of(view).Count > 0 || RefuseLessMemory.Plan(view).Refusals.Count > 0
@@ -84,13 +107,15 @@ public static class ResizePods
                 : due.Select(one => Find(view, roll, one.shard, one.pod)).OfType<PodResize>().ToList();
     });
 
+    static bool IsNoted(PodObservation pod) => ResizeNote.Of(pod)?.Wanted is not null;
+
     /// <summary>A pod keeps its scripts, as it does not start again.</summary>
     static PodResize? Find(ClusterView view, RollState roll, ShardRoll shard, PodObservation pod)
     {
         var (stamp, note) = (roll.Stamps.Of(pod.Pod.Metadata), ResizeNote.Of(pod));
         var former = (roll.Shards.FirstOrDefault(one => one.LiveStamp == stamp) ?? shard).Set.Spec!.Template;
-        var next = new ResizeNote(StampWith(null), StampWith(view.Spec.Resources), view.Observation.At);
-        return (stamp != next.Wanted || note?.Wanted is not null)
+        var next = new ResizeNote(StampWith(null), StampWith(view.Spec.Resources), view.Observation.At, pod.Restarts);
+        return (stamp != next.Wanted || IsNoted(pod))
             && (note?.Basis == next.Basis || stamp == StampWith(PodTemplates.RedisOf(former)?.Resources))
                 ? new(pod, next, former, shard.Pattern)
                 : null;

@@ -20,9 +20,6 @@ public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceR
         {
             ["name"] = ClusterNames.RedisContainer,
             ["resources"] = JsonSerializer.SerializeToNode(Resources, KubernetesJson.Default.V1ResourceRequirements),
-
-            // A webhook may have set a policy by which all servers would restart at once.
-            ["resizePolicy"] = new JsonArray(WithoutRestart("cpu"), WithoutRestart("memory")),
         };
         var patch = new JsonObject
         {
@@ -39,9 +36,6 @@ public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceR
             var failure = string.Concat(error.Message.ReplaceLineEndings(" ").Take(LongestFailure));
             return await new EndResize(Pod, Note with { Failure = failure }).ExecuteAsync(api, cancellationToken);
         }
-
-        static JsonObject WithoutRestart(string name) =>
-            new() { ["resourceName"] = name, ["restartPolicy"] = "NotRequired" };
     }
 
     public void Project(ProjectedCluster cluster)

@@ -38,7 +38,13 @@ public static class SeenTemplate
     /// </summary>
     static string HashOf(V1StatefulSet set)
     {
-        var pod = set.Spec!.Template.Spec is { } spec ? spec with { Overhead = null, Resources = null } : null;
+        var pod = set.Spec!.Template.Spec is not { } spec ? null : spec with
+        {
+            Overhead = null,
+            Resources = null,
+            Containers = [.. spec.Containers.Select(one => one with { ResizePolicy = null })],
+            InitContainers = spec.InitContainers?.Select(one => one with { ResizePolicy = null }).ToList(),
+        };
         var known = set.Spec.Template with { Whole = null, Spec = pod };
         return ContentHash.Of(JsonSerializer.SerializeToNode(known, KubernetesJson.Default.V1PodTemplateSpec)!);
     }

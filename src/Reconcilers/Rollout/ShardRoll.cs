@@ -58,7 +58,8 @@ public sealed record ShardRoll(
     /// By the stamp on the pod itself. The StatefulSet only says what the next pod will be made from.
     /// </summary>
     public bool IsCurrent(PodObservation pod) =>
-        Stamps.Of(pod.Pod.Metadata) == Stamp && !WithLeftoverModules.Contains(pod);
+        Stamps.Of(pod.Pod.Metadata) == Stamp && !WithLeftoverModules.Contains(pod)
+        && (ResizeNote.Of(pod)?.Wanted is null || PodResize.Fits(pod, Pattern));
 
     /// <summary>Why its pods are replaced, for people.</summary>
     public string Reason => IsTemplateCurrent

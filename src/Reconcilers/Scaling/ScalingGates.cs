@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Scaling;
 public static class ScalingGates
 {
     static readonly Func<ClusterView, string?>[] Gates =
-        [FindMissingPod, FindUnavailableMaster, FindLaggingReplica, FindUnmarkedShard, FindStrayKeys];
+        [FindMissingPod, FindUnavailableMaster, FindLaggingReplica, FindUnmarkedShard, FindStrayKeys, FindNoFigures];
 
     /// <summary>The first gate that is closed; null when slots may move.</summary>
     public static Wait? FirstClosed(ClusterView view, SlotPlan plan) =>
@@ -61,6 +61,13 @@ public static class ScalingGates
             .Concat(view.Observation.UnsearchedMasters.Select(id =>
                 $"{view.Find(id)} has not answered the search for stray keys yet, and may be overloaded"))
             .FirstOrDefault();
+
+    /// <summary>Moves by number would undo a balance by weight.</summary>
+    static string? FindNoFigures(ClusterView view) =>
+        view.Spec.Rebalance.Measure != RebalanceMeasure.Slots
+        && view.Observation.Usage is { Figures: null, SurveyFailure: { } why }
+            ? $"the sizes of the slots are not known yet: {why}"
+            : null;
 
     /// <summary>After a crash the next operator must know that the shard was being emptied.</summary>
     static string? FindUnmarkedShard(ClusterView view) => (

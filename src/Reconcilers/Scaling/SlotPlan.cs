@@ -32,7 +32,7 @@ public sealed class SlotPlan
         var noted = Operation is null ? null : SlotGoal.Read(view, shares);
         var weighed = noted is not null && MemoryCheck.Admits(view, Holders, noted) ? noted
             : !goesByNumber ? (Operation is null ? PlanAgainstSkew(view, shares) : null)
-            : even.Count == 0 && noted is null ? null
+            : (even.Count == 0 && noted is null) || (rebalances && IsApprovedByNumber(view)) ? null
             : Weighing.PlanScaling(view, shares, rebalances) is { } fresh
                 && (noted is null || MemoryCheck.Admits(view, Holders, fresh)) ? fresh
             : noted;
@@ -145,6 +145,9 @@ public sealed class SlotPlan
             Identify([.. shares.Select(one => new SlotTransfer(one.Shard, one.Shard, one.Slots))]), moves)))
             ? moves
             : null;
+
+    static bool IsApprovedByNumber(ClusterView view) =>
+        view.Spec.Rebalance is { Mode: RebalanceMode.Manual, Measure: RebalanceMeasure.Slots };
 
     bool IsApproved(ClusterView view, RebalanceProposal proposal)
     {

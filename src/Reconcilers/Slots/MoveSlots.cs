@@ -43,6 +43,9 @@ public sealed record MoveSlots(
 
     public IReadOnlyList<ServerReference> Servers => [Source.Server, Target.Server];
 
+    /// <summary>The target, if it may get slots of other sources at the same time.</summary>
+    public ServerReference? Shared { get; init; }
+
     /// <summary>Whether new moves start, to reshape the cluster; false if only interrupted ones are finished.</summary>
     public bool Reshapes { get; init; }
 

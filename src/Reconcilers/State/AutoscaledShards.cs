@@ -5,8 +5,8 @@ namespace Slotwise.Reconcilers.State;
 /// spec. All rules see it in the place of <c>spec.shards</c>.
 /// </summary>
 /// <param name="Asked">The last <c>spec.shards</c> under autoscaling.</param>
-/// <param name="WasCutBack">Whether more shards were wanted, and their pods did not start.</param>
-public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, bool WasCutBack = false)
+/// <param name="RetryAfter">Seconds until one more shard is tried, after pods did not start; else null.</param>
+public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, int? RetryAfter = null)
 {
     public const string Annotation = "slotwise.dev/autoscaled";
 
@@ -20,7 +20,7 @@ public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, 
         && shards is >= 1 and <= RedisClusterSpec.MaxShards
         && int.TryParse(given, CultureInfo.InvariantCulture, out var asked)
         && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var at)
-            ? new(shards, asked, at, rest is [_])
+            ? new(shards, asked, at, int.TryParse(rest.FirstOrDefault(), out var seconds) ? seconds : null)
             : null;
 
     /// <summary>After autoscaling, its shards stay until the user changes <c>spec.shards</c>.</summary>
@@ -34,7 +34,7 @@ public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, 
     }
 
     public override string ToString() =>
-        $"{Shards} {Asked} {At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'}{(WasCutBack ? " cut-back" : "")}";
+        $"{Shards} {Asked} {At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'} {RetryAfter}".TrimEnd();
 
     static bool Belongs(IKubernetesObject obj, RedisCluster cluster) =>
         obj.Metadata.IsControlledBy(cluster.Metadata.Uid) || obj.Metadata.IsOrphanOf(cluster.Metadata.Name!);

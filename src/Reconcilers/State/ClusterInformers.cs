@@ -230,6 +230,7 @@ public sealed class ClusterInformers
                        Env = container.Env?.Where(one => PodOrigin.Needs(one) || one.Name == ModuleLines.Variable)
                            .ToArray(),
                        Resources = container.Resources,
+                       ResizePolicy = container.ResizePolicy,
                    },
             ],
         },

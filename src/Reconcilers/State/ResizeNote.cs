@@ -5,19 +5,21 @@ namespace Slotwise.Reconcilers.State;
 /// <param name="Wanted">The stamp that the pod gets once it has its resources; null after that.</param>
 /// <param name="Failure">Why the pod has to be replaced instead.</param>
 public sealed record ResizeNote(
-    string Basis, string? Wanted = null, DateTimeOffset Since = default, string? Failure = null)
+    string Basis, string? Wanted = null, DateTimeOffset Since = default, int Restarts = 0, string? Failure = null)
 {
     public const string Annotation = "slotwise.dev/resize";
 
     public static ResizeNote? Of(PodObservation pod) =>
-        pod.Pod.Metadata.Annotations?.GetValueOrDefault(Annotation)?.Split(' ', 4) switch
+        pod.Pod.Metadata.Annotations?.GetValueOrDefault(Annotation)?.Split(' ', 5) switch
         {
             [var basis] => new(basis),
-            [var basis, var wanted, var time, .. var failure]
-                when DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var since) =>
-                new(basis, wanted, since, failure.FirstOrDefault()),
+            [var basis, var wanted, var time, var count, .. var failure]
+                when DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var since)
+                    && int.TryParse(count, CultureInfo.InvariantCulture, out var restarts) =>
+                new(basis, wanted, since, restarts, failure.FirstOrDefault()),
             _ => null,
         };
 
-    public override string ToString() => Wanted is null ? Basis : $"{Basis} {Wanted} {Since:O} {Failure}".TrimEnd();
+    public override string ToString() =>
+        Wanted is null ? Basis : $"{Basis} {Wanted} {Since:O} {Restarts} {Failure}".TrimEnd();
 }

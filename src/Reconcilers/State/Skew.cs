@@ -29,10 +29,16 @@ public sealed record Skew(int Shard, double Weight, double Mean)
             .MaxBy(skew => (Math.Round(skew.Percent, 3), skew.Weight));
     }
 
-    public static Skew? OfMemory(IEnumerable<Member> masters) => Find(masters, one => one.Info.KeyMemory, LeastBytes);
+    /// <param name="part">Of the least difference that counts.</param>
+    public static Skew? OfMemory(IEnumerable<Member> masters, double part = 1) =>
+        Find(masters, one => one.Info.KeyMemory, part * LeastBytes);
 
-    public static Skew? OfLoad(IEnumerable<Member> masters, SlotFigures? figures) =>
-        figures?.Load is { } load ? Find(masters, one => load.Of(one.Slots), LeastLoad) : null;
+    public static Skew? OfLoad(IEnumerable<Member> masters, SlotFigures? figures, double part = 1) =>
+        figures?.Load is { } load ? Find(masters, one => load.Of(one.Slots), part * LeastLoad) : null;
+
+    /// <summary>A skew ends a little below where it begins, so that it does not come and go in the status.</summary>
+    public static bool IsNotableStill(bool wasNotable, Func<double, Skew?> find) =>
+        wasNotable ? find(0.5)?.Percent > TolerancePercent - 0.5 : find(1) is { IsNotable: true };
 
     static Skew? Find(IEnumerable<Member> masters, Func<ServerObservation, double> weigh, double least) =>
         Find([.. from one in masters where !one.Server.Slots.IsEmpty select (one.Shard, weigh(one.Server))], least);

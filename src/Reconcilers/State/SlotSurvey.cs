@@ -18,6 +18,8 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
 
     public SlotFigures? Figures { get; private set; }
 
+    public string? Failure { get; private set; }
+
     public DateTimeOffset RestsUntil { get; private set; }
 
     /// <summary>If a master does not answer, the figures stay as they are.</summary>
@@ -35,15 +37,15 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
                     SampleAsync(master, new(ask(master), () => time.GetElapsedTime(start) > end, token)))));
             }
 
-            Figures = Combine([.. masters.Zip(samplers)], readings);
+            (Figures, Failure) = (Combine([.. masters.Zip(samplers)], readings), null);
         }
         catch (Exception error) when (error is RedisException or FormatException)
         {
-            // Without figures, all slots of a shard count as equally large.
+            Failure = error.Message;
         }
 
         var rest = RestFactor * time.GetElapsedTime(start);
-        RestsUntil = time.GetUtcNow() + (rest > ShortestRest ? rest : ShortestRest);
+        RestsUntil = time.GetUtcNow() + (rest > ShortestRest && Failure is null ? rest : ShortestRest);
     }
 
     /// <summary>MEMORY USAGE leaves out the server's tables, which take up to a third with small keys.</summary>

@@ -6,6 +6,11 @@ public sealed record UsageObservation
     /// <summary>Null where nothing needs them, and for a cluster with hardly any keys.</summary>
     public SlotFigures? Figures { get; init; }
 
+    public string? SurveyFailure { get; init; }
+
+    /// <summary>The slots that held more than a shard's share in the last figures.</summary>
+    public IReadOnlyList<int> LargeSlots { get; init; } = [];
+
     /// <summary>Since when the memory has been spread unevenly while no slot moved.</summary>
     public DateTimeOffset? SkewedSince { get; init; }
 

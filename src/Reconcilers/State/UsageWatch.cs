@@ -4,10 +4,12 @@ namespace Slotwise.Reconcilers.State;
 public sealed class UsageWatch(TimeProvider time)
 {
     static readonly TimeSpan SamplesEvery = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan NamesSlotsEvery = TimeSpan.FromMinutes(15);
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     UsageObservation _usage = new();
     SlotSurvey? _survey;
+    DateTimeOffset _surveyedAt;
     (string Processes, double Seconds, long Evicted) _counters;
     Quantity? _fullVolume;
 
@@ -51,23 +53,28 @@ public sealed class UsageWatch(TimeProvider time)
         var isChanging = masters.Count != spec.Shards || seen.Objects.StatefulSets.Any(set =>
             set.Metadata.Annotations?.ContainsKey(ClusterMetadata.OperationAnnotation) == true);
 
-        // A skew at the very edge must not come and go in the status.
-        var edge = Skew.TolerancePercent - (_usage.SkewedSince is null ? 0 : 0.5);
-        var isSkewed = !isChanging && Skew.OfMemory(masters)?.Percent > edge;
-        var wantsSizes = isChanging || (isSkewed && spec.Rebalance.Measure == RebalanceMeasure.Memory)
-            || spec.Autoscaling is not null;
+        var isSkewed = !isChanging && Skew.IsNotableStill(
+            _usage.SkewedSince is not null, part => Skew.OfMemory(masters, part));
+        var wantsSizes = isChanging || spec.Autoscaling is not null || (isSkewed
+            && (spec.Rebalance.Measure == RebalanceMeasure.Memory || seen.At - _surveyedAt > NamesSlotsEvery));
         if (!(seen.At < _survey?.RestsUntil))
         {
             _survey = WantsLoad(seen) || (wantsSizes && HoldMuch(masters)) ? _survey ?? new(time, Second) : null;
             if (_survey is not null && (_survey.Figures is null || !masters.Exists(one => one.Server.IsMovingSlots)))
             {
                 await _survey.RunAsync(masters, ask, WantsLoad(seen) ? LoadRates.Readings : null, token);
+                _surveyedAt = seen.At;
+                _usage = _usage with
+                {
+                    LargeSlots = _survey.Figures?.Bytes.FindOversized(spec.Shards, Skew.LeastBytes) ?? [],
+                };
             }
         }
 
         return _usage = _usage with
         {
             Figures = _survey?.Figures,
+            SurveyFailure = _survey?.Failure,
             SkewedSince = isSkewed ? _usage.SkewedSince ?? seen.At : null,
             Samples = spec.Autoscaling is { } autoscaling ? AddSample(seen.At, masters, autoscaling, isChanging) : [],
         };

@@ -56,19 +56,24 @@ static class CapacityConditions
         }
 
         var remedy = Weighing.MeasureOf(view) == RebalanceMeasure.Memory ? "" : "set spec.rebalance.by to Memory; ";
-        return NameOversized(view, view.Observation.Usage.Figures?.Bytes, Skew.LeastBytes) is { } slots
+        return Name(view.Observation.Usage.LargeSlots) is { } slots
             ? new(Skewed, true, "LargeSlot", $"too large for any shard's share: slot {slots}; {SeeDoctor}")
             : new(Skewed, true, "MemorySkew", $"the shards hold unequal amounts of keys: {remedy}{SeeDoctor}");
     }
 
-    static Condition? JudgeLoadSkew(ClusterView view) =>
-        Skew.OfLoad(view.Masters, view.Observation.Usage.Figures) is not { IsNotable: true } ? null
-        : NameOversized(view, view.Observation.Usage.Figures!.Load, Skew.LeastLoad) is { } slots
-            ? new(Skewed, true, "HotSlot", $"too busy for any shard's share: slot {slots}; {SeeDoctor}")
-        : new(Skewed, true, "LoadSkew", $"the shards have unequal loads: {SeeDoctor}");
+    static Condition? JudgeLoadSkew(ClusterView view)
+    {
+        var (figures, was) = (view.Observation.Usage.Figures, Says(view, "HotSlot") || Says(view, "LoadSkew"));
+        return !Skew.IsNotableStill(was, part => Skew.OfLoad(view.Masters, figures, part)) ? null
+            : Name(figures!.Load!.FindOversized(view.Spec.Shards, Skew.LeastLoad)) is { } slots
+                ? new(Skewed, true, "HotSlot", $"too busy for any shard's share: slot {slots}; {SeeDoctor}")
+            : new(Skewed, true, "LoadSkew", $"the loads are unequal, and slots move only into free memory; {SeeDoctor}");
+    }
 
-    static string? NameOversized(ClusterView view, SlotWeights? weights, long least) =>
-        weights?.FindOversized(view.Spec.Shards, least) is [_, ..] slots ? string.Join(", ", slots) : null;
+    static string? Name(IReadOnlyList<int> slots) => slots is [] ? null : string.Join(", ", slots);
+
+    static bool Says(ClusterView view, string reason) =>
+        view.Observation.Cluster.Status?.Conditions.Any(condition => condition.Reason == reason) == true;
 
     static Condition? JudgeAutoscaling(ClusterView view)
     {
@@ -80,13 +85,18 @@ static class CapacityConditions
 
         var (shards, range) = (view.Spec.Shards, demand.Range);
         var within = $"{shards} shards of {range.MinShards} to {range.MaxShards}";
-        return (demand.Needed > shards) switch
+        var isRetrying = Says(view, "NoRoomForPods") && view.MasterOf(shards - 1) is null;
+
+        // A need at the very edge must not come and go in the status.
+        return (demand.Need > shards * (Says(view, "AtMaxShards") ? 0.9 : 1)) switch
         {
             true when shards == range.MaxShards => new(Type, false, "AtMaxShards", $"more than {shards} shards are "
                 + "needed: raise spec.autoscaling.maxShards or spec.resources.limits"),
-            true when Autoscale.NoteOf(view) is { WasCutBack: true } => new(Type, false, "NoRoomForPods", "the pods of "
-                + $"shard {shards} did not start: raise the namespace's quota, add hosts, or lower spec.autoscaling."
-                + $"maxShards; the operator tries every {Autoscale.TriesAgainAfter.TotalMinutes} minutes"),
+            true when demand.WouldEvict => new(Type, false, "CacheFull", "more shards are needed, and moves in a full "
+                + $"cache evict keys: accept that with the annotation {RedisClusterAnnotations.AllowEviction}=true"),
+            var lacks when isRetrying || (lacks && Autoscale.NoteOf(view)?.RetryAfter > 0) =>
+                new(Type, false, "NoRoomForPods", "the pods of a new shard did not start: raise the namespace's quota, "
+                    + $"add hosts, or lower spec.autoscaling.maxShards; it is tried every {Autoscale.RetrySeconds} s"),
             _ when demand.IsCache =>
                 new(Type, true, "Cache", $"{within}; the keys may be evicted, so only processor time adds shards"),
             _ => new(Type, true, "WithinRange", within),

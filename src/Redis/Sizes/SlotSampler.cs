@@ -48,11 +48,11 @@ public sealed class SlotSampler(IRedisNode node, Func<bool> isLate, Cancellation
     {
         await ReadKeysAsync(_slots.Where(slot => suspects.Contains(slot.Stats.Slot)), AtOnce);
         await ReadKeysAsync(_slots, most: 1);
-        var notable = 4 * Bytes / Math.Max(1, _slots.Count);
+        var (usual, notable) = (UsualKey, 4 * Bytes / Math.Max(1, _slots.Count));
         var largest = _slots.Where(slot => Guess(slot) > notable).OrderByDescending(Guess).ToList();
         await ReadKeysAsync(largest, Math.Clamp(4 * _slots.Count / Math.Max(1, largest.Count), 16, AtOnce));
 
-        static double Guess(SlotSize slot) => slot.Stats.Bytes ?? (slot.MeanKey * slot.Stats.Keys);
+        double Guess(SlotSize slot) => slot.Stats.Bytes ?? (Math.Max(slot.MeanKey, usual) * slot.Stats.Keys);
     }
 
     /// <summary>Looks for large keys that the samples have missed, for as long as there is time.</summary>

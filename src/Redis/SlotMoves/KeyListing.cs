@@ -7,7 +7,7 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
     const int MaxKeys = 5000;
 
     /// <summary>Questions in one write; each takes the source some microseconds.</summary>
-    const int MaxQuestions = 500;
+    const int MaxQuestions = 250;
 
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
 

@@ -67,7 +67,7 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
                 || follow with { Resources = old.Resources, PodLabels = old.PodLabels } != old)
             && forecast.Refusals.All(refusal => refusal.Reason != Invalid))
         {
-            forecast = await SourceOutlook.AddAsync(forecast, live, wanted, cancellationToken);
+            forecast = await SourceOutlook.AddAsync(forecast, live, observation.Cluster, cancellationToken);
         }
 
         return forecast with { Refusals = added is null ? forecast.Refusals : [.. forecast.Refusals, added], Remarks = [.. forecast.Remarks, .. _remarks] };

@@ -298,6 +298,34 @@ tests:
               runbook_url: docs/operations.md#slotwisefollowerbehind
       - {eval_time: 16m, alertname: SlotwiseFollowerBehind, exp_alerts: []}
 
+  - name: One tenant outgrows the others, at the most shards
+    interval: 1m
+    input_series:
+      - series: slotwise_cluster_memory_skew_percent{namespace="shop", rediscluster="orders"}
+        values: 41x35 5x10
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Skewed"}
+        values: 1x35
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Autoscaling"}
+        values: 0x35 1x10
+    alert_rule_test:
+      - {eval_time: 29m, alertname: SlotwiseShardsSkewed, exp_alerts: []}
+      - eval_time: 33m
+        alertname: SlotwiseShardsSkewed
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, severity: warning}
+            exp_annotations:
+              summary: A shard of shop/orders is 41 % from the mean.
+              runbook_url: docs/operations.md#slotwiseshardsskewed
+      - {eval_time: 40m, alertname: SlotwiseShardsSkewed, exp_alerts: []}
+      - eval_time: 18m
+        alertname: SlotwiseCannotGrow
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, condition: Autoscaling, severity: warning}
+            exp_annotations:
+              summary: Autoscaling cannot add a shard to shop/orders.
+              runbook_url: docs/operations.md#slotwisecannotgrow
+      - {eval_time: 40m, alertname: SlotwiseCannotGrow, exp_alerts: []}
+
   - name: Load balancers take four minutes, and later an address leads elsewhere
     interval: 1m
     input_series:

@@ -21,7 +21,7 @@ public sealed record RedisClusterRebalance
     public RebalanceMeasure Measure => By ?? RebalanceMeasure.Slots;
 
     /// <summary>
-    /// Moves that run at a time, each between two shards that take part in no other one, 1 to 50. More is faster and takes more of the servers' time.
+    /// Moves that run at a time, each from another shard, 1 to 50. More is faster and takes more of the servers' time.
     /// </summary>
     [Range(1, 50)]
     public int MaxParallelMoves { get; set; } = 4;

@@ -101,7 +101,7 @@ public sealed class AutoscalingTests
         });
         tenants.Draw(1, 140, 140);
 
-        world.Run(120);
+        world.Run(180);
         var layout = tenants.Layout;
         world.AssertShape(3, 0);
         Assert.Equal("NoRoomForPods", world.Condition("Autoscaling").Reason);
