@@ -17,7 +17,7 @@ DOTNET_BUILD = dotnet build --no-restore --nologo -v quiet -c $(CONFIGURATION)
 	conformance end-to-end availability secured families clients backups scenarios simulate mutants walks soak \
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
-	capacity
+	capacity bench-shards
 
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
@@ -196,6 +196,11 @@ bench-footprint: setup ## the operator's memory and requests
 	@build/program.sh dist/program
 	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench footprint
 	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench footprint one
+
+bench-shards: setup ## one large cluster, on replayed answers (SHARDS=500)
+	@$(DOTNET_BUILD) bench/Bench
+	@build/program.sh dist/program
+	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench shards $(or $(SHARDS),500)
 
 bench-moves: setup ## slot moves
 	@$(DOTNET_BUILD) bench/Bench

@@ -47,6 +47,10 @@ switch (args)
         return 0;
     case ["footprint", "one"]:
         return await OnClusterAsync(OneClusterBenchmark.RunAsync);
+    case ["shards", var count]:
+        Report.Header();
+        await ShardsBenchmark.RunAsync(int.Parse(count, CultureInfo.InvariantCulture), stop.Token);
+        return 0;
     case ["moves"]:
         await MovesBenchmark.RunAsync(stop.Token);
         return 0;
@@ -72,7 +76,7 @@ switch (args)
         await LocalBenchmark.RunAsync(stop.Token);
         return 0;
     default:
-        Console.Error.WriteLine("usage: Bench backup|restore|form|ready|scale|idle [pod]|footprint [one]|moves [empty|keys|big|atomic]|forward|growth|gateway|outage [RUNS]|addresses|local");
+        Console.Error.WriteLine("usage: Bench backup|restore|form|ready|scale|idle [pod]|footprint [one]|shards N|moves [empty|keys|many|big|atomic]|forward|growth|gateway|outage [RUNS]|addresses|local");
         return 2;
 }
 

@@ -35,12 +35,17 @@ sealed class OperatorProcess : IDisposable
 
     public double MostMegabytes => Memory("VmHWM:");
 
-    public static async Task<OperatorProcess> StartAsync(string program, string kubeconfig, string token, CancellationToken cancellationToken)
+    public static async Task<OperatorProcess> StartAsync(
+        string program, string kubeconfig, string token, CancellationToken cancellationToken) =>
+        await StartAsync(program, kubeconfig, token, isLimited: true, cancellationToken);
+
+    public static async Task<OperatorProcess> StartAsync(
+        string program, string kubeconfig, string token, bool isLimited, CancellationToken cancellationToken)
     {
         var (port, metricsPort) = (FreePort.Find(), FreePort.Find());
         var start = Stopwatch.GetTimestamp();
         var arguments = new ProcessStartInfo(program, ["run", "--kubeconfig", kubeconfig, "--health-port", $"{port}", "--metrics-port", $"{metricsPort}", "--log-level", "warning"]);
-        arguments.Environment["DOTNET_GCHeapHardLimit"] = HeapLimit;
+        arguments.Environment["DOTNET_GCHeapHardLimit"] = isLimited ? HeapLimit : "0";
         var started = new OperatorProcess(Process.Start(arguments)!);
         using var http = new HttpClient(new HttpClientHandler { UseProxy = false });
         try

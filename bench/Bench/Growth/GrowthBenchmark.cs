@@ -67,11 +67,7 @@ static class GrowthBenchmark
         }
 
         var start = Stopwatch.GetTimestamp();
-        for (var source = 0; source < sources; source++)
-        {
-            await MoveAsync(masters, source, slots, cancellationToken);
-        }
-
+        await Task.WhenAll(Enumerable.Range(0, sources).Select(at => MoveAsync(masters, at, slots, cancellationToken)));
         var ours = Stopwatch.GetElapsedTime(start).TotalSeconds;
         await WaitUntilAgreedAsync(masters, cancellationToken);
         start = Stopwatch.GetTimestamp();

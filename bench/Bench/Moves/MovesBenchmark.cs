@@ -23,6 +23,7 @@ static class MovesBenchmark
     [
         ("empty", EmptyAsync),
         ("keys", KeysAsync),
+        ("many", ManyKeysBenchmark.RunAsync),
         ("big", BigKeyAsync),
         ("atomic", AtomicAsync),
     ];
@@ -81,7 +82,11 @@ static class MovesBenchmark
 
     static async Task BigKeyAsync(CancellationToken cancellationToken)
     {
-        var ours = await OnceAsync(masters => masters.MoveAsync(SlotMoveMethod.SetSlot, cancellationToken));
+        var ours = await OnceAsync(masters =>
+        {
+            masters.SharesTarget = false;
+            return masters.MoveAsync(SlotMoveMethod.SetSlot, cancellationToken);
+        });
         var peer = await OnceAsync(masters => masters.RebalanceByRedisCliAsync(DefaultPipeline, cancellationToken));
         Report.Line("big key (hash of 256 MB): the longest call of a client", ours, peer, "ms");
 

@@ -23,6 +23,9 @@ sealed class MovingMasters : IAsyncDisposable
 
     public IReadOnlyList<RedisEndpoint> Endpoints => [.. _fleet.Addresses.Select(address => new RedisEndpoint(address, 6379))];
 
+    /// <summary>False for a large key, which the operator moves alone.</summary>
+    public bool SharesTarget { get; set; } = true;
+
     /// <summary>Starts the masters and waits until all of them serve.</summary>
     public static async Task<MovingMasters> StartAsync(int network, int owners, IReadOnlyList<string>? program, CancellationToken cancellationToken)
     {
@@ -60,48 +63,61 @@ sealed class MovingMasters : IAsyncDisposable
 
     public Task<RedisConnection> ConnectAsync(int index) => RedisConnection.ConnectAsync(Endpoints[index], options: Patient);
 
-    /// <summary>Moves the last one's share to it, from each of the others in turn.</summary>
-    public async Task<TimeSpan> MoveAsync(SlotMoveMethod method, CancellationToken cancellationToken)
+    /// <summary>Moves the last one's share to it, as the operator does: key by key, all others send at once.</summary>
+    public Task<TimeSpan> MoveAsync(SlotMoveMethod method, CancellationToken token) => MoveAsync(method, null, token);
+
+    /// <summary>The same for so many slots of each of the others.</summary>
+    public async Task<TimeSpan> MoveAsync(SlotMoveMethod method, int? most, CancellationToken cancellationToken)
     {
         var start = Stopwatch.GetTimestamp();
         var last = _ids.Count - 1;
-        var share = SlotSet.SlotCount / _ids.Count;
-        for (var index = 0; index < last; index++)
+        var atOnce = method == SlotMoveMethod.SetSlot && SharesTarget ? last : 1;
+        foreach (var sources in Enumerable.Range(0, last).Chunk(atOnce))
         {
-            await using var source = await ConnectAsync(index);
-            await using var target = await ConnectAsync(last);
-            var owned = (await source.ExecuteAsync(ClusterCommands.Nodes, cancellationToken)).Myself!.Slots;
-            var slots = owned.Take(owned.Count - share - (index < SlotSet.SlotCount % _ids.Count ? 1 : 0));
-            var move = new SlotMove
-            {
-                Source = new SlotMoveEnd(source, _ids[index]),
-                Target = new SlotMoveEnd(target, _ids[last]),
-                Slots = slots,
-                MaxStall = SlotMove.LongestStall,
-            };
-            await (method == SlotMoveMethod.SetSlot ? MoveByKeysAsync(move, cancellationToken) : MoveByJobAsync(method, move, cancellationToken));
+            await Task.WhenAll(sources.Select(GiveAsync));
         }
 
         await WaitUntilWholeAsync(cancellationToken);
         return Stopwatch.GetElapsedTime(start);
+
+        async Task GiveAsync(int index)
+        {
+            await using var source = await ConnectAsync(index);
+            await using var target = await ConnectAsync(last);
+            var owned = (await source.ExecuteAsync(ClusterCommands.Nodes, cancellationToken)).Myself!.Slots;
+            var move = new SlotMove
+            {
+                Source = new SlotMoveEnd(source, _ids[index]),
+                Target = new SlotMoveEnd(target, _ids[last]),
+                Slots = owned.Take(most ?? (owned.Count - (SlotSet.SlotCount / _ids.Count))),
+                MaxStall = SlotMove.LongestStall,
+            };
+            await (method == SlotMoveMethod.SetSlot
+                ? MoveByKeysAsync(move, cancellationToken)
+                : MoveByJobsAsync(method, move, cancellationToken));
+        }
     }
 
     /// <summary>Has redis-cli do the same.</summary>
-    public async Task<TimeSpan> RebalanceByRedisCliAsync(int pipeline, CancellationToken cancellationToken)
+    public Task<TimeSpan> RebalanceByRedisCliAsync(int pipeline, CancellationToken token) =>
+        RunRedisCliAsync($"rebalance {Endpoints[0]} --cluster-use-empty-masters", pipeline, token);
+
+    public Task<TimeSpan> ReshardByRedisCliAsync(int slots, int pipeline, CancellationToken token) => RunRedisCliAsync(
+        $"reshard {Endpoints[0]} --cluster-yes --cluster-slots {slots} --cluster-from all --cluster-to {_ids[^1]}",
+        pipeline,
+        token);
+
+    static async Task<TimeSpan> RunRedisCliAsync(string command, int pipeline, CancellationToken cancellationToken)
     {
         var start = Stopwatch.GetTimestamp();
-        string[] arguments =
-        [
-            "--cluster", "rebalance", $"{Endpoints[0]}", "--cluster-use-empty-masters",
-            "--cluster-pipeline", pipeline.ToString(CultureInfo.InvariantCulture),
-        ];
+        var arguments = $"--cluster {command} --cluster-pipeline {pipeline}";
         using var cli = Process.Start(new ProcessStartInfo("redis-cli", arguments) { RedirectStandardOutput = true })
             ?? throw new InvalidOperationException("redis-cli did not start");
         var output = await cli.StandardOutput.ReadToEndAsync(cancellationToken);
         await cli.WaitForExitAsync(cancellationToken);
         return cli.ExitCode == 0
             ? Stopwatch.GetElapsedTime(start)
-            : throw new InvalidOperationException($"redis-cli --cluster rebalance failed:\n{output}");
+            : throw new InvalidOperationException($"redis-cli {arguments} failed:\n{output}");
     }
 
     /// <summary>Fails unless all agree who owns what, nobody owns much more than another, and no key is gone.</summary>
@@ -150,27 +166,18 @@ sealed class MovingMasters : IAsyncDisposable
         }
     }
 
-    static async Task MoveByJobAsync(SlotMoveMethod method, SlotMove move, CancellationToken cancellationToken)
+    static async Task MoveByJobsAsync(SlotMoveMethod method, SlotMove move, CancellationToken token)
     {
-        var result = await new JobMover(method, TimeProvider.System).MoveAsync(move, cancellationToken);
-        if (result.Started != move.Slots)
+        var mover = new JobMover(method, TimeProvider.System);
+        for (SlotMoveResult result; (result = await mover.MoveAsync(move, token)).Moved != move.Slots;)
         {
-            throw new InvalidOperationException(result.Obstacles[0].Message);
-        }
-
-        while (true)
-        {
-            var jobs = await move.Source.Session.ExecuteAsync([SlotJobCommands.ValkeyJobs], TimeSpan.FromSeconds(1), cancellationToken);
-            var job = SlotJobCommands.ValkeyJobs.Read(jobs[0]).First(candidate => candidate.Slots == move.Slots);
-            switch (job.State)
+            for (var isOver = result.Started.IsEmpty; !isOver; await Task.Delay(5, token))
             {
-                case SlotMoveJobState.Done:
-                    return;
-                case SlotMoveJobState.Failed:
-                    throw new InvalidOperationException(job.Message);
-                default:
-                    await Task.Delay(5, cancellationToken);
-                    break;
+                var jobs = await move.Source.Session.ExecuteAsync([SlotJobCommands.ValkeyJobs], move.Slice, token);
+                var job = SlotJobCommands.ValkeyJobs.Read(jobs[0]).First(one => one.Slots == result.Started);
+                isOver = job.State == SlotMoveJobState.Failed
+                    ? throw new InvalidOperationException(job.Message)
+                    : job.State == SlotMoveJobState.Done;
             }
         }
     }

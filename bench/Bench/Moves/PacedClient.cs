@@ -10,6 +10,13 @@ sealed class PacedClient : IAsyncDisposable
 {
     const int Writers = 8;
 
+    /// <summary>A call that waits for a large key is a figure, and no failure.</summary>
+    static readonly RedisClusterClientOptions Patient = new()
+    {
+        Timeout = TimeSpan.FromMinutes(2),
+        Connection = new() { ConnectTimeout = TimeSpan.FromMinutes(1), CommandTimeout = TimeSpan.FromMinutes(1) },
+    };
+
     readonly RedisClusterClient _client;
     readonly int _keys;
     List<double>[] _latencies = New();
@@ -21,7 +28,7 @@ sealed class PacedClient : IAsyncDisposable
     }
 
     public static async Task<PacedClient> ConnectAsync(IReadOnlyList<RedisEndpoint> seeds, int keys, CancellationToken cancellationToken) =>
-        new(await Security.ConnectAsync(seeds, options: null, cancellationToken), keys);
+        new(await Security.ConnectAsync(seeds, Patient, cancellationToken), keys);
 
     public static string Key(int number) => string.Create(CultureInfo.InvariantCulture, $"key:{number:0000000}");
 

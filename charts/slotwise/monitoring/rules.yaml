@@ -178,7 +178,7 @@ groups:
           runbook_url: docs/operations.md#slotwiseshardsskewed
 
       - alert: SlotwiseCannotGrow
-        expr: rediscluster:slotwise_cluster_condition:last{condition="Autoscaling"} == 0
+        expr: rediscluster:slotwise_cluster_condition:last{condition="Autoscaled"} == 0
         for: 15m
         labels:
           severity: warning

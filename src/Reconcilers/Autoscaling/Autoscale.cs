@@ -67,7 +67,9 @@ public static class Autoscale
             };
     }
 
-    /// <summary>No slot moves before all pods run, so one shard without pods would keep the other new ones empty.</summary>
+    /// <summary>
+    /// No slot moves before all pods run, so one shard without pods would keep the other new ones empty.
+    /// </summary>
     static int? FindUnstarted(ClusterView view, TimeSpan waited) => (
         from shard in Enumerable.Range(0, view.Spec.Shards).Reverse().TakeWhile(shard => view.MasterOf(shard) is null)
         from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)

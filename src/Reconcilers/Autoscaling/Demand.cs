@@ -112,7 +112,9 @@ public sealed class Demand
             ? [.. Samples.Skip(earlier - 1)]
             : null;
 
-    /// <summary>A mean hides one shard that is about to refuse writes. A balance by memory relieves it anyway.</summary>
+    /// <summary>
+    /// A mean hides one shard that is about to refuse writes. A balance by memory relieves it anyway.
+    /// </summary>
     bool RelievesFullest() =>
         IsAtRest && Weighing.MeasureOf(_view) != RebalanceMeasure.Memory
         && _masters.MaxBy(info => info.KeyMemory) is { MaxMemory: > 0 } fullest

@@ -20,7 +20,7 @@ public sealed record NoteShards(V1ObjectMeta Map, AutoscaledShards? Note, string
         await ObjectReference.Of(Map).PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
         return Reason is null
             ? new(StepResult.Done, Description)
-            : StepOutcome.Done("Autoscaled", $"{Description}: {Reason}") with { IsWarning = Note!.RetryAfter > 0 };
+            : StepOutcome.Done("ShardsChosen", $"{Description}: {Reason}") with { IsWarning = Note!.RetryAfter > 0 };
     }
 
     public void Project(ProjectedCluster cluster)

@@ -5,7 +5,7 @@ namespace Slotwise.Reconcilers.Balancing;
 /// <summary>Slots of unequal weight, and the shards that should carry equal parts of it.</summary>
 /// <param name="Shards">Each numbered by its place in this list.</param>
 /// <param name="Bytes">What a move of each slot costs.</param>
-/// <param name="Rooms">The bytes that each shard can take. What it gives away does not count, as it may go last.</param>
+/// <param name="Rooms">The bytes that each shard can take. What it gives does not count, as it may go last.</param>
 public sealed record BalanceProblem(
     IReadOnlyList<ShardShare> Shards, SlotWeights Weights, SlotWeights Bytes, IReadOnlyList<double> Rooms)
 {
@@ -42,8 +42,10 @@ public sealed record BalanceProblem(
     internal SlotSet WithGaps(SlotSet slots)
     {
         const int LongestGap = 32;
-        var gaps = slots.Ranges.Zip(slots.Ranges.Skip(1), (one, next) => SlotSet.FromRange(one.Last + 1, next.First - 1));
-        return gaps.Where(gap => gap.Count <= LongestGap && Weights.Of(gap) == 0).Aggregate(slots, (a, b) => a.Union(b));
+        var gaps = slots.Ranges
+            .Zip(slots.Ranges.Skip(1), (one, next) => SlotSet.FromRange(one.Last + 1, next.First - 1));
+        return gaps.Where(gap => gap.Count <= LongestGap && Weights.Of(gap) == 0)
+            .Aggregate(slots, (a, b) => a.Union(b));
     }
 
     /// <summary>An oversized slot counts as one share, so that it gets its shard for itself.</summary>

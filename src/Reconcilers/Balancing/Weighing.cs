@@ -4,7 +4,9 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Balancing;
 
-/// <summary>Puts a cluster's figures before the <see cref="WeightBalancer"/>, and says when a skew is worth moves.</summary>
+/// <summary>
+/// Puts a cluster's figures before the <see cref="WeightBalancer"/>, and says when a skew is worth moves.
+/// </summary>
 public static class Weighing
 {
     /// <summary>Of maxmemory. From here on a shard may refuse writes soon.</summary>

@@ -17,8 +17,14 @@ public static class WeightBalancer
     {
         problem = problem.WithoutDust().WithoutOversized();
         var least = Solve(problem, Aim);
-        var closer = CloserAims.Where(_ => least.Excess <= least.Grain)
-            .Select(aim => Solve(problem, aim))
+
+        // A few heavy slots are better than thousands of light ones, which would fray the ranges.
+        var light = SlotSet.Of([.. least.Movable.Where(slot => !least.IsHeavy(slot))]);
+        var coarse = problem with { Pinned = problem.Pinned.Union(light) };
+        var closer = CloserAims.Append(Aim).Where(_ => !light.IsEmpty).Select(aim => (Problem: coarse, Aim: aim))
+            .Concat(CloserAims.Select(aim => (Problem: problem, Aim: aim)))
+            .Where(_ => least.Excess <= least.Grain)
+            .Select(other => Solve(other.Problem, other.Aim))
             .FirstOrDefault(one => one.Excess <= one.Grain && one.MovedBytes <= Allowance * least.MovedBytes);
         var moves =
             from move in (closer ?? least).Transfers

@@ -61,7 +61,8 @@ public static class ReportFollower
                 + "and with spec.readOnly: true unless it is new: change that, or remove spec.follow")
             : state.IsOpening ? new("SwitchingOver", "clients are being let in", true)
             : new(record.WasForced ? "PromotedByForce" : "Promoted",
-                record.Result + (record.FoundOpen is null ? "" : WriteState.WasOpen + record.FoundOpen) + (view.Observation.Follower.Trouble is { } why ? $"; the follower fails: {why}" : ""));
+                record.Result + (record.FoundOpen is null ? "" : WriteState.WasOpen + record.FoundOpen)
+                    + (view.Observation.Follower.Trouble is { } why ? $"; the follower fails: {why}" : ""));
     }
 
     static FollowVerdict? FindObstacle(ClusterView view, WriteState state)

@@ -11,11 +11,15 @@ static class SlotGoal
 {
     public const string Annotation = "slotwise.dev/slot-goal";
 
-    /// <summary>Such as <c>Memory/4 3:0-99,512 1:7000</c>: what it was made for, and the slots for each shard.</summary>
+    /// <summary>
+    /// Such as <c>Memory/4 3:0-99,512 1:7000</c>: what it was made for, and the slots for each shard.
+    /// </summary>
     public static string Write(ClusterView view, IEnumerable<SlotTransfer> transfers) =>
         string.Join(' ', transfers.Select(move => $"{move.To}:{move.Slots}").Prepend(HeadOf(view)));
 
-    /// <summary>The moves that are left; null without a note that fits the spec and empties the shards that go.</summary>
+    /// <summary>
+    /// The moves that are left; null without a note that fits the spec and empties the shards that go.
+    /// </summary>
     public static IReadOnlyList<SlotTransfer>? Read(ClusterView view, IReadOnlyList<ShardShare> shares)
     {
         if (view.Annotation(0, Annotation)?.Split(' ') is not [var head, .. var entries] || head != HeadOf(view))

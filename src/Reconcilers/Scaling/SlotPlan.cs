@@ -137,7 +137,9 @@ public sealed class SlotPlan
             && IsApproved(view, new(Identify(moves), moves));
     }
 
-    /// <summary>These moves change with every survey, so the user approves one balancing of the present layout.</summary>
+    /// <summary>
+    /// These moves change with every survey, so the user approves one balancing of the present layout.
+    /// </summary>
     IReadOnlyList<SlotTransfer>? PlanAgainstSkew(ClusterView view, IReadOnlyList<ShardShare> shares) =>
         Weighing.PlanAgainstSkew(view, shares) is { } moves
         && MemoryCheck.Admits(view, Holders, moves)

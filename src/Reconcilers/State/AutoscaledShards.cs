@@ -27,9 +27,14 @@ public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, 
     public static RedisCluster ApplyTo(RedisCluster cluster, ClusterObjects objects)
     {
         var (spec, note) = (cluster.Spec, Read(cluster, objects));
-        var shards = spec.Autoscaling is { } range
-            ? Math.Max(range.MinShards, Math.Min(range.MaxShards, note?.Shards ?? CountPresent(cluster, objects)))
-            : note?.Asked == spec.Shards ? Math.Max(note.Shards, spec.Shards) : spec.Shards;
+        var shards = spec.Autoscaling is not null ? note?.Shards ?? CountPresent(cluster, objects)
+            : note?.Asked == spec.Shards ? Math.Max(note.Shards, spec.Shards)
+            : spec.Shards;
+        if (spec.Autoscaling is { } range && range.MinShards <= range.MaxShards)
+        {
+            shards = Math.Clamp(shards, range.MinShards, range.MaxShards);
+        }
+
         return shards == spec.Shards ? cluster : cluster with { Spec = spec with { Shards = shards } };
     }
 

@@ -116,7 +116,8 @@ public sealed record ClusterObservation
 
     /// <summary>Slots that have an owner in the view of any member, even if that owner does not answer.</summary>
     public SlotSet OwnedSlots =>
-        Members.Aggregate(SlotSet.Empty, (owned, member) => owned.Union(member.Server!.Nodes.CoveredSlots));
+        Members.Aggregate(SlotSet.Empty, (owned, one) =>
+            owned.IsFull ? owned : owned.Union(one.Server!.Nodes.CoveredSlots));
 
     /// <summary>Whether the operator once saw all slots served and agreed on, as noted on the StatefulSets.</summary>
     public bool WasFormed

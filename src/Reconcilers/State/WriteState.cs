@@ -107,7 +107,8 @@ public sealed class WriteState
                 Run = ContentHash.Of($"{seen.Cluster.Metadata.Uid} {seen.At:O}"),
                 FollowsSince = seen.At,
             },
-            FollowStage.Cleaning when seen.Follower is { IsReportRead: true, Report: null or { FoundOpen: not null } } =>
+            FollowStage.Cleaning
+                when seen.Follower is { IsReportRead: true, Report: null or { FoundOpen: not null } } =>
                 record with { Stage = FollowStage.Promoted },
             FollowStage.Promoted when wanted is null => ended,
             FollowStage.Promoted when Report?.FoundOpen is { } found && found != record.FoundOpen =>

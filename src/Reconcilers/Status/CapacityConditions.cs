@@ -67,7 +67,7 @@ static class CapacityConditions
         return !Skew.IsNotableStill(was, part => Skew.OfLoad(view.Masters, figures, part)) ? null
             : Name(figures!.Load!.FindOversized(view.Spec.Shards, Skew.LeastLoad)) is { } slots
                 ? new(Skewed, true, "HotSlot", $"too busy for any shard's share: slot {slots}; {SeeDoctor}")
-            : new(Skewed, true, "LoadSkew", $"the loads are unequal, and slots move only into free memory; {SeeDoctor}");
+            : new(Skewed, true, "LoadSkew", $"loads are unequal, and slots move only into free memory; {SeeDoctor}");
     }
 
     static string? Name(IReadOnlyList<int> slots) => slots is [] ? null : string.Join(", ", slots);
@@ -77,10 +77,9 @@ static class CapacityConditions
 
     static Condition? JudgeAutoscaling(ClusterView view)
     {
-        const string Type = Conditions.Autoscaling;
         if (Demand.Of(view) is not { } demand)
         {
-            return view.Spec.Autoscaling is null ? null : new(Type, false, "Pending", "see Ready and Stalled");
+            return view.Spec.Autoscaling is null ? null : new(Autoscaled, false, "Pending", "see Ready and Stalled");
         }
 
         var (shards, range) = (view.Spec.Shards, demand.Range);
@@ -88,18 +87,18 @@ static class CapacityConditions
         var isRetrying = Says(view, "NoRoomForPods") && view.MasterOf(shards - 1) is null;
 
         // A need at the very edge must not come and go in the status.
-        return (demand.Need > shards * (Says(view, "AtMaxShards") ? 0.9 : 1)) switch
-        {
-            true when shards == range.MaxShards => new(Type, false, "AtMaxShards", $"more than {shards} shards are "
-                + "needed: raise spec.autoscaling.maxShards or spec.resources.limits"),
-            true when demand.WouldEvict => new(Type, false, "CacheFull", "more shards are needed, and moves in a full "
-                + $"cache evict keys: accept that with the annotation {RedisClusterAnnotations.AllowEviction}=true"),
-            var lacks when isRetrying || (lacks && Autoscale.NoteOf(view)?.RetryAfter > 0) =>
-                new(Type, false, "NoRoomForPods", "the pods of a new shard did not start: raise the namespace's quota, "
-                    + $"add hosts, or lower spec.autoscaling.maxShards; it is tried every {Autoscale.RetrySeconds} s"),
-            _ when demand.IsCache =>
-                new(Type, true, "Cache", $"{within}; the keys may be evicted, so only processor time adds shards"),
-            _ => new(Type, true, "WithinRange", within),
-        };
+        var lacks = demand.Need > shards * (Says(view, "AtMaxShards") ? 0.9 : 1);
+        return isRetrying || (lacks && shards < range.MaxShards && Autoscale.NoteOf(view)?.RetryAfter > 0)
+                ? new(Autoscaled, false, "NoRoomForPods", "the pods of a new shard did not start: raise the quota, add "
+                    + $"hosts, or lower spec.autoscaling.maxShards; it is tried every {Autoscale.RetrySeconds} s")
+            : lacks && shards == range.MaxShards
+                ? new(Autoscaled, false, "AtMaxShards", $"more than {shards} shards are needed: raise "
+                    + "spec.autoscaling.maxShards or spec.resources.limits")
+            : lacks && demand.WouldEvict
+                ? new(Autoscaled, false, "CacheFull", "more shards are needed, and moves in a full cache evict keys: "
+                    + $"accept that with the annotation {RedisClusterAnnotations.AllowEviction}=true")
+            : demand.IsCache
+                ? new(Autoscaled, true, "Cache", $"{within}; keys may be evicted, so only processor time adds shards")
+            : new(Autoscaled, true, "WithinRange", within);
     }
 }

@@ -35,7 +35,7 @@ public static class Conditions
     public const string Following = "Following";
     public const string ReadOnly = "ReadOnly";
     public const string Skewed = "Skewed";
-    public const string Autoscaling = "Autoscaling";
+    public const string Autoscaled = "Autoscaled";
 
     /// <summary>How many messages a condition quotes before it only counts the others.</summary>
     const int MaxMessages = 3;

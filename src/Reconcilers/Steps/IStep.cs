@@ -17,7 +17,9 @@ public interface IStep
     /// </summary>
     IReadOnlyList<ServerReference> Servers { get; }
 
-    /// <summary>One of its <see cref="Servers"/> that it shares with the steps that name that server here too.</summary>
+    /// <summary>
+    /// One of its <see cref="Servers"/> that it shares with the steps that name that server here too.
+    /// </summary>
     ServerReference? Shared => null;
 
     /// <summary>All steps of a stage run at the same time, after those of lower stages have ended.</summary>

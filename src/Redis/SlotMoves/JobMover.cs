@@ -43,14 +43,16 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
         }
 
         var kind = reply.ErrorCode == "NOPERM" ? SlotMoveObstacleKind.NoPermission : SlotMoveObstacleKind.Refused;
-        var obstacle = new SlotMoveObstacle(kind, slots, $"{end.Session.Endpoint} refused to move slots {slots}: {reply.ErrorText}");
+        var obstacle = new SlotMoveObstacle(
+            kind, slots, $"{end.Session.Endpoint} refused to move slots {slots}: {reply.ErrorText}");
         return result with { Obstacles = [.. result.Obstacles, obstacle] };
     }
 
     static async Task<SlotSet> TakeSomeAsync(IRedisSession source, SlotSet slots, CancellationToken token)
     {
         var (taken, keys) = (0, 0L);
-        foreach (var counts in slots.Select(ClusterCommands.CountKeysInSlot).Chunk(1024).TakeWhile(_ => keys <= MostKeys))
+        var questions = slots.Select(ClusterCommands.CountKeysInSlot).Chunk(1024);
+        foreach (var counts in questions.TakeWhile(_ => keys <= MostKeys))
         {
             taken += (await source.ExecuteAsync(counts, AnswerWithin, token))
                 .Count(reply => (keys += Replies.Integer(reply.ThrowIfError())) <= MostKeys);

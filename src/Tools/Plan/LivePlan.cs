@@ -13,9 +13,6 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
 {
     const string Invalid = "InvalidSpec";
 
-    /// <summary>Of the processor, so that a busy machine gives the same plan.</summary>
-    static readonly TimeSpan LongestRehearsal = TimeSpan.FromSeconds(20);
-
     readonly List<string> _remarks = [];
 
     /// <param name="patch">The change.</param>
@@ -92,7 +89,7 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
 
     Forecast Rehearse(ClusterObservation observation, Func<IStep, Refusal?> refuse, CancellationToken cancellationToken)
     {
-        var end = Environment.CpuUsage.TotalTime + LongestRehearsal;
+        var end = Environment.CpuUsage.TotalTime + Rehearsal.Longest;
         return Rehearsal.Run(observation, present, refuse, mayGoOn: () =>
         {
             cancellationToken.ThrowIfCancellationRequested();

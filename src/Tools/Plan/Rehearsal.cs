@@ -18,6 +18,9 @@ namespace Slotwise.Tools.Plan;
 /// </summary>
 public sealed class Rehearsal
 {
+    /// <summary>Of the processor, so that a busy machine gives the same plan.</summary>
+    public static readonly TimeSpan Longest = TimeSpan.FromSeconds(20);
+
     /// <summary>Longer than any wait of the rules that ends by itself.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 

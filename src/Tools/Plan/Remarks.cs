@@ -119,7 +119,7 @@ static class Remarks
         select $"The plan assumes that the operator's present stall ends ({stalled.Reason}: {stalled.Message}).";
 
     static string DescribeNext(Demand demand, int shards) =>
-        demand.Needed > shards ? $"{demand.Needed} shards are needed: see the condition Autoscaling"
+        demand.Needed > shards ? $"{demand.Needed} shards are needed: see the condition Autoscaled"
         : demand.FitsFewer()
             ? $"Next: {shards - 1} shards, after {demand.Range.ShrinkAfterSeconds} s of low load without evictions"
         : $"Next: {shards} shards stay, unless the keys or the load outgrow the targets";

@@ -27,7 +27,7 @@ sealed record ShardRow(string Index, string Master, string Replicas, string Slot
             Number(index),
             master?.Name ?? Unknown,
             pods.Count > (master is null ? 0 : 1) ? string.Join(", ", replicas) : Unknown,
-            node is null or { Myself.Slots.IsEmpty: true } ? Unknown : node.Myself.Slots.ToString(),
+            node is null or { Myself.Slots.IsEmpty: true } ? Unknown : Describe(node.Myself.Slots),
             node is null ? Unknown : Number(node.Info.KeysByDatabase.GetValueOrDefault(0)),
             node is null ? Unknown : ByteText.Of(node.Info.UsedMemory));
     }
@@ -52,6 +52,9 @@ sealed record ShardRow(string Index, string Master, string Replicas, string Slot
         var node when node.Myself.MasterId != master?.Node?.Myself.Id => "(follows another shard)",
         _ => "(in sync)",
     };
+
+    static string Describe(SlotSet slots) =>
+        slots.Ranges.Count() is > 12 and var ranges ? $"{Number(slots.Count)} in {ranges} ranges" : $"{slots}";
 
     static string Number(long value) => value.ToString("N0", CultureInfo.InvariantCulture);
 }

@@ -19,7 +19,8 @@ sealed class GrowthPicture
         var rows =
             from shards in Enumerable.Range(0, 7)
             select $"""<path d="M130 {Y(shards)}H700" stroke="#ddd"/><text x="122" y="{Y(shards) + 4}" """
-                + $"""text-anchor="end">{(shards < 3 ? "" : $"{shards} shards, ")}{shards * _mebibytesEach} MiB</text>""";
+                + $"""text-anchor="end">{(shards < 3 ? "" : $"{shards} shards, ")}"""
+                + $"""{shards * _mebibytesEach} MiB</text>""";
         var minutes =
             from minute in Enumerable.Range(0, 1 + (int)(_points[^1].Seconds / 60))
             select $"""<text x="{X(60 * minute)}" y="288" text-anchor="middle">{minute} min</text>""";
@@ -40,5 +41,6 @@ sealed class GrowthPicture
 
     string Line(string name, int at, string colour, IEnumerable<(double Seconds, double Shards)> points) =>
         $"""<text x="{at}" y="18" fill="{colour}">{name}</text><polyline fill="none" stroke="{colour}" """
-        + $"""stroke-width="2" points="{string.Join(' ', points.Select(one => $"{X(one.Seconds)},{Y(one.Shards)}"))}"/>""";
+        + $"""stroke-width="2" """
+        + $"""points="{string.Join(' ', points.Select(one => $"{X(one.Seconds)},{Y(one.Shards)}"))}"/>""";
 }

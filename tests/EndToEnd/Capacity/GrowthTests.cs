@@ -47,8 +47,8 @@ public sealed class GrowthTests(KubernetesFixture kubernetes) : CapacityTest(kub
             return masters.Count;
         }
 
-        Task AwaitShardsAsync(int shards) => Eventually.SeenAsync($"{shards} shards", OneAtATime.ScalesWithin, async () =>
-            await LookAsync() == shards && (await Cluster.GetAsync())["status"]!["operation"] is null ? null : "not yet");
+        Task AwaitShardsAsync(int count) => Eventually.SeenAsync($"{count} shards", OneAtATime.ScalesWithin, async () =>
+            await LookAsync() == count && (await Cluster.GetAsync())["status"]!["operation"] is null ? null : "no");
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class GrowthTests(KubernetesFixture kubernetes) : CapacityTest(kub
             var time = Stopwatch.StartNew();
             await Cluster.ChangeAsync(
                 $"\"resources\": {{\"limits\": {{\"memory\": \"{memory}Mi\"}}, \"requests\": {{\"cpu\": \"{cpu}\"}}}}");
-            await Cluster.WaitUntilReadyAsync();
+            await Cluster.WaitUntilShapedAsync(3, 1, OneAtATime.ScalesWithin);
             await EventuallyAsync("maxmemory follows", async () =>
                 (await Task.WhenAll(connections.Select(one => one.ExecuteAsync(ServerCommands.Info("memory")))))
                     .FirstOrDefault(info => info.MaxMemory != memory * 3L / 4 * Mega)?["maxmemory"]);

@@ -305,7 +305,7 @@ tests:
         values: 41x35 5x10
       - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Skewed"}
         values: 1x35
-      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Autoscaling"}
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Autoscaled"}
         values: 0x35 1x10
     alert_rule_test:
       - {eval_time: 29m, alertname: SlotwiseShardsSkewed, exp_alerts: []}
@@ -320,7 +320,7 @@ tests:
       - eval_time: 18m
         alertname: SlotwiseCannotGrow
         exp_alerts:
-          - exp_labels: {namespace: shop, rediscluster: orders, condition: Autoscaling, severity: warning}
+          - exp_labels: {namespace: shop, rediscluster: orders, condition: Autoscaled, severity: warning}
             exp_annotations:
               summary: Autoscaling cannot add a shard to shop/orders.
               runbook_url: docs/operations.md#slotwisecannotgrow

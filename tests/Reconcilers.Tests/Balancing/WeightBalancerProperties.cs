@@ -57,7 +57,8 @@ public sealed class WeightBalancerProperties
             var moves = WeightBalancer.PlanScaling(problem, rebalance: true);
 
             AssertGood(problem, moves, fluid, seed);
-            Assert.Empty(WeightBalancer.Plan(problem with { Shards = SlotBalancer.After(problem.Shards, moves) }).Transfers);
+            Assert.Empty(
+                WeightBalancer.Plan(problem with { Shards = SlotBalancer.After(problem.Shards, moves) }).Transfers);
         }
     }
 
@@ -69,7 +70,8 @@ public sealed class WeightBalancerProperties
         for (var seed = 0; seed < 5; seed++)
         {
             var problem = Tenants(seed, before, after, tenants: 60);
-            var (moves, blind) = (WeightBalancer.PlanEvenNumbers(problem, true)!, SlotBalancer.Plan(problem.Shards, true));
+            var (moves, blind) =
+                (WeightBalancer.PlanEvenNumbers(problem, true)!, SlotBalancer.Plan(problem.Shards, true));
 
             var shards = SlotBalancer.After(problem.Shards, moves);
             Assert.Equal(SlotBalancer.Targets(problem.Shards, true), shards.Select(shard => shard.Slots.Count));
@@ -111,7 +113,7 @@ public sealed class WeightBalancerProperties
             Assert.InRange(BytesOf(moves.Where(move => move.To == shard)), 0, problem.Rooms[shard]);
         }
 
-        Assert.True(BytesOf(moves) <= 1.3 * fewestBytes, $"seed {seed}: {BytesOf(moves) / fewestBytes} times the bytes");
+        Assert.True(BytesOf(moves) <= 1.3 * fewestBytes, $"seed {seed}: {BytesOf(moves) / fewestBytes} times");
 
         double BytesOf(IEnumerable<SlotTransfer> some) => some.Sum(move => problem.Bytes.Of(move.Slots));
     }

@@ -17,6 +17,8 @@ static partial class SourceReasons
         ("AdoptEndingPods.cs", ["StatefulSet"]),
         ("AnnounceAddresses.cs", ["Service"]),
         ("BackupStatus.cs", ["Ready", "Reconciling", "Stalled", "Failed"]),
+        ("PodResize.cs", ["PodResizePending", "PodResizeInProgress", "Error", "RestartContainer", "BestEffort",
+            "Guaranteed", "Burstable"]),
         ("JobObjects.cs", ["FallbackToLogsOnError", "Never", "OnRootMismatch", "RuntimeDefault"]),
         ("JobObservation.cs", ["Succeeded", "Failed", "False", "Complete", "True"]),
         ("FollowerObjects.cs", ["Opaque", "Exists", "NoExecute"]),

@@ -13,7 +13,7 @@ public sealed record RedisClusterStatus
     /// CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed.
     /// With backup also BackupOverdue, and with restoreFrom also Restored.
     /// With follow also Following, and while writes are refused also ReadOnly.
-    /// With autoscaling also Autoscaling, and while the shards carry unequal parts also Skewed.
+    /// With autoscaling also Autoscaled, and while the shards carry unequal parts also Skewed.
     /// </summary>
     [ListMap("type")]
     public IReadOnlyList<V1Condition> Conditions { get; init => field = value ?? []; } = [];

@@ -15,7 +15,8 @@ static class SkewCheck
         var (view, figures) = (exam.View, exam.View.Observation.Usage.Figures);
         if (!exam.IsChanging && Skew.OfMemory(view.Masters) is { IsNotable: true } memory)
         {
-            yield return new(Urgency.Warning, Name, memory.InBytes, Remedy(exam, RebalanceMeasure.Memory));
+            var urgency = Weighing.MeasureOf(view) == RebalanceMeasure.Load ? Urgency.Note : Urgency.Warning;
+            yield return new(urgency, Name, memory.InBytes, Remedy(exam, RebalanceMeasure.Memory));
         }
 
         if (!exam.IsChanging && Skew.OfLoad(view.Masters, figures) is { IsNotable: true } load)
@@ -31,7 +32,8 @@ static class SkewCheck
 
         foreach (var slot in figures?.Load?.FindOversized(view.Spec.Shards, Skew.LeastLoad) ?? [])
         {
-            yield return Describe(figures!, slot, $"has {100 * figures!.Load![slot] / figures.Load.Total:0} % of the load");
+            yield return Describe(
+                figures!, slot, $"has {100 * figures!.Load![slot] / figures.Load.Total:0} % of the load");
         }
 
         foreach (var problem in WarnOfLargeKeys(view, SlotSet.Full))

@@ -48,7 +48,7 @@ public sealed class AutoscalingTests
         Assert.Empty(Decisions(world));
         world.Run(150);
         Assert.Contains("from 2 to 4 shards", Assert.Single(Decisions(world)));
-        Assert.Equal("AtMaxShards", world.Condition("Autoscaling").Reason);
+        Assert.Equal("AtMaxShards", world.Condition("Autoscaled").Reason);
 
         world.Delete<V1ConfigMap>(ClusterNames.ConfigMap("orders"));
         world.Run(20);
@@ -72,7 +72,7 @@ public sealed class AutoscalingTests
         tenants.Draw(1, 10, 10, 10);
 
         tenants.AssertRests(() => tenants.World.Master(0).Counters.Evicted++);
-        Assert.Equal("Cache", tenants.World.Condition("Autoscaling").Reason);
+        Assert.Equal("Cache", tenants.World.Condition("Autoscaled").Reason);
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class AutoscalingTests
         world.Run(180);
         var layout = tenants.Layout;
         world.AssertShape(3, 0);
-        Assert.Equal("NoRoomForPods", world.Condition("Autoscaling").Reason);
+        Assert.Equal("NoRoomForPods", world.Condition("Autoscaled").Reason);
         world.Run(350);
         Assert.Equal(layout, tenants.Layout);
 
@@ -166,5 +166,5 @@ public sealed class AutoscalingTests
     static Tenants Scaled(Func<RedisClusterSpec, RedisClusterSpec>? change = null) =>
         new(spec => (change ?? (same => same))(spec with { Autoscaling = Range }), "valkey:9.1", shards: 2);
 
-    static List<string> Decisions(ClusterCase world) => world.Events.FindAll(line => line.Contains("Autoscaled:"));
+    static List<string> Decisions(ClusterCase world) => world.Events.FindAll(line => line.Contains("ShardsChosen:"));
 }

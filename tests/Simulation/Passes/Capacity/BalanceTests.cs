@@ -35,7 +35,8 @@ public sealed class BalanceTests
     {
         var (tenants, random) = (By(RebalanceMeasure.Load, Valkey), new Random(seed));
         var (world, slots) = (tenants.World, tenants.Draw(seed, 60, 130, 90));
-        var rates = slots.Index().ToDictionary(one => one.Item, one => random.NextDouble() / (one.Index < 20 ? 30 : 90));
+        var rates = slots.Index()
+            .ToDictionary(one => one.Item, one => random.NextDouble() / (one.Index < 20 ? 30 : 90));
         Jitter();
 
         world.Run(400);
@@ -92,7 +93,8 @@ public sealed class BalanceTests
 
         Assert.Equal(tenants.World.Master(2), tenants.World.OwnerOf(16000));
         Assert.Contains("share: slot 16000", tenants.World.Condition("Skewed").Message);
-        Assert.Contains(Diagnose(tenants), one => one.HashTag == SlotTags.Of(16000) && one.Problem.Contains("have 100"));
+        Assert.Contains(
+            Diagnose(tenants), one => one.HashTag == SlotTags.Of(16000) && one.Problem.Contains("have 100"));
         Assert.Contains(tenants.Foresee(shards: 2).Remarks, remark => remark.Contains("may wait for 4 s"));
         tenants.AssertRests();
     }

@@ -87,7 +87,8 @@ sealed class Tenants
         var observer = new ClusterObserver(World.Caches, nodes, World.Simulator.Time) { Usage = null };
         var spec = World.Cluster.Spec with { Shards = shards ?? World.Cluster.Spec.Shards };
         ClusterObservation? seen = null;
-        World.Simulator.Run(async () => seen = await observer.ObserveAsync(World.Cluster with { Spec = spec }, default));
+        World.Simulator.Run(async () =>
+            seen = await observer.ObserveAsync(World.Cluster with { Spec = spec }, default));
         return seen!;
     }
 
