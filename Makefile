@@ -129,7 +129,9 @@ following: setup ## moving in from other servers, and a standby in a second Kube
 		-parallelMode none -namespace Slotwise.EndToEnd.Following
 
 capacity: setup ## balance by memory and load, autoscaling and resizing
+	@$(DOTNET_BUILD) tests/Simulation
 	@$(DOTNET_BUILD) tests/EndToEnd
+	@$(SIMULATION) -noLogo -noColor -explicit on -namespace Slotwise.Simulation.Passes.Capacity
 	@IMAGES="redis:7.0 redis:8.8 valkey/valkey:9.1" build/end-to-end.sh 3000 \
 		tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -showLiveOutput \
 		-parallelMode none -namespace Slotwise.EndToEnd.Capacity

@@ -18,7 +18,7 @@ public static class ResizePods
     static readonly TimeSpan PatienceInTrouble = TimeSpan.FromSeconds(10);
 
     /// <summary>From the request for the first pod until its server has to answer.</summary>
-    static readonly TimeSpan Trial = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan Trial = TimeSpan.FromSeconds(1.5);
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Join(
     [

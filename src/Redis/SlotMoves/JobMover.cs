@@ -6,9 +6,16 @@ namespace Slotwise.Redis.SlotMoves;
 /// </summary>
 public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMover
 {
-    /// <summary>At the end of a job, Valkey deletes its keys in one go, and serves nobody meanwhile.</summary>
-    const int MostKeys = 30_000;
+    /// <summary>
+    /// At the end of a job, Valkey holds writes back until the target has caught up, and then deletes the job's keys
+    /// in one go. Both take longer with every key.
+    /// </summary>
+    const int KeysPerJob = 8000;
 
+    /// <summary>Each job forks the source. A large server stands still for that as long as for more keys.</summary>
+    const int ForkedBytesPerKey = 200_000;
+
+    static readonly RedisCommand<RedisInfo> Memory = ServerCommands.Info("memory");
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
 
     public async Task<SlotMoveResult> MoveAsync(SlotMove move, CancellationToken cancellationToken)
@@ -50,12 +57,13 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
 
     static async Task<SlotSet> TakeSomeAsync(IRedisSession source, SlotSet slots, CancellationToken token)
     {
-        var (taken, keys) = (0, 0L);
-        var questions = slots.Select(ClusterCommands.CountKeysInSlot).Chunk(1024);
-        foreach (var counts in questions.TakeWhile(_ => keys <= MostKeys))
+        var memory = Memory.Read((await source.ExecuteAsync([Memory], AnswerWithin, token))[0]).UsedMemory;
+        var (taken, keys, most) = (0, 0L, Math.Max(KeysPerJob, memory / ForkedBytesPerKey));
+        var questions = slots.Select(ClusterCommands.CountKeysInSlot).Chunk(256);
+        foreach (var counts in questions.TakeWhile(_ => keys <= most))
         {
             taken += (await source.ExecuteAsync(counts, AnswerWithin, token))
-                .Count(reply => (keys += Replies.Integer(reply.ThrowIfError())) <= MostKeys);
+                .Count(reply => (keys += Replies.Integer(reply.ThrowIfError())) <= most);
         }
 
         return slots.Take(Math.Max(1, taken));

@@ -62,10 +62,16 @@ public sealed class GrowthTests(KubernetesFixture kubernetes) : CapacityTest(kub
 
         foreach (var (memory, cpu) in new[] { (512, "50m"), (128, "20m"), (256, "20m") })
         {
-            var time = Stopwatch.StartNew();
             await Cluster.ChangeAsync(
                 $"\"resources\": {{\"limits\": {{\"memory\": \"{memory}Mi\"}}, \"requests\": {{\"cpu\": \"{cpu}\"}}}}");
-            await Cluster.WaitUntilShapedAsync(3, 1, OneAtATime.ScalesWithin);
+            var time = Stopwatch.StartNew();
+            while (await Cluster.GetAsync() is var now && (now["status"]!["operation"] is not null
+                || (int)now["status"]!["observedGeneration"]! < (int)now["metadata"]!["generation"]!))
+            {
+                Assert.InRange(time.Elapsed, TimeSpan.Zero, OneAtATime.ScalesWithin);
+                await Task.Delay(100);
+            }
+
             await EventuallyAsync("maxmemory follows", async () =>
                 (await Task.WhenAll(connections.Select(one => one.ExecuteAsync(ServerCommands.Info("memory")))))
                     .FirstOrDefault(info => info.MaxMemory != memory * 3L / 4 * Mega)?["maxmemory"]);

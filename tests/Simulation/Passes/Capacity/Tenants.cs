@@ -4,6 +4,7 @@ using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 using Slotwise.Simulation.Redis.Commands;
 using Slotwise.Simulation.Redis.Data;
+using Slotwise.Simulation.Redis.Server;
 using Slotwise.Tools.Plan;
 
 namespace Slotwise.Simulation.Passes.Capacity;
@@ -27,11 +28,16 @@ sealed class Tenants
 
     public ClusterCase World { get; }
 
-    public List<SlotSet> Layout => [.. World.Servers.Select(server => server.View.Slots)];
+    public List<SlotSet> Layout => [.. Masters.Select(server => server.View.Slots)];
 
-    public List<double> Bytes => [.. World.Servers.Select(server => (double)server.View.Keys.Bytes)];
+    public List<double> Bytes => [.. Masters.Select(server => (double)server.View.Keys.Bytes)];
 
     public List<double> Loads => Layout.ConvertAll(slots => slots.Sum(World.Redis.Traffic.GetValueOrDefault));
+
+    public bool IsMoving => World.Status.Operation is not null
+        && World.Commands[^1].Command.Name is "MIGRATE" or "CLUSTER SETSLOT" or "CLUSTER MIGRATESLOTS";
+
+    IEnumerable<ServerProcess> Masters => World.Servers.Where(server => server.View.IsMaster);
 
     public static V1ResourceRequirements Limit(string memory) =>
         new() { Limits = new Dictionary<string, Quantity> { ["memory"] = memory } };
@@ -57,7 +63,7 @@ sealed class Tenants
     {
         foreach (var key in Enumerable.Range(0, keys).Select(number => $"{SlotTags.Of(slot)}{number}"))
         {
-            var holder = World.Servers.FirstOrDefault(one => one.View.Keys.TryGet(key, out _)) ?? World.OwnerOf(slot);
+            var holder = Masters.FirstOrDefault(one => one.View.Keys.TryGet(key, out _)) ?? World.OwnerOf(slot);
             holder.Data.Write(new(WriteKind.Set, key, new(ClusterCase.ValueOf(key), bytes / keys)));
             World.Expect([key]);
         }
