@@ -89,7 +89,7 @@ public static class ResizePods
         return first != resize.Pod ? $"the server of {first.Name}"
             : resize.Lowered("memory") is null ? null
             : info.MaxMemory == 0 || info.MaxMemory > ConfigState.Of(view).MaxMemory ? "a lower maxmemory"
-            : info.IsAofBehind || info["rdb_bgsave_in_progress"] == "1" ? "the end of its server's fork"
+            : info["aof_rewrite_in_progress"] == "1" || info["rdb_bgsave_in_progress"] == "1" ? "its server's fork"
             : null;
     }
 

@@ -38,8 +38,8 @@ public static class MemoryCheck
         bool IsDrain(SlotTransfer transfer) => !plan.Holders[transfer.From].Stays;
     }
 
-    public static bool Admits(ClusterView view, IReadOnlyList<SlotHolder> holders, IReadOnlyList<SlotTransfer> moves) =>
-        view.AllowsEviction || FindShortages(view, holders, moves).Count == 0;
+    public static bool Fit(ClusterView view, IReadOnlyList<SlotHolder> holders, IReadOnlyList<SlotTransfer> moves) =>
+        FindShortages(view, holders, moves).Count == 0;
 
     /// <summary>
     /// Of each master that is about to get slots, the server with the least room, if the keys do not fit there: each of
@@ -66,7 +66,7 @@ public static class MemoryCheck
         var server = shortage.Server;
         var usage = $"it uses {ByteText.Of(server.Server.Info.UsedMemory)} "
             + $"of {ByteText.Of(CapacityOf(view, server) ?? 0)}, {KeptPercent} % are kept free";
-        var remedy = view.SurplusShards.Count > 0 ? $"set {Phrases.ShardsField(view)} higher, " : "";
+        var remedy = view.SurplusShards.Count > 0 ? $"set {Phrases.ShardsField(view)} higher and then " : "";
         var command = $"kubectl annotate rediscluster.redis.slotwise.dev {view.Observation.Key.Name} "
             + $"-n {view.Observation.Key.Namespace} {RedisClusterAnnotations.AllowEviction}=true";
         return new Refusal(

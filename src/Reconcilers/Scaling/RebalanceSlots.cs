@@ -4,7 +4,6 @@ using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
-using Slotwise.Redis.Sizes;
 using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Scaling;
@@ -156,7 +155,7 @@ public static class RebalanceSlots
             NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
             AllowEviction = view.AllowsEviction && !isAgainstSkew,
             Reshapes = true,
-            Shared = method == SlotMoveMethod.SetSlot && MayShare(view, target, slots) ? target.Reference : null,
+            Senders = method == SlotMoveMethod.SetSlot ? CountSenders(view, target) : 1,
             WithoutIndexes = ModuleMoves.ExplainMissingIndex(source, target, method),
             Reason = isAgainstSkew ? $"spec.rebalance.by is {view.Spec.Rebalance.Measure}"
                 : SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing ? "the slots are spread unevenly"
@@ -165,20 +164,15 @@ public static class RebalanceSlots
     }
 
     /// <summary>
-    /// A target is idle for two thirds of each MIGRATE, so several sources fill it faster. Not while its room is tight,
-    /// as each source checks only its own batch; not with a large key, for which the others would wait; and not before
-    /// its first slot, which lets its replica be elected.
+    /// A target is idle for much of each MIGRATE, so several sources fill it faster. Its first slot comes alone, as
+    /// that lets its replica be elected.
     /// </summary>
-    static bool MayShare(ClusterView view, Member target, SlotSet slots)
-    {
-        var (plan, usage) = (SlotPlan.Of(view)!, view.Observation.Usage);
-        var incoming = plan.Transfers.Where(move => plan.Holders[move.To].Master == target)
-            .Sum(move => MoveSize.Of(view, plan.Holders[move.From].Master, move.Slots).Bytes);
-        return target.Server is { Slots.IsEmpty: false, MarkedSlots.IsEmpty: true }
-            && !(MemoryRoom.RoomBehind(view, target) < 1.25 * incoming)
-            && usage is { SurveyFailure: null, Figures: null or { Unexplained: [] } }
-            && usage.Figures?.WithKeysAbove(SlotSize.LargeKey).Overlaps(slots) != true;
-    }
+    static int CountSenders(ClusterView view, Member target) =>
+        target.Server is { Slots.IsEmpty: false, MarkedSlots.IsEmpty: true } && SlotPlan.Of(view) is { } plan
+            ? plan.Transfers.Where(move => plan.Holders[move.To].Master == target)
+                .Take(view.Spec.Rebalance.MaxParallelMoves)
+                .Count()
+            : 1;
 
     /// <summary>
     /// Slots that <see cref="OpenSlots"/> is moving between the same two servers. They are tried first, and no more are

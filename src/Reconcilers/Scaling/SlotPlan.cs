@@ -30,12 +30,10 @@ public sealed class SlotPlan
         var rebalances = goesByNumber && MayEvenOut(view, shares);
         var even = SlotBalancer.Plan(shares, rebalances);
         var noted = Operation is null ? null : SlotGoal.Read(view, shares);
-        var weighed = noted is not null && MemoryCheck.Admits(view, Holders, noted) ? noted
-            : !goesByNumber ? (Operation is null ? PlanAgainstSkew(view, shares) : null)
-            : (even.Count == 0 && noted is null) || (rebalances && IsApprovedByNumber(view)) ? null
-            : Weighing.PlanScaling(view, shares, rebalances) is { } fresh
-                && (noted is null || MemoryCheck.Admits(view, Holders, fresh)) ? fresh
-            : noted;
+        var weighed = goesByNumber ? WeighScaling(view, shares, noted, rebalances, isEven: even.Count == 0)
+            : Operation is null ? PlanAgainstSkew(view, shares)
+            : noted is not null && IsStillHarmless(view, noted) ? noted
+            : null;
 
         Goal = weighed is null ? null
             : weighed == noted ? view.Annotation(0, SlotGoal.Annotation)
@@ -142,14 +140,37 @@ public sealed class SlotPlan
     /// </summary>
     IReadOnlyList<SlotTransfer>? PlanAgainstSkew(ClusterView view, IReadOnlyList<ShardShare> shares) =>
         Weighing.PlanAgainstSkew(view, shares) is { } moves
-        && MemoryCheck.Admits(view, Holders, moves)
+        && MemoryCheck.Fit(view, Holders, moves)
         && (view.Spec.Rebalance.Mode == RebalanceMode.Auto || IsApproved(view, new(
             Identify([.. shares.Select(one => new SlotTransfer(one.Shard, one.Shard, one.Slots))]), moves)))
             ? moves
             : null;
 
-    static bool IsApprovedByNumber(ClusterView view) =>
-        view.Spec.Rebalance is { Mode: RebalanceMode.Manual, Measure: RebalanceMeasure.Slots };
+    /// <summary>A goal stands for as long as it fits. Null where the numbers of slots decide.</summary>
+    IReadOnlyList<SlotTransfer>? WeighScaling(
+        ClusterView view,
+        IReadOnlyList<ShardShare> shares,
+        IReadOnlyList<SlotTransfer>? noted,
+        bool rebalances,
+        bool isEven)
+    {
+        if (noted is null)
+        {
+            var isApproved = view.Spec.Rebalance is { Mode: RebalanceMode.Manual, Measure: RebalanceMeasure.Slots };
+            return isEven || (rebalances && isApproved) ? null : Weighing.PlanScaling(view, shares, rebalances);
+        }
+
+        return !Fit(noted) && Weighing.PlanScaling(view, shares, rebalances) is { } fresh && Fit(fresh) ? fresh : noted;
+
+        bool Fit(IReadOnlyList<SlotTransfer> moves) => view.AllowsEviction || MemoryCheck.Fit(view, Holders, moves);
+    }
+
+    /// <summary>Nobody has asked for moves against a skew, so they end where they would evict or stall.</summary>
+    bool IsStillHarmless(ClusterView view, IReadOnlyList<SlotTransfer> moves)
+    {
+        var stalling = view.Observation.Usage.Figures?.WithKeysAbove(SlotMove.StallingKey) ?? SlotSet.Empty;
+        return MemoryCheck.Fit(view, Holders, moves) && !moves.Any(move => move.Slots.Overlaps(stalling));
+    }
 
     bool IsApproved(ClusterView view, RebalanceProposal proposal)
     {

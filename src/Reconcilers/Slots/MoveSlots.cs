@@ -43,8 +43,10 @@ public sealed record MoveSlots(
 
     public IReadOnlyList<ServerReference> Servers => [Source.Server, Target.Server];
 
-    /// <summary>The target, if it may get slots of other sources at the same time.</summary>
-    public ServerReference? Shared { get; init; }
+    /// <summary>See <see cref="SlotMove.Senders"/>.</summary>
+    public int Senders { get; init; } = 1;
+
+    public ServerReference? Shared => Senders > 1 ? Target.Server : null;
 
     /// <summary>Whether new moves start, to reshape the cluster; false if only interrupted ones are finished.</summary>
     public bool Reshapes { get; init; }
@@ -160,6 +162,27 @@ public sealed record MoveSlots(
             MaxStall = nodeTimeout / StallShare,
             AllowEviction = AllowEviction,
         };
+        if (Shared is not { } shared)
+        {
+            return await AloneAsync();
+        }
+
+        var result = await context.Sharing.TryRunAsync(shared, isAlone: false, () =>
+            new SetSlotMover(context.Time).MoveAsync(move with { Senders = Senders }, cancellationToken));
+        return result is not null && (HasMoved(result) || result.Obstacles.All(IsNoMatterOfSharing))
+            ? Explain(result)
+            : await context.Sharing.TryRunAsync(shared, isAlone: true, AloneAsync)
+                ?? StepOutcome.Skipped($"{Target} is busy with another move");
+
+        Task<StepOutcome> AloneAsync() => MoveAloneAsync(move, nodeTimeout, context, cancellationToken);
+
+        static bool IsNoMatterOfSharing(SlotMoveObstacle obstacle) => obstacle.Kind
+            is SlotMoveObstacleKind.KeyConflict or SlotMoveObstacleKind.Refused or SlotMoveObstacleKind.NotReady;
+    }
+
+    async Task<StepOutcome> MoveAloneAsync(
+        SlotMove move, TimeSpan nodeTimeout, StepContext context, CancellationToken cancellationToken)
+    {
         ISlotMover mover = Method == SlotMoveMethod.SetSlot
             ? new SetSlotMover(context.Time)
             : new JobMover(Method, context.Time);
@@ -174,7 +197,7 @@ public sealed record MoveSlots(
         var denied = result.Obstacles.FirstOrDefault(obstacle => obstacle.Kind == SlotMoveObstacleKind.NoPermission);
         return denied is null
             ? Explain(result)
-            : await ReloadUsersAsync(source, target, denied.Message, cancellationToken);
+            : await ReloadUsersAsync(move.Source.Session, move.Target.Session, denied.Message, cancellationToken);
     }
 
     /// <summary>The slot whose large key blocks the servers for the shortest time, if that is acceptable.</summary>

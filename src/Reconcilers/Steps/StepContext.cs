@@ -40,6 +40,8 @@ public sealed class StepContext(
 
     public TimeProvider Time => time;
 
+    public SharedServers Sharing { get; } = new();
+
     /// <summary>
     /// Whether the caller may raise cluster-node-timeout. Only one step of a pass may: of two, the first to end would
     /// restore the timeout in the middle of the other's move, and the second would take the raised value for the

@@ -1,3 +1,5 @@
+using Slotwise.Redis.Sizes;
+
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>Lists keys with their sizes, which decide the batches and whether a slot can move at all.</summary>
@@ -55,7 +57,7 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
     {
         var largest = keys.Count == 0 ? 0 : keys.Max(key => key.Bytes);
         var stall = MigratePace.ExpectedStall(largest);
-        if (stall <= move.MaxStall)
+        if (stall <= move.MaxStall && (move.Senders == 1 || largest <= SlotSize.LargeKey))
         {
             return false;
         }

@@ -24,6 +24,12 @@ public sealed record SlotMove
     /// <summary>For one key. To allow more than a quarter of cluster-node-timeout, raise that first.</summary>
     public required TimeSpan MaxStall { get; init; }
 
+    /// <summary>
+    /// How many sources may be sending to the target. Each of several takes only its part of the room, and no large
+    /// key: the transfers of the others would time out behind that key.
+    /// </summary>
+    public int Senders { get; init; } = 1;
+
     /// <summary>The target may evict keys to make room, which loses them.</summary>
     public bool AllowEviction { get; init; }
 }

@@ -16,7 +16,7 @@ sealed class TargetRoom(SlotMove move, SlotMoveObstacles obstacles)
 
         var info = Memory.Read((await move.Target.Session.ExecuteAsync([Memory], AnswerWithin, cancellationToken))[0]);
         var needed = listed.Sum(slot => slot.Bytes);
-        if (info.MaxMemory == 0 || info.UsedMemory + needed <= info.MaxMemory / 10 * 9)
+        if (info.MaxMemory == 0 || info.UsedMemory + (needed * move.Senders) <= info.MaxMemory / 10 * 9)
         {
             return true;
         }

@@ -100,6 +100,30 @@ public sealed class BalanceTests
     }
 
     [Fact]
+    public void Several_sources_fill_one_shard_and_a_large_key_travels_alone()
+    {
+        var tenants = By(RebalanceMeasure.Slots);
+        var world = tenants.World;
+        world.Change(spec => spec with { Shards = 4 });
+        world.RunUntil(() => world.Servers is [_, _, _, { View.Slots.IsEmpty: false }]);
+        var (target, most) = (world.Master(3), 0);
+        var large = tenants.Layout.Where(slots => slots.Count > 5000).Select(slots => slots.First()).ToList();
+        large.ForEach(slot => tenants.Set(slot, 2 * Tenants.Mega, keys: 1));
+        world.Writing = () =>
+        {
+            var senders = world.Servers.Count(server => !server.View.OpenSlots.Migrating.IsEmpty);
+            most = Math.Max(most, senders);
+            Assert.False(senders > 1 && large.Exists(target.View.OpenSlots.Importing.Contains));
+        };
+
+        world.Settle();
+
+        Assert.InRange(most, 2, 3);
+        Assert.All(large, slot => Assert.Equal(target, world.OwnerOf(slot)));
+        world.AssertShape(4, 0);
+    }
+
+    [Fact]
     public void Without_load_by_slot_memory_stands_in_and_Manual_waits_for_approval()
     {
         var tenants = new Tenants(spec => spec with
