@@ -1,6 +1,3 @@
-using System.Text.Json.Serialization.Metadata;
-using Slotwise.Kubernetes.Json;
-
 namespace Slotwise.Kubernetes.Models;
 
 [KubernetesEntity(

@@ -34,6 +34,9 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
 
     public bool Shrinks => Resizable.Any(name => Lowered(name) is not null);
 
+    /// <summary>A process that would fit twice into its new memory can even fork there.</summary>
+    public bool NeedsTrial => Lowered("cpu") is not null || 2 * Pod.Server?.Info.ResidentMemory > Lowered("memory");
+
     /// <summary>The new limit, if it is below the present one or there is none yet.</summary>
     public decimal? Lowered(string name) =>
         Amount(Wanted.Limits, name) is { } next && !(Amount(Pod.Container?.Resources?.Limits, name) <= next)

@@ -52,8 +52,7 @@ public static class ResizePods
     {
         var (pod, note) = (ObjectReference.Of(resize.Pod.Pod), resize.Note);
         var age = view.Observation.At - note?.Since;
-        var hasPassed = IsProven(view, resize) || !FindPossible(view).Exists(other => other.Shrinks)
-            || (age >= Trial && resize.Pod.Server is not null) || age > Patience;
+        var hasPassed = IsProven(view, resize) || (age >= Trial && resize.Pod.Server is not null) || age > Patience;
         if (note is not null && resize.HasArrived && hasPassed)
         {
             return RuleResult.Of([new EndResize(pod, note with { Failure = null })]);
@@ -73,9 +72,10 @@ public static class ResizePods
     }
 
     static bool IsProven(ClusterView view, PodResize resize) =>
-        view.Members.Any(one => PodTemplates.StampOf(one.Pod.Pod.Metadata) == resize.Next.Wanted);
+        !FindPossible(view).Exists(one => one.NeedsTrial)
+        || view.Members.Any(one => PodTemplates.StampOf(one.Pod.Pod.Metadata) == resize.Next.Wanted);
 
-    /// <summary>More harms no server. Less goes to one replica first (law 14), and after a lower maxmemory.</summary>
+    /// <summary>Less comes after a lower maxmemory, and to one replica first where it may harm (law 14).</summary>
     static string? FindAwaited(ClusterView view, PodResize resize)
     {
         if (!resize.Shrinks || resize.Pod.Server is not { Info: var info })

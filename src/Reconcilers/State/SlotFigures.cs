@@ -27,6 +27,9 @@ public sealed record SlotFigures(DateTimeOffset At, SlotWeights Keys, SlotWeight
     /// <summary>Microseconds of processor time a second; null while that is not known.</summary>
     public SlotWeights? Load { get; init; }
 
+    /// <summary>Whether scripts take much more time than all slots have in <see cref="Load"/>.</summary>
+    public bool MissesScripts { get; init; }
+
     /// <summary>The largest and the busiest slots, and those with large keys.</summary>
     public IReadOnlyList<SlotSize> Notable { get; init; } = [];
 

@@ -15,6 +15,7 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
     const int MostNotable = 32;
 
     readonly LoadRates _load = new();
+    List<(DateTimeOffset At, long Microseconds)> _scripts = [];
 
     public SlotFigures? Figures { get; private set; }
 
@@ -37,6 +38,9 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
                     SampleAsync(master, new(ask(master), () => time.GetElapsedTime(start) > end, token)))));
             }
 
+            var scripts = samplers.Where(_ => readings is not null).Select(sampler => sampler.ReadScriptTimeAsync());
+            var spent = (await Task.WhenAll(scripts)).Sum();
+            _scripts = [.. _scripts.TakeLast(LoadRates.Readings), (time.GetUtcNow(), spent)];
             (Figures, Failure) = (Combine([.. masters.Zip(samplers)], readings), null);
         }
         catch (Exception error) when (error is RedisException or FormatException)
@@ -90,6 +94,9 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
         return new(time.GetUtcNow(), new(slot => keys[slot]), new(slot => bytes[slot]))
         {
             Load = load,
+            MissesScripts = load is not null && _scripts.Zip(_scripts.Skip(1), (one, next) =>
+                (next.Microseconds - one.Microseconds) / (next.At - one.At).TotalSeconds)
+                .All(rate => rate > Skew.LeastLoad + (1.5 * load.Total)),
             Notable =
             [
                 .. Top(slot => bytes[slot.Stats.Slot]).Union(Top(slot => load?[slot.Stats.Slot] ?? 0))

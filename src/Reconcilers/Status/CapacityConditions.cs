@@ -35,6 +35,12 @@ static class CapacityConditions
                 + $"{SlotStats.Directive} out of spec.config");
         }
 
+        if (spec.Rebalance.Measure == RebalanceMeasure.Load && seen.Usage.Figures is { MissesScripts: true })
+        {
+            yield return new(SpecWarning, true, "LoadUnknown", "spec.rebalance.by is Load, but much of the load is of "
+                + "scripts that servers count for no slot: begin those scripts with #!lua, or balance by Memory");
+        }
+
         if (seen.Usage.OtherAutoscaler is { } other)
         {
             yield return new(SpecWarning, true, "TwoAutoscalers", $"HorizontalPodAutoscaler {other} sets spec.shards, "

@@ -43,6 +43,16 @@ public sealed class SlotSampler(IRedisNode node, Func<bool> isLate, Cancellation
         }
     }
 
+    /// <summary>Microseconds so far. Servers count those of a script without a #!lua line for no slot.</summary>
+    public async Task<long> ReadScriptTimeAsync()
+    {
+        var info = await node.ExecuteAsync(ServerCommands.Info("commandstats"), AnswerWithin, token);
+        return Spent("eval") + Spent("evalsha") + Spent("eval_ro") + Spent("evalsha_ro");
+
+        long Spent(string command) => info[$"cmdstat_{command}"]?.Split('=', ',') is [_, _, "usec", var digits, ..]
+            && long.TryParse(digits, out var spent) ? spent : 0;
+    }
+
     /// <param name="suspects">Slots in which large keys were found before.</param>
     public async Task SampleAsync(SlotSet suspects)
     {

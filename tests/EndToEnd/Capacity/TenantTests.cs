@@ -54,16 +54,18 @@ public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kub
         await using var client = await StartAsync(name, image, "256Mi", "rebalance: {by: Load}");
         await SendAsync(client, Enumerable.Range(0, 100_000).Select(key => new RedisCommand("SET", key, key)));
         var busy = SlotSet.FromRange(100, 159);
-        const string Script = "for i = 1, 100000 do end return redis.call('incr', KEYS[1])";
+        const string Script = "#!lua\nfor i = 1, 50000 do end return redis.call('incr', KEYS[1])";
         var time = Stopwatch.StartNew();
 
         while (await CountOwnersAsync() < 3)
         {
             Assert.InRange(time.Elapsed, TimeSpan.Zero, 2 * OneAtATime.ScalesWithin);
             await SendAsync(client, busy.Select(slot => new RedisCommand("EVAL", Script, 1, SlotTags.Of(slot))));
+            await SendAsync(client, [new("EVAL", "for i = 1, 8000000 do end", 1, "uncounted")]);
             await Task.Delay(300);
         }
 
+        await Cluster.WaitForConditionAsync("SpecWarning", "LoadUnknown", "#!lua");
         var spent = (await ReadMastersAsync()).Max(info =>
             Measuring.Sum(command => long.Parse(info[$"cmdstat_{command}"]?.Split('=', ',')[3] ?? "0", null)));
         Say($"spread after {time.Elapsed}; measuring took {spent / time.Elapsed.TotalMicroseconds:P3} of a core");

@@ -37,6 +37,20 @@ public sealed class ResizeTests
     }
 
     [Fact]
+    public void A_tight_limit_reaches_one_replica_before_any_other_server()
+    {
+        Form(_ => true);
+        _world.Enlarge(1 << 20);
+        _world.Change(spec => spec with { Resources = Tenants.Limit("180Mi") });
+
+        _world.RunUntil(() => _world.Servers.Any(one => RoomOf(one.Name) < 192 << 20));
+        _world.Run(1);
+
+        Assert.False(Assert.Single(_world.Servers, one => RoomOf(one.Name) < 192 << 20).View.IsMaster);
+        Assert.Empty(Resize(Tenants.Limit("180Mi")));
+    }
+
+    [Fact]
     public void Only_the_pod_on_a_host_without_room_is_replaced()
     {
         Form(pod => pod.Metadata.Name != "orders-1-1");
