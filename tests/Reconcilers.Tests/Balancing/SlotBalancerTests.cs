@@ -1,8 +1,7 @@
 using Slotwise.Reconcilers.Balancing;
-using Slotwise.Reconcilers.Scaling;
 using Slotwise.Redis;
 
-namespace Slotwise.Reconcilers.Tests.Scaling;
+namespace Slotwise.Reconcilers.Tests.Balancing;
 
 public sealed class SlotBalancerTests
 {

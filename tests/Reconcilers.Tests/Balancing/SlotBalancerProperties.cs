@@ -1,10 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Slotwise.Reconcilers.Balancing;
-using Slotwise.Reconcilers.Scaling;
 using Slotwise.Redis;
 
-namespace Slotwise.Reconcilers.Tests.Scaling;
+namespace Slotwise.Reconcilers.Tests.Balancing;
 
 /// <summary>What holds for any number of shards, however slots are spread over them.</summary>
 public sealed class SlotBalancerProperties
