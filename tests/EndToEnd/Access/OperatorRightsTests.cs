@@ -24,7 +24,9 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
     public async Task It_has_the_rights_that_it_needs_and_no_others()
     {
         var ns = await CreateNamespaceAsync("rights");
-        await Task.WhenAll(ChangeAsync(ns), KillMasterAsync(ns, "replicated", replicas: 1), KillMasterAsync(ns, "alone", replicas: 0), CorrectImageAsync(ns), ExposeAsync(ns));
+        await Task.WhenAll(
+            ChangeAsync(ns), KillMasterAsync(ns, "replicated", replicas: 1), KillMasterAsync(ns, "alone", replicas: 0),
+            CorrectImageAsync(ns), ExposeAsync(ns), ResizeAsync(ns));
         await Kubernetes.TryKubectlAsync("", "exec", "deployment/slotwise", "-n", ns.Name, "--", "/program/slotwise", "status", "changed", "-n", ns.Name);
         await ScrapeAsync(ns);
 
@@ -84,6 +86,18 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
         await BackupTest.BackUpAsync(cluster, "once");
         await cluster.WaitForConditionAsync("Exposed", "Exposed");
         await cluster.ChangeAsync("\"access\": null");
+    }
+
+    /// <summary>A pod is resized in place, and an HPA beside spec.autoscaling is found.</summary>
+    static async Task ResizeAsync(TestNamespace ns)
+    {
+        var cluster = ns.Cluster("resized");
+        await cluster.ApplyAsync(1, 0, "resources: {limits: {memory: 128Mi}}");
+        await cluster.WaitUntilReadyAsync();
+        await ns.KubectlAsync("autoscale", "rediscluster/resized", "--max=1");
+        await cluster.ApplyAsync(
+            1, 0, "resources: {limits: {memory: 160Mi}}", "autoscaling: {minShards: 1, maxShards: 2}");
+        await cluster.WaitForConditionAsync("SpecWarning", "TwoAutoscalers");
     }
 
     /// <summary>A pod that never ran is deleted, not evicted.</summary>

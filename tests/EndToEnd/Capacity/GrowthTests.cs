@@ -88,6 +88,26 @@ public sealed class GrowthTests(KubernetesFixture kubernetes) : CapacityTest(kub
         await Task.WhenAll(connections.Select(one => one.DisposeAsync().AsTask()));
     }
 
+    [Fact]
+    public async Task A_size_that_no_host_has_costs_one_replica_and_can_be_taken_back()
+    {
+        await using var client = await StartAsync("no-room", Redis, "256Mi");
+        await Cluster.WriteKeysAsync(100);
+        var processes = (await Cluster.ProcessesAsync()).Split(' ');
+
+        await Cluster.ChangeAsync("\"resources\": {\"limits\": {\"memory\": \"256Ti\"}}");
+        await EventuallyAsync("a new pod finds no host", async () =>
+            string.Join('\n', (await Cluster.ConditionsAsync()).Values) is var all
+            && all.Contains("Insufficient memory") ? null : all);
+        Assert.Contains(await Cluster.EventsAsync(), line => line.Contains("cannot be resized in place: Infeasible"));
+        Assert.All(await ReadMastersAsync(), info => Assert.Equal(192 * Mega, info.MaxMemory));
+        await Cluster.ChangeAsync("\"resources\": {\"limits\": {\"memory\": \"256Mi\"}}");
+
+        await Cluster.WaitUntilShapedAsync(3, 1, OneAtATime.ScalesWithin);
+        Assert.Single((await Cluster.ProcessesAsync()).Split(' ').Except(processes));
+        Assert.Equal(100, await Cluster.CountKeysAsync());
+    }
+
     [Theory]
     [InlineData("many-redis", Redis)]
     [InlineData("many-valkey", Valkey)]

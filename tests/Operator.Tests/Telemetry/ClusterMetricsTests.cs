@@ -83,7 +83,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
             var lines = await ClusterLinesAsync();
 
             Assert.Equal(22 * count, lines.Distinct().Count());
-            Assert.Equal(20 * count, lines.Count);
+            Assert.Equal(22 * count, lines.Count);
             Assert.All(lines, line => Assert.Contains($"namespace=\"round-{round}\"", line, StringComparison.Ordinal));
             names.ForEach(_telemetry.Clusters.Forget);
         }
