@@ -55,13 +55,14 @@ public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kub
         await SendAsync(client, Enumerable.Range(0, 100_000).Select(key => new RedisCommand("SET", key, key)));
         var busy = SlotSet.FromRange(100, 159);
         const string Script = "#!lua\nfor i = 1, 50000 do end return redis.call('incr', KEYS[1])";
+        const string Uncounted = "for i = 1, 8000000 do end return redis.call('incr', KEYS[1])";
         var time = Stopwatch.StartNew();
 
         while (await CountOwnersAsync() < 3)
         {
             Assert.InRange(time.Elapsed, TimeSpan.Zero, 2 * OneAtATime.ScalesWithin);
             await SendAsync(client, busy.Select(slot => new RedisCommand("EVAL", Script, 1, SlotTags.Of(slot))));
-            await SendAsync(client, [new("EVAL", "for i = 1, 8000000 do end", 1, "uncounted")]);
+            await SendAsync(client, [new("EVAL", Uncounted, 1, "uncounted")]);
             await Task.Delay(300);
         }
 
