@@ -30,7 +30,7 @@ public sealed class NetworkPolicyTests(KubernetesFixture kubernetes) : EndToEndT
 
         var path = $"/apis/networking.k8s.io/v1/namespaces/{ns.Name}/networkpolicies/orders-bus";
         var rules = (await Kubernetes.ReadAsync(path))["spec"]!["ingress"]!.AsArray();
-        Assert.Equal([5, 1], rules.Select(rule => rule!["from"]!.AsArray().Count));
+        Assert.Equal([7, 1], rules.Select(rule => rule!["from"]!.AsArray().Count));
         Assert.DoesNotContain("NetworkPolicy", await ExamineAsync());
 
         async Task<string> ExamineAsync() => (await Kubernetes.SlotwiseAsync("doctor", "orders", "-n", ns.Name)).Output;

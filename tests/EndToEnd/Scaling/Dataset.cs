@@ -31,7 +31,12 @@ sealed class Dataset(TestCluster cluster, int keys) : IAsyncDisposable
 
         var wrong = Enumerable.Range(0, keys).Where(index => values[index] != Value(index)).ToList();
         Assert.True(wrong.Count == 0, $"{wrong.Count} of {keys} keys are gone or changed, such as {Key(wrong.FirstOrDefault())}");
-        Assert.Equal(keys, await cluster.CountKeysAsync());
+        if (await cluster.CountKeysAsync() is var count && count != keys)
+        {
+            var servers = (await cluster.AskAllAsync("KEYS", "*"))
+                .Select(names => string.Concat(names.Trim().Split('\n').CountBy(name => name.Split(':')[0])));
+            Assert.Fail($"the masters count {count} keys, not {keys}; each server has:\n{string.Join('\n', servers)}");
+        }
     }
 
     public async ValueTask DisposeAsync()
