@@ -12,30 +12,18 @@ public sealed class Follower(
     string run, string sourceName, Func<SourceAddress> source, ServerList servers, Func<FollowOrders> orders)
 {
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
-    static readonly TimeSpan RestartsWithin = TimeSpan.FromMinutes(10);
     static readonly LuaScript[] Scripts = [SlotMarks.Script, SlotMarks.FreeingScript, ReportKey.Script];
-
-    readonly HashSet<string> _closed = [];
-    bool _staysClosed;
-    string? _sourceUid;
-    string? _foundOpen;
-    DateTimeOffset? _sourceWholeAt;
 
     /// <summary>Gets each change of the phase, and each new problem.</summary>
     public required Action<string> Log { get; init; }
-
-    /// <summary>A server of the closed source that is away may come back open at any moment.</summary>
-    TimeSpan Rest =>
-        !_staysClosed && SteadyClock.Now - _sourceWholeAt is { } away && away > Second && away < RestartsWithin
-            ? Second / 10
-            : Second;
 
     /// <summary>Ends only by the token.</summary>
     public Task RunAsync(CancellationToken token) => Workers.Start(() =>
     {
         using var finder = new SourceFinder(source, token);
-        var (isReplaced, isClean, said) = (false, false, "");
-        for (; !token.IsCancellationRequested; token.WaitHandle.WaitOne(Rest))
+        var guard = new SourceGuard(source, Log, token);
+        var (isReplaced, isClean, said, told) = (false, false, "", "");
+        for (; !token.IsCancellationRequested; token.WaitHandle.WaitOne(Second))
         {
             try
             {
@@ -43,24 +31,24 @@ public sealed class Follower(
                 var key = new ReportKey(target, token);
                 if (!orders().IsOver && !(isReplaced && SteadyClock.Now - key.Read()?.At < FollowReport.StaleAfter))
                 {
-                    isReplaced = Follow(target, finder, key, token);
+                    isReplaced = Follow(target, finder, guard, key, token);
                 }
 
                 if (orders() is { IsOver: true } over)
                 {
                     try
                     {
-                        KeepClosed(finder, over.KeepsClosed, token);
+                        guard.KeepClosed(finder, over.KeepsClosed);
                     }
                     finally
                     {
                         isClean = isClean || Clean(key);
                     }
 
-                    if (_foundOpen is { } found)
+                    if (guard.FoundOpen is { } found && found != told)
                     {
                         key.TellOpen(run, found);
-                        _foundOpen = null;
+                        told = found;
                     }
                 }
             }
@@ -74,26 +62,8 @@ public sealed class Follower(
         }
     });
 
-    void KeepClosed(SourceFinder finder, int? bar, CancellationToken token)
-    {
-        if (bar is not null && !_staysClosed)
-        {
-            _sourceWholeAt ??= SteadyClock.Now;
-            using var gate = new SourceGate(finder.Find(), token);
-            _sourceWholeAt = gate.Missing is null ? SteadyClock.Now : _sourceWholeAt;
-            try
-            {
-                _staysClosed = gate.CloseForGood(bar.Value, _closed, _sourceUid, Log);
-            }
-            finally
-            {
-                _foundOpen = gate.FoundOpen ?? _foundOpen;
-            }
-        }
-    }
-
     /// <returns>Whether a later follower has taken over.</returns>
-    bool Follow(SlotRouter target, SourceFinder finder, ReportKey key, CancellationToken token)
+    bool Follow(SlotRouter target, SourceFinder finder, SourceGuard guard, ReportKey key, CancellationToken token)
     {
         using var board = new FollowBoard(target, sourceName, key.TakeOver(run));
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
@@ -101,8 +71,8 @@ public sealed class Follower(
         {
             return new FollowLoop(board, finder, key, orders, Log, stop).Run(report =>
             {
-                _sourceUid = report.SourceUid;
-                KeepClosed(finder, report.Token, token);
+                guard.SourceUid = report.SourceUid;
+                guard.KeepClosed(finder, report.Token);
             });
         }
         finally
@@ -113,7 +83,7 @@ public sealed class Follower(
                 using var last = new CancellationTokenSource(Blocking.AnswerWithin);
                 using var again = new SourceFinder(source, last.Token);
                 using var gate = new SourceGate(again.Find(), last.Token);
-                gate.Open(report, key.Number, again.IsSentinel);
+                gate.Open(report, key.Number);
             }
         }
     }

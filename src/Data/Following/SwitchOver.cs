@@ -58,7 +58,7 @@ sealed class SwitchOver(
         {
             // A server that is away now is opened when it is back.
             using var gate = new SourceGate(source.Find(), token);
-            gate.Open(report, follower, source.IsSentinel);
+            gate.Open(report, follower);
             _nextOpening = SteadyClock.Now + ArrivesWithin;
             string[] left = [.. report.ClosedServers!.Except(gate.RunIds)];
             save(old => old with { Phase = FollowPhase.Streaming, ClosedServers = left });
@@ -93,14 +93,9 @@ sealed class SwitchOver(
     void Run(IReadOnlyList<SourceShard> shards)
     {
         using var cluster = ConnectedCluster.OpenAsync(board.Target.Servers, new TransferProgress(), token).Await();
-        using var gate = board.Orders.ClosesSource ? new SourceGate(shards, token) : null;
-        var rights = gate?.Missing is { } missing ? throw missing : gate?.ReadRights();
-        if (gate is not null)
-        {
-            AssertIsPrimary(gate, shards);
-            gate.AssertMayClose();
-        }
-
+        using var servers = new SourceGate(shards, token);
+        var rights = PrepareClosing(servers, shards, board.Orders.ClosesSource);
+        var gate = rights is null ? null : servers;
         board.Target.Refresh();
         board.Moves.Review(board, token);
 
@@ -147,6 +142,27 @@ sealed class SwitchOver(
 
         int? closing = gate is null ? null : Random.Shared.Next(WriteBar.FirstToken, int.MaxValue);
         Promote(cluster, closing);
+    }
+
+    /// <returns>The rights to give back after a failure; null if the source stays open, on the user's word.</returns>
+    SortedDictionary<string, string>? PrepareClosing(SourceGate gate, IReadOnlyList<SourceShard> shards, bool mustClose)
+    {
+        try
+        {
+            var rights = gate.Missing is { } missing ? throw missing : gate.ReadRights();
+            AssertIsPrimary(gate, shards);
+            gate.AssertMayClose();
+            if (mustClose)
+            {
+                gate.AssertStaysClosed();
+            }
+
+            return rights;
+        }
+        catch (TransferException) when (!mustClose)
+        {
+            return null;
+        }
     }
 
     /// <summary>Closing any other server would leave the one open that takes the writes.</summary>

@@ -13,7 +13,10 @@ public sealed record SourceAddress(RedisEndpoint Endpoint, RedisCredentials? Log
 }
 
 /// <param name="Id">Stays the same for as long as that server leads.</param>
-sealed record SourceShard(string Id, ServerAddress Master, IReadOnlyList<ServerAddress> Replicas, SlotSet Slots);
+sealed record SourceShard(string Id, ServerAddress Master, IReadOnlyList<ServerAddress> Replicas, SlotSet Slots)
+{
+    public IEnumerable<ServerAddress> Servers => Replicas.Prepend(Master);
+}
 
 /// <summary>Asks a source for its masters and replicas.</summary>
 /// <param name="read">Called anew each time, as passwords and certificates change.</param>
@@ -26,8 +29,6 @@ sealed class SourceFinder(Func<SourceAddress> read, CancellationToken token) : I
 
     /// <summary>Such as <c>sentinel</c>, after the first answer.</summary>
     public string? Mode { get; private set; }
-
-    public bool IsSentinel => Mode == "sentinel";
 
     public IReadOnlyList<SourceShard> Find()
     {

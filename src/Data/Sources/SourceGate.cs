@@ -12,14 +12,20 @@ sealed class SourceGate : IDisposable
     const string MaxLag = "min-replicas-max-lag";
 
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> Bar = ServerCommands.ConfigGet("min-replicas-*");
+    static readonly RedisCommand Rewrite = new("CONFIG", "REWRITE");
 
     readonly List<(Server Server, int Value, bool Counts)> _servers = [];
     readonly CancellationToken _token;
 
     public SourceGate(IReadOnlyList<SourceShard> shards, CancellationToken token)
+        : this(shards.SelectMany(shard => shard.Servers), token)
+    {
+    }
+
+    public SourceGate(IEnumerable<ServerAddress> servers, CancellationToken token)
     {
         _token = token;
-        Task.WhenAll(shards.SelectMany(shard => shard.Replicas.Prepend(shard.Master)).Select(ConnectAsync)).Await();
+        Task.WhenAll(servers.Select(ConnectAsync)).Await();
     }
 
     /// <summary>Why a server is left out; null if none is.</summary>
@@ -65,6 +71,21 @@ sealed class SourceGate : IDisposable
         }
     }
 
+    /// <summary>A server outside a cluster serves from its start on, so only its file can keep it closed.</summary>
+    public void AssertStaysClosed()
+    {
+        foreach (var (server, _, _) in _servers.Where(one => !IsSlotwise && !IsInCluster(one.Server)))
+        {
+            if (server.Send([Rewrite], _token)[0] is { IsError: true } refusal)
+            {
+                throw new TransferException(
+                    Failure.SourceRefused,
+                    $"{server} would take writes again after a restart ({refusal.ErrorText}): give it a configuration "
+                    + "file that CONFIG REWRITE can write");
+            }
+        }
+    }
+
     /// <param name="follower">
     /// Goes into the bar, so that an earlier follower does not open what this one has closed.
     /// </param>
@@ -81,17 +102,17 @@ sealed class SourceGate : IDisposable
     }
 
     /// <summary>Opens the servers that the report names, unless they are closed for good.</summary>
-    /// <param name="hasSentinel">A Sentinel that has failed over meanwhile has written the bar to the files.</param>
-    public void Open(FollowReport report, long follower, bool hasSentinel)
+    /// <remarks>A Sentinel or a later attempt may have written the bar to their files.</remarks>
+    public void Open(FollowReport report, long follower)
     {
         var replies = Change((server, value, _) =>
             value >= WriteBar.Tentative && value / WriteBar.Tentative <= Rank(follower)
             && report.ClosedServers!.Contains(server.Info.RunId)
                 ? [.. SetRights(server, report.SourceRights!, commands => commands), SetBar(value % WriteBar.Tentative)]
                 : []);
-        foreach (var (server, _, _) in _servers.Where((_, index) => hasSentinel && replies[index].Count > 0))
+        foreach (var (server, _, _) in _servers.Where((_, index) => !IsSlotwise && replies[index].Count > 0))
         {
-            server.Send([new("CONFIG", "REWRITE")], _token);
+            server.Send([Rewrite], _token);
         }
     }
 
@@ -117,26 +138,26 @@ sealed class SourceGate : IDisposable
         var due = _servers.Where(one => one.Value < WriteBar.FirstToken && !known.Contains(one.Server.Info.RunId))
             .Select(one => one.Server)
             .ToList();
-        FoundOpen = _servers
-            .Where(one => one is { Value: < WriteBar.Tentative, Server.Info.IsMaster: true })
-            .Select(one => one.Server)
-            .Intersect(due)
-            .Select(server => $"{server} had restarted, and was open for up to "
-                + $"{server.Info.Uptime.TotalSeconds + 1} s until {SteadyClock.Now:yyyy-MM-dd HH:mm:ss} UTC")
-            .FirstOrDefault();
 
         // A server that was open may have taken writes, so it gets a token that proves nothing.
         Change((server, value, counts) =>
             due.Contains(server)
                 ? Closing(server, value < WriteBar.Tentative ? token + 1 : token, counts, rights) : []);
+        FoundOpen = _servers
+            .Where(one => one is { Value: < WriteBar.Tentative, Server.Info.IsMaster: true })
+            .Select(one => one.Server)
+            .Intersect(due)
+            .Where(server => !IsStarting(server))
+            .Select(server => $"{server} had restarted, and was open for up to "
+                + $"{server.Info.Uptime.TotalSeconds + 1} s until {SteadyClock.Now:yyyy-MM-dd HH:mm:ss} UTC")
+            .FirstOrDefault();
         known.UnionWith(RunIds);
         due.ForEach(server => log($"{server} is closed for good"));
 
         // An operator looks at once when it loses a connection. A server may have no file that it can write.
         foreach (var server in IsSlotwise ? due.Take(1) : due)
         {
-            server.Send(
-                [IsSlotwise ? new("CLIENT", "KILL", "USER", "slotwise-operator") : new("CONFIG", "REWRITE")], _token);
+            server.Send([IsSlotwise ? new("CLIENT", "KILL", "USER", "slotwise-operator") : Rewrite], _token);
         }
 
         return false;
@@ -160,7 +181,11 @@ sealed class SourceGate : IDisposable
         }
     })).Await();
 
+    public void Ping() => _servers.ForEach(one => one.Server.Send([new("PING")], _token));
+
     public void Dispose() => _servers.ForEach(one => one.Server.Dispose());
+
+    static bool IsInCluster(Server server) => server.Info["cluster_enabled"] == "1";
 
     static int Rank(long follower) => (int)Math.Min(follower, (WriteBar.FirstToken / WriteBar.Tentative) - 1);
 
@@ -179,6 +204,10 @@ sealed class SourceGate : IDisposable
         let words = right.Key.Split(' ', 2)
         where words[0] == server.Info.RunId
         select ServerCommands.AclSetUser(words[1], change(right.Value).Split(' '));
+
+    /// <summary>Whether a new master of a cluster still refuses its clients.</summary>
+    bool IsStarting(Server server) => IsInCluster(server) && server.Info.Uptime.TotalSeconds < 5
+        && $"{server.Send([ClusterCommands.Info], _token)[0]}".Contains("cluster_state:fail", StringComparison.Ordinal);
 
     bool IsKeptClosed() => IsSlotwise && AnyLists(ServerCommands.AclList, WriteBar.HandedOverMark);
 

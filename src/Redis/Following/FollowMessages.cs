@@ -8,7 +8,7 @@ public sealed record FollowOrders
 {
     public bool Promotes { get; init; }
 
-    /// <summary>False where the user has said that the writers have stopped.</summary>
+    /// <summary>False where the user has said that the writers have stopped, so the source may stay open.</summary>
     public bool ClosesSource { get; init; }
 
     /// <summary>The <see cref="FollowReport.Question"/> that the user has approved.</summary>

@@ -18,7 +18,7 @@ static class PromoteCommand
         var name = new Argument<string>("NAME") { Description = "A RedisCluster with spec.follow" };
         var stopped = new Option<bool>("--writers-stopped")
         {
-            Description = "Your word that nobody writes to the source, for one that cannot be closed",
+            Description = "Your word that nobody writes to the source, for one that cannot be closed for good",
         };
         var force =
             new Option<bool>("--force") { Description = "For a source that is gone: what has not arrived is lost" };

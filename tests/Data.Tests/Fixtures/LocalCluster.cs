@@ -24,7 +24,7 @@ sealed class LocalCluster : IAsyncDisposable
     /// <param name="server">Such as <c>valkey 9</c>.</param>
     public static Task<RedisServer> StartServerAsync(string server, params string[] directives) =>
         RedisServer.StartAsync(
-        ServerPrograms.Find(server.Split(' ')[0], server.Split(' ')[1]).Server,
+        [.. ServerPrograms.Find(server.Split(' ')[0], server.Split(' ')[1]).Server, RedisServer.ConfigFile],
         [
             "--repl-diskless-sync-delay", "0",
             .. server == "redis 6.2" ? [] : new[] { "--enable-debug-command", "yes" },

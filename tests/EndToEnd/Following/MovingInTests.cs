@@ -10,7 +10,8 @@ namespace Slotwise.EndToEnd.Following;
 /// <summary>Runs the manifests and commands of docs/moving-in.md.</summary>
 public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kubernetes)
 {
-    const string Server = "redis-server --requirepass secret --masterauth secret --dir /tmp --repl-diskless-sync no";
+    const string Server = "touch /tmp/conf; redis-server /tmp/conf "
+        + "--requirepass secret --masterauth secret --dir /tmp --repl-diskless-sync no";
 
     static readonly RedisCredentials Login = new("default", "secret");
 

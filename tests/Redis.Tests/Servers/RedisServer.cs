@@ -8,6 +8,9 @@ namespace Slotwise.Redis.Tests;
 /// <summary>A real redis-server on loopback with a directory of its own. It ends with this process, however that ends.</summary>
 sealed class RedisServer : IAsyncDisposable
 {
+    /// <summary>In a command line, stands for an empty file in the server's directory.</summary>
+    public const string ConfigFile = "redis.conf";
+
     // the shell outlives nobody: its input closes when this process is gone
     const string RunUntilInputCloses = "\"$@\" & read -r _; kill -9 $! 2>/dev/null; wait";
 
@@ -26,6 +29,8 @@ sealed class RedisServer : IAsyncDisposable
     public RedisEndpoint Endpoint { get; }
 
     public int BusPort => Endpoint.Port + 10000;
+
+    public string Folder => _directory.FullName;
 
     /// <summary>Starts a server, in cluster mode, and waits until it answers.</summary>
     /// <param name="arguments">Directives as on the command line, such as <c>--requirepass x</c>.</param>
@@ -89,9 +94,11 @@ sealed class RedisServer : IAsyncDisposable
     static RedisServer Launch(IReadOnlyList<string> program, int port, string[] arguments)
     {
         var directory = Directory.CreateTempSubdirectory("slotwise-redis-");
+        var file = Path.Combine(directory.FullName, ConfigFile);
+        File.WriteAllText(file, "");
         string[] command =
         [
-            "-c", RunUntilInputCloses, "sh", .. program,
+            "-c", RunUntilInputCloses, "sh", .. program.Select(word => word == ConfigFile ? file : word),
             "--port", port.ToString(CultureInfo.InvariantCulture), "--bind", "127.0.0.1", "--cluster-enabled", "yes",
             "--dir", directory.FullName, "--logfile", "server.log", "--save", "", "--appendonly", "no", .. arguments,
         ];

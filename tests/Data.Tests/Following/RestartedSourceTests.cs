@@ -1,0 +1,78 @@
+using Slotwise.Data.Sources;
+using Slotwise.Redis;
+using Slotwise.Redis.Tests;
+
+namespace Slotwise.Data.Tests.Following;
+
+[Trait("Suite", "Following")]
+public sealed class RestartedSourceTests
+{
+    [Fact]
+    public async Task A_single_server_is_closed_after_a_restart_without_any_follower()
+    {
+        await using var source = await LocalCluster.StartSingleAsync("redis 7.0");
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        await standby.Start().PromoteAsync();
+        var file = await AwaitBarInFileAsync(source.Nodes[0].Server);
+        await standby.KillAsync();
+        await source.Nodes[0].Server.KillAsync();
+
+        await using var restarted = await RedisServer.StartAsync(["redis-server", file], "--cluster-enabled", "no");
+
+        Assert.StartsWith("NOREPLICAS", await WriteAsync(restarted));
+    }
+
+    [Fact]
+    public async Task A_single_server_without_a_file_needs_the_word_of_the_user_and_is_closed_then()
+    {
+        await using var source =
+            await RedisServer.StartAsync("--cluster-enabled", "no", "--repl-diskless-sync-delay", "0");
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        await using var client = await source.ConnectAsync();
+        await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
+        var facts = await Task.Run(() => SourceCheck.Run(standby.Source, default));
+        Assert.Contains(facts.Warnings, warning => warning.Contains("--writers-stopped"));
+
+        standby.Start().Orders = new() { Promotes = true, ClosesSource = true };
+        Assert.Matches("after a restart.*WritersStopped", (await standby.AwaitAsync(Failure.SourceNotClosed)).Problem);
+        Assert.Equal(0, writer.Refused);
+        await standby.PromoteAsync(closesSource: false);
+
+        Assert.StartsWith("NOREPLICAS", await WriteAsync(source));
+        await writer.AssertArrivedAsync(standby.AskAsync);
+    }
+
+    [Theory]
+    [InlineData("redis 7.0")]
+    [InlineData("redis 8.8")]
+    [InlineData("valkey 9")]
+    public async Task A_master_of_a_cluster_that_restarts_elsewhere_without_its_file_takes_no_write(string server)
+    {
+        await using var source = await LocalCluster.StartAsync(server, 3);
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        standby.Orders = new() { IsOver = true, KeepsClosed = (await standby.Start().PromoteAsync()).Token };
+        var old = source.Nodes[source.ShardOf(SlotHash.Of("a"))].Server;
+        await AwaitBarInFileAsync(old);
+        await old.KillAsync();
+
+        await using var restarted = await LocalCluster.StartServerAsync(server, "--dir", old.Folder);
+
+        var answer = "";
+        await LocalCluster.UntilAsync(async () => !(answer = await WriteAsync(restarted)).Contains("CLUSTERDOWN"));
+        Assert.StartsWith("NOREPLICAS", answer);
+    }
+
+    static async Task<string> AwaitBarInFileAsync(RedisServer server)
+    {
+        var file = Path.Combine(server.Folder, RedisServer.ConfigFile);
+        await LocalCluster.UntilAsync(async () => (await File.ReadAllTextAsync(file)).Contains(WriteBar.Directive));
+        return file;
+    }
+
+    static async Task<string> WriteAsync(RedisServer server)
+    {
+        await using var client = await server.ConnectAsync();
+        var replies = await client.ExecuteAsync([new RedisCommand("SET", "a", 1)], TimeSpan.FromSeconds(10), default);
+        return replies[0].IsError ? replies[0].ErrorText : "OK";
+    }
+}
