@@ -2611,7 +2611,7 @@ spec:
                         required:
                         - name
                   promote:
-                    description: 'Switches over, which cannot be taken back. CloseSource makes the source refuse writes, and loses none. WritersStopped is your word that nobody writes to a source that cannot be closed. Force opens the cluster at once, and leaves the source alone: what has not arrived is lost.'
+                    description: 'Switches over, which cannot be taken back. CloseSource makes the source refuse writes, and loses none. WritersStopped is your word that nobody writes to a source that cannot be closed for good; it is closed as far as it allows. Force opens the cluster at once, and leaves the source alone: what has not arrived is lost.'
                     type: string
                     enum:
                     - CloseSource

@@ -83,7 +83,7 @@ public sealed class Follower(
                 using var last = new CancellationTokenSource(Blocking.AnswerWithin);
                 using var again = new SourceFinder(source, last.Token);
                 using var gate = new SourceGate(again.Find(), last.Token);
-                gate.Open(report, key.Number);
+                gate.Open(report, key.Number, again.IsSentinel);
             }
         }
     }

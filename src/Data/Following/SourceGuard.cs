@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Sources;
 
@@ -11,8 +12,11 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, Cancell
 {
     static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
-    readonly HashSet<string> _closed = [];
+    readonly ConcurrentDictionary<string, bool> _closed = [];
     volatile Dictionary<string, ServerAddress> _listed = [];
+
+    /// <summary>The ids of a cluster's masters; empty for any other source.</summary>
+    volatile string[] _masters = [];
     Task? _watching;
 
     /// <summary>The RedisCluster that this process has closed, if any.</summary>
@@ -36,25 +40,30 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, Cancell
         }
         else if (gate.Uid is null && gate.RunIds.Any())
         {
-            List(shards);
+            List(finder, shards);
             _watching = Workers.Start(() => WatchAll(bar.Value));
         }
     }
 
-    void List(IReadOnlyList<SourceShard> shards) =>
+    void List(SourceFinder finder, IReadOnlyList<SourceShard> shards)
+    {
+        _masters = finder.Mode == "cluster" ? [.. shards.Select(shard => shard.Id)] : [];
         _listed = shards.SelectMany(shard => shard.Servers).DistinctBy(one => one.Name).ToDictionary(one => one.Name);
+    }
 
     bool Close(SourceGate gate, int bar)
     {
-        lock (_closed)
+        try
         {
-            try
+            var isOver = gate.CloseForGood(bar, _closed.ContainsKey, SourceUid, log);
+            gate.RunIds.ToList().ForEach(process => _closed[process] = true);
+            return isOver;
+        }
+        finally
+        {
+            if (gate.FoundOpen is { } found)
             {
-                return gate.CloseForGood(bar, _closed, SourceUid, log);
-            }
-            finally
-            {
-                FoundOpen = gate.FoundOpen ?? FoundOpen;
+                FoundOpen = found;
             }
         }
     }
@@ -71,8 +80,17 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, Cancell
                 watchers[name] = Workers.Start(() => Repeat(() => Watch(name, bar)));
             }
 
-            List(finder.Find());
-            return true;
+            try
+            {
+                List(finder, finder.Find());
+                return true;
+            }
+            catch (TransferException) when (_masters is [])
+            {
+                // Only nodes of a cluster can prove who they are. Other addresses may soon lead to a stranger.
+                _listed = [];
+                throw;
+            }
         });
     }
 
@@ -83,7 +101,17 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, Cancell
         if (_listed.TryGetValue(name, out var address))
         {
             using var gate = new SourceGate([address], token);
-            Close(gate.Missing is { } missing ? throw missing : gate, bar);
+            if (gate.Missing is { } missing)
+            {
+                throw missing;
+            }
+
+            if (_masters is [_, ..] masters && !gate.KnowsAny(masters))
+            {
+                throw new TransferException(Failure.SourceUnreachable, $"{name} is no node of the source any more");
+            }
+
+            Close(gate, bar);
             for (; _listed.ContainsKey(name); token.Sleep(Interval))
             {
                 gate.Ping();

@@ -37,7 +37,7 @@ sealed class SwitchOver(
         }
         catch (TransferException error)
         {
-            var remedy = error.Reason == Failure.SourceRefused
+            var remedy = error.Reason == Failure.SourceRefused && board.Orders.ClosesSource
                 ? ", or stop the writers yourself and set spec.follow.promote to WritersStopped"
                 : "";
             Problem = new(Failure.SourceNotClosed, $"the switch-over will be tried again, as {error.Message}{remedy}");
@@ -58,7 +58,7 @@ sealed class SwitchOver(
         {
             // A server that is away now is opened when it is back.
             using var gate = new SourceGate(source.Find(), token);
-            gate.Open(report, follower);
+            gate.Open(report, follower, source.IsSentinel);
             _nextOpening = SteadyClock.Now + ArrivesWithin;
             string[] left = [.. report.ClosedServers!.Except(gate.RunIds)];
             save(old => old with { Phase = FollowPhase.Streaming, ClosedServers = left });
@@ -151,13 +151,14 @@ sealed class SwitchOver(
         {
             var rights = gate.Missing is { } missing ? throw missing : gate.ReadRights();
             AssertIsPrimary(gate, shards);
-            gate.AssertMayClose();
+            gate.AssertMayClose(rights);
             if (mustClose)
             {
                 gate.AssertStaysClosed();
             }
 
-            return rights;
+            // With the user's word, a closing that has failed is not repeated.
+            return mustClose || _closings == 0 ? rights : null;
         }
         catch (TransferException) when (!mustClose)
         {

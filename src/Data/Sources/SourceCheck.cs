@@ -39,10 +39,9 @@ public static class SourceCheck
             {
                 warnings.Add("it forbids CONFIG SET, so you have to stop its writers for the switch-over yourself");
             }
-            else if (!master.IsInCluster && server.Info.ConfigFile.Length == 0)
+            else if (!master.IsInCluster && SourceGate.FindRewriteObstacle(server) is { } why)
             {
-                warnings.Add("it has no configuration file that would keep it closed after a restart, so the "
-                    + "switch-over needs --writers-stopped");
+                warnings.Add($"a restart would open it again ({why}), so the switch-over needs --writers-stopped");
             }
         }
 

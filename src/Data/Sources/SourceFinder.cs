@@ -30,6 +30,8 @@ sealed class SourceFinder(Func<SourceAddress> read, CancellationToken token) : I
     /// <summary>Such as <c>sentinel</c>, after the first answer.</summary>
     public string? Mode { get; private set; }
 
+    public bool IsSentinel => Mode == "sentinel";
+
     public IReadOnlyList<SourceShard> Find()
     {
         try

@@ -12,6 +12,7 @@ sealed class SourceGate : IDisposable
     const string MaxLag = "min-replicas-max-lag";
 
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> Bar = ServerCommands.ConfigGet("min-replicas-*");
+    static readonly string[] BuiltInModules = ["lua", "vectorset"];
     static readonly RedisCommand Rewrite = new("CONFIG", "REWRITE");
 
     readonly List<(Server Server, int Value, bool Counts)> _servers = [];
@@ -44,6 +45,15 @@ sealed class SourceGate : IDisposable
 
     bool IsSlotwise => Uid is not null;
 
+    /// <summary>Why no file can keep a server closed; null if CONFIG REWRITE is worth a try.</summary>
+    public static string? FindRewriteObstacle(Server server) => server.Info switch
+    {
+        { ConfigFile: "" } => "it has no configuration file",
+        var info when info.Modules.Except(BuiltInModules).Any() =>
+            "a rewritten file may load its modules twice, and stop its next start",
+        _ => null,
+    };
+
     /// <summary>Scripts of Redis 6 write whatever the bar says, so there the users lose them.</summary>
     public SortedDictionary<string, string> ReadRights()
     {
@@ -61,9 +71,9 @@ sealed class SourceGate : IDisposable
     }
 
     /// <summary>Sets the values that the servers have, so that none is closed where another cannot be.</summary>
-    public void AssertMayClose()
+    public void AssertMayClose(IReadOnlyDictionary<string, string> rights)
     {
-        Change((_, value, _) => [SetBar(value)]);
+        Change((server, value, _) => [SetBar(value), .. SetRights(server, rights, _ => "")]);
         if (IsSlotwise && !AnyLists(new("CLIENT", "LIST", "TYPE", "normal"), $" name={WriteBar.OperatorName} "))
         {
             throw new TransferException(
@@ -74,14 +84,17 @@ sealed class SourceGate : IDisposable
     /// <summary>A server outside a cluster serves from its start on, so only its file can keep it closed.</summary>
     public void AssertStaysClosed()
     {
-        foreach (var (server, _, _) in _servers.Where(one => !IsSlotwise && !IsInCluster(one.Server)))
+        var single = _servers.Select(one => one.Server).Where(server => !IsSlotwise && !IsInCluster(server)).ToList();
+        single.ForEach(server => Refuse(server, FindRewriteObstacle(server)));
+        single.ForEach(server => Refuse(server, server.Send([Rewrite], _token)[0].ErrorText));
+
+        static void Refuse(Server server, string? why)
         {
-            if (server.Send([Rewrite], _token)[0] is { IsError: true } refusal)
+            if (why is [_, ..])
             {
                 throw new TransferException(
                     Failure.SourceRefused,
-                    $"{server} would take writes again after a restart ({refusal.ErrorText}): give it a configuration "
-                    + "file that CONFIG REWRITE can write");
+                    $"{server} would take writes again after a restart ({why}): let CONFIG REWRITE work there");
             }
         }
     }
@@ -103,14 +116,15 @@ sealed class SourceGate : IDisposable
 
     /// <summary>Opens the servers that the report names, unless they are closed for good.</summary>
     /// <remarks>A Sentinel or a later attempt may have written the bar to their files.</remarks>
-    public void Open(FollowReport report, long follower)
+    public void Open(FollowReport report, long follower, bool hasSentinel)
     {
         var replies = Change((server, value, _) =>
             value >= WriteBar.Tentative && value / WriteBar.Tentative <= Rank(follower)
             && report.ClosedServers!.Contains(server.Info.RunId)
                 ? [.. SetRights(server, report.SourceRights!, commands => commands), SetBar(value % WriteBar.Tentative)]
                 : []);
-        foreach (var (server, _, _) in _servers.Where((_, index) => !IsSlotwise && replies[index].Count > 0))
+        var opened = _servers.Where((one, index) => replies[index].Count > 0 && !IsInCluster(one.Server));
+        foreach (var (server, _, _) in opened.Where(one => hasSentinel || FindRewriteObstacle(one.Server) is null))
         {
             server.Send([Rewrite], _token);
         }
@@ -123,10 +137,10 @@ sealed class SourceGate : IDisposable
     /// <summary>
     /// Gives the token to the servers that are closed, and closes those that have restarted or are new.
     /// </summary>
-    /// <param name="known">The processes that were seen closed. If one of them is open, the user has opened it.</param>
+    /// <param name="wasClosed">Whether a process was seen closed. If it is open now, the user has opened it.</param>
     /// <param name="uid">The RedisCluster that this process has closed, if any.</param>
     /// <returns>Whether nothing is left to do, ever.</returns>
-    public bool CloseForGood(int token, ISet<string> known, string? uid, Action<string> log)
+    public bool CloseForGood(int token, Func<string, bool> wasClosed, string? uid, Action<string> log)
     {
         // Without any bar, the source's address may lead to the promoted cluster by now.
         if (IsSlotwise && (IsKeptClosed() || (Uid != uid && _servers.All(one => one.Value < WriteBar.Tentative))))
@@ -135,31 +149,28 @@ sealed class SourceGate : IDisposable
         }
 
         var rights = ReadRights();
-        var due = _servers.Where(one => one.Value < WriteBar.FirstToken && !known.Contains(one.Server.Info.RunId))
+        var due = _servers.Where(one => one.Value < WriteBar.FirstToken && !wasClosed(one.Server.Info.RunId))
             .Select(one => one.Server)
             .ToList();
+        var open = _servers.Where(one => one is { Value: < WriteBar.Tentative, Server.Info.IsMaster: true })
+            .Select(one => one.Server)
+            .Intersect(due)
+            .ToList();
+        FoundOpen = open.Select(DescribeOpen).FirstOrDefault();
 
         // A server that was open may have taken writes, so it gets a token that proves nothing.
         Change((server, value, counts) =>
             due.Contains(server)
                 ? Closing(server, value < WriteBar.Tentative ? token + 1 : token, counts, rights) : []);
-        FoundOpen = _servers
-            .Where(one => one is { Value: < WriteBar.Tentative, Server.Info.IsMaster: true })
-            .Select(one => one.Server)
-            .Intersect(due)
-            .Where(server => !IsStarting(server))
-            .Select(server => $"{server} had restarted, and was open for up to "
-                + $"{server.Info.Uptime.TotalSeconds + 1} s until {SteadyClock.Now:yyyy-MM-dd HH:mm:ss} UTC")
-            .FirstOrDefault();
-        known.UnionWith(RunIds);
         due.ForEach(server => log($"{server} is closed for good"));
 
         // An operator looks at once when it loses a connection. A server may have no file that it can write.
-        foreach (var server in IsSlotwise ? due.Take(1) : due)
+        foreach (var server in IsSlotwise ? due.Take(1) : due.Where(server => FindRewriteObstacle(server) is null))
         {
             server.Send([IsSlotwise ? new("CLIENT", "KILL", "USER", "slotwise-operator") : Rewrite], _token);
         }
 
+        FoundOpen = open.Where(server => !IsStarting(server)).Select(DescribeOpen).FirstOrDefault();
         return false;
     }
 
@@ -181,9 +192,14 @@ sealed class SourceGate : IDisposable
         }
     })).Await();
 
+    public bool KnowsAny(IEnumerable<string> nodes) => nodes.Any(id => AnyLists(ClusterCommands.Nodes, id));
+
     public void Ping() => _servers.ForEach(one => one.Server.Send([new("PING")], _token));
 
     public void Dispose() => _servers.ForEach(one => one.Server.Dispose());
+
+    static string DescribeOpen(Server server) => $"{server} had restarted, and was open for up to "
+        + $"{server.Info.Uptime.TotalSeconds + 1} s until {SteadyClock.Now:yyyy-MM-dd HH:mm:ss} UTC";
 
     static bool IsInCluster(Server server) => server.Info["cluster_enabled"] == "1";
 
@@ -203,7 +219,7 @@ sealed class SourceGate : IDisposable
         from right in rights
         let words = right.Key.Split(' ', 2)
         where words[0] == server.Info.RunId
-        select ServerCommands.AclSetUser(words[1], change(right.Value).Split(' '));
+        select ServerCommands.AclSetUser(words[1], change(right.Value).Split(' ').Where(rule => rule != ""));
 
     /// <summary>Whether a new master of a cluster still refuses its clients.</summary>
     bool IsStarting(Server server) => IsInCluster(server) && server.Info.Uptime.TotalSeconds < 5

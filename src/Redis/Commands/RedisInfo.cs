@@ -117,6 +117,12 @@ public sealed class RedisInfo
     /// <summary>Since Redis 7.0.</summary>
     public int FunctionLibraries => (int)Number("number_of_libraries");
 
+    /// <summary>Their names, from the section modules.</summary>
+    public IEnumerable<string> Modules =>
+        from line in Encoding.UTF8.GetString(_fields.Text).Split('\n')
+        where line.StartsWith("module:name=", StringComparison.Ordinal)
+        select line.Split('=', ',')[1];
+
     /// <summary>The indexes of Redis Search or Valkey Search, from the section modules.</summary>
     public long SearchIndexes => Number("search_number_of_indexes");
 

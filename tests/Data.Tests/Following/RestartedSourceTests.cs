@@ -62,6 +62,27 @@ public sealed class RestartedSourceTests
         Assert.StartsWith("NOREPLICAS", answer);
     }
 
+    [Fact]
+    public async Task A_stranger_at_the_address_of_a_former_node_stays_open()
+    {
+        await using var source = await LocalCluster.StartAsync("redis 7.0", 2);
+        await using var link = new SlowLink(source.Nodes[1].Server.Endpoint);
+        await source.RunOnAsync(1, "CONFIG", "SET", "cluster-announce-port", link.Endpoint.Port);
+        await LocalCluster.UntilAsync(async () =>
+            $"{await source.RunOnAsync(0, "CLUSTER", "NODES")}".Contains($":{link.Endpoint.Port}@"));
+        await using var stranger = await LocalCluster.StartAsync("redis 7.0");
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        standby.Orders = new() { IsOver = true, KeepsClosed = (await standby.Start().PromoteAsync()).Token };
+        await AwaitBarInFileAsync(source.Nodes[1].Server);
+
+        link.Server = stranger.Endpoint;
+        await source.Nodes[1].Server.KillAsync();
+
+        await LocalCluster.UntilAsync(async () =>
+            int.Parse((await stranger.InfoAsync(0))["total_connections_received"]!, null) > 5);
+        Assert.Equal("OK", await WriteAsync(stranger.Nodes[0].Server));
+    }
+
     static async Task<string> AwaitBarInFileAsync(RedisServer server)
     {
         var file = Path.Combine(server.Folder, RedisServer.ConfigFile);
