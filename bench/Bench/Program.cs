@@ -54,6 +54,9 @@ switch (args)
     case ["moves"]:
         await MovesBenchmark.RunAsync(stop.Token);
         return 0;
+    case ["moves", var host, var keys]:
+        await ClientProcess.RunAsync(host, int.Parse(keys, CultureInfo.InvariantCulture), stop.Token);
+        return 0;
     case ["moves", var name]:
         await MovesBenchmark.RunOneAsync(name, stop.Token);
         return 0;

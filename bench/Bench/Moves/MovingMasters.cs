@@ -51,9 +51,9 @@ sealed class MovingMasters : IAsyncDisposable
                 await connection.ExecuteAsync(ClusterCommands.SetConfigEpoch(index + 1), cancellationToken);
             }
 
-            if (index > 0)
+            foreach (var other in masters.Endpoints.Take(index))
             {
-                await connection.ExecuteAsync(ClusterCommands.Meet(masters.Endpoints[0].Host, 6379, 16379), cancellationToken);
+                await connection.ExecuteAsync(ClusterCommands.Meet(other.Host, 6379, 16379), cancellationToken);
             }
         }
 

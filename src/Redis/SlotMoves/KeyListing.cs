@@ -11,10 +11,15 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
     /// <summary>Questions in one write; each takes the source some microseconds.</summary>
     const int MaxQuestions = 250;
 
+    /// <summary>Names that one write asks for, where slots are smaller. Clients wait half a millisecond.</summary>
+    const int MaxNames = 1000;
+
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
 
     /// <summary>Without empty slots and those that a large key blocks.</summary>
-    public async Task<IReadOnlyList<ListedSlot>> ReadAsync(SlotSet slots, CancellationToken cancellationToken)
+    /// <param name="expected">About how many keys the slots have.</param>
+    public async Task<IReadOnlyList<ListedSlot>> ReadAsync(
+        SlotSet slots, long expected, CancellationToken cancellationToken)
     {
         if (slots.IsEmpty)
         {
@@ -22,7 +27,12 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
         }
 
         List<RedisCommand<IReadOnlyList<byte[]>>> list = [.. slots.Select(slot => ClusterCommands.GetKeysInSlot(slot, MaxKeys))];
-        var lists = await move.Source.Session.ExecuteAsync(list, AnswerWithin, cancellationToken);
+        var lists = new List<RespValue>();
+        foreach (var some in list.Chunk((int)Math.Max(1, list.Count * MaxNames / Math.Max(MaxNames, expected))))
+        {
+            lists.AddRange(await move.Source.Session.ExecuteAsync(some, AnswerWithin, cancellationToken));
+        }
+
         var names = slots.Select((slot, index) => (Slot: slot, Names: list[index].Read(lists[index]))).Where(entry => entry.Names.Count > 0).ToList();
         var sizes = new Queue<RespValue>();
         foreach (var questions in names.SelectMany(entry => entry.Names).Select(ServerCommands.MemoryUsage).Chunk(MaxQuestions))

@@ -48,7 +48,7 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
             }
 
             // No key can appear in the slots any more, so one that has none now is done.
-            listed = await listing.ReadAsync(Unfinished.Except(obstacles.Blocked), cancellationToken);
+            listed = await listing.ReadAsync(Unfinished.Except(obstacles.Blocked), expected: 0, cancellationToken);
             Unfinished = Unfinished.Intersect(obstacles.Blocked.Union(SlotSet.Of([.. listed.Select(slot => slot.Slot)])));
         }
         while (!Unfinished.IsSubsetOf(obstacles.Blocked) && !isLate() && await room.HoldsAsync(listed, cancellationToken));

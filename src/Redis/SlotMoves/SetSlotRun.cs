@@ -74,7 +74,8 @@ sealed class SetSlotRun
                 }
 
                 var keyed = SlotSet.Of([.. group.Where(slot => counts.Find(count => count.Slot == slot).Keys > 0)]);
-                var listed = await _listing.ReadAsync(keyed, cancellationToken);
+                var keys = counts.Where(count => keyed.Contains(count.Slot)).Sum(count => count.Keys);
+                var listed = await _listing.ReadAsync(keyed, keys, cancellationToken);
                 var possible = group.Except(_obstacles.Blocked);
                 if (await _room.HoldsAsync(listed, cancellationToken))
                 {
