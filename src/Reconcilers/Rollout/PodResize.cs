@@ -34,6 +34,10 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
 
     public bool Shrinks => Resizable.Any(name => Lowered(name) is not null);
 
+    public bool Grows => Resizable.Any(name =>
+        Amount(Wanted.Limits, name) > Amount(ContainerOf(Pod)?.Resources?.Limits, name)
+        || Amount(Wanted.Requests, name) > (Amount(ContainerOf(Pod)?.Resources?.Requests, name) ?? 0));
+
     /// <summary>A process that would fit twice into its new memory can even fork there.</summary>
     public bool NeedsTrial => Lowered("cpu") is not null || 2 * Pod.Server?.Info.ResidentMemory > Lowered("memory");
 

@@ -22,7 +22,7 @@ public static class ResizePods
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Join(
     [
-        .. FindPossible(view).Select(pod => Plan(view, pod)),
+        AskFirst(view, RuleResult.Join([.. FindPossible(view).Select(pod => Plan(view, pod))])),
         .. FindResized(view).Take(1).Select(shard => RuleResult.Of([RollSteps.ChangeTemplate(view, shard)])),
     ]);
 
@@ -48,6 +48,25 @@ public static class ResizePods
         shard.LiveStamp != shard.Stamp && !view.Spec.Update.Paused && shard is { Outdated: [], Pods: [_, ..] }
         && shard.Pods.All(pod => pod.IsRunning && ResizeNote.Of(pod) is not null));
 
+    /// <summary>One pod goes ahead by a pass, and asks the API server for all.</summary>
+    static RuleResult AskFirst(ClusterView view, RuleResult plan)
+    {
+        var all = FindAll(view);
+        if (plan.Steps is not [ResizePod first, ..] || !all.Exists(one => one.Grows)
+            || all.Exists(one => one.Note is not null) || HasStamp(view, first.Note.Wanted))
+        {
+            return plan;
+        }
+
+        var shard = RollState.Of(view).Shards.First(one => one.Pods.Any(pod => pod.Name == first.Pod.Name));
+        var successors = new NewPods(ObjectReference.Of(shard.Set), first.Pod.Name)
+        {
+            Template = shard.Template,
+            Counted = [.. all.Select(one => one.Pod.Name)],
+        };
+        return plan with { Steps = [first with { Successors = successors }] };
+    }
+
     static RuleResult Plan(ClusterView view, PodResize resize)
     {
         var (pod, note) = (ObjectReference.Of(resize.Pod.Pod), resize.Note);
@@ -72,8 +91,10 @@ public static class ResizePods
     }
 
     static bool IsProven(ClusterView view, PodResize resize) =>
-        !FindPossible(view).Exists(one => one.NeedsTrial)
-        || view.Members.Any(one => PodTemplates.StampOf(one.Pod.Pod.Metadata) == resize.Next.Wanted);
+        !FindPossible(view).Exists(one => one.NeedsTrial) || HasStamp(view, resize.Next.Wanted);
+
+    static bool HasStamp(ClusterView view, string? stamp) =>
+        view.Members.Any(one => PodTemplates.StampOf(one.Pod.Pod.Metadata) == stamp);
 
     /// <summary>Less comes after a lower maxmemory, and to one replica first where it may harm (law 14).</summary>
     static string? FindAwaited(ClusterView view, PodResize resize)

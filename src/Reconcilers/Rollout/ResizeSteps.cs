@@ -7,14 +7,25 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>Notes a resize on its pod, and then asks for it. So a change that is taken back finds the pod.</summary>
-public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceRequirements Resources) : IObjectStep
+public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceRequirements Resources) : IStep
 {
     const int LongestFailure = 300;
 
+    /// <summary>With the first pod that grows: all pods as they will be, so that no quota stops them later.</summary>
+    public NewPods? Successors { get; init; }
+
+    public IReadOnlyList<ServerReference> Servers => [];
+
     public string Description => $"resize pod {Pod} in place";
 
-    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
+        if (Successors is not null && await Successors.RefuseAsync(context, cancellationToken) is { } refusal)
+        {
+            return refusal;
+        }
+
+        var api = context.Kubernetes;
         await Pod.NoteAsync<V1Pod>(api, ResizeNote.Annotation, $"{Note}", cancellationToken);
         var container = new JsonObject
         {

@@ -21,12 +21,16 @@ public sealed record NewPods(ObjectReference Set, string Name)
     /// </summary>
     public IReadOnlyList<string> Counted { get; init; } = [Name];
 
+    /// <summary>What the pods are made from, if the StatefulSet does not have that template yet.</summary>
+    public V1PodTemplateSpec? Template { get; init; }
+
     /// <summary>Why the step that gives up the pod must not go on; null where it may.</summary>
-    public async Task<StepOutcome?> RefuseAsync(StepContext context, CancellationToken cancellationToken) =>
-        await RefuseAsync(
-            await context.Kubernetes.GetAsync<V1StatefulSet>(Set.Namespace, Set.Name, cancellationToken),
-            context,
-            cancellationToken);
+    public async Task<StepOutcome?> RefuseAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var set = await context.Kubernetes.GetAsync<V1StatefulSet>(Set.Namespace, Set.Name, cancellationToken);
+        var spec = set.Spec! with { Template = Template ?? set.Spec.Template };
+        return await RefuseAsync(set with { Spec = spec }, context, cancellationToken);
+    }
 
     /// <summary>The same for a StatefulSet as it would be after a change.</summary>
     public Task<StepOutcome?> RefuseAsync(V1StatefulSet set, StepContext context, CancellationToken token) =>

@@ -8,8 +8,9 @@ namespace Slotwise.Tools.Plan;
 /// <summary>Asks the API server about those pods of a forecast that no change of a template speaks for.</summary>
 static class PodOutlook
 {
-    /// <summary>The pod that is to follow the one that a step gives up; null for any other step.</summary>
-    public static NewPods? SuccessorOf(IStep step) => (step as ReplacePod)?.Successor ?? (step as Handover)?.Successor;
+    /// <summary>The pod that is to follow the one that a step gives up or resizes; null for any other step.</summary>
+    public static NewPods? SuccessorOf(IStep step) =>
+        (step as ReplacePod)?.Successor ?? (step as Handover)?.Successor ?? (step as ResizePod)?.Successors;
 
     /// <summary>Whether the forecast needs the API server to admit pods.</summary>
     public static bool HasNewPods(Forecast forecast) =>

@@ -65,7 +65,7 @@ public sealed class AdmissionTests(KubernetesFixture kubernetes) : EndToEndTest(
     {
         var (ns, cluster) = await StartAsync("quota");
         await ApplyAsync(ns, "ResourceQuota", "count", "{hard: {pods: 2}}");
-        await ApplyAsync(ns, "ResourceQuota", "memory", "{hard: {limits.memory: 256Mi}}");
+        await ApplyAsync(ns, "ResourceQuota", "memory", "{hard: {limits.memory: 300Mi}}");
         await ApplyAsync(ns, "ResourceQuota", "storage", "{hard: {requests.storage: 1Gi}}");
         const string Storage = "storage: {size: 1Gi}";
         await cluster.ApplyAsync(1, 1, Limit, Storage);
@@ -76,8 +76,11 @@ public sealed class AdmissionTests(KubernetesFixture kubernetes) : EndToEndTest(
         var pods = await cluster.ProcessesAsync();
 
         await AssertPlanRefusesAsync(cluster, cluster.Manifest(2, 1, Limit, Storage), "orders-1-0 cannot be created");
-        await cluster.ApplyAsync(1, 1, "resources: {limits: {memory: 160Mi}}", Storage);
+        const string More = "resources: {limits: {memory: 160Mi}}";
+        await AssertPlanRefusesAsync(cluster, cluster.Manifest(1, 1, More, Storage), "exceeded quota: memory");
+        await cluster.ApplyAsync(1, 1, More, Storage);
         await cluster.WaitForConditionAsync("Stalled", "PodRefused", "exceeded quota: memory");
+        Assert.DoesNotContain("160Mi", await ns.KubectlAsync("get", "pods", "-o", "jsonpath={..limits.memory}"));
         Assert.Equal(pods, await cluster.ProcessesAsync());
 
         await cluster.ApplyAsync(1, 1, Limit, Storage, "podTemplate: {metadata: {labels: {team: shop}}}");
