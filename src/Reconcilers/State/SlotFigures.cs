@@ -36,6 +36,9 @@ public sealed record SlotFigures(DateTimeOffset At, SlotWeights Keys, SlotWeight
     /// <summary>Shards with much memory that no sampled key explains, so that a large key may be missed.</summary>
     public IReadOnlyList<(int Shard, long Bytes)> Unexplained { get; init; } = [];
 
+    /// <summary>The slots in which a key that would hold up a move may have been missed.</summary>
+    public SlotSet Unsearched { get; init; } = SlotSet.Empty;
+
     public SlotSet WithKeysAbove(long bytes) =>
         SlotSet.Of([.. from slot in Notable where slot.LargestKey > bytes select slot.Stats.Slot]);
 }

@@ -1,4 +1,5 @@
 using Slotwise.Redis.Sizes;
+using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.State;
 
@@ -16,6 +17,9 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
 
     readonly LoadRates _load = new();
     List<(DateTimeOffset At, long Microseconds)> _scripts = [];
+
+    /// <summary>Whether large keys are looked for even where the samples explain a shard's memory.</summary>
+    public bool SearchesAlways { get; set; }
 
     public SlotFigures? Figures { get; private set; }
 
@@ -60,11 +64,13 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
         return missing > Math.Max(Skew.LeastBytes, info.KeyMemory / 10) ? missing : 0;
     }
 
+    static bool MayStall(Member master) => master.Server.Info.KeyMemory > SlotMove.StallingKey;
+
     async Task<SlotSampler> SampleAsync(Member master, SlotSampler sampler)
     {
         await sampler.CountAsync(master.Server.Slots, master.Server.Config.ContainsKey(SlotStats.Directive));
         await sampler.SampleAsync(Figures?.WithKeysAbove(SlotSize.LargeKey) ?? SlotSet.Empty);
-        if (FindUnexplained(master, sampler) > 0)
+        if ((SearchesAlways && MayStall(master)) || FindUnexplained(master, sampler) > 0)
         {
             await sampler.SearchAsync(new Random(time.GetUtcNow().Millisecond));
         }
@@ -102,6 +108,13 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
                 .. Top(slot => bytes[slot.Stats.Slot]).Union(Top(slot => load?[slot.Stats.Slot] ?? 0))
                     .Union(slots.Where(slot => slot.LargestKey > SlotSize.LargeKey)),
             ],
+            Unsearched = SlotSet.Of(
+            [
+                .. from shard in shards.Where(one => MayStall(one.Master))
+                   from slot in shard.Sampler.Slots
+                   where slot.Sampled < slot.Stats.Keys && !(slot.Stats.Bytes < SlotMove.StallingKey)
+                   select slot.Stats.Slot,
+            ]),
             Unexplained =
             [
                 .. from shard in shards

@@ -26,12 +26,15 @@ public sealed class UsageWatch(TimeProvider time)
         var (survey, wantsLoad) = (new SlotSurvey(time, 3 * Second), WantsLoad(seen));
         if (FindMasters(seen) is { } masters && (wantsLoad || HoldMuch(masters)))
         {
-            await survey.RunAsync(masters, ask, readings: 1, token);
             if (masters.TrueForAll(master => master.Server.CountsSlotLoad))
             {
-                await Task.Delay(Second, time, token);
                 await survey.RunAsync(masters, ask, readings: 1, token);
+                await Task.Delay(Second, time, token);
             }
+
+            // An earlier search would count as load.
+            survey.SearchesAlways = true;
+            await survey.RunAsync(masters, ask, readings: 1, token);
         }
 
         var isSkewed = Skew.OfMemory(FindMasters(seen) ?? []) is { IsNotable: true };

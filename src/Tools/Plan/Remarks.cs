@@ -58,6 +58,12 @@ static class Remarks
             yield return $"Warning: {warning}.";
         }
 
+        if (first.Observation.Usage.Figures?.Unsearched.Intersect(moving).Count is > 0 and var unsearched)
+        {
+            yield return $"Not every key was sized in {unsearched} of the slots that move. Clients wait while a large "
+                + "key moves: redis-cli --memkeys finds such keys.";
+        }
+
         if (Demand.Of(last) is { } demand)
         {
             yield return $"Autoscaling: {demand.Figures}. {DescribeNext(demand, last.Spec.Shards)}.";

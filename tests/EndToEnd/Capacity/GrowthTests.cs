@@ -108,6 +108,23 @@ public sealed class GrowthTests(KubernetesFixture kubernetes) : CapacityTest(kub
         Assert.Equal(100, await Cluster.CountKeysAsync());
     }
 
+    [Fact]
+    public async Task Volumes_grow_by_themselves_up_to_their_limit()
+    {
+        await using var client = await StartAsync(
+            "volumes", Redis, "128Mi", "storage: {size: 64Mi, maxSize: 80Mi, storageClassName: sized}");
+        var processes = await Cluster.ProcessesAsync();
+
+        await Kubernetes.KubectlAsync(
+            "exec", "orders-1-0", "-n", Cluster.Namespace, "--", "fallocate", "-l", "54M", "/data/ballast");
+
+        await Eventually.SeenAsync("all volumes have grown", OneAtATime.ScalesWithin, async () =>
+            (await Kubernetes.KubectlAsync("get", "pvc", "-n", Cluster.Namespace, "-o=jsonpath={..capacity.storage}"))
+                .Trim().Split(' ').FirstOrDefault(size => size != "80Mi"));
+        Assert.Equal(processes, await Cluster.ProcessesAsync());
+        Assert.Equal(1, (int)(await Cluster.GetAsync())["metadata"]!["generation"]!);
+    }
+
     [Theory]
     [InlineData("many-redis", Redis)]
     [InlineData("many-valkey", Valkey)]

@@ -46,6 +46,20 @@ public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kub
         Assert.Equal(keys, await Cluster.CountKeysAsync());
     }
 
+    [Fact]
+    public async Task A_large_key_is_found_in_a_shard_of_ten_times_its_size()
+    {
+        await using var client = await StartAsync("large-key", Redis, "1Gi");
+        await SendAsync(client, [new("SETRANGE", $"{SlotTags.Of(16000)}large", 27 * Mega, "x")]);
+        await SendAsync(
+            client,
+            from key in Enumerable.Range(0, 100_000)
+            select new RedisCommand("SET", $"{SlotTags.Of(11000 + (key % 5384))}{key}", Value));
+
+        Assert.Contains("slot 16000 has a key of", await RunAsync("plan", "--shards", "2"));
+        Assert.Contains("slot 16000 has a key of", await RunAsync("doctor"));
+    }
+
     [Theory]
     [InlineData("busy-valkey", Valkey)]
     [InlineData("busy-redis", "redis:8.8")]
