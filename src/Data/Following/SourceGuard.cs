@@ -34,11 +34,11 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, Cancell
 
         var shards = finder.Find();
         using var gate = new SourceGate(shards, token);
-        if (Close(gate, bar.Value))
+        if (gate.Uid is not null)
         {
-            _watching = Task.CompletedTask;
+            _watching = Close(gate, bar.Value) ? Task.CompletedTask : null;
         }
-        else if (gate.Uid is null && gate.RunIds.Any())
+        else if (gate.RunIds.Any())
         {
             List(finder, shards);
             _watching = Workers.Start(() => WatchAll(bar.Value));
