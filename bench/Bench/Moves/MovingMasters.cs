@@ -30,6 +30,22 @@ sealed class MovingMasters : IAsyncDisposable
     public static async Task<MovingMasters> StartAsync(int network, int owners, IReadOnlyList<string>? program, CancellationToken cancellationToken)
     {
         var masters = new MovingMasters();
+        try
+        {
+            await FormAsync(masters, network, owners, program, cancellationToken);
+            return masters;
+        }
+        catch
+        {
+            await masters.DisposeAsync();
+            throw;
+        }
+    }
+
+    static async Task FormAsync(
+        MovingMasters masters, int network, int owners, IReadOnlyList<string>? program,
+        CancellationToken cancellationToken)
+    {
         for (var index = 0; index <= owners; index++)
         {
             masters._fleet.Start(network, Path.Combine(masters._directory, string.Create(CultureInfo.InvariantCulture, $"{index}.conf")), Config, program);
@@ -58,7 +74,6 @@ sealed class MovingMasters : IAsyncDisposable
         }
 
         await masters.WaitUntilWholeAsync(cancellationToken);
-        return masters;
     }
 
     public Task<RedisConnection> ConnectAsync(int index) => RedisConnection.ConnectAsync(Endpoints[index], options: Patient);
