@@ -1,8 +1,11 @@
 # The operator's image: one native program over the C library and OpenSSL, without a shell, run as nobody in particular.
 # For both architectures: docker buildx build --platform linux/amd64,linux/arm64 .
 ARG DOTNET=10.0
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:${DOTNET}-noble
+# "extra" has the time zones, which schedules of backups need.
+ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/runtime-deps:${DOTNET}-noble-chiseled-extra
 
-FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:${DOTNET}-noble AS build
+FROM --platform=$BUILDPLATFORM $SDK_IMAGE AS build
 ARG TARGETARCH
 WORKDIR /source
 COPY global.json Directory.Build.props Directory.Packages.props .editorconfig LICENSE ./
@@ -17,10 +20,9 @@ COPY src/Reconcilers/ src/Reconcilers/
 COPY src/Gateway/ src/Gateway/
 COPY src/Tools/ src/Tools/
 COPY src/Operator/ src/Operator/
-RUN build/program.sh /program $TARGETARCH
+RUN RunAnalyzers=false build/program.sh /program $TARGETARCH
 
-# "extra" has the time zones, which schedules of backups need.
-FROM mcr.microsoft.com/dotnet/runtime-deps:${DOTNET}-noble-chiseled-extra
+FROM $RUNTIME_IMAGE
 LABEL org.opencontainers.image.title="slotwise" \
       org.opencontainers.image.description="Runs Redis Clusters on Kubernetes" \
       org.opencontainers.image.licenses="MIT"

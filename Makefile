@@ -17,7 +17,7 @@ DOTNET_BUILD = dotnet build --no-restore --nologo -v quiet -c $(CONFIGURATION)
 	conformance end-to-end availability secured families clients backups scenarios simulate mutants walks soak \
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
-	capacity bench-shards
+	capacity bench-shards release rehearsal
 
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
@@ -48,8 +48,9 @@ build: restore ## build everything
 	@$(DOTNET_BUILD) Operator.sln
 
 # The build runs the analyzers, so the formatter need not run them again.
-lint: build ## check formatting and shell scripts
+lint: build ## check formatting, shell scripts and workflows
 	@build/shellcheck.sh
+	@build/actionlint.sh
 	@dotnet format Operator.sln --verify-no-changes --no-restore --diagnostics IMPORTS
 
 manifests: restore ## generate the CRDs, the roles and the reference
@@ -61,6 +62,9 @@ manifests: restore ## generate the CRDs, the roles and the reference
 
 downloads: ## native programs and the .NET tool, into dist/
 	@build/downloads.sh
+
+release: ## build, sign and publish (VERSION=, REGISTRY=)
+	@build/release.sh
 
 clean: ## remove what was built
 	@rm -rf dist .local
@@ -135,6 +139,11 @@ capacity: setup ## balance by memory and load, autoscaling and resizing
 	@IMAGES="redis:7.0 redis:8.8 valkey/valkey:9.1" build/end-to-end.sh 3000 \
 		tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -showLiveOutput \
 		-parallelMode none -namespace Slotwise.EndToEnd.Capacity
+
+rehearsal: setup ## a release to a local registry, with installs and upgrades
+	@$(DOTNET_BUILD) tests/EndToEnd
+	@$(DOTNET_BUILD) tests/Smoke
+	@build/rehearsal.sh
 
 scenarios: setup ## faults under load (SCENARIO=, SHAPE=, OPERATOR=)
 	@$(DOTNET_BUILD) tests/Scenarios

@@ -11,6 +11,7 @@
 #   cluster.sh off|on NODE         a host loses its power; it boots
 # NAME=slotwise tells clusters apart; for up and check: NODES=3 (1 to 15), or their names and zones, HOSTS="NAME/ZONE ...", ADDRESSES=10.N.0.0/16 (any free one from 10.200 to 10.249), IMAGES="redis:7.0 ...",
 # FAMILY=ipv4 (or ipv6, or dual: both, IPv4 first), GRACE=50 (seconds without a heartbeat until a host is lost), SYNC=60 (seconds until a kubelet looks at its pods again)
+# KUBERNETES=1.29 for that version instead of the newest
 set -uo pipefail
 here=$(dirname "$(realpath "$0")")
 . "$here/packages.sh"
@@ -26,6 +27,7 @@ fail() { echo "cluster: $*" >&2; exit 1; }
 [[ ${FAMILY:-ipv4} =~ ^(ipv4|ipv6|dual)$ ]] || fail "FAMILY=$FAMILY: must be ipv4, ipv6 or dual"
 [[ ${GRACE:-50} =~ ^[1-9][0-9]{0,3}$ ]] || fail "GRACE=$GRACE: must be 1 to 9999 seconds"
 [[ ${SYNC:-60} =~ ^[1-9][0-9]{0,3}$ ]] || fail "SYNC=$SYNC: must be 1 to 9999 seconds"
+[[ ${KUBERNETES:-1.29} =~ ^1\.(29|[3-9][0-9])$ ]] || fail "KUBERNETES=$KUBERNETES: must be 1.29 or a later 1.N"
 # The name becomes a directory that is removed in the end.
 cluster=${NAME:-slotwise}
 [[ $cluster =~ ^[a-z0-9][a-z0-9-]{0,39}$ ]] || fail "NAME=$cluster: use up to 40 small letters, digits and dashes"

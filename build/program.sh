@@ -1,6 +1,6 @@
 #!/bin/bash
 # Compiles slotwise to one native file for Linux. It needs the C library, and OpenSSL for TLS.
-# usage: program.sh DIRECTORY [amd64|arm64]
+# usage: program.sh DIRECTORY [amd64|arm64 [SYSROOT]]
 set -euo pipefail
 directory=$(realpath -m "$1")
 cd "$(dirname "$0")/.."
@@ -21,9 +21,17 @@ else
     install_missing clang:clang "$system-gcc:gcc-${system/_/-}" "/usr/$system/include/stdio.h:libc6-dev-$architecture-cross"
     linker=clang objcopy=$system-objcopy
 fi
+if [ -n "${3:-}" ]; then
+    # gcc would take this machine's libraries first.
+    install_missing clang:clang
+    linker=clang
+    export SysRoot=$3
+fi
 
 built=$(mktemp -d)
 trap 'rm -rf "$built"' EXIT
+# The SDK does not link again when only the libraries are others.
+[ -z "${3:-}" ] || rm -f src/Operator/bin/Release/*/$runtime/native/slotwise
 dotnet publish src/Operator/Operator.csproj --configuration Release --runtime $runtime --output "$built" --nologo -v quiet \
     -p:CppCompilerAndLinker=$linker -p:ObjCopyName=$objcopy -p:NativeDebugSymbols=false > "$built/log" || { cat "$built/log" >&2; exit 1; }
 install -D -m 755 "$built/slotwise" "$directory/slotwise"

@@ -17,4 +17,4 @@ unchecked=(
 find .ci bench build charts config docs src tests tools \
     \( -name bin -o -name obj -o -name node_modules \) -prune -o -name '*.sh' -print \
     | grep -vxFf <(printf '%s\n' "${unchecked[@]}") \
-    | xargs shellcheck
+    | xargs shellcheck --external-sources

@@ -9,7 +9,7 @@ workers=2
 apart="Scenarios Smoke Localkube"     # have a command of their own
 alone="Reconcilers.Tests.Scripts EndToEnd EndToEnd.Rest"       # take both processors: share the machine with nobody
 background=Simulation    # has a clock of its own, so it can do with the processor time that all others leave
-# Which tests of a project. What is left out here and has no Rest is run by make availability, make backups, make capacity, make following and make conformance.
+# Which tests of a project. What is left out here and has no Rest has a make target of its own.
 rest=(    # what takes longer, of Slotwise.EndToEnd
     Walks.SpecWalkTests Scaling.ScalingTests Scaling.ScalingCrashTests Scaling.RevertTests Trouble.OperatorCrashTests Trouble.ApiTroubleTests RecreationTests
     Install.ChartLifeTests Install.ChartValuesTests Install.GitOpsTests Install.AutoscalingTests
@@ -39,7 +39,8 @@ part() {
         # These compare the model with real servers, in real time.
         Simulation.Differential) echo "-namespace Slotwise.$1" ;;
         EndToEnd)
-            printf -- "-namespace- Slotwise.EndToEnd.%s " Availability Backups Capacity Following Large Mistakes Platform Schema
+            printf -- "-namespace- Slotwise.EndToEnd.%s " \
+                Availability Backups Capacity Following Large Mistakes Platform Releases Schema
             printf -- "-class- Slotwise.EndToEnd.%s " "${rest[@]}"
             ;;
         EndToEnd.Rest) printf -- "-class Slotwise.EndToEnd.%s " "${rest[@]}" 'Mistakes.*' ;;

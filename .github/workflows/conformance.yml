@@ -16,7 +16,8 @@ jobs:
       matrix:
         kubernetes: [v1.28.15, v1.32.8, v1.35.0]
         command:
-          - make conformance smoke end-to-end availability
+          - make conformance smoke end-to-end
+          - make availability
           - make setup build && build/test.sh EndToEnd
           - make secured
           - make scenarios
@@ -35,9 +36,9 @@ jobs:
           wait: 120s
       - name: Routes to the pods, as the tests ask the servers themselves
         run: |
-          kubectl get nodes -o 'jsonpath={range .items[*]}{.spec.podCIDR} via {.status.addresses[?(@.type=="InternalIP")].address}{"\n"}{end}' |
-            while read -r route; do sudo ip route add $route; done
+          kubectl get nodes -o 'jsonpath={range .items[*]}{.spec.podCIDR} {.status.addresses[?(@.type=="InternalIP")].address}{"\n"}{end}' |
+            while read -r pods host; do sudo ip route add "$pods" via "$host"; done
       - name: ${{ matrix.command }}
         run: |
-          kind get kubeconfig --name conformance > kubeconfig
-          sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" "KUBECONFIG=$PWD/kubeconfig" bash -c '${{ matrix.command }}'
+          kind get kubeconfig --name conformance > kind.conf
+          sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" "KUBECONFIG=$PWD/kind.conf" bash -c '${{ matrix.command }}'

@@ -99,6 +99,7 @@ cat > "$directory/lib/proxy.yaml" <<Y
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
 mode: nftables
+$([[ ${KUBERNETES:-} != 1.@(29|30) ]] || echo 'featureGates: {NFTablesProxyMode: true}')
 hostnameOverride: $name
 clusterCIDR: $(listed all_pods)
 clientConnection: {kubeconfig: $state/pki/proxy.conf}

@@ -53,7 +53,11 @@ find_servers() {
     install_missing containerd:containerd runc:runc /usr/lib/cni/bridge:containernetworking-plugins nft:nftables ip:iproute2 conntrack:conntrack '/usr/lib/*/faketime/libfaketime.so.1:libfaketime' \
         openssl:openssl mmdebstrap:mmdebstrap /usr/share/keyrings/debian-archive-keyring.gpg:debian-archive-keyring || return 1
     # They have to be of one version.
-    have "${kubernetes[@]}" coredns || conda kubernetes kubernetes-server kubernetes-node coredns || return 1
+    if [ -n "${KUBERNETES:-}" ]; then
+        conda "kubernetes-$KUBERNETES" kubernetes-{server,node}="$KUBERNETES" coredns || return 1
+    else
+        have "${kubernetes[@]}" coredns || conda kubernetes kubernetes-server kubernetes-node coredns || return 1
+    fi
     find_etcd
 }
 

@@ -28,7 +28,9 @@ affinity:
 
 {{- define "slotwise.container" -}}
 {{- $image := printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) -}}
-image: {{ list $image .Values.image.digest | compact | join "@" | quote }}
+{{- /* A published chart knows the digest of its image. A tag of the user means another image. */ -}}
+{{- $published := ternary (index .Chart.Annotations "slotwise.dev/image-digest") "" (empty .Values.image.tag) -}}
+image: {{ list $image (.Values.image.digest | default $published) | compact | join "@" | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 resources:
   {{- toYaml .Values.resources | nindent 2 }}

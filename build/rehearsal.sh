@@ -1,0 +1,14 @@
+#!/bin/bash
+# Releases the commit HEAD to a registry on this machine. A local Kubernetes then installs that release, upgrades the
+# earlier ones to it, and runs the smoke test with the image of the Dockerfile.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+. build/rehearsal/steps.sh
+
+prepare
+release
+build_dockerfile
+start_kubernetes
+build_earlier_releases
+test_release
+IMAGE=$open/dockerfile/slotwise:built build/smoke.sh
