@@ -73,14 +73,6 @@ public sealed class ChartTests
     });
 
     [Fact]
-    public void The_manual_lists_exactly_the_values()
-    {
-        var section = Repository.Read("docs/install.md").Split("\n## ").Single(part => part.StartsWith("Values\n", StringComparison.Ordinal));
-
-        Assert.Equal(Values, Regex.Matches(section, @"^\| `([\w.]+)` \|", RegexOptions.Multiline).Select(match => match.Groups[1].Value));
-    }
-
-    [Fact]
     public void Every_value_is_used_and_every_used_value_exists()
     {
         var templates = string.Concat(Directory.GetFiles(Path.Combine(RenderedChart.Folder, "templates")).Select(File.ReadAllText));

@@ -275,7 +275,7 @@ public sealed class ChecksTests
     [Fact]
     public void The_manual_names_every_check_and_every_known_fault()
     {
-        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "doctor.md"));
+        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "cli.md"));
         var checks = Table.Values.SelectMany(row => row.Findings).Select(finding => finding.Split(": ")[0].Split(' ', 2)[1]).Append("credentials").Distinct();
 
         Assert.All(checks, check => Assert.Contains($"\n| `{check}` |", page));

@@ -9,7 +9,7 @@ public sealed partial class LinkTests
     public static TheoryData<string> Pages =>
     [
         "README.md", "SECURITY.md", "tests/EndToEnd/Platform/README.md", "tests/Scenarios/README.md",
-        "tests/Simulation/README.md", "CONTRIBUTING.md",
+        "tests/Simulation/README.md", "CONTRIBUTING.md", "CHANGELOG.md",
         .. Directory.GetFiles(Path.Combine(Repository.Root, "docs"), "*.md", SearchOption.AllDirectories)
             .Select(path => Path.GetRelativePath(Repository.Root, path)),
     ];

@@ -2,7 +2,7 @@ namespace Slotwise.Tools.Doctor.Diagnosis;
 
 /// <summary>Something that is wrong with a cluster, or soon will be.</summary>
 /// <param name="Urgency">How soon somebody should act.</param>
-/// <param name="Check">The check that found it, as docs/doctor.md names it.</param>
+/// <param name="Check">The check that found it, as docs/cli.md names it.</param>
 /// <param name="Problem">What is wrong, and what follows from it.</param>
 /// <param name="Remedy">What to do.</param>
 public sealed record Finding(Urgency Urgency, string Check, string Problem, string Remedy)

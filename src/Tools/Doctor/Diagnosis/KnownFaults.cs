@@ -21,7 +21,7 @@ public sealed record KnownFault(bool IsValkey, string Since, IReadOnlyList<strin
 
 /// <summary>
 /// Faults that crash a cluster's servers, lose keys or let a client run code, from the release notes of Redis and
-/// Valkey and from CVE records. It is a selection; docs/doctor.md lists it.
+/// Valkey and from CVE records. It is a selection; docs/cli.md lists it.
 /// </summary>
 public static class KnownFaults
 {
