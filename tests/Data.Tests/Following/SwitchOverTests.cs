@@ -66,6 +66,7 @@ public sealed class SwitchOverTests
 
         await using var restarted = await LocalCluster.StartSingleAsync("redis 7.0");
         link.Server = restarted.Endpoint;
+        await source.Nodes[0].Server.KillAsync();
         Assert.Contains("had restarted", (await standby.AwaitAsync(report => report.FoundOpen is not null)).FoundOpen);
         await Assert.ThrowsAsync<RedisServerException>(() => restarted.RunAsync("SET", "a", 1));
     }
