@@ -12,7 +12,7 @@ push_runtime_image() {
         buildah config --arch $architecture --env APP_UID=1654 "$container"
         buildah commit --quiet --rm --manifest runtime "$container" > /dev/null
     done
-    buildah manifest push --quiet --all runtime "docker://$1"
+    buildah manifest push --quiet --all --tls-verify=false runtime "docker://$1"
 }
 
 # usage: make_sdk_image NAME: like Microsoft's, it has apt-get and no C compiler

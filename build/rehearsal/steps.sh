@@ -50,7 +50,7 @@ YAML
 release() {
     step "make release"
     serve $open false password
-    buildah login --username owner --password secret $open
+    buildah login --tls-verify=false --username owner --password secret $open
     push_runtime_image "$RUNTIME_IMAGE"
     REGISTRY_USER=owner REGISTRY_PASSWORD=secret make release
     kill $!
@@ -64,7 +64,7 @@ build_dockerfile() {
     make_sdk_image localhost/sdk
     buildah build --isolation chroot --build-arg SDK_IMAGE=localhost/sdk --build-arg "RUNTIME_IMAGE=$RUNTIME_IMAGE" \
         --tag $open/dockerfile/slotwise:built .
-    buildah push --quiet $open/dockerfile/slotwise:built
+    buildah push --quiet --tls-verify=false $open/dockerfile/slotwise:built
     rm -rf "$work/images"
 }
 
