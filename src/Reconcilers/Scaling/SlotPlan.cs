@@ -132,7 +132,7 @@ public sealed class SlotPlan
 
         var moves = SlotBalancer.Plan(shares, rebalance: true);
         return !isBalanced && Holders.All(holder => holder.Stays || holder.Slots.IsEmpty)
-            && IsApproved(view, new(Identify(moves), moves));
+            && TryGetApproval(view, new(Identify(moves), moves));
     }
 
     /// <summary>
@@ -141,7 +141,7 @@ public sealed class SlotPlan
     IReadOnlyList<SlotTransfer>? PlanAgainstSkew(ClusterView view, IReadOnlyList<ShardShare> shares) =>
         Weighing.PlanAgainstSkew(view, shares) is { } moves
         && MemoryCheck.Fit(view, Holders, moves)
-        && (view.Spec.Rebalance.Mode == RebalanceMode.Auto || IsApproved(view, new(
+        && (view.Spec.Rebalance.Mode == RebalanceMode.Auto || TryGetApproval(view, new(
             Identify([.. shares.Select(one => new SlotTransfer(one.Shard, one.Shard, one.Slots))]), moves)))
             ? moves
             : null;
@@ -172,7 +172,8 @@ public sealed class SlotPlan
         return MemoryCheck.Fit(view, Holders, moves) && !moves.Any(move => move.Slots.Overlaps(stalling));
     }
 
-    bool IsApproved(ClusterView view, RebalanceProposal proposal)
+    /// <summary>Moves that the user has not approved become the <see cref="Proposal"/>.</summary>
+    bool TryGetApproval(ClusterView view, RebalanceProposal proposal)
     {
         var notes = view.Observation.Cluster.Metadata.Annotations;
         Proposal = notes?.GetValueOrDefault(RedisClusterAnnotations.ApproveRebalance) == proposal.Id ? null : proposal;
