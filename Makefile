@@ -17,7 +17,7 @@ DOTNET_BUILD = dotnet build --no-restore --nologo -v quiet -c $(CONFIGURATION)
 	conformance end-to-end availability secured families clients backups scenarios simulate mutants walks soak \
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
-	capacity bench-shards release rehearsal
+	capacity bench-shards release rehearsal endurance
 
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
@@ -139,6 +139,13 @@ capacity: setup ## balance by memory and load, autoscaling and resizing
 	@IMAGES="redis:7.0 redis:8.8 valkey/valkey:9.1" build/end-to-end.sh 3000 \
 		tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd -noLogo -noColor -showLiveOutput \
 		-parallelMode none -namespace Slotwise.EndToEnd.Capacity
+
+endurance: setup ## one cluster with everything on, under faults (MINUTES=60, SEED=1)
+	@$(DOTNET_BUILD) tests/EndToEnd
+	@export MINUTES=$(or $(MINUTES),60) SEED=$(or $(SEED),1); \
+		IMAGES="localhost/modules/redis:8.8 quay.io/oliver006/redis_exporter:v1.88.0" \
+		build/end-to-end.sh $$((MINUTES * 60 + 1800)) tests/EndToEnd/bin/$(CONFIGURATION)/net10.0/Slotwise.EndToEnd \
+		-noLogo -noColor -showLiveOutput -explicit only -class "*.EnduranceTests"
 
 rehearsal: setup ## a release to a local registry, with installs and upgrades
 	@$(DOTNET_BUILD) tests/EndToEnd

@@ -40,7 +40,7 @@ part() {
         Simulation.Differential) echo "-namespace Slotwise.$1" ;;
         EndToEnd)
             printf -- "-namespace- Slotwise.EndToEnd.%s " \
-                Availability Backups Capacity Following Large Mistakes Platform Releases Schema
+                Availability Backups Capacity Endurance Following Large Mistakes Platform Releases Schema
             printf -- "-class- Slotwise.EndToEnd.%s " "${rest[@]}"
             ;;
         EndToEnd.Rest) printf -- "-class Slotwise.EndToEnd.%s " "${rest[@]}" 'Mistakes.*' ;;

@@ -1,0 +1,101 @@
+using System.Diagnostics;
+using Slotwise.EndToEnd.Clusters;
+using Slotwise.EndToEnd.Following;
+using Slotwise.EndToEnd.Machine;
+using Slotwise.Tools.Load;
+
+namespace Slotwise.EndToEnd.Endurance;
+
+public sealed class EnduranceTests(KubernetesFixture kubernetes) : FollowTest(kubernetes)
+{
+    const int Rate = 200;
+
+    /// <summary>
+    /// Each disturbance has a <c>slotwise load</c> of its own, so that no crash excuses a loss of another round.
+    /// The next load begins before the last one ends.
+    /// </summary>
+    [Fact(Explicit = true)]
+    public async Task A_cluster_with_everything_on_keeps_its_promises_through_random_faults_and_changes()
+    {
+        using var full = new FullCluster(await CreateNamespaceAsync("endurance"));
+        await full.StartAsync();
+        var process = await FindOperatorAsync(full.Namespace);
+        var load = await StartLoadAsync(full.Primary);
+        var time = Stopwatch.StartNew();
+        var rounds = new List<(double Minute, double Megabytes)>();
+
+        foreach (var disturbance in new Disturbances(full, new Random(Setting("SEED"))).Draw()
+            .TakeWhile(_ => time.Elapsed.TotalMinutes < Setting("MINUTES")))
+        {
+            Say($"{time.Elapsed:hh\\:mm\\:ss} {disturbance.Name}");
+            await disturbance.ActAsync();
+            await full.SettleAsync();
+            rounds.Add((time.Elapsed.TotalMinutes, ReadOwnMegabytes(process)));
+            Assert.Equal([rounds.Count], await FullCluster.CountAsync(full.Primary, "TALLY.ADD"));
+
+            (var ending, load) = (load, await StartLoadAsync(full.Primary));
+            var report = await JudgeAsync(ending, disturbance);
+            Say($"    {report.Acknowledged} writes, {report.Lost} lost, {report.ErrorCount} errors; "
+                + $"the operator has {rounds[^1].Megabytes:0.0} MB");
+            Say($"    {(await SlotwiseAsync(full.Standby, "compare")).Trim()}");
+        }
+
+        await load.TerminateAsync();
+        await SlotwiseAsync(full.Standby, "promote");
+        await SlotwiseAsync(full.Standby, "compare");
+        Assert.Equal([rounds.Count], await FullCluster.CountAsync(full.Standby, "TALLY.GET"));
+
+        // The schedule may have waited for the longest round.
+        var backedUp = rounds.Count(round => round.Minute < (time.Elapsed - FullCluster.SettlesWithin).TotalMinutes);
+        var restored = await FullCluster.CountAsync(await full.RestoreAsync(), "TALLY.GET");
+        Say($"the last backup has round {restored.Min()} of {rounds.Count}");
+        Assert.InRange(restored.Min(), Math.Max(1, backedUp), rounds.Count);
+
+        // The first third fills caches and pools. The least of a third is the memory after a collection.
+        var thirds = rounds.Chunk((rounds.Count + 2) / 3).Select(third => third.Min(one => one.Megabytes)).ToList();
+        Assert.InRange(thirds[^1], 0, thirds[1] * 1.1);
+    }
+
+    static int Setting(string name) => int.Parse(
+        Environment.GetEnvironmentVariable(name) ?? throw new InvalidOperationException("run make endurance"));
+
+    static void Say(string line) => TestContext.Current.TestOutputHelper!.WriteLine(line);
+
+    static async Task<int> FindOperatorAsync(TestNamespace ns) =>
+        int.Parse((await Command.RunAsync("pgrep", ["-f", $"slotwise run .*--namespace={ns.Name}"])).Output);
+
+    /// <summary>Fails if the process has ended, as a restart would hide a leak.</summary>
+    static double ReadOwnMegabytes(int process) => int.Parse(File.ReadLines($"/proc/{process}/status")
+        .Single(line => line.StartsWith("RssAnon:", StringComparison.Ordinal))[8..^2]) / 1024.0;
+
+    static async Task<LedgerReport> JudgeAsync(RunningProgram load, Disturbance disturbance)
+    {
+        await load.EndAsync();
+        Assert.True(load.Output.Count > 0, load.Tail);
+        var report = LoadJson.Read(string.Join('\n', load.Output));
+        Assert.True(
+            report is { Wrong: 0, Unchecked: 0, Acknowledged: > Rate }
+            && report.Lost <= Rate * disturbance.UnreplicatedSeconds
+            && (report.ErrorCount == 0 || disturbance.MayFailCommands),
+            $"{disturbance.Name}:\n{LoadText.Full(report)}");
+        return report;
+    }
+
+    async Task<RunningProgram> StartLoadAsync(TestCluster cluster)
+    {
+        var file = Path.Combine(Kubernetes.Directory, $"{cluster.Namespace}-password");
+        await File.WriteAllTextAsync(file, cluster.Password);
+        var before = await ReadLoadsAsync();
+        var load = Kubernetes.StartSlotwise(
+            ["load", cluster.Name, "-n", cluster.Namespace, "--json", "--keys=1000", $"--rate={Rate}",
+                "--password-file", file]);
+        await EventuallyAsync("the load writes", async () =>
+            (await ReadLoadsAsync()).Except(before).Any() ? null : load.Tail);
+        return load;
+
+        async Task<IEnumerable<string>> ReadLoadsAsync() =>
+            from key in (await cluster.AskAsync((await cluster.AddressesAsync())[0], "KEYS", "slotwise-load:*"))
+                .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            select key.Split(':')[1];
+    }
+}
