@@ -53,7 +53,7 @@ sealed class Feed : IDisposable
     public long LagBytes => _offsets.Known == 0 ? 0 : Math.Max(_offsets.Known, _link?.Received ?? 0) - _offsets.Applied;
 
     /// <summary>The master's function libraries; null until its keys are trusted.</summary>
-    public Libraries? Functions { get; set; }
+    public Libraries? Functions { get; private set; }
 
     public bool NeedsCopy { get; set; }
 
@@ -91,6 +91,20 @@ sealed class Feed : IDisposable
             return replica is not null;
         });
         return _seeking.IsCompleted && Interlocked.Exchange(ref _seeking, null).Await();
+    }
+
+    /// <summary>Comes before the feed confirms any write, as the source may end right after that.</summary>
+    public void CopyFunctions(SourceMaster master)
+    {
+        Functions = Libraries.Read(master.Server, _token);
+        try
+        {
+            Board.Functions.Run(Board, _token);
+        }
+        catch (TransferException)
+        {
+            // The keys go on. FollowLoop repeats the copy, and reports why it fails.
+        }
     }
 
     public void AssertMayReplace(SourceMaster master, SlotMarks marks, SlotSet slots) =>
@@ -252,7 +266,8 @@ sealed class Feed : IDisposable
                 : throw new TransferException(Failure.Interrupted, $"the slots of {master.Server} have moved");
         }
 
-        (Functions, Round) = (Libraries.Read(master.Server, _token), SteadyClock.Now - began);
+        CopyFunctions(master);
+        Round = SteadyClock.Now - began;
         NoteProgress(master, master.Info.MasterOffset);
         Board.NoteSynced(slots, began);
         return null;

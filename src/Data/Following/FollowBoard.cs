@@ -22,6 +22,8 @@ sealed class FollowBoard(SlotRouter target, string sourceName, FollowReport inhe
 
     public MovedSlots Moves { get; } = new(target);
 
+    public FunctionCopy Functions { get; } = new();
+
     /// <summary>Changes whenever the target may have other marks than the feeds know.</summary>
     public string Lineup => $"{Moves.Doubts} {target.Lineup}";
 

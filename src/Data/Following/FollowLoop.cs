@@ -1,4 +1,3 @@
-using Slotwise.Data.Servers;
 using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following;
@@ -14,14 +13,13 @@ sealed class FollowLoop(
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     readonly CancellationToken _token = stop.Token;
-    (string Lineup, Libraries?[] Sources) _functions = ("", []);
     bool _isReplaced;
 
     /// <param name="keepClosed">Gets the report, from the promotion until the operator has seen it.</param>
     /// <returns>Whether a later follower has taken over.</returns>
     public bool Run(Action<FollowReport> keepClosed)
     {
-        var switchOver = new SwitchOver(board, source, Save, CopyFunctions, key.Number, _token);
+        var switchOver = new SwitchOver(board, source, Save, key.Number, _token);
         var reporting = Workers.Start(Report);
         try
         {
@@ -85,7 +83,7 @@ sealed class FollowLoop(
 
         board.Moves.Review(board, _token);
         KeepFeeds(shards);
-        CopyFunctions();
+        board.Functions.Run(board, _token);
         if (board.Orders.Promotes)
         {
             switchOver.Try(shards);
@@ -117,16 +115,6 @@ sealed class FollowLoop(
         var lacking = shards.ExceptBy(feeds.Select(feed => feed.Shard.Id), shard => shard.Id);
         var spool = Math.Max(4 << 20, SpoolBytes / shards.Count);
         board.Feeds = [.. feeds, .. lacking.Select(shard => new Feed(board, shard, spool, _token))];
-    }
-
-    void CopyFunctions()
-    {
-        var (lineup, sources) = (board.Lineup, board.Feeds.Select(feed => feed.Functions).ToArray());
-        if (!sources.Contains(null) && (lineup != _functions.Lineup || !sources.SequenceEqual(_functions.Sources)))
-        {
-            Libraries.Copy(sources.OfType<Libraries>(), board.Target.Masters, _token);
-            _functions = (lineup, sources);
-        }
     }
 
     void Save(Func<FollowReport, FollowReport> change)

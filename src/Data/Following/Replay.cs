@@ -1,5 +1,4 @@
 using Slotwise.Data.Backups;
-using Slotwise.Data.Servers;
 using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following;
@@ -214,7 +213,8 @@ sealed class Replay(
         marks.Verify(_slots, _board.Lineup);
         if (_lacksFunctions)
         {
-            (feed.Functions, _lacksFunctions) = (Libraries.Read(master.Server, token), false);
+            feed.CopyFunctions(master);
+            _lacksFunctions = false;
         }
 
         var before = _syncedAt;

@@ -8,8 +8,8 @@ namespace Slotwise.Data.Following;
 /// </summary>
 /// <param name="save">Changes the report, and returns when the target has it.</param>
 sealed class SwitchOver(
-    FollowBoard board, SourceFinder source, Action<Func<FollowReport, FollowReport>> save, Action copyFunctions,
-    long follower, CancellationToken token)
+    FollowBoard board, SourceFinder source, Action<Func<FollowReport, FollowReport>> save, long follower,
+    CancellationToken token)
 {
     /// <summary>The source's clients are refused for this long at most, unless the switch-over succeeds.</summary>
     static readonly TimeSpan ArrivesWithin = TimeSpan.FromSeconds(3);
@@ -207,7 +207,7 @@ sealed class SwitchOver(
                 : throw Failed($"the last writes did not arrive within {patience.TotalSeconds:0} s"));
         }
 
-        copyFunctions();
+        board.Functions.Run(board, token);
         AwaitReplicas(cluster);
     }
 

@@ -82,6 +82,24 @@ public sealed class SafeguardTests
     }
 
     [Fact]
+    public async Task A_function_has_arrived_when_the_report_says_that_all_writes_have()
+    {
+        await using var source = await LocalCluster.StartSingleAsync("redis 7.0");
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        standby.Start();
+
+        foreach (var count in Enumerable.Range(1, 8))
+        {
+            var code = $"#!lua name=l{count}\nredis.register_function('f{count}', function() return 1 end)";
+            await source.Masters.First().ExecuteAsync(new RedisCommand("FUNCTION", "LOAD", code));
+            await standby.CatchUpAsync();
+
+            var master = standby.Cluster.Masters.First();
+            Assert.Equal(count, await master.ExecuteAsync(ServerCommands.FunctionLibraryCount));
+        }
+    }
+
+    [Fact]
     public async Task A_chain_is_followed_and_a_circle_is_refused()
     {
         await using var source = await LocalCluster.StartSingleAsync("redis 7.0");
