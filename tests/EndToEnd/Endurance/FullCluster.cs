@@ -38,13 +38,13 @@ sealed class FullCluster(TestNamespace ns) : IDisposable
         await RenewCertificateAsync();
         await BackupTest.CreateClaimAsync(Primary);
         await Primary.ApplyAsync(
-            3, 1, Modules, "storage: {size: 1Gi}", "resources: {limits: {memory: 256Mi}}",
-            "config: {repl-backlog-size: 8mb}", "metrics: {enabled: true}", "access: {type: NodePort}",
+            3, 1, Modules, "storage: {size: 1Gi}", "resources: {limits: {memory: 256Mi}, requests: {cpu: 100m}}",
+            "config: {repl-backlog-size: 32mb}", "metrics: {enabled: true}", "access: {type: NodePort}",
             "rebalance: {by: Memory}",
             "autoscaling: {minShards: 3, maxShards: 4, targetMemoryPercent: 15, shrinkAfterSeconds: 15}",
             $"backup: {{store: {BackupTest.Claim}, schedule: '*/4 * * * *', keep: {{last: 2}} }}");
         await Standby.ApplyAsync(
-            1, 1, Modules, "storage: {size: 1Gi}",
+            1, 1, Modules, "storage: {size: 1Gi}", "resources: {limits: {memory: 1Gi}, requests: {cpu: 200m}}",
             $"follow: {{cluster: orders, tls: {{certificateSecret: {{name: {Primary.TlsSecret}}} }} }}");
         await SettleAsync();
     }

@@ -34,7 +34,10 @@ public sealed class InstallTests(KubernetesFixture kubernetes) : ReleaseTest(kub
     {
         var (release, mirror) = (await StartEmptyAsync("by-mirror"), Variable("PRIVATE_REGISTRY"));
         string[] chart =
-            [.. ChartOf(mirror), "--username=owner", "--password=secret", $"--set=image.repository={mirror}/slotwise"];
+        [
+            .. ChartOf(mirror), "--username=owner", "--password=secret",
+            $"--set=image.repository={mirror}/slotwise,image.pullPolicy=Always",
+        ];
         await release.RunAsync("install", chart);
         await EventuallyAsync("the image is refused without the password", async () =>
             await release.Namespace.KubectlAsync("get", "pods") is var pods && pods.Contains("Pull") ? null : pods);
@@ -59,7 +62,7 @@ public sealed class InstallTests(KubernetesFixture kubernetes) : ReleaseTest(kub
         Assert.Equal(100, (int)(await BackUpAsync(cluster, "first"))["keys"]!);
         var image = $"{registry}/slotwise:{Version}@{await ShellAsync("crane digest $REGISTRY/slotwise:$VERSION")}";
         var events = (await ns.KubectlAsync("get", "events", "--field-selector=reason=Pulled")).Split('\n');
-        Assert.All(["pod/orders-gateway", "pod/orders-backup"], pod =>
+        Assert.All(["pod/orders-gateway", "pod/orders-slotwise-backup"], pod =>
             Assert.Contains(events, line => line.Contains(pod) && line.Contains(image)));
     }
 }
