@@ -15,7 +15,9 @@ static class GrowthPage
         text.AppendLine(CultureInfo.InvariantCulture, $"""
             # What moving slots costs, and how it grows
 
-            `make bench-growth` moves slots between masters of Redis 7.0 without replicas, and `redis-cli --cluster reshard` moves them back. All share {Environment.ProcessorCount} cores. Each figure is one run.
+            `make bench-growth` moves slots between masters of Redis 7.0 without replicas, and
+            `redis-cli --cluster reshard` moves them back. All share {Environment.ProcessorCount} cores.
+            Each figure is one run.
 
             ![The same figures as curves]({Name}.svg)
             """);
