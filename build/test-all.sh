@@ -9,7 +9,7 @@ suites=(
     mutants simulate 'simulate FIRST=1000000 SEEDS=50' 'simulate FIRST='{2,3}'000000 SEEDS=400'
     end-to-end availability secured families clients 'clients SERVER=valkey/valkey:9.1 BY_NAME=1'
     'walks WALKS=5' 'soak TRIES=5' 'scenarios OPERATOR=lives SHAPE='{3,2,1}x1 'scenarios OPERATOR=killed'
-    'scenarios ANNOUNCE=ServiceAddresses SHAPE=3x1' 'smoke KUBERNETES=1.29' rehearsal
+    'scenarios ANNOUNCE=ServiceAddresses SHAPE=3x1' 'smoke KUBERNETES=1.29' rehearsal endurance
 )
 results=dist/test-all
 failed=0
