@@ -39,7 +39,7 @@ public static class HandoverLimits
     /// <summary>Seconds of a pod's grace period that are kept for the handover itself and for the shutdown.</summary>
     public const int ReservedSeconds = ShutdownSeconds + 10;
 
-    /// <summary>Seconds that the hook waits for an answer of its own server while that server is busy.</summary>
+    /// <summary>Seconds that the hook waits at least for an answer of its own server while that is busy.</summary>
     public const int BusySeconds = 15;
 
     /// <summary>

@@ -131,13 +131,14 @@ look() {
 }
 
 # The same, but ends the hook if the server does not answer, or if the operator has dismissed it. A server that is busy
-# gets some time, as it may have the only copy.
+# gets some time. With its keys in memory it may have the only copy, and gets as long as a master waits for a replica.
 look_or_leave() {
     asked_at=$(elapsed)
     until look; do
         # Terminated is busybox's message for a client whose time is up.
         case $me in '' | Terminated* | *'BUSY '*) ;; *) leave "the server does not answer" ;; esac
-        [ $(($(elapsed) - asked_at)) -lt "$busy_seconds" ] || leave "the server does not answer"
+        [ $(($(elapsed) - asked_at)) -lt "$busy_seconds" ] || { [ -z "$is_durable" ] && is_pod_coming; } \
+            || leave "the server does not answer"
         sleep 1
     done
     case $me in *'dismissed {title}'*) leave "no pod will follow: the cluster or its namespace is deleted" ;; esac

@@ -76,7 +76,13 @@ static class HookCourses
 
         // ---- the hook's own server is silent
         ["a server waits at its gate"] = new(Master, [new(Healthy().Silent(Master))], "0.0 ends"),
-        ["a server hangs"] = new(Master, [new(Healthy()) { Hung = Master }], "15.0 ends"),
+        ["a server with a volume hangs"] = new(Master, [new(OnVolumes()) { Hung = Master }], "15.0 ends"),
+        ["a server with keys in memory hangs"] = new(
+            Master, [new(Grace(Healthy(), ShortGrace + 20)) { Hung = Master }], "31.0 ends"),
+        ["a master with keys in memory is busy for long"] = new(
+            Master,
+            [new(Healthy()) { Hung = Master }, new(Healthy()) { At = 21 }, new(TakenOver()) { After = Asks }],
+            "25.0 stands aside, 25.0 asks orders-0-1, 26.0 ends"),
         ["a master is busy for some seconds"] = new(
             Master,
             [new(Healthy()) { Hung = Master }, new(Healthy()) { At = 5 }, new(TakenOver()) { After = Asks }],

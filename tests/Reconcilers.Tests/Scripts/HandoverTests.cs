@@ -292,11 +292,12 @@ public sealed class HandoverTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_master_that_hangs_is_not_waited_for_long()
+    public async Task A_master_that_hangs_is_waited_for_only_until_the_deadline()
     {
         await using var cluster = await ScriptedCluster.FormAsync("dash", "redis", "7.0", shards: 3, replicas: 1);
         var master = cluster[0, 0];
         cluster.Ask(master, "busy_seconds", "1");
+        cluster.Ask(master, "grace", "30");
         await master.SignalAsync("STOP");
         try
         {

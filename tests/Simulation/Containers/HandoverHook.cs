@@ -360,7 +360,7 @@ sealed class HandoverHook(
         for (var asked = first; !await LookAsync(); asked = simulator.Now)
         {
             var isBusy = simulator.Now - asked >= AnswerWithin;
-            if (!isBusy || SecondsSince(first) >= HandoverLimits.BusySeconds)
+            if (!isBusy || (SecondsSince(first) >= HandoverLimits.BusySeconds && (IsDurable || !IsPodComing())))
             {
                 throw new LeaveException("the server does not answer");
             }
