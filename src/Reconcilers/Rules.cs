@@ -90,7 +90,7 @@ public static class Rules
         // After ownership and introductions, which decide who the masters are.
         GuestMasters.Plan,
         AttachReplicas.Plan,
-        ExcludeOlderReplicas.Plan,
+        ExcludeReplicas.Plan,
         WaitForAgreement.Plan,
 
         // After every repair: forgetting a node also drops its slots, its replicas and the other end of its open slots.
@@ -115,6 +115,7 @@ public static class Rules
         // cluster.
         ReplaceStuckPods.Plan,
         ReplaceCorrectedPods.Plan,
+        ReplaceHungStarts.Plan,
         MakeRoomForPods.Plan,
 
         // After the rule above, which says so where an update brought the sidecar.

@@ -109,6 +109,10 @@ static class Elections
         && candidate.Server.Nodes.Find(voter.Id) is { IsInHandshake: false, IsLinkUp: true }
         && candidate.Server.Cluster.CurrentEpoch >= voter.Server.Cluster.CurrentEpoch;
 
+    /// <summary>How many masters would vote for the candidate.</summary>
+    public static int CountVotes(ClusterView view, Member candidate, NodeId master) =>
+        view.Masters.Count(voter => !voter.Server.Slots.IsEmpty && CanVote(voter, candidate, master));
+
     /// <summary>
     /// A process that never asked for votes has no memory of an election. So a replica that was started
     /// since is a safe candidate right after another handover.

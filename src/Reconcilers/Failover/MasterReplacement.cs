@@ -22,6 +22,9 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     /// <summary>A replica with all the data that only lacks votes.</summary>
     Member? _unelected;
 
+    /// <summary>The replica with the most data, of those that are fit but cannot be elected yet.</summary>
+    Member? _awaited;
+
     bool MayTakeOver =>
         view.Spec.Recovery.QuorumLoss == QuorumLossPolicy.Auto
         && lost.Fate.End == ProcessEnd.Proven
@@ -57,6 +60,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             }
 
             _obstacles.Add(notElected);
+            _awaited ??= replica;
         }
 
         // Servers remember votes, and a takeover needs none: a master that ends right after another election is not
@@ -97,15 +101,19 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         if (lack is not null)
         {
             _stale.Add(replica);
+            return lack;
         }
 
-        return lack;
+        // Replicas copy a master that came back empty within seconds, so there is no time to wait for the best one.
+        return lost.Returned is null && _awaited is not null && ReplicaFitness.HasLess(replica, _awaited)
+            ? $"{replica} has less data than {_awaited}"
+            : null;
     }
 
     string? FindObstacleToElection(Member replica)
     {
         var size = replica.Server.Cluster.Size;
-        var votes = _voters.Count(voter => Elections.CanVote(voter, replica, lost.Id));
+        var votes = Elections.CountVotes(view, replica, lost.Id);
         if (votes * 2 <= size)
         {
             return $"only {votes} of {size} masters know {replica} as its replica";

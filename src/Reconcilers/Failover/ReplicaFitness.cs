@@ -48,6 +48,11 @@ static class ReplicaFitness
             : null;
     }
 
+    /// <summary>Whether the replica lacks writes of the same history that its sibling has.</summary>
+    public static bool HasLess(Member replica, Member sibling) =>
+        replica.Server.Info.ReplicationId == sibling.Server.Info.ReplicationId
+        && replica.Server.Info.ReplicaOffset < sibling.Server.Info.ReplicaOffset;
+
     /// <summary>
     /// Whether the keys would end with this replica. The hook of its deleted pod then keeps it running, so that it can
     /// become the master and hand over to the next pod.

@@ -84,10 +84,10 @@ public static class StartWithoutData
             || SurvivingCopies.FindAmongSiblings(view, shard, id) is null)
         && !IsReplaced(view, id);
 
-    /// <summary>Whether servers know the node, and all of them as one without slots.</summary>
+    /// <summary>Whether servers know the node, and other masters serve all slots that any gives it.</summary>
     static bool IsReplaced(ClusterView view, NodeId id)
     {
         var entries = view.Members.Select(member => member.Server.Nodes.Find(id)).OfType<ClusterNode>().ToList();
-        return entries.Count > 0 && entries.TrueForAll(entry => entry.Slots.IsEmpty);
+        return entries.Count > 0 && entries.TrueForAll(entry => entry.Slots.IsSubsetOf(view.Owners.Claimed));
     }
 }

@@ -113,7 +113,7 @@ public static class ReplaceStuckPods
             && !MayHaveFiles(view, shard, pod));
 
     /// <summary>Whether a pod without a volume may have saved keys, which only its own next start would read.</summary>
-    static bool MayHaveFiles(ClusterView view, ShardRoll shard, PodObservation pod) =>
+    internal static bool MayHaveFiles(ClusterView view, ShardRoll shard, PodObservation pod) =>
         MemberNote.ReadAll(shard.Set).Any(note => note.PodUid == pod.Uid)
         && ConfigState.Of(view) is var config
         && (config.FormerValue("appendonly") != "no" || config.FormerValue("save") != "");

@@ -211,8 +211,8 @@ public sealed class ClusterInformers
         : set;
 
     /// <summary>
-    /// Keeps where a pod runs, its origin, its modules, and what its server may use. With a thousand clusters, the rest
-    /// of the pod specs would take most of the operator's memory.
+    /// Keeps where a pod runs, its origin, image and modules, and what its server may use. With a thousand clusters,
+    /// the rest of the pod specs would take most of the operator's memory.
     /// </summary>
     static V1Pod Trim(V1Pod pod) => pod with
     {
@@ -227,6 +227,7 @@ public sealed class ClusterInformers
                    select new V1Container
                    {
                        Name = container.Name,
+                       Image = container.Image,
                        Env = container.Env?.Where(one => PodOrigin.Needs(one) || one.Name == ModuleLines.Variable)
                            .ToArray(),
                        Resources = container.Resources,

@@ -50,6 +50,10 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     /// <summary>The host it is scheduled to; empty before that.</summary>
     public string Host => Pod.Spec?.NodeName ?? "";
 
+    /// <summary>The image of its server.</summary>
+    public string? Image =>
+        Pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer)?.Image;
+
     public bool IsTerminating => Pod.Metadata.DeletionTimestamp is not null;
 
     /// <summary>Whether its readiness probe succeeds, so that clients reach it through the Service.</summary>

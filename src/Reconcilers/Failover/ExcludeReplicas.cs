@@ -6,11 +6,14 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Keeps servers from electing a replica that is older than its master, as during an upgrade. Such a replica skips the
-/// commands that it does not know, and reports that it is in sync all the same. It may be elected again when it has
-/// become a master, or is as new as its master.
+/// Keeps servers from electing a replica that lacks writes, for as long as one of two reasons lasts.
 /// </summary>
-public static class ExcludeOlderReplicas
+/// <remarks>
+/// A replica that is older than its master, as during an upgrade, skips the commands that it does not know, and reports
+/// that it is in sync all the same. And Redis prefers the replica with the most data only in the first election: after
+/// one that failed, each replica asks again by its own clock.
+/// </remarks>
+public static class ExcludeReplicas
 {
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(
     [
@@ -24,13 +27,34 @@ public static class ExcludeOlderReplicas
     static IStep? Plan(ClusterView view, Member member)
     {
         var isExcluded = member.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover);
-        return (isExcluded, IsOlderThanItsMaster(view, member)) switch
+        var isOlder = IsOlderThanItsMaster(view, member);
+        var reason = isOlder == true ? "it is older than its master"
+            : FindBetterCandidate(view, member) is { } better ? $"it has less data than {better}"
+            : null;
+        if (reason is not null)
         {
-            (false, true) => new ForbidElection(member.Reference),
-            (true, false) => new AllowElection(view.Observation.Key.Namespace, member.Reference),
-            _ => null,
-        };
+            return isExcluded ? null : new ForbidElection(member.Reference, reason);
+        }
+
+        return isExcluded && (isOlder == false || HasOnlyGivenWay(view, member))
+            ? new AllowElection(view.Observation.Key.Namespace, member.Reference)
+            : null;
     }
+
+    /// <summary>A sibling with more of a lost master's data, which will ask for votes again and can get them.</summary>
+    static Member? FindBetterCandidate(ClusterView view, Member member) =>
+        member.Server.Myself.MasterId is { } master && view.Find(master) is null
+            ? view.Members.FirstOrDefault(sibling => sibling.Server.Myself.MasterId == master
+                && !sibling.Pod.IsTerminating
+                && ReplicaFitness.HasLess(member, sibling)
+                && Elections.StandsUnasked(view, sibling, master)
+                && Elections.CountVotes(view, sibling, master) * 2 > sibling.Server.Cluster.Size)
+            : null;
+
+    /// <summary>Whether a sibling was the reason: the shard has several replicas, and is not being upgraded.</summary>
+    static bool HasOnlyGivenWay(ClusterView view, Member member) =>
+        view.Spec.ReplicasPerShard > 1
+        && view.Observation.Pods.All(pod => pod.Shard != member.Shard || pod.Image == member.Pod.Image);
 
     /// <summary>
     /// Null where that is unknown: its master does not answer, or one of them does not tell its version.
@@ -54,11 +78,11 @@ public static class ExcludeOlderReplicas
 /// Keeps a replica from standing in elections until it restarts or <see cref="AllowElection"/>. It can still be told to
 /// replace its master.
 /// </summary>
-public sealed record ForbidElection(ServerReference Replica) : IStep
+public sealed record ForbidElection(ServerReference Replica, string Reason) : IStep
 {
     public IReadOnlyList<ServerReference> Servers => [Replica];
 
-    public string Description => $"have {Replica} not be elected, as it is older than its master";
+    public string Description => $"have {Replica} not be elected, as {Reason}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
@@ -69,17 +93,14 @@ public sealed record ForbidElection(ServerReference Replica) : IStep
             cancellationToken);
         return StepOutcome.Of(
             answer,
-            $"{Replica} may still be elected, although it is older than its master",
-            StepOutcome.Done(
-                "ElectionForbidden",
-                $"{Replica} is older than its master and skips commands that it does not know: "
-                    + "it is not elected until it is replaced"));
+            $"{Replica} may still be elected, although {Reason}",
+            StepOutcome.Done("ElectionForbidden", $"{Replica} may lack writes, so it is not elected while {Reason}"));
     }
 
     public void Project(ProjectedCluster cluster) => cluster.Change(Replica.Pod, node => node.IsExcluded = true);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Configures("it is older than its master", $"keep {Replica} out of elections")];
+        [this.Configures(Reason, $"keep {Replica} out of elections")];
 }
 
 /// <summary>
@@ -108,8 +129,7 @@ public sealed record AllowElection(string Namespace, ServerReference Server) : I
         return StepOutcome.Of(
             answer,
             $"{Server} still cannot be elected when its master is gone",
-            StepOutcome.Done(
-                "ElectionAllowed", $"{Server} is not older than its master any more, and can be elected again"));
+            StepOutcome.Done("ElectionAllowed", $"{Server} can be elected again"));
     }
 
     public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, node => node.IsExcluded = false);

@@ -5,12 +5,12 @@ using Slotwise.Redis;
 namespace Slotwise.Reconcilers.Tests.Failover;
 
 /// <summary>Whether orders-0-1, a replica of orders-0-0, may be elected.</summary>
-public sealed class ExcludeOlderReplicasTests
+public sealed class ExcludeReplicasTests
 {
     const string Excluded = "have orders-0-1 not be elected, as it is older than its master";
     const string Admitted = "let orders-0-1 be elected again";
 
-    static readonly RuleTable Table = new(ExcludeOlderReplicas.Plan)
+    static readonly RuleTable Table = new(ExcludeReplicas.Plan)
     {
         { "all servers have the same version", Given.Cluster(3) },
         { "a replica is older than its master", Versions(master: "7.2.4", replica: "7.0.15"), Excluded },
@@ -32,6 +32,18 @@ public sealed class ExcludeOlderReplicasTests
             "an excluded replica is being deleted, and its hook excluded it",
             NotElected(Given.Cluster(3)).Server("orders-0-1", replica => replica.IsTerminating = true)
         },
+        {
+            "a sibling with more data will ask for votes again",
+            AfterFailedElection(),
+            "have orders-0-1 not be elected, as it has less data than orders-0-2"
+        },
+        { "a replica has given way to its sibling", NotElected(AfterFailedElection()) },
+        { "the sibling with more data is gone too", NotElected(AfterFailedElection()).Silent("orders-0-2"), Admitted },
+        {
+            "the sibling with more data cannot get the votes",
+            NotElected(AfterFailedElection()).Server("orders-1-0", voter => voter.Believes["orders-0-2"] = _ => null),
+            Admitted
+        },
     };
 
     public static IEnumerable<TheoryDataRow<string>> Rows => Table.Rows;
@@ -43,6 +55,16 @@ public sealed class ExcludeOlderReplicasTests
     static Given Versions(string master, string replica) => Given.Cluster(3)
         .Server("orders-0-0", server => server.Info["redis_version"] = master)
         .Server("orders-0-1", server => server.Info["redis_version"] = replica);
+
+    static Given AfterFailedElection() => Given.Cluster(3, replicas: 2)
+        .Silent("orders-0-0")
+        .Server("orders-0-0", master => master.HasFailed = true)
+        .Server("orders-0-2", replica =>
+        {
+            replica.VoteRequests = 1;
+            replica.Info["slave_repl_offset"] = "2000";
+            replica.Info["master_last_io_seconds_ago"] = "20";
+        });
 
     static Given NotElected(Given given) =>
         given.Server("orders-0-1", replica => replica.Flags = ClusterNodeFlags.NoFailover);
