@@ -216,6 +216,11 @@ choose() {
         [ $((written - has)) -le "$max_lag" ] || {
             passes=yes rejected="$rejected, $ip lags by $((written - has)) bytes" && continue
         }
+        # After a network cut the link counts as up, although TCP may send nothing again for many seconds.
+        quiet=$(field master_last_io_seconds_ago "$said")
+        [ "$has" -ge "$written" ] || [ "${quiet:-0}" -le 1 ] || {
+            passes=yes rejected="$rejected, the link to $ip stands still" && continue
+        }
         copy=$id copy_ip=$ip
         # Masters vote once in an epoch. A replica that was just started would stand in the last election again.
         [ "$(field cluster_current_epoch "$said")" -ge "$(field cluster_current_epoch "$me")" ] || {
@@ -348,6 +353,20 @@ end_as_replica() {
     step_back
 }
 
+# Ends the hook after a failed handover, once a replica has everything: the candidate may have ended or been cut off.
+# usage: leave_to_a_copy LAST_WORDS
+leave_to_a_copy() {
+    step_back
+    while true; do
+        look_again
+        choose || true
+        [ -z "$copy" ] || ! can_rely_on "$copy" "$copy_ip" || leave "$1"
+        is_pod_coming || { stand_aside && leave "$1, and $doubt"; }
+        tell "a replica has everything"
+        sleep 1
+    done
+}
+
 began=$(uptime_seconds)
 elapsed() { echo $(($(uptime_seconds) - began)); }
 
@@ -397,17 +416,17 @@ until can_hand_over; do
 done
 [ "$(elapsed)" -lt $((grace - reserved_seconds + 5)) ] || leave "not now, the servers answered too slowly"
 touch "$stood_down" || true
-began=$(uptime_seconds)
+handed_at=$(elapsed)
 answer=$(echo 'CLUSTER FAILOVER' | query "$candidate_ip" "$data_port" | tr -d '\r')
-[ "$answer" = OK ] || leave "$candidate_ip does not take over: $answer"
+[ "$answer" = OK ] || leave_to_a_copy "$candidate_ip does not take over: $answer"
 
 # The servers have given up by then.
-while [ "$(elapsed)" -lt $((failover_seconds + 2)) ]; do
-    look || leave "the server does not answer while $candidate_ip takes over"
+while [ "$(elapsed)" -lt $((handed_at + failover_seconds + 2)) ]; do
+    look || break
     if ! is_master; then
         sleep 1
         leave "$candidate_ip has the slots"
     fi
     pause
 done
-leave "$candidate_ip did not take over"
+leave_to_a_copy "$candidate_ip did not take over"

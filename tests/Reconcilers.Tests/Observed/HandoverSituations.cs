@@ -88,6 +88,10 @@ static class HandoverSituations
             ["the replica is 16 MiB behind"] = (Behind(16 << 20), Nobody, First),
             ["the replica is more than 16 MiB behind"] = (Behind((16 << 20) + 1), Nobody, Nobody),
 
+            // The operator's master stays if the handover fails, so only the script looks at this.
+            ["the replica lacks a byte, and its link stands still"] = (Quiet(Behind(1)), First, Nobody),
+            ["the replica lacks nothing, and nobody writes"] = (Quiet(Behind(0)), First, First),
+
             // ---- who would vote
             ["one of three masters does not know the replica"] = (Unknown("orders-1-0"), First, First),
             ["two of three masters do not know the replica"] = (Unknown("orders-1-0", "orders-2-0"), Nobody, Nobody),
@@ -158,6 +162,7 @@ static class HandoverSituations
             "config_file",
             "master_host",
             "master_link_status",
+            "master_last_io_seconds_ago",
             "master_sync_in_progress",
             "slave_repl_offset",
             "master_replid2",
@@ -196,6 +201,8 @@ static class HandoverSituations
 
     static Given Behind(long bytes) =>
         Given.Cluster(3).Server("orders-0-0", master => master.Info["master_repl_offset"] = $"{1000 + bytes}");
+
+    static Given Quiet(Given given) => given.Server(First, replica => replica.Info["master_last_io_seconds_ago"] = "2");
 
     static Given Heard(int secondsAgo) => Given.Cluster(3).Server("orders-0-0", master =>
         master.Info["slave0"] = $"ip=10.0.0.1,port=6379,state=online,offset=1000,lag={secondsAgo}");

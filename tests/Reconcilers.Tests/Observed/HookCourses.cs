@@ -28,7 +28,17 @@ static class HookCourses
             [new(Healthy()), new(TakenOver()) { After = Asks }],
             "1.0 stands aside, 1.0 asks orders-0-1, 2.0 ends"),
         ["a master's replica does not take over"] = new(
-            Master, [new(Healthy())], "1.0 stands aside, 1.0 asks orders-0-1, 8.0 ends"),
+            Master,
+            [new(Healthy())],
+            "1.0 stands aside, 1.0 asks orders-0-1, 8.0 steps back, 8.1 stands aside, 8.1 ends"),
+        ["a master's replica is cut off while it takes over"] = new(
+            Master,
+            [new(Healthy()), new(Alone()) { After = Asks }, new(Healthy()) { At = 12 }],
+            "1.0 stands aside, 1.0 asks orders-0-1, 8.0 steps back, 12.5 stands aside, 12.5 ends"),
+        ["a master's replica ends for good while it takes over"] = new(
+            Master,
+            [new(Grace(Healthy(), ShortGrace)), new(Alone()) { After = Asks }],
+            "1.0 stands aside, 1.0 asks orders-0-1, 8.0 steps back, 10.3 stands aside, 10.3 ends"),
         ["somebody else has a master's replica take over"] = new(
             Master, [new(Healthy()), new(TakenOver()) { At = 1 }], "1.0 stands aside, 2.2 ends")
         { MasterFor = 100 },

@@ -125,14 +125,14 @@ sealed class HandoverHook(
         tenure.StandDown(asked);
         if (await AskAsync(heir.Ip, new RedisCommand("CLUSTER", "FAILOVER")) is not [{ IsError: false }])
         {
-            return $"{heir.Ip} does not take over";
+            return await AwaitCopyAsync($"{heir.Ip} does not take over");
         }
 
         for (; SecondsSince(asked) < HandoverLimits.Duration.TotalSeconds + 2; await SleepAsync(Pause))
         {
             if (!await LookAsync())
             {
-                return $"the server does not answer while {heir.Ip} takes over";
+                break;
             }
 
             if (!IsMaster)
@@ -142,7 +142,30 @@ sealed class HandoverHook(
             }
         }
 
-        return $"{heir.Ip} did not take over";
+        return await AwaitCopyAsync($"{heir.Ip} did not take over");
+    }
+
+    /// <summary>leave_to_a_copy</summary>
+    async Task<string> AwaitCopyAsync(string lastWords)
+    {
+        await StepBackAsync();
+        while (true)
+        {
+            await LookAgainAsync();
+            await ChooseAsync();
+            if (_copy is not null && await CanRelyOnAsync(_copy))
+            {
+                return lastWords;
+            }
+
+            if (!IsPodComing())
+            {
+                await StandAsideAsync();
+                return lastWords;
+            }
+
+            await SleepAsync(Second);
+        }
     }
 
     /// <summary>Returns only if the server has become the master.</summary>
@@ -309,7 +332,8 @@ sealed class HandoverHook(
             }
 
             var cluster = ClusterInfo.Parse(state.AsText() ?? "");
-            var lags = _me.Info.MasterOffset - said.ReplicaOffset > HandoverLimits.FinalLag;
+            var allowedLag = said.MasterSilentFor > Second ? 0 : HandoverLimits.FinalLag;
+            var lags = _me.Info.MasterOffset - said.ReplicaOffset > allowedLag;
             _copy = lags ? _copy : node;
             if (lags
                 || cluster.CurrentEpoch < _me.State.CurrentEpoch
