@@ -64,11 +64,17 @@ public static class SettleEpochs
     static RuleResult Raise(Member member) =>
         RuleResult.Of([new RaiseEpoch(member.Reference, member.Server.Myself.ConfigEpoch, member.Server.Slots)]);
 
-    /// <summary>A node whose epoch can be raised without losing data: a replica if there is one.</summary>
+    /// <summary>
+    /// A node whose epoch can be raised without losing data: a replica of another shard if there is one. A replica
+    /// shows its master's epoch, and hides its own, which may be the highest too. A former master's often is. So the
+    /// nodes take turns.
+    /// </summary>
     static Member? FindOther(ClusterView view, List<ClusterNode> absent, Member successor) => view.Members
         .Where(other => other.Id != successor.Id)
         .Where(other => other.Server is { IsMaster: false, Info.IsLoading: false } || CanBeRaised(view, absent, other))
-        .OrderBy(other => other.Server.IsMaster)
+        .GroupBy(other => (IsSibling: other.Shard == successor.Shard, other.Server.IsMaster))
+        .OrderBy(group => group.Key)
+        .SelectMany(group => RoundRobin.Order(view.Observation.At, group.ToList()))
         .FirstOrDefault();
 
     /// <summary>

@@ -111,14 +111,14 @@ public sealed class SettleEpochsTests
         {
             "that epoch is the highest: a replica gets a higher one first",
             ReplacedMaster(epoch: 9),
-            "raise the epoch of orders-1-1"
+            "raise the epoch of orders-2-1"
         },
         {
             "that epoch is the highest and no replica can be raised: another master is",
             ReplacedMaster(epoch: 9)
                 .Server("orders-1-1", replica => replica.Info["loading"] = "1")
                 .Server("orders-2-1", replica => replica.Info["loading"] = "1"),
-            "raise the epoch of orders-1-0"
+            "raise the epoch of orders-2-0"
         },
         {
             "that epoch is the highest and no other node can be raised",
