@@ -73,7 +73,8 @@ public static class RemoveShards
     /// <summary>What a shard without slots may still hold; null if it is certain to be empty.</summary>
     static RuleResult? FindRemains(ClusterView view, int shard, List<Member> members)
     {
-        if (members.Find(member => !member.Server.MarkedSlots.IsEmpty) is { } open)
+        // A replica of Valkey keeps for ever the marks of moves that ended while it restarted.
+        if (members.Find(member => member.Server is { IsMaster: true, MarkedSlots.IsEmpty: false }) is { } open)
         {
             return RuleResult.Of(new Wait("ScalingIn", $"{open} has open slots", view.GossipInterval));
         }

@@ -52,7 +52,8 @@ public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<NodeRefe
     {
         null => $"{server} does not list itself",
         { Slots.IsEmpty: false } => $"{server} owns slots by now",
-        { Importing.Count: > 0 } or { Migrating.Count: > 0 } => $"{server} has open slots by now",
+        { IsMaster: true } and ({ Importing.Count: > 0 } or { Migrating.Count: > 0 }) =>
+            $"{server} has open slots by now",
         { IsMaster: true } when !server.IsMaster => $"{server} is a master by now",
         var myself => myself.Id == server.Id ? null : $"{server} is another node by now",
     };
