@@ -15,8 +15,16 @@ namespace Slotwise.Reconcilers.Trials;
 public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNotes After, string Description)
     : IObjectStep
 {
+    /// <summary>The RedisCluster that the plan saw. A former spec lacks the value that is being tried.</summary>
+    public required V1ObjectMeta Resource { get; init; }
+
+    bool ForgetsValue => Before.Trials.Any(trial => After.Find(trial.Field, trial.Fingerprint) is null);
+
     public static NoteTrials Of(ClusterView view, TrialNotes after, string description) =>
-        new(ObjectReference.Of(view.ConfigMap!), TrialNotes.Of(view), after, description);
+        new(ObjectReference.Of(view.ConfigMap!), TrialNotes.Of(view), after, description)
+        {
+            Resource = view.Observation.Cluster.Metadata,
+        };
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
@@ -24,6 +32,13 @@ public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNot
         if (TrialNotes.Of(live).Text != Before.Text)
         {
             return StepOutcome.Skipped($"the trials on ConfigMap {Map} have changed meanwhile");
+        }
+
+        if (ForgetsValue
+            && await LiveObjects.FindAsync<RedisCluster>(api, Resource, cancellationToken) is var cluster
+            && cluster?.Metadata.Generation != Resource.Generation)
+        {
+            return StepOutcome.Skipped("the spec has changed meanwhile");
         }
 
         if (After.Text != Before.Text)
