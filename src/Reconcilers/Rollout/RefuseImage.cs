@@ -58,11 +58,13 @@ public static class RefuseImage
             return null;
         }
 
+        // The tag of an image that the masters run already may be no server's version.
+        var isImageNew = view.Masters.Any(master => master.Pod.Image != view.Spec.Image);
         return view.Members
             .Where(member => IsCurrent(view, member))
             .Select(member => ServerVersion.Of(member.Server.Info))
             .FirstOrDefault(version => version is not null)
-            ?? ServerVersion.Expect(view.Spec.Image);
+            ?? (isImageNew ? ServerVersion.Expect(view.Spec.Image) : null);
     }
 
     static bool IsCurrent(ClusterView view, Member member) =>
