@@ -101,7 +101,7 @@ public sealed class RedisContainer : IContainer
 
     public bool Probe(string question)
     {
-        // The startup probe of later releases is a connection, not a script.
+        // The startup probe of later releases is a connection, which the kernel accepts for a server that hangs.
         var isScript = question != "startup" || _start.Container.StartupProbe?.Exec is not null;
         if ((isScript && StartFiles.IsBroken(_start, ConfigMaps.ProbeScript))
             || (question == "readiness" && !_hasJoined && StartFiles.IsBroken(_start, ConfigMaps.StopScript)))
@@ -119,7 +119,8 @@ public sealed class RedisContainer : IContainer
         }
 
         return question == "readiness" ? stays ? TellReadiness() : FindReady()
-            : Server is { IsRunning: true } && Server.ListensOn(ScriptClient.PortFor(StartFiles.ReadTls(_start))) && (!IsPaused || (stays && _redis.Simulator.Now - _pausedAt < SilenceOfTheDead));
+            : Server is { IsRunning: true } && Server.ListensOn(ScriptClient.PortFor(StartFiles.ReadTls(_start)))
+                && (!IsPaused || !isScript || (stays && _redis.Simulator.Now - _pausedAt < SilenceOfTheDead));
     }
 
     /// <summary>What volume.sh puts into the title of the process, before the level of the volume.</summary>

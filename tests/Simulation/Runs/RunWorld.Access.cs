@@ -37,8 +37,10 @@ public sealed partial class RunWorld
             return null;
         }
 
-        // New rules wait for a replica to try them, and a refused change may keep the only one from starting.
-        if (Outcome.IsRefused && spec.ReplicasPerShard > 0 && Servers.All(server => server.View.IsMaster))
+        // New rules wait for a replica to try them, and a refusal may keep it or its master from starting.
+        if (Outcome.IsRefused
+            && spec.ReplicasPerShard > 0
+            && Servers.All(server => server.View is { IsMaster: true } or { Master: not { IsRunning: true } }))
         {
             return null;
         }

@@ -11,6 +11,7 @@ namespace Slotwise.Simulation.Runs;
 public sealed partial class RunWorld
 {
     const int ClientCount = 2;
+    const int LateRepairs = 2;
 
     /// <summary>The pace of Kubernetes while a cluster forms and nothing is to happen to it.</summary>
     const double Hurried = 0.05;
@@ -75,6 +76,16 @@ public sealed partial class RunWorld
         CalmDown();
         await SettleAsync();
         await BeSilentAsync();
+
+        // A refusal hides that repairs still wait, as for the proof of a master's end. They have to end all the same.
+        for (var round = 0; round < LateRepairs && Outcome is { IsRefused: true, LateWrites.Count: > 0 }; round++)
+        {
+            _isSilenceDue = false;
+            Outcome.LateWrites.Clear();
+            await SettleAsync();
+            await BeSilentAsync();
+        }
+
         ForEachLaw(law => law.AtEnd());
     }
 

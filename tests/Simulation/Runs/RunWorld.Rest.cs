@@ -53,6 +53,7 @@ public sealed partial class RunWorld
         ?? AllServers.Except(Servers).Where(server => !server.View.IsServing).Select(server => $"{server.Name} does not serve").FirstOrDefault()
         ?? Servers.Where(server => !server.IsPaused).Select(FindUnrest).FirstOrDefault(unrest => unrest is not null)
         ?? Servers.Where(FatalValues.HangsForGood).Select(server => $"{server.Name} still hangs").FirstOrDefault()
+        ?? FindFormingNeighbour()
         ?? FindWrongUser()
         ?? FindWrongTls()
         ?? FindWrongAddress()
@@ -75,6 +76,12 @@ public sealed partial class RunWorld
             set.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.RespreadAnnotation) is { } note
             && DateTimeOffset.Parse(note.Split(' ')[1], null).AddMinutes(5) < Simulator.Time.GetUtcNow() + Silence);
     }
+
+    string? FindFormingNeighbour() =>
+        Kubernetes.Caches.Clusters.Get(Neighbour)?.Status?.Conditions
+            .Any(condition => condition is { Type: "Reconciling", Status: "True" }) == true
+            ? $"{Neighbour.Name} is not settled"
+            : null;
 
     string? FindWrongAddress() => (
         from server in Servers
