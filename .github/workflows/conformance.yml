@@ -10,7 +10,8 @@ permissions:
 jobs:
   kind:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    # The longest suite ends itself after 240 minutes. Installing and building come on top.
+    timeout-minutes: 280
     strategy:
       fail-fast: false
       matrix:
@@ -20,7 +21,10 @@ jobs:
           - make availability
           - make setup build && build/test.sh EndToEnd
           - make secured
-          - make scenarios
+          - make scenarios OPERATOR=lives SHAPE=3x1
+          - make scenarios OPERATOR=lives SHAPE=2x1
+          - make scenarios OPERATOR=lives SHAPE=1x1
+          - make scenarios OPERATOR=killed
           - make bench-ready bench-scale bench-outage RUNS=5
     steps:
       - uses: actions/checkout@v4
