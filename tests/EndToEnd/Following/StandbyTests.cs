@@ -28,6 +28,7 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
         await using var client = await ConnectAsync(source);
         await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
         await copy.WaitForConditionAsync("Following", "Streaming");
+        await copy.WaitUntilShapedAsync(1, 1, Patience);
         Assert.All(await copy.AskAllAsync("INFO", "memory"), info => Assert.Contains("policy:noeviction", info));
 
         await ns.KubectlAsync("delete", "pods", "-l", "slotwise.dev/follower", "--grace-period=0", "--force");

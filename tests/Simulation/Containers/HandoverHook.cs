@@ -153,7 +153,7 @@ sealed class HandoverHook(
         {
             await LookAgainAsync();
             await ChooseAsync();
-            if (_copy is not null && await CanRelyOnAsync(_copy))
+            if (IsBlind || (_copy is not null && await CanRelyOnAsync(_copy)))
             {
                 return lastWords;
             }

@@ -51,20 +51,24 @@ public sealed class ElectionMemoryTests
         Assert.Equal("orders-0-1", HandOver(world));
     }
 
-    /// <summary>Where nothing can wait there is one exception less: the one that stood is passed over only as long as that is known.</summary>
+    /// <summary>It would go by its old votes, and its sibling lacks a write. The master's end is proven.</summary>
     [Fact]
-    public void A_lost_master_is_not_replaced_by_a_process_that_stood_a_short_time_ago()
+    public void The_best_replica_takes_over_without_votes_if_it_stood_a_short_time_ago()
     {
         var world = ElectedToAndFro();
         var (master, lagging) = (world.Server("orders-0-2"), world.Server("orders-0-1"));
+        var best = world.Server("orders-0-0");
+        var elections = best.View.Elections.Count;
         world.Network.Cut(master.Address, lagging.Address);
         world.Write(master, world.NewKey(master.View.Slots.First()));
         world.Wait(0.1);
         master.Kill();
 
-        world.RunUntil(() => world.Servers.Any(server => server != master && server.View.IsMaster && server.Name.StartsWith("orders-0-", StringComparison.Ordinal)));
+        world.RunUntil(() => best.View.IsMaster || lagging.View.IsMaster);
 
-        Assert.True(lagging.View.IsMaster);
+        Assert.True(best.View.IsMaster);
+        Assert.Equal(elections, best.View.Elections.Count);
+        Assert.Contains(world.Events, line => line.Contains("without votes", StringComparison.Ordinal));
     }
 
     /// <summary>It asked for votes in an epoch in which all had voted; nothing but the count of its messages tells.</summary>
