@@ -98,8 +98,8 @@ Y
 cat > "$directory/lib/proxy.yaml" <<Y
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
-mode: nftables
-$([[ ${KUBERNETES:-} != 1.@(29|30) ]] || echo 'featureGates: {NFTablesProxyMode: true}')
+# Before 1.31, nftables is an alpha mode whose rules a kernel may refuse.
+mode: $([[ ${KUBERNETES:-} == 1.@(29|30) ]] && echo iptables || echo nftables)
 hostnameOverride: $name
 clusterCIDR: $(listed all_pods)
 clientConnection: {kubeconfig: $state/pki/proxy.conf}

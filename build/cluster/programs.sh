@@ -54,6 +54,7 @@ find_servers() {
         openssl:openssl mmdebstrap:mmdebstrap /usr/share/keyrings/debian-archive-keyring.gpg:debian-archive-keyring || return 1
     # They have to be of one version.
     if [ -n "${KUBERNETES:-}" ]; then
+        install_missing iptables:iptables || return 1
         conda "kubernetes-$KUBERNETES" kubernetes-{server,node}="$KUBERNETES" coredns || return 1
     else
         have "${kubernetes[@]}" coredns || conda kubernetes kubernetes-server kubernetes-node coredns || return 1
