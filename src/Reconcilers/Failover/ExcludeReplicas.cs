@@ -36,14 +36,14 @@ public static class ExcludeReplicas
             return isExcluded ? null : new ForbidElection(member.Reference, reason);
         }
 
-        return isExcluded && (isOlder == false || HasOnlyGivenWay(view, member))
+        return isExcluded && (isOlder == false || MayGiveWay(view, member))
             ? new AllowElection(view.Observation.Key.Namespace, member.Reference)
             : null;
     }
 
     /// <summary>A sibling with more of a lost master's data, which will ask for votes again and can get them.</summary>
     static Member? FindBetterCandidate(ClusterView view, Member member) =>
-        member.Server.Myself.MasterId is { } master && view.Find(master) is null
+        member.Server.Myself.MasterId is { } master && view.Find(master) is null && MayGiveWay(view, member)
             ? view.Members.FirstOrDefault(sibling => sibling.Server.Myself.MasterId == master
                 && !sibling.Pod.IsTerminating
                 && ReplicaFitness.HasLess(member, sibling)
@@ -51,8 +51,11 @@ public static class ExcludeReplicas
                 && Elections.CountVotes(view, sibling, master) * 2 > sibling.Server.Cluster.Size)
             : null;
 
-    /// <summary>Whether a sibling was the reason: the shard has several replicas, and is not being upgraded.</summary>
-    static bool HasOnlyGivenWay(ClusterView view, Member member) =>
+    /// <summary>
+    /// Whether the shard has several replicas, and is not being upgraded. Then only a sibling can be the reason for an
+    /// exclusion, which can be taken back although the master does not answer.
+    /// </summary>
+    static bool MayGiveWay(ClusterView view, Member member) =>
         view.Spec.ReplicasPerShard > 1
         && view.Observation.Pods.All(pod => pod.Shard != member.Shard || pod.Image == member.Pod.Image);
 

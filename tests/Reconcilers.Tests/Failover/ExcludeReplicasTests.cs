@@ -37,6 +37,10 @@ public sealed class ExcludeReplicasTests
             AfterFailedElection(),
             "have orders-0-1 not be elected, as it has less data than orders-0-2"
         },
+        {
+            "a sibling has more data during an upgrade, when no exclusion could be taken back",
+            AfterFailedElection().Server("orders-0-0", master => master.Image = "redis:7.2")
+        },
         { "a replica has given way to its sibling", NotElected(AfterFailedElection()) },
         { "the sibling with more data is gone too", NotElected(AfterFailedElection()).Silent("orders-0-2"), Admitted },
         {

@@ -61,7 +61,11 @@ sealed class GivenObjects(RedisCluster cluster)
                     },
                 ],
             },
-            Spec = new V1PodSpec { NodeName = server.Host, Containers = [] },
+            Spec = new V1PodSpec
+            {
+                NodeName = server.Host,
+                Containers = server.Image is { } image ? [new() { Name = "redis", Image = image }] : [],
+            },
             Status = new V1PodStatus
             {
                 PodIP = server.Address,

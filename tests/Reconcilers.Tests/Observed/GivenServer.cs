@@ -29,6 +29,9 @@ sealed class GivenServer(int shard, int ordinal)
 
     public string Host { get; set; } = string.Create(CultureInfo.InvariantCulture, $"host-{(shard + ordinal) % 3}");
 
+    /// <summary>Null where no rule under test reads the pod's containers.</summary>
+    public string? Image { get; set; }
+
     public double CreatedSecondsAgo { get; set; } = 3600;
 
     /// <summary>Null for a container that runs since the pod was created.</summary>

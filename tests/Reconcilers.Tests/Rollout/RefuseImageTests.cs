@@ -19,7 +19,10 @@ public sealed class RefuseImageTests
             Wants("valkey:8.1").Servers(Runs("7.4.0")),
             "refuses: DowngradeRefused"
         },
-        { "the image stays, whose tag is below its server", Given.Cluster(3).Wants(LessMemory).Servers(Runs("8.0.2")) },
+        {
+            "the image stays, whose tag is below its server",
+            Given.Cluster(3).Wants(LessMemory).Servers(Runs("8.0.2")).Servers(server => server.Image = "redis:7.0")
+        },
         { "the name of the image does not say the version", Wants("registry.example/cache:latest") },
         {
             "the first new pod says that its version is older",
