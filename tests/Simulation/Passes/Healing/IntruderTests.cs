@@ -133,7 +133,7 @@ public sealed class IntruderTests
         }
 
         world.WaitUntil(() => old.All(server => !server.IsRunning));
-        var foreigners = old.Select(server => world.StartStranger(server.Address)).ToList();
+        var foreigners = old.Select(server => world.StartStranger(server.Address, password: "theirs")).ToList();
         world.Settle();
 
         Assert.All(foreigners, foreign => Assert.Equal(1, foreign.View.KnownNodes));
