@@ -138,5 +138,5 @@ public sealed record AllowElection(string Namespace, ServerReference Server) : I
     public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, node => node.IsExcluded = false);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Configures("it is not older than its master")];
+        [this.Configures("the reason for its exclusion has ended")];
 }
