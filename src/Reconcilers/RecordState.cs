@@ -84,6 +84,7 @@ public static class RecordState
             IsInSync = master is null
                 ? known.Any(note => note.IsInSync)
                 : NodeHealth.IsInSyncWithItsShard(view, member),
+            IsOlder = ExcludeReplicas.IsOlderThanItsMaster(view, member),
             Restarts = member.Pod.Restarts,
             LastElection = Elections.LastElection(view, member),
         };

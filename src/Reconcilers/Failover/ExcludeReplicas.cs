@@ -24,45 +24,8 @@ public static class ExcludeReplicas
            select step,
     ]);
 
-    static IStep? Plan(ClusterView view, Member member)
-    {
-        var isExcluded = member.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover);
-        var isOlder = IsOlderThanItsMaster(view, member);
-        var reason = isOlder == true ? "it is older than its master"
-            : FindBetterCandidate(view, member) is { } better ? $"it has less data than {better}"
-            : null;
-        if (reason is not null)
-        {
-            return isExcluded ? null : new ForbidElection(member.Reference, reason);
-        }
-
-        return isExcluded && (isOlder == false || MayGiveWay(view, member))
-            ? new AllowElection(view.Observation.Key.Namespace, member.Reference)
-            : null;
-    }
-
-    /// <summary>A sibling with more of a lost master's data, which will ask for votes again and can get them.</summary>
-    static Member? FindBetterCandidate(ClusterView view, Member member) =>
-        member.Server.Myself.MasterId is { } master && view.Find(master) is null && MayGiveWay(view, member)
-            ? view.Members.FirstOrDefault(sibling => sibling.Server.Myself.MasterId == master
-                && !sibling.Pod.IsTerminating
-                && ReplicaFitness.HasLess(member, sibling)
-                && Elections.StandsUnasked(view, sibling, master)
-                && Elections.CountVotes(view, sibling, master) * 2 > sibling.Server.Cluster.Size)
-            : null;
-
-    /// <summary>
-    /// Whether the shard has several replicas, and is not being upgraded. Then only a sibling can be the reason for an
-    /// exclusion, which can be taken back although the master does not answer.
-    /// </summary>
-    static bool MayGiveWay(ClusterView view, Member member) =>
-        view.Spec.ReplicasPerShard > 1
-        && view.Observation.Pods.All(pod => pod.Shard != member.Shard || pod.Image == member.Pod.Image);
-
-    /// <summary>
-    /// Null where that is unknown: its master does not answer, or one of them does not tell its version.
-    /// </summary>
-    static bool? IsOlderThanItsMaster(ClusterView view, Member member)
+    /// <summary>While the master does not answer, the replica's note says what was last seen.</summary>
+    public static bool IsOlderThanItsMaster(ClusterView view, Member member)
     {
         if (member.Server.Myself.MasterId is not { } id)
         {
@@ -73,8 +36,32 @@ public static class ExcludeReplicas
             && ServerVersion.Of(member.Server.Info) is { } own
             && ServerVersion.Of(master.Server.Info) is { } written
                 ? !own.CanFollow(written)
-                : null;
+                : view.Notes.Any(note => note.Id == member.Id && note.IsOlder);
     }
+
+    static IStep? Plan(ClusterView view, Member member)
+    {
+        var isExcluded = member.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover);
+        var reason = IsOlderThanItsMaster(view, member) ? "it is older than its master"
+            : FindBetterCandidate(view, member) is { } better ? $"it has less data than {better}"
+            : null;
+        if (reason is not null)
+        {
+            return isExcluded ? null : new ForbidElection(member.Reference, reason);
+        }
+
+        return isExcluded ? new AllowElection(view.Observation.Key.Namespace, member.Reference) : null;
+    }
+
+    /// <summary>A sibling with more of a lost master's data, which will ask for votes again and can get them.</summary>
+    static Member? FindBetterCandidate(ClusterView view, Member member) =>
+        member.Server.Myself.MasterId is { } master && view.Find(master) is null
+            ? view.Members.FirstOrDefault(sibling => sibling.Server.Myself.MasterId == master
+                && !sibling.Pod.IsTerminating
+                && ReplicaFitness.HasLess(member, sibling)
+                && Elections.StandsUnasked(view, sibling, master)
+                && Elections.CountVotes(view, sibling, master) * 2 > sibling.Server.Cluster.Size)
+            : null;
 }
 
 /// <summary>

@@ -6,7 +6,8 @@ namespace Slotwise.Reconcilers.State;
 /// host proves it.
 /// </summary>
 /// <remarks>
-/// Its text is <c>POD POD-UID HOST NODE-ID [master] [in-sync] [ended] [restarts=N] [stood=VOTE-REQUESTS@TIME]</c>.
+/// Its text is
+/// <c>POD POD-UID HOST NODE-ID [master] [in-sync] [older] [ended] [restarts=N] [stood=VOTE-REQUESTS@TIME]</c>.
 /// </remarks>
 /// <param name="Pod">The name of its pod.</param>
 /// <param name="PodUid">The uid of its pod.</param>
@@ -16,6 +17,7 @@ public sealed record MemberNote(string Pod, string PodUid, string Host, NodeId I
 {
     const string Master = "master";
     const string InSync = "in-sync";
+    const string Older = "older";
     const string Ended = "ended";
     const string RestartsPrefix = "restarts=";
     const string StoodPrefix = "stood=";
@@ -28,6 +30,9 @@ public sealed record MemberNote(string Pod, string PodUid, string Host, NodeId I
     /// master had then.
     /// </summary>
     public bool IsInSync { get; init; }
+
+    /// <summary>Whether it ran an older server than its master when that master last answered.</summary>
+    public bool IsOlder { get; init; }
 
     /// <summary>
     /// Whether its host reported the end of the process while the pod was being deleted, so that no other process can
@@ -60,6 +65,7 @@ public sealed record MemberNote(string Pod, string PodUid, string Host, NodeId I
             Pod, PodUid, Host, Id.ToString(),
             IsMaster ? Master : null,
             IsInSync ? InSync : null,
+            IsOlder ? Older : null,
             HasEnded ? Ended : null,
             Restarts > 0 ? $"{RestartsPrefix}{Restarts}" : null,
             LastElection is var (requests, at)
@@ -75,6 +81,7 @@ public sealed record MemberNote(string Pod, string PodUid, string Host, NodeId I
             {
                 IsMaster = marks.Contains(Master),
                 IsInSync = marks.Contains(InSync),
+                IsOlder = marks.Contains(Older),
                 HasEnded = marks.Contains(Ended),
                 Restarts = ParseRestarts(Find(marks, RestartsPrefix)),
                 LastElection = ParseStood(Find(marks, StoodPrefix)),

@@ -8,6 +8,7 @@ namespace Slotwise.Reconcilers.Tests.Failover;
 public sealed class ExcludeReplicasTests
 {
     const string Excluded = "have orders-0-1 not be elected, as it is older than its master";
+    const string GivesWay = "have orders-0-1 not be elected, as it has less data than orders-0-2";
     const string Admitted = "let orders-0-1 be elected again";
 
     static readonly RuleTable Table = new(ExcludeReplicas.Plan)
@@ -27,20 +28,21 @@ public sealed class ExcludeReplicasTests
             NotElected(Given.Cluster(3)).Server("orders-0-1", server => server.Follows = null),
             Admitted
         },
-        { "the master of an excluded replica does not answer", NotElected(Given.Cluster(3)).Silent("orders-0-0") },
+        { "the master of an older replica does not answer", NotElected(Older(Given.Cluster(3))).Silent("orders-0-0") },
+        { "an older replica has restarted without its master", Older(Given.Cluster(3)).Silent("orders-0-0"), Excluded },
+        { "a replica that was older has been upgraded", NotElected(Older(Given.Cluster(3))), Admitted },
         {
             "an excluded replica is being deleted, and its hook excluded it",
             NotElected(Given.Cluster(3)).Server("orders-0-1", replica => replica.IsTerminating = true)
         },
+        { "a sibling with more data will ask for votes again", AfterFailedElection(), GivesWay },
+        { "a sibling has more data during an upgrade", Upgrading(AfterFailedElection()), GivesWay },
         {
-            "a sibling with more data will ask for votes again",
-            AfterFailedElection(),
-            "have orders-0-1 not be elected, as it has less data than orders-0-2"
+            "the sibling with more data is gone during an upgrade",
+            NotElected(Upgrading(AfterFailedElection())).Silent("orders-0-2"),
+            Admitted
         },
-        {
-            "a sibling has more data during an upgrade, when no exclusion could be taken back",
-            AfterFailedElection().Server("orders-0-0", master => master.Image = "redis:7.2")
-        },
+        { "the sibling of an older replica is gone", NotElected(Older(AfterFailedElection())).Silent("orders-0-2") },
         { "a replica has given way to its sibling", NotElected(AfterFailedElection()) },
         { "the sibling with more data is gone too", NotElected(AfterFailedElection()).Silent("orders-0-2"), Admitted },
         {
@@ -69,6 +71,11 @@ public sealed class ExcludeReplicasTests
             replica.Info["slave_repl_offset"] = "2000";
             replica.Info["master_last_io_seconds_ago"] = "20";
         });
+
+    static Given Upgrading(Given given) => given.Server("orders-0-2", replica => replica.Image = "redis:7.2");
+
+    static Given Older(Given given) =>
+        given.Server("orders-0-1", replica => replica.Noted = note => note with { IsOlder = true });
 
     static Given NotElected(Given given) =>
         given.Server("orders-0-1", replica => replica.Flags = ClusterNodeFlags.NoFailover);

@@ -71,6 +71,19 @@ public sealed class RecordStateTests
 
         // elections
         {
+            "a replica is older than its master",
+            Given.Cluster(1)
+                .Server("orders-0-0", master => master.Info["redis_version"] = "7.2.4")
+                .Server("orders-0-1", replica => replica.Info["redis_version"] = "7.0.15"),
+            "members orders-0-0 on host-0 master, orders-0-1 on host-1 in-sync older"
+        },
+        {
+            "a master does not answer, whose replica was older",
+            Given.Cluster(1)
+                .Silent("orders-0-0")
+                .Server("orders-0-1", replica => replica.Noted = note => note with { IsOlder = true })
+        },
+        {
             "a replica asked for votes",
             Given.Cluster(1).Server("orders-0-1", replica => replica.VoteRequests = 1),
             "members orders-0-0 on host-0 master, orders-0-1 on host-1 in-sync stood=1@2026-01-01T12:00:00.000Z"
