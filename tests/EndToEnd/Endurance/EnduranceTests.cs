@@ -10,6 +10,9 @@ public sealed class EnduranceTests(KubernetesFixture kubernetes) : FollowTest(ku
 {
     const int Rate = 200;
 
+    /// <summary>The run goes on after a broken promise, so that one hour finds them all.</summary>
+    readonly List<string> _brokenPromises = [];
+
     /// <summary>
     /// Each disturbance has a <c>slotwise load</c> of its own, so that no crash excuses a loss of another round.
     /// The next load begins before the last one ends.
@@ -54,6 +57,7 @@ public sealed class EnduranceTests(KubernetesFixture kubernetes) : FollowTest(ku
         // The first third fills caches and pools. The least of a third is the memory after a collection.
         var thirds = rounds.Chunk((rounds.Count + 2) / 3).Select(third => third.Min(one => one.Megabytes)).ToList();
         Assert.InRange(thirds[^1], 0, thirds[1] * 1.1);
+        Assert.Empty(_brokenPromises);
     }
 
     static int Setting(string name) => int.Parse(
@@ -68,16 +72,19 @@ public sealed class EnduranceTests(KubernetesFixture kubernetes) : FollowTest(ku
     static double ReadOwnMegabytes(int process) => int.Parse(File.ReadLines($"/proc/{process}/status")
         .Single(line => line.StartsWith("RssAnon:", StringComparison.Ordinal))[8..^2]) / 1024.0;
 
-    static async Task<LedgerReport> JudgeAsync(RunningProgram load, Disturbance disturbance)
+    async Task<LedgerReport> JudgeAsync(RunningProgram load, Disturbance disturbance)
     {
         await load.EndAsync();
         Assert.True(load.Output.Count > 0, load.Tail);
         var report = LoadJson.Read(string.Join('\n', load.Output));
-        Assert.True(
-            report is { Wrong: 0, Unchecked: 0, Acknowledged: > Rate }
-            && report.Lost <= Rate * disturbance.UnreplicatedSeconds
-            && (report.ErrorCount == 0 || disturbance.MayFailCommands),
-            $"{disturbance.Name}:\n{LoadText.Full(report)}");
+        if (report is not { Wrong: 0, Unchecked: 0, Acknowledged: > Rate }
+            || report.Lost > Rate * disturbance.UnreplicatedSeconds
+            || (report.ErrorCount > 0 && !disturbance.MayFailCommands))
+        {
+            _brokenPromises.Add(disturbance.Name);
+            Say($"    A promise is broken:\n{LoadText.Full(report)}");
+        }
+
         return report;
     }
 
