@@ -40,12 +40,12 @@ public sealed class EnduranceTests(KubernetesFixture kubernetes) : FollowTest(ku
             var report = await JudgeAsync(ending, disturbance);
             Say($"    {report.Acknowledged} writes, {report.Lost} lost, {report.ErrorCount} errors; "
                 + $"the operator has {rounds[^1].Megabytes:0.0} MB");
-            Say($"    {(await SlotwiseAsync(full.Standby, "compare")).Trim()}");
+            await CompareAsync(full.Standby);
         }
 
         await load.TerminateAsync();
         await SlotwiseAsync(full.Standby, "promote");
-        await SlotwiseAsync(full.Standby, "compare");
+        await CompareAsync(full.Standby);
         Assert.Equal([rounds.Count], await FullCluster.CountAsync(full.Standby, "TALLY.GET"));
 
         // The schedule may have waited for the longest round.
@@ -87,6 +87,14 @@ public sealed class EnduranceTests(KubernetesFixture kubernetes) : FollowTest(ku
 
         return report;
     }
+
+    /// <summary>The operator may rebalance at any time, and a comparison then asks to be repeated.</summary>
+    Task CompareAsync(TestCluster standby) => Eventually.SeenAsync("slots rest", FullCluster.SettlesWithin, async () =>
+    {
+        var result = await Kubernetes.SlotwiseAsync("compare", standby.Name, "-n", standby.Namespace);
+        Assert.True(result.ExitCode == 0 || result.Errors.Contains("slots have moved"), $"{result}");
+        return result.ExitCode == 0 ? null : result.Errors;
+    });
 
     async Task<RunningProgram> StartLoadAsync(TestCluster cluster)
     {
