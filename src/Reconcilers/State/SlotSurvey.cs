@@ -17,6 +17,7 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
 
     readonly LoadRates _load = new();
     List<(DateTimeOffset At, long Microseconds)> _scripts = [];
+    DateTimeOffset _owesRestUntil;
 
     /// <summary>Whether large keys are looked for even where the samples explain a shard's memory.</summary>
     public bool SearchesAlways { get; set; }
@@ -52,8 +53,10 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
             Failure = error.Message;
         }
 
-        var rest = RestFactor * time.GetElapsedTime(start);
-        RestsUntil = time.GetUtcNow() + (rest > ShortestRest && Failure is null ? rest : ShortestRest);
+        // A survey that came early makes up for the rest that it cut short.
+        var (now, rest) = (time.GetUtcNow(), Failure is null ? RestFactor * time.GetElapsedTime(start) : TimeSpan.Zero);
+        _owesRestUntil = (_owesRestUntil > now ? _owesRestUntil : now) + rest;
+        RestsUntil = _owesRestUntil > now + ShortestRest ? _owesRestUntil : now + ShortestRest;
     }
 
     /// <summary>MEMORY USAGE leaves out the server's tables, which take up to a third with small keys.</summary>

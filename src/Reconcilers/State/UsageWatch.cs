@@ -10,6 +10,7 @@ public sealed class UsageWatch(TimeProvider time)
     UsageObservation _usage = new();
     SlotSurvey? _survey;
     DateTimeOffset _surveyedAt;
+    int _surveyedShards;
     (string Processes, double Seconds, long Evicted) _counters;
     Quantity? _fullVolume;
 
@@ -60,13 +61,13 @@ public sealed class UsageWatch(TimeProvider time)
             _usage.SkewedSince is not null, part => Skew.OfMemory(masters, part));
         var wantsSizes = isChanging || spec.Autoscaling is not null || (isSkewed
             && (spec.Rebalance.Measure == RebalanceMeasure.Memory || seen.At - _surveyedAt > NamesSlotsEvery));
-        if (!(seen.At < _survey?.RestsUntil))
+        if (!(seen.At < _survey?.RestsUntil) || (spec.Shards != _surveyedShards && AreFiguresOutdated(masters)))
         {
             _survey = WantsLoad(seen) || (wantsSizes && HoldMuch(masters)) ? _survey ?? new(time, Second) : null;
             if (_survey is not null && (_survey.Figures is null || !masters.Exists(one => one.Server.IsMovingSlots)))
             {
                 await _survey.RunAsync(masters, ask, WantsLoad(seen) ? LoadRates.Readings : null, token);
-                _surveyedAt = seen.At;
+                (_surveyedAt, _surveyedShards) = (seen.At, spec.Shards);
                 _usage = _usage with
                 {
                     LargeSlots = _survey.Figures?.Bytes.FindOversized(spec.Shards, Skew.LeastBytes) ?? [],
@@ -93,6 +94,11 @@ public sealed class UsageWatch(TimeProvider time)
         && new SlotOwners(masters) is { Claimed.IsFull: true, Contested.IsEmpty: true }
             ? masters
             : null;
+
+    /// <summary>A scaling is planned once. Figures from before an import would leave new shards nearly empty.</summary>
+    bool AreFiguresOutdated(List<Member> masters) =>
+        _survey?.Figures?.Bytes.Total is { } before
+        && Math.Abs(masters.Sum(master => master.Server.Info.KeyMemory) - before) > before / 10;
 
     IReadOnlyList<UsageSample> AddSample(
         DateTimeOffset now, List<Member> masters, RedisClusterAutoscaling autoscaling, bool isChanging)

@@ -37,6 +37,23 @@ public sealed class AutoscalingTests
         Assert.Equal((4, 1L), (Decisions(world).Count, world.Cluster.Metadata.Generation));
     }
 
+    [Theory]
+    [InlineData(RebalanceMeasure.Slots)]
+    [InlineData(RebalanceMeasure.Memory)]
+    public void A_new_shard_gets_its_share_of_keys_that_came_after_the_last_survey(RebalanceMeasure by)
+    {
+        var tenants = Scaled(spec =>
+            spec with { Rebalance = new() { By = by }, Autoscaling = Range with { MaxShards = 3 } });
+        tenants.Draw(1, 15, 15);
+        tenants.World.Run(6);
+
+        tenants.Draw(2, 145, 145);
+        tenants.World.Run(30);
+
+        tenants.World.AssertShape(3, 0);
+        Tenants.AssertEven(tenants.Bytes);
+    }
+
     [Fact]
     public void Load_adds_all_needed_shards_at_once_and_they_outlast_autoscaling_and_its_note()
     {
