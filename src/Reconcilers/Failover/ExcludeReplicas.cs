@@ -50,7 +50,22 @@ public static class ExcludeReplicas
             return isExcluded ? null : new ForbidElection(member.Reference, reason);
         }
 
-        return isExcluded ? new AllowElection(view.Observation.Key.Namespace, member.Reference) : null;
+        return isExcluded && !MayBeOlderUnnoted(view, member)
+            ? new AllowElection(view.Observation.Key.Namespace, member.Reference)
+            : null;
+    }
+
+    /// <summary>
+    /// Whether a newer master may have come and fallen silent since the notes were written. The pass that excludes a
+    /// replica writes them last, and that write can be lost.
+    /// </summary>
+    static bool MayBeOlderUnnoted(ClusterView view, Member member)
+    {
+        var pods = view.Observation.Pods;
+        return member.Server.Myself.MasterId is { } id
+            && view.Find(id) is null
+            && pods.Select(pod => pod.Image).Append(view.Spec.Image).Any(image => image != member.Pod.Image)
+            && !view.Notes.Any(note => note.Id == id && note.IsMaster && pods.Any(pod => pod.Uid == note.PodUid));
     }
 
     /// <summary>A sibling with more of a lost master's data, which will ask for votes again and can get them.</summary>

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Redis;
 
@@ -30,6 +31,9 @@ public sealed class ExcludeReplicasTests
         },
         { "the master of an older replica does not answer", NotElected(Older(Given.Cluster(3))).Silent("orders-0-0") },
         { "an older replica has restarted without its master", Older(Given.Cluster(3)).Silent("orders-0-0"), Excluded },
+        { "a silent master was never noted as master", Upgrading(Unnoted(note => note with { IsMaster = false })) },
+        { "a silent master was noted in its former pod", Upgrading(Unnoted(note => note with { PodUid = "former" })) },
+        { "the notes are old, and no image changes", Unnoted(note => note with { PodUid = "former" }), Admitted },
         { "a replica that was older has been upgraded", NotElected(Older(Given.Cluster(3))), Admitted },
         {
             "an excluded replica is being deleted, and its hook excluded it",
@@ -71,6 +75,11 @@ public sealed class ExcludeReplicasTests
             replica.Info["slave_repl_offset"] = "2000";
             replica.Info["master_last_io_seconds_ago"] = "20";
         });
+
+    static Given Unnoted(Func<MemberNote, MemberNote> masterNote) => NotElected(Given.Cluster(3, replicas: 2))
+        .Servers(server => server.Image = "redis:7.0")
+        .Silent("orders-0-0")
+        .Server("orders-0-0", master => master.Noted = masterNote);
 
     static Given Upgrading(Given given) => given.Server("orders-0-2", replica => replica.Image = "redis:7.2");
 

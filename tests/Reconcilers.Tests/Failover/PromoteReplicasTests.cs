@@ -27,6 +27,12 @@ public sealed class PromoteReplicasTests
         { "a lost master had no replica", Given.Cluster(3, replicas: 0).Ended("orders-0-0") },
         { "a master ended", Lost(), ByVotes, Promoting },
         {
+            "a master ended, and its only replica is kept out of elections",
+            Lost().Server("orders-0-1", replica => replica.Flags = ClusterNodeFlags.NoFailover),
+            ByVotes,
+            Promoting
+        },
+        {
             "another server has taken over the slots of a lost master",
             Lost(replicas: 2).Server("orders-0-1", elected => (elected.Follows, elected.Slots) = (null, FirstThird))
         },
