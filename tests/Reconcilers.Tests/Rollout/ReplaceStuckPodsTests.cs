@@ -294,6 +294,23 @@ public sealed class ReplaceStuckPodsTests
     [MemberData(nameof(Rows))]
     public void Decides(string situation) => Table.Check(situation);
 
+    [Fact]
+    public void A_single_pod_that_crashes_is_not_said_to_be_replaced()
+    {
+        var given = Given.Cluster(1, replicas: 0)
+            .Server("orders-0-0", HasNoImage)
+            .Pod("orders-0-0", pod =>
+            {
+                var status = pod.Pod.Status!;
+                var crashed = status.ContainerStatuses![0] with { RestartCount = 3 };
+                return pod with { Pod = pod.Pod with { Status = status with { ContainerStatuses = [crashed] } } };
+            });
+
+        var refusal = Assert.Single(ReplaceStuckPods.Plan(given.Build()).Refusals);
+
+        Assert.StartsWith("orders-0-0 has served before and does not start", refusal.Message, StringComparison.Ordinal);
+    }
+
     static RedisClusterSpec Pause(RedisClusterSpec spec) => spec with { Update = new() { Paused = true } };
 
     static string Restores(int shard) => $"change the pod template of StatefulSet orders-{shard}: pod template";
