@@ -13,51 +13,58 @@ public sealed class EnduranceTests(KubernetesFixture kubernetes) : FollowTest(ku
     /// <summary>The run goes on after a broken promise, so that one hour finds them all.</summary>
     readonly List<string> _brokenPromises = [];
 
-    /// <summary>
-    /// Each disturbance has a <c>slotwise load</c> of its own, so that no crash excuses a loss of another round.
-    /// The next load begins before the last one ends.
-    /// </summary>
     [Fact(Explicit = true)]
     public async Task A_cluster_with_everything_on_keeps_its_promises_through_random_faults_and_changes()
     {
         using var full = new FullCluster(await CreateNamespaceAsync("endurance"));
         await full.StartAsync();
-        var process = await FindOperatorAsync(full.Namespace);
-        var load = await StartLoadAsync(full.Primary);
         var time = Stopwatch.StartNew();
-        var rounds = new List<(double Minute, double Megabytes)>();
+        var disturbing = DisturbAsync(full, time);
+        var megabytes = await MemoryWatch.ReadAsync(await FindOperatorAsync(full.Namespace), until: disturbing);
+        var thirds = megabytes.Chunk((megabytes.Count + 2) / 3).ToList();
+        thirds.ForEach(third => Say($"memory: {third.Min():0.0} to {third.Max():0.0} MB, mean {third.Average():0.0}"));
+        var rounds = await disturbing;
 
+        await SlotwiseAsync(full.Standby, "promote");
+        await CompareAsync(full.Standby);
+        Assert.Equal([rounds.Count], await FullCluster.CountAsync(full.Standby, "TALLY.GET"));
+
+        // The schedule may have waited for the longest round.
+        var backedUp = rounds.Count(end => end < time.Elapsed - FullCluster.SettlesWithin);
+        var restored = await FullCluster.CountAsync(await full.RestoreAsync(), "TALLY.GET");
+        Say($"the last backup has round {restored.Min()} of {rounds.Count}");
+        Assert.InRange(restored.Min(), Math.Max(1, backedUp), rounds.Count);
+        Assert.Empty(_brokenPromises);
+
+        // The first third fills caches and pools. The least of a third is the memory after a collection.
+        Assert.InRange(thirds[^1].Min(), 0, thirds[1].Min() * 1.1);
+    }
+
+    /// <summary>
+    /// Returns when each round ended. Each has a <c>slotwise load</c> of its own, so that no crash excuses a loss of
+    /// another round. The next load begins before the last one ends.
+    /// </summary>
+    async Task<List<TimeSpan>> DisturbAsync(FullCluster full, Stopwatch time)
+    {
+        var load = await StartLoadAsync(full.Primary);
+        var rounds = new List<TimeSpan>();
         foreach (var disturbance in new Disturbances(full, new Random(Setting("SEED"))).Draw()
             .TakeWhile(_ => time.Elapsed.TotalMinutes < Setting("MINUTES")))
         {
             Say($"{time.Elapsed:hh\\:mm\\:ss} {disturbance.Name}");
             await disturbance.ActAsync();
             await full.SettleAsync();
-            rounds.Add((time.Elapsed.TotalMinutes, ReadOwnMegabytes(process)));
+            rounds.Add(time.Elapsed);
             Assert.Equal([rounds.Count], await FullCluster.CountAsync(full.Primary, "TALLY.ADD"));
 
             (var ending, load) = (load, await StartLoadAsync(full.Primary));
             var report = await JudgeAsync(ending, disturbance);
-            Say($"    {report.Acknowledged} writes, {report.Lost} lost, {report.ErrorCount} errors; "
-                + $"the operator has {rounds[^1].Megabytes:0.0} MB");
+            Say($"    {report.Acknowledged} writes, {report.Lost} lost, {report.ErrorCount} errors");
             await CompareAsync(full.Standby);
         }
 
         await load.TerminateAsync();
-        await SlotwiseAsync(full.Standby, "promote");
-        await CompareAsync(full.Standby);
-        Assert.Equal([rounds.Count], await FullCluster.CountAsync(full.Standby, "TALLY.GET"));
-
-        // The schedule may have waited for the longest round.
-        var backedUp = rounds.Count(round => round.Minute < (time.Elapsed - FullCluster.SettlesWithin).TotalMinutes);
-        var restored = await FullCluster.CountAsync(await full.RestoreAsync(), "TALLY.GET");
-        Say($"the last backup has round {restored.Min()} of {rounds.Count}");
-        Assert.InRange(restored.Min(), Math.Max(1, backedUp), rounds.Count);
-
-        // The first third fills caches and pools. The least of a third is the memory after a collection.
-        var thirds = rounds.Chunk((rounds.Count + 2) / 3).Select(third => third.Min(one => one.Megabytes)).ToList();
-        Assert.InRange(thirds[^1], 0, thirds[1] * 1.1);
-        Assert.Empty(_brokenPromises);
+        return rounds;
     }
 
     static int Setting(string name) => int.Parse(
@@ -67,10 +74,6 @@ public sealed class EnduranceTests(KubernetesFixture kubernetes) : FollowTest(ku
 
     static async Task<int> FindOperatorAsync(TestNamespace ns) =>
         int.Parse((await Command.RunAsync("pgrep", ["-f", $"slotwise run .*--namespace={ns.Name}"])).Output);
-
-    /// <summary>Fails if the process has ended, as a restart would hide a leak.</summary>
-    static double ReadOwnMegabytes(int process) => int.Parse(File.ReadLines($"/proc/{process}/status")
-        .Single(line => line.StartsWith("RssAnon:", StringComparison.Ordinal))[8..^2]) / 1024.0;
 
     async Task<LedgerReport> JudgeAsync(RunningProgram load, Disturbance disturbance)
     {
