@@ -19,6 +19,7 @@ static class IdleHeap
         if (GC.GetTotalMemory(forceFullCollection: false) < Small)
         {
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            NativeHeap.Trim();
         }
     }
 }

@@ -12,6 +12,7 @@ static partial class OperatorHost
     /// <returns>The exit code: 0 when it was asked to end.</returns>
     public static async Task<int> RunAsync(OperatorOptions options, CancellationToken cancellationToken)
     {
+        NativeHeap.StopAddingArenas();
         using var loggers = LoggerFactory.Create(logging => LogOutput.Configure(logging, options.LogLevel, isTerminal: !Console.IsOutputRedirected));
         using var telemetry = OperatorTelemetry.Start(isScraped: options.MetricsPort > 0, TimeProvider.System);
         using var kubernetes = new KubernetesClient(options.Kubernetes, TimeProvider.System, loggers.CreateLogger<KubernetesClient>());
