@@ -22,6 +22,13 @@ public abstract class EndToEndTest(KubernetesFixture kubernetes, TestNamespace? 
         return created;
     }
 
+    protected async Task<TestNamespace> CreateEmptyNamespaceAsync(string name)
+    {
+        var created = await TestNamespace.CreateEmptyAsync(Kubernetes, name);
+        _own.Add(created);
+        return created;
+    }
+
     public async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);

@@ -28,10 +28,7 @@ public sealed class TestNamespace : IAsyncDisposable
     /// <param name="hasOperator">Whether the operator runs. Else there is only its account, for those that a test starts, and kills.</param>
     public static async Task<TestNamespace> CreateAsync(KubernetesFixture kubernetes, string name, bool hasOperator = true)
     {
-        var made = await kubernetes.TryKubectlAsync(
-            $$"""{"apiVersion": "v1", "kind": "Namespace", "metadata": {"generateName": "{{name}}-"} }""", "create", "-f", "-", "-o", "jsonpath={.metadata.name}");
-        Assert.True(made.ExitCode == 0, made.ToString());
-        var created = new TestNamespace(kubernetes, made.Output);
+        var created = await CreateEmptyAsync(kubernetes, name);
         try
         {
             await kubernetes.HelmAsync([
@@ -44,6 +41,16 @@ public sealed class TestNamespace : IAsyncDisposable
             await created.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>A namespace without the chart.</summary>
+    public static async Task<TestNamespace> CreateEmptyAsync(KubernetesFixture kubernetes, string name)
+    {
+        var made = await kubernetes.TryKubectlAsync(
+            $$"""{"apiVersion": "v1", "kind": "Namespace", "metadata": {"generateName": "{{name}}-"} }""",
+            "create", "-f", "-", "-o", "jsonpath={.metadata.name}");
+        Assert.True(made.ExitCode == 0, made.ToString());
+        return new TestNamespace(kubernetes, made.Output);
     }
 
     internal TestCluster Cluster(string name) => new(_kubernetes, name, Name);

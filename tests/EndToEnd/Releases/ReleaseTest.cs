@@ -37,9 +37,6 @@ public abstract class ReleaseTest(KubernetesFixture kubernetes) : BackupTest(kub
     {
         var definitions = Path.Combine(Install.Release.Chart, "crds");
         await Kubernetes.KubectlAsync("delete", "--ignore-not-found", "-f", definitions);
-        var release = new Install.Release(Kubernetes, await CreateNamespaceAsync(name, hasOperator: false));
-        await release.RunAsync("uninstall");
-        await Kubernetes.KubectlAsync("delete", "-f", definitions);
-        return release;
+        return new Install.Release(Kubernetes, await CreateEmptyNamespaceAsync(name));
     }
 }
