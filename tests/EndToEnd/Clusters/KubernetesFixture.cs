@@ -129,6 +129,10 @@ public sealed class KubernetesFixture : IAsyncLifetime
     internal Task<CommandResult> SlotwiseAsync(params IEnumerable<string> arguments) =>
         Command.RunAsync(Program, arguments, "", _environment);
 
+    /// <summary>Runs a command of slotwise that may take long.</summary>
+    internal Task<CommandResult> SlotwiseAsync(TimeSpan bound, params IEnumerable<string> arguments) =>
+        Command.RunAsync(Program, arguments, "", _environment, bound);
+
     /// <summary>Runs helm; it must succeed.</summary>
     internal async Task HelmAsync(params IEnumerable<string> arguments)
     {

@@ -94,7 +94,8 @@ public sealed class EnduranceTests(KubernetesFixture kubernetes) : FollowTest(ku
     /// <summary>The operator may rebalance at any time, and a comparison then asks to be repeated.</summary>
     Task CompareAsync(TestCluster standby) => Eventually.SeenAsync("slots rest", FullCluster.SettlesWithin, async () =>
     {
-        var result = await Kubernetes.SlotwiseAsync("compare", standby.Name, "-n", standby.Namespace);
+        var result = await Kubernetes.SlotwiseAsync(
+            FullCluster.SettlesWithin, "compare", standby.Name, "-n", standby.Namespace);
         Assert.True(result.ExitCode == 0 || result.Errors.Contains("slots have moved"), $"{result}");
         return result.ExitCode == 0 ? null : result.Errors;
     });

@@ -14,11 +14,12 @@ sealed record CommandResult(string Line, int ExitCode, string Output, string Err
 /// <summary>Programs that are run to their end.</summary>
 static class Command
 {
-    /// <summary>No command of these tests takes longer by itself, on a loaded machine either.</summary>
+    /// <summary>Only a command that reads many keys takes longer, on a loaded machine too.</summary>
     static readonly TimeSpan Bound = TimeSpan.FromSeconds(90);
 
     public static async Task<CommandResult> RunAsync(
-        string program, IEnumerable<string> arguments, string input = "", IReadOnlyDictionary<string, string>? environment = null)
+        string program, IEnumerable<string> arguments, string input = "",
+        IReadOnlyDictionary<string, string>? environment = null, TimeSpan? bound = null)
     {
         var start = new ProcessStartInfo(program, arguments)
         {
@@ -38,7 +39,7 @@ static class Command
         var errors = process.StandardError.ReadToEndAsync();
         await process.StandardInput.WriteAsync(input);
         process.StandardInput.Close();
-        using var late = new CancellationTokenSource(Bound);
+        using var late = new CancellationTokenSource(bound ?? Bound);
         try
         {
             await process.WaitForExitAsync(late.Token);
@@ -46,7 +47,7 @@ static class Command
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            Assert.Fail($"{line} did not end within {Bound.TotalSeconds} s");
+            Assert.Fail($"{line} did not end within {(bound ?? Bound).TotalSeconds} s");
         }
 
         return new CommandResult(line, process.ExitCode, await output, await errors) { Took = Stopwatch.GetElapsedTime(started) };
