@@ -51,14 +51,14 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
     public Task Most_work_again_by_themselves_with_pod_addresses(bool hasTls) => RunAsync(
         announce: null,
         hasTls,
-        (library, happened) => (library, hasTls, happened)
-            is not (("stackexchange", true, _) or ("lettuce", false, _) or ("go-redis", false, Deletion)));
+        (library, happened) => (library, hasTls, happened) is not
+            (("stackexchange", true, _) or ("lettuce", false, _) or ("go-redis" or "redis-py", false, Deletion)));
 
     [Fact(Explicit = true)]
-    public Task Lettuce_and_go_redis_follow_pod_addresses_by_their_hostnames() => RunAsync(
+    public Task Lettuce_go_redis_and_redis_py_follow_pod_addresses_by_their_hostnames() => RunAsync(
         announce: null,
         hasTls: false,
-        (library, _) => library is "lettuce" or "go-redis",
+        (library, _) => library is "lettuce" or "go-redis" or "redis-py",
         "config: {cluster-preferred-endpoint-type: hostname}");
 
     async Task RunAsync(string? announce, bool hasTls, Func<string, string, bool> isPromised, string config = "")

@@ -13,7 +13,8 @@ while True:
         while written < 30:
             cluster.set(f"k{written}", written)
             written += 1
-    except (redis.RedisError, redis.exceptions.RedisClusterException) as error:
+    # An ASK that names a new shard fails its command with AttributeError.
+    except (redis.RedisError, redis.exceptions.RedisClusterException, AttributeError) as error:
         print(error, file=sys.stderr)
     print(written, flush=True)
     time.sleep(0.2)
