@@ -45,7 +45,17 @@ static class HostScenarios
             await Task.Delay(Cut);
         }
 
-        await run.Faults.MendHostAsync(master.Host);
+        // The kubelet kills the process only after the cut. A master that nobody has replaced rightly serves until
+        // then, and loses what it has not replicated. A replaced one must acknowledge nothing.
+        using (run.Suspect(await IsReplacedAsync() ? [] : [master]))
+        {
+            await run.Faults.MendHostAsync(master.Host);
+            await ScenarioRun.EventuallyAsync("the replica takes over", run.HealsWithin, async () =>
+                await IsReplacedAsync() ? null : "it is still a replica");
+        }
+
+        async Task<bool> IsReplacedAsync() =>
+            (await run.MastersAsync()).Any(member => member.Shard == master.Shard && member.Pod != master.Pod);
     }
 
     static async Task DrainEachAsync(ScenarioRun run)

@@ -55,6 +55,8 @@ sealed class ScenarioRun : IAsyncDisposable
 
     public Shape Shape => _case.Shape;
 
+    public TimeSpan HealsWithin => _case.HealsWithin;
+
     public Faults Faults { get; }
 
     public KubernetesFixture Kubernetes { get; }
