@@ -367,6 +367,20 @@ leave_to_a_copy() {
     done
 }
 
+# Ends the hook after a handover to a replica that came while the hook waited. All other addresses that a client knows
+# may be gone, and redis-py has forgotten the name of the Service. So this server stays to redirect clients. The stay
+# counts against the hook's patience: if the new master is deleted too, its hook has time left for an equally long wait.
+redirect_clients() {
+    leaves_at=$(($(elapsed) + redirect_seconds))
+    [ "$leaves_at" -le "$patience" ] || leaves_at=$patience
+    while [ "$(elapsed)" -lt "$leaves_at" ] && [ "$(flags_of "$candidate" "$candidate_ip")" = master ]; do
+        sleep 1
+        look_or_leave
+    done
+    is_master || end_as_replica "$candidate_ip has the slots"
+    leave_to_a_copy "the slots came back from $candidate_ip"
+}
+
 began=$(uptime_seconds)
 elapsed() { echo $(($(uptime_seconds) - began)); }
 
@@ -376,6 +390,7 @@ since_copied() { echo $(($(elapsed) - copied_at)); }
 
 # Seconds to wait for what only spares clients a wait.
 moment=8
+redirect_seconds=10
 patience=$((grace - reserved_seconds))
 is_durable=
 [ "$volume $(directive appendonly)" != 'yes yes' ] || is_durable=yes
@@ -425,6 +440,7 @@ while [ "$(elapsed)" -lt $((handed_at + failover_seconds + 2)) ]; do
     look || break
     if ! is_master; then
         sleep 1
+        [ -z "$told" ] || redirect_clients
         leave "$candidate_ip has the slots"
     fi
     pause

@@ -63,10 +63,6 @@ static class HookCourses
             Master, [new(Given.Cluster(3, replicas: 0))], "1.0 stands aside, 1.0 ends"),
 
         // ---- a master waits for a copy
-        ["a master's next replica comes"] = new(
-            Master,
-            [new(Alone()), new(Healthy()) { At = 5 }, new(TakenOver()) { After = Asks }],
-            "5.4 stands aside, 5.4 asks orders-0-1, 6.4 ends"),
         ["no replica comes within the grace period"] = new(
             Master, [new(Grace(Alone(), ShortGrace))], "10.9 stands aside, 10.9 ends"),
         ["no replica comes for a master with a volume"] = new(
@@ -83,6 +79,28 @@ static class HookCourses
         ["no name can be looked up"] = new(
             Master, [new(Alone()) { Denied = [.. AllNames, "kubernetes.default.svc"] }], "")
         { Until = 41 },
+
+        // ---- a master redirects clients to a replica that they cannot know
+        ["a master's next replica comes"] = new(
+            Master, NextReplica(Alone()), "5.4 stands aside, 5.4 asks orders-0-1, 16.4 stands aside, 16.6 ends"),
+        ["a master's next replica comes shortly before the deadline"] = new(
+            Master,
+            NextReplica(Grace(Alone(), ShortGrace)),
+            "5.4 stands aside, 5.4 asks orders-0-1, 10.4 stands aside, 10.6 ends"),
+        ["the operator dismisses a former master that redirects"] = new(
+            Master,
+            [.. NextReplica(Alone()), new(Dismissed(TakenOver(), Master)) { At = 8 }],
+            "5.4 stands aside, 5.4 asks orders-0-1, 8.4 ends"),
+        ["the new master dies while the former one redirects"] = new(
+            Master,
+            [
+                .. NextReplica(Alone()),
+                new(Aside(TakenOver(), Master).Silent(Replica)) { At = 8 },
+                new(Alone()) { At = 10 },
+                new(Healthy()) { At = 20 },
+            ],
+            "5.4 stands aside, 5.4 asks orders-0-1, 8.4 stands aside, 10.6 steps back, 10.6 steps back, "
+            + "20.6 stands aside, 20.6 ends"),
 
         // ---- the hook's own server is silent
         ["a server waits at its gate"] = new(Master, [new(Healthy().Silent(Master))], "0.0 ends"),
@@ -139,7 +157,8 @@ static class HookCourses
                 new(TakenOver()) { At = 8 },
                 new(Healthy()) { After = Asks },
             ],
-            "0.0 stands aside, 1.0 steps back, 3.2 steps back, 8.6 stands aside, 8.6 asks orders-0-0, 9.6 ends"),
+            "0.0 stands aside, 1.0 steps back, 3.2 steps back, 8.6 stands aside, 8.6 asks orders-0-0, "
+            + "19.6 stands aside, 19.8 ends"),
         ["nobody promotes the last copy"] = new(
             Replica, [new(Grace(Orphaned(), ShortGrace))], "0.0 stands aside, 0.0 steps back, 10.0 ends"),
         ["the last copy is older than its master"] = new(
@@ -189,6 +208,9 @@ static class HookCourses
 
         return courses;
     }
+
+    static HookScene[] NextReplica(Given alone) =>
+        [new(alone), new(Healthy()) { At = 5 }, new(TakenOver()) { After = Asks }];
 
     static Given Healthy() => Given.Cluster(3);
 

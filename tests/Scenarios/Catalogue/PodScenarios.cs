@@ -26,6 +26,10 @@ static class PodScenarios
         new("all pods are deleted at once, three times in a row", Promise.NothingLost, DeleteAllThreeTimesAsync) { Storage = [Storage.Volume] },
         new("all pods are deleted at once", Promise.NothingLost, DeleteAllAsync) { Storage = [Storage.Volume], AlwaysIn = Shape.One },
         new("all pods are deleted at once, and nothing was on disk", Promise.Serves, DeleteAllAsync),
+        new("all pods are deleted at once, and a new master is killed", Promise.OnlyUnreplicated, KillNewMasterAsync)
+        {
+            Storage = [Storage.Memory, Storage.Volume],
+        },
         new("all pods are deleted at once and come back at the addresses of another cluster", Promise.NothingLost, SwapAddressesAsync)
         {
             Storage = [Storage.Volume],
@@ -39,6 +43,23 @@ static class PodScenarios
         var master = await run.MasterAsync();
         await run.Faults.DeleteAsync(master);
         await run.AssertAllReplacedAsync([master], TimeSpan.FromSeconds(60));
+    }
+
+    /// <summary>The former master still redirects clients then, and has the only other copy.</summary>
+    static async Task KillNewMasterAsync(ScenarioRun run)
+    {
+        var (before, former) = (await run.MembersAsync(), await run.MasterAsync());
+        await run.Faults.DeleteAsync(before);
+        Member? heir = null;
+        await ScenarioRun.EventuallyAsync("a new pod leads shard 0", TimeSpan.FromSeconds(90), async () =>
+        {
+            var shard = (await run.MembersAsync()).Where(member => member.Shard == 0).ToList();
+            heir = shard.Find(member => member.IsMaster && member.Pod != former.Pod);
+            var hasHandedOver = shard.Exists(member => member.Uid == former.Uid && !member.IsMaster);
+            return hasHandedOver && heir is not null ? null : string.Join(", ", shard);
+        });
+        await run.Faults.KillAsync(heir!);
+        await run.AssertAllReplacedAsync(before, TimeSpan.FromSeconds(90));
     }
 
     static async Task DeleteAllAsync(ScenarioRun run)

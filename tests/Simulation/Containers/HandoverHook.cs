@@ -22,6 +22,7 @@ sealed class HandoverHook(
     const int LooksBefore = 10;
     const int MostVoters = 20;
     const int Moment = 8;
+    const int RedirectSeconds = 10;
     const int PatienceOnVolume = 30;
     const int BetweenQuestions = 5;
 
@@ -40,6 +41,7 @@ sealed class HandoverHook(
     int? _deniedAt;
     int _nextQuestion = 3;
     bool _passes;
+    bool _hasWaited;
     string _doubt = "";
 
     /// <summary>Whether neither hook looks at the other before it leaves the keys to it: a mutant's fault.</summary>
@@ -110,6 +112,7 @@ sealed class HandoverHook(
                 throw new LeaveException(_doubt);
             }
 
+            _hasWaited |= _copy is null;
             await SleepAsync(Second);
             await LookAgainAsync();
         }
@@ -138,11 +141,28 @@ sealed class HandoverHook(
             if (!IsMaster)
             {
                 await SleepAsync(Second);
-                return $"{heir.Ip} has the slots";
+                return _hasWaited ? await RedirectClientsAsync(heir) : $"{heir.Ip} has the slots";
             }
         }
 
         return await AwaitCopyAsync($"{heir.Ip} did not take over");
+    }
+
+    async Task<string> RedirectClientsAsync(ClusterNode heir)
+    {
+        var leavesAt = Math.Min(Elapsed + RedirectSeconds, Patience);
+        while (Elapsed < leavesAt && await FindAsync(heir.Id, heir.Ip) is { IsMaster: true } master && !IsAside(master))
+        {
+            await SleepAsync(Second);
+            await LookOrLeaveAsync();
+        }
+
+        if (!IsMaster)
+        {
+            await EndAsReplicaAsync($"{heir.Ip} has the slots");
+        }
+
+        return await AwaitCopyAsync($"the slots came back from {heir.Ip}");
     }
 
     /// <summary>leave_to_a_copy</summary>
@@ -190,6 +210,7 @@ sealed class HandoverHook(
                     throw new LeaveException(_doubt);
                 }
 
+                _hasWaited = true;
                 if (isAside && !isExcluded)
                 {
                     await StepBackAsync();
