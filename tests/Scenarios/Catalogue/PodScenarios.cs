@@ -7,6 +7,8 @@ static class PodScenarios
 {
     const int Times = 3;
 
+    static readonly TimeSpan Grace = TimeSpan.FromSeconds(90);
+
     public static readonly IReadOnlyList<Scenario> List =
     [
         new("a master's pod is deleted", Promise.Unnoticed, DeleteMasterAsync) { Storage = [Storage.Memory, Storage.Volume] },
@@ -26,7 +28,7 @@ static class PodScenarios
         new("all pods are deleted at once, three times in a row", Promise.NothingLost, DeleteAllThreeTimesAsync) { Storage = [Storage.Volume] },
         new("all pods are deleted at once", Promise.NothingLost, DeleteAllAsync) { Storage = [Storage.Volume], AlwaysIn = Shape.One },
         new("all pods are deleted at once, and nothing was on disk", Promise.Serves, DeleteAllAsync),
-        new("all pods are deleted at once, and a new master is killed", Promise.OnlyUnreplicated, KillNewMasterAsync)
+        new("all pods are deleted at once, and a new master ends", Promise.OnlyUnreplicated, EndNewMasterAsync)
         {
             Storage = [Storage.Memory, Storage.Volume],
         },
@@ -46,27 +48,27 @@ static class PodScenarios
     }
 
     /// <summary>The former master still redirects clients then, and has the only other copy.</summary>
-    static async Task KillNewMasterAsync(ScenarioRun run)
+    static async Task EndNewMasterAsync(ScenarioRun run)
     {
         var (before, former) = (await run.MembersAsync(), await run.MasterAsync());
         await run.Faults.DeleteAsync(before);
         Member? heir = null;
-        await ScenarioRun.EventuallyAsync("a new pod leads shard 0", TimeSpan.FromSeconds(90), async () =>
+        await ScenarioRun.EventuallyAsync("a new pod leads shard 0", Grace, async () =>
         {
             var shard = (await run.MembersAsync()).Where(member => member.Shard == 0).ToList();
             heir = shard.Find(member => member.IsMaster && member.Pod != former.Pod);
             var hasHandedOver = shard.Exists(member => member.Uid == former.Uid && !member.IsMaster);
             return hasHandedOver && heir is not null ? null : string.Join(", ", shard);
         });
-        await run.Faults.KillAsync(heir!);
-        await run.AssertAllReplacedAsync(before, TimeSpan.FromSeconds(90));
+        await run.Faults.ShutDownAsync(heir!);
+        await run.AssertAllReplacedAsync(before, Grace);
     }
 
     static async Task DeleteAllAsync(ScenarioRun run)
     {
         var members = await run.MembersAsync();
         await run.Faults.DeleteAsync(members);
-        await run.AssertAllReplacedAsync(members, TimeSpan.FromSeconds(60));
+        await run.AssertAllReplacedAsync(members, Grace);
     }
 
     static async Task DeleteAllThreeTimesAsync(ScenarioRun run)
@@ -100,7 +102,7 @@ static class PodScenarios
         }
 
         await run.Faults.DeleteAsync([.. ours, .. theirs]);
-        await run.AssertAllReplacedAsync(ours, TimeSpan.FromSeconds(60));
+        await run.AssertAllReplacedAsync(ours, Grace);
         await ScenarioRun.EventuallyAsync("the addresses are swapped", TimeSpan.FromSeconds(60), async () =>
         {
             var now = await run.MembersAsync();

@@ -3,6 +3,7 @@ using Slotwise.EndToEnd.Clusters;
 using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Client;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Redis;
 
 namespace Slotwise.Scenarios.Suite;
 
@@ -21,6 +22,14 @@ sealed class Faults(KubernetesFixture kubernetes, TestNamespace ns, KubernetesCl
     /// <summary>Kills servers' processes at the same time; their containers are restarted in place.</summary>
     public Task KillAsync(params IReadOnlyCollection<Member> members) =>
         EndAsync(members, member => InflictAsync("kill", member));
+
+    /// <summary>Ends a server without a wait for its replicas. A kill takes seconds on a busy machine.</summary>
+    public Task ShutDownAsync(Member member) => EndAsync([member], async _ =>
+    {
+        await using var connection = await RedisConnection.ConnectAsync(member.Endpoint);
+        await Assert.ThrowsAnyAsync<RedisConnectionException>(async () =>
+            await connection.ExecuteAsync(new RedisCommand("SHUTDOWN", "NOSAVE", "NOW")));
+    });
 
     /// <summary>Deletes pods without any grace, at the same time.</summary>
     public Task DeleteByForceAsync(params IReadOnlyCollection<Member> members) =>
