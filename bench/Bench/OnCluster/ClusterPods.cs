@@ -86,13 +86,22 @@ sealed class ClusterPods(BenchNamespace home, string selector) : IAsyncDisposabl
             cancellationToken);
     }
 
-    /// <summary>Tells every replica that has no link to its master anew whom it follows.</summary>
-    public async Task FollowAgainAsync(CancellationToken cancellationToken)
+    /// <summary>Introduces servers that have lost each other, and tells replicas their master's new address.</summary>
+    public async Task ReconnectAsync(CancellationToken cancellationToken)
     {
-        foreach (var server in await EndpointsAsync(cancellationToken))
+        var servers = await EndpointsAsync(cancellationToken);
+        foreach (var server in servers)
         {
-            if (await AskAsync(server, ServerCommands.Info("replication"), cancellationToken) is { IsReplica: true, IsMasterLinkUp: false }
-                && (await AskAsync(server, ClusterCommands.Nodes, cancellationToken)).Myself?.MasterId is { } master)
+            var table = await AskAsync(server, ClusterCommands.Nodes, cancellationToken);
+            var self = table.Myself!;
+            foreach (var lost in servers.Where(other => table.Nodes.All(node => node.Ip != other.Host)))
+            {
+                await AskAsync(server, ClusterCommands.Meet(lost.Host, lost.Port, self.BusPort), cancellationToken);
+            }
+
+            // REPLICATE ends a running copy, so a replica with the right address is left alone.
+            var info = await AskAsync(server, ServerCommands.Info("replication"), cancellationToken);
+            if (self.MasterId is { } master && table.Find(master)?.Ip != info.MasterHost)
             {
                 await AskAsync(server, ClusterCommands.Replicate(master), cancellationToken);
             }

@@ -116,7 +116,7 @@ sealed class PlainCluster(BenchNamespace home, string name) : IMeasuredCluster, 
         Within,
         async () =>
         {
-            await Pods.FollowAgainAsync(cancellationToken);
+            await Pods.ReconnectAsync(cancellationToken);
             return await Pods.AreWholeAsync(_shards, [], cancellationToken);
         },
         cancellationToken);

@@ -38,7 +38,7 @@ static class OutageBenchmark
             await CompareHandoversAsync(ours, plain, runs, cancellationToken);
             await CompareAsync("pod deleted", ours, plain, runs, (side, shard) => DeleteMasterAsync(side, shard, cancellationToken), cancellationToken);
             await CompareAsync("process killed", ours, plain, runs, (side, shard) => KillMasterAsync(side, shard, cancellationToken), cancellationToken);
-            await CompareAsync("host lost", ours, plain, Math.Min(runs, MaxLostHosts), (side, shard) => LoseHostAsync(side, shard, cancellationToken), cancellationToken);
+            await CompareLostHostsAsync(ours, plain, Math.Min(runs, MaxLostHosts), cancellationToken);
             await CompareAllDeletedAsync(ours, plain, cancellationToken);
             await ours.DeleteAsync(cancellationToken);
             await plain.DeleteAsync(cancellationToken);
@@ -154,18 +154,21 @@ static class OutageBenchmark
     }
 
     /// <summary>The master's host is off for as long as elections are remembered.</summary>
-    static async Task LoseHostAsync(IMeasuredCluster side, int shard, CancellationToken cancellationToken)
+    static Task CompareLostHostsAsync(OperatedCluster ours, PlainCluster plain, int runs, CancellationToken stop)
     {
-        var (master, _) = await side.Pods.FindAsync(shard, Shards, cancellationToken);
-        await HostPower.OffAsync(master.Spec.NodeName, cancellationToken);
-        await Task.Delay(ShardTurns.Rest, cancellationToken);
-        await HostPower.OnAsync(master.Spec.NodeName, cancellationToken);
-        if (side is PlainCluster plain)
-        {
-            await plain.RepairAsync(cancellationToken);
-        }
+        return CompareAsync("host lost", ours, plain, runs, LoseHostAsync, stop);
 
-        await side.WaitUntilWholeAsync([], cancellationToken);
+        async Task LoseHostAsync(IMeasuredCluster side, int shard)
+        {
+            var (master, _) = await side.Pods.FindAsync(shard, Shards, stop);
+            await HostPower.OffAsync(master.Spec.NodeName, stop);
+            await Task.Delay(ShardTurns.Rest, stop);
+            await HostPower.OnAsync(master.Spec.NodeName, stop);
+
+            // The host had pods of both clusters, and the next figure needs both whole.
+            await plain.RepairAsync(stop);
+            await ours.WaitUntilWholeAsync([], stop);
+        }
     }
 
     /// <summary>Without an operator nobody finds anybody again, until somebody tells them.</summary>
