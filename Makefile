@@ -51,7 +51,7 @@ build: restore ## build everything
 lint: build ## check formatting, shell scripts and workflows
 	@build/shellcheck.sh
 	@build/actionlint.sh
-	@dotnet format Operator.sln --verify-no-changes --no-restore --diagnostics IMPORTS
+	@DOTNET_TieredPGO=0 dotnet format Operator.sln --verify-no-changes --no-restore --diagnostics IMPORTS
 
 manifests: restore ## generate the CRDs, the roles and the reference
 	@$(DOTNET_BUILD) tests/Operator.Tests

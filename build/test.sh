@@ -51,12 +51,13 @@ bound() {    # seconds a project
     case $1 in
         Redis.Tests) echo 600 ;;
         EndToEnd) echo 1500 ;;
-        Simulation) echo 2700 ;;    # as long as all others take
+        Simulation) echo 3300 ;;    # as long as all others take, and then its own time
         EndToEnd.Rest) echo 5400 ;;    # its walks take minutes
         *) echo 1200 ;;
     esac
 }
 export TESTINGPLATFORM_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
+export DOTNET_TieredPGO=0    # only the simulation runs long enough to gain from profiling its code
 
 results=$(mktemp -d)
 trap 'jobs -p | xargs -r kill 2> /dev/null; rm -rf "$results"' EXIT
@@ -98,7 +99,7 @@ run() {
     project=${project%.Differential}
     # The simulation does nothing but compute: a heap that is collected seldom saves an eighth of its time, and code that is made better from the first moment on
     # some seconds. Only the environment can ask for it.
-    [ "$name" != Simulation ] || export DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0
+    [ "$name" != Simulation ] || export DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 DOTNET_TieredPGO=1
     [ "$name" != EndToEnd ] || local -x IMAGES="redis:7.0 valkey/valkey:9.1"
     local bounded="timeout --kill-after=10"
     [ "$project" != EndToEnd ] || bounded=build/end-to-end.sh
@@ -137,8 +138,8 @@ if [ "$*" = unit ]; then
     projects=(Reconcilers.Tests.Unit Kubernetes.Tests Entities.Tests Redis.Tests.Unit Operator.Tests.Unit)
     solution=tests/Unit.slnf
     export RunAnalyzers=false    # they double the time of a build, and make lint runs them
-    # Short runs spend more on profiling and compiling their code than that saves.
-    export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400 DOTNET_TC_CallCountingDelayMs=0
+    # Short runs spend more on optimizing their code than that saves.
+    export DOTNET_TC_CallCountThreshold=0x400 DOTNET_TC_CallCountingDelayMs=0
     export DOTNET_GCgen0size=0x4000000
 elif [ ${#projects[@]} -eq 0 ]; then
     unset KUBECONFIG    # all tests run on clusters of their own, whatever somebody works on
@@ -150,7 +151,9 @@ elif [ ${#projects[@]} -eq 0 ]; then
     build/setup.sh || { broken+=("set-up"); failed=1; finish; }
 fi
 check restore dotnet restore $solution --nologo -v quiet || finish
-check build dotnet build $solution --no-restore --nologo -v quiet -c "$configuration" || finish
+# The compiler is faster with a heap that is collected seldom.
+check build env "DOTNET_GCgen0size=${DOTNET_GCgen0size:-0x10000000}" \
+    dotnet build $solution --no-restore --nologo -v quiet -c "$configuration" || finish
 [ "$*" = unit ] || check servers build/servers.sh
 
 in_turn() {

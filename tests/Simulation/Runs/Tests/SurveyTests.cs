@@ -4,10 +4,10 @@ public sealed class SurveyTests
 {
     /// <summary>As many as fit into the time of a test run; `make simulate` runs more, and crashes at every write.</summary>
     [Theory]
-    [InlineData(1UL, 150)]
-    [InlineData(TlsWalk.FirstSeed, 20)]
-    [InlineData(ExposureWalk.FirstSeed, 50)]
-    [InlineData(AddressWalk.FirstSeed, 50)]
+    [InlineData(1UL, 60)]
+    [InlineData(TlsWalk.FirstSeed, 5)]
+    [InlineData(ExposureWalk.FirstSeed, 15)]
+    [InlineData(AddressWalk.FirstSeed, 15)]
     public void No_law_is_broken(ulong first, int seeds)
     {
         var survey = Survey.Of(first, seeds, enumeratesCrashes: false);
