@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
 
@@ -70,11 +71,17 @@ public sealed class ProbeTests
     public async Task A_replica_whose_master_misses_three_pings_is_not_ready()
     {
         await using var cluster = await ScriptedCluster.FormAsync("dash", "redis", "7.0", shards: 1, replicas: 1, ("repl-ping-replica-period", "1"));
-        var silent = Stopwatch.StartNew();
         await cluster[0, 0].SignalAsync("STOP");
 
-        await Eventually.HoldsAsync("the replica is not ready", async () => (await cluster[0, 1].RunAsync(ConfigMaps.ProbeScript, "readiness")) is (1, var said) && said.Contains("has been silent for", StringComparison.Ordinal) ? null : "it is");
-        Assert.InRange(silent.Elapsed, TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(20));
+        // The silence begins with the last ping, not with the signal, so only the replica knows its length.
+        var silence = Match.Empty;
+        await Eventually.HoldsAsync("the replica is not ready", async () =>
+        {
+            var (code, said) = await cluster[0, 1].RunAsync(ConfigMaps.ProbeScript, "readiness");
+            silence = Regex.Match(said, @"has been silent for (\d+) s");
+            return code == 1 && silence.Success ? null : "it is";
+        });
+        Assert.InRange(int.Parse(silence.Groups[1].Value, CultureInfo.InvariantCulture), 4, 20);
     }
 
     /// <summary>As on a machine that is out of processors: a server that lives must not be killed for it.</summary>
