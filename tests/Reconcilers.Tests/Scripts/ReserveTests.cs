@@ -16,6 +16,7 @@ public sealed class ReserveTests
     {
         await using var cluster = await StartAsync(shell, product, version, Volume);
         var pod = cluster[0, 0];
+        await ProbeUntilReservedAsync(pod);
         Assert.Equal(Size, Reserve(pod).Length);
 
         Fill(pod);
@@ -28,7 +29,7 @@ public sealed class ReserveTests
         Assert.False(Reserve(pod).Exists);
 
         Shorten(pod, by: 16);
-        await ProbeAsync(pod);
+        await ProbeUntilReservedAsync(pod);
         Assert.Equal(Size, Reserve(pod).Length);
         Assert.Empty(Directory.EnumerateFiles(pod.Data, "*.new"));
     }
@@ -40,6 +41,7 @@ public sealed class ReserveTests
     {
         await using var cluster = await StartAsync(shell, "redis", "7.0", Volume);
         var pod = cluster[0, 0];
+        await ProbeUntilReservedAsync(pod);
         Fill(pod);
         await Eventually.HoldsAsync("it goes", async () =>
         {
@@ -54,6 +56,7 @@ public sealed class ReserveTests
     public async Task A_small_volume_is_left_to_the_data(string shell)
     {
         await using var cluster = await StartAsync(shell, "redis", "7.0", mebibytes: 24);
+        await ProbeAsync(cluster[0, 0]);
         Assert.False(Reserve(cluster[0, 0]).Exists);
     }
 
@@ -65,7 +68,9 @@ public sealed class ReserveTests
     public async Task A_server_on_a_full_volume_lives_through_the_failover_of_another_shard(string shell, string product, string version)
     {
         await using var cluster = await FormAsync(shell, product, version);
-        var full = cluster[0, 0];
+
+        // The replica has taken over if the master's move to its volume outlasted the node timeout.
+        var full = (await cluster[0, 0].MyselfAsync()).IsMaster ? cluster[0, 0] : cluster[0, 1];
         var process = await ProcessAsync(full);
 
         Fill(full);
@@ -130,6 +135,8 @@ public sealed class ReserveTests
         var cluster = await ScriptedCluster.FormAsync(shell, product, version, shards: 3, replicas: 1);
         await MoveAsync(cluster[0, 0], Volume);
         await MoveAsync(cluster[0, 1], Volume);
+        await ProbeUntilReservedAsync(cluster[0, 0]);
+        await ProbeUntilReservedAsync(cluster[0, 1]);
         await cluster.SettledAsync();
         return cluster;
     }
@@ -140,10 +147,16 @@ public sealed class ReserveTests
         await pod.LimitVolumeAsync(mebibytes);
         await pod.StartAsync();
         await Eventually.HoldsAsync($"{pod.Name} answers", async () => await pod.AskAsync(ServerCommands.Ping) == "PONG" ? null : "no PONG");
-        await ProbeAsync(pod);
     }
 
     static async Task ProbeAsync(ScriptedPod pod) => Assert.Equal((0, ""), await pod.RunAsync(ConfigMaps.ProbeScript, "liveness"));
+
+    /// <summary>A probe that cannot write the reserve within a second leaves that to the next probe.</summary>
+    static Task ProbeUntilReservedAsync(ScriptedPod pod) => Eventually.HoldsAsync("the reserve is made", async () =>
+    {
+        await ProbeAsync(pod);
+        return Reserve(pod).Exists ? null : $"{pod.Name} has no reserve";
+    });
 
     static async Task FailOverAsync(ScriptedCluster cluster)
     {
