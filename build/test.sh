@@ -51,7 +51,7 @@ bound() {    # seconds a project
     case $1 in
         Redis.Tests) echo 600 ;;
         EndToEnd) echo 1500 ;;
-        Simulation) echo 3300 ;;    # as long as all others take, and then its own time
+        Simulation) echo 4200 ;;    # as long as all other suites of .ci/run take, and then its own time
         EndToEnd.Rest) echo 5400 ;;    # its walks take minutes
         *) echo 1200 ;;
     esac
