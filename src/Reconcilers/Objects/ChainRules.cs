@@ -38,7 +38,7 @@ static class ChainRules
         {
             not (Rsa or RsaPss or EllipticCurve or Ed25519) =>
                 $"its key has the algorithm {read.PublicKey.Oid.FriendlyName ?? read.GetKeyAlgorithm()}, "
-                + $"with which servers finish no handshake: have one issued for {Kinds}",
+                + $"with which some servers finish no handshake: have one issued for {Kinds}",
             EllipticCurve when !Curves.Contains(curve) =>
                 $"its key is on no named curve with which TLS 1.3 signs: have one issued for {Kinds}",
             _ when (usage & Signing) == 0 =>

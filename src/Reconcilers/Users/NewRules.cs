@@ -25,7 +25,12 @@ public static class NewRules
                 "BadUser",
                 $"{FieldOf(user)}: {quoted} has a quote in the name of a command, which ends Redis from 7.2 on and "
                 + "Valkey; the user keeps the rules that it had: remove the quote")
-            : null;
+        : user.RuleWords.FirstOrDefault(IsPatternWithoutAccess) is { } pattern
+            ? new Refusal(
+                "BadUser",
+                $"{FieldOf(user)}: {pattern} has neither R nor W after its %, which ends Redis 7.0 and other servers "
+                + "with CVE-2024-51741; the user keeps the rules that it had: write %R~, %W~ or ~ before the pattern")
+        : null;
 
     internal static NewValue Describe(ClusterView view, AclUser user, RuleReadings readings, bool isNoted)
     {
@@ -51,6 +56,8 @@ public static class NewRules
 
     static bool IsCommandWithQuote(string word) =>
         word.TrimStart('(') is ['+' or '-', ..] && word.AsSpan().ContainsAny('"', '\'');
+
+    static bool IsPatternWithoutAccess(string word) => word.Trim('(', ')') is ['%'] or ['%', '~', ..];
 
     static string FieldOf(AclUser user) => $"spec.users[{user.Name}].rules";
 }
