@@ -32,7 +32,6 @@ static partial class OperatorHost
         using var scrapers = options.AuthenticatesScrapers ? new ScraperCheck(kubernetes, TimeProvider.System) : null;
         await using var metrics = options.MetricsPort > 0 ? await MetricsServer.StartAsync(telemetry!.Metrics, options.MetricsPort, scrapers) : null;
         await using var trimming = IdleHeap.StartTrimming(TimeProvider.System);
-        await using var release = StartupPages.ReleaseSoon(TimeProvider.System);
         var logger = loggers.CreateLogger("Slotwise.Operator");
         LogStarting(logger, ProgramVersion.Text, options.Scope, options.Kubernetes.Server);
         try
