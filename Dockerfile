@@ -20,7 +20,7 @@ COPY src/Reconcilers/ src/Reconcilers/
 COPY src/Gateway/ src/Gateway/
 COPY src/Tools/ src/Tools/
 COPY src/Operator/ src/Operator/
-RUN RunAnalyzers=false build/program.sh /program $TARGETARCH
+RUN build/program.sh /program $TARGETARCH
 
 FROM $RUNTIME_IMAGE
 LABEL org.opencontainers.image.title="slotwise" \

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . build/packages.sh
-. build/cluster/programs.sh
+. build/cache.sh
 
-have actionlint || conda actionlint actionlint
+conda linters
 actionlint .github/workflows/*.yml

@@ -2,6 +2,7 @@
 # A real Kubernetes on this machine, without Docker: every host has namespaces, a kubelet and a containerd of its own.
 #   cluster.sh up                  starts one; images and programs that are missing are installed first
 #   cluster.sh check               says what would stop that
+#   cluster.sh prepare             only installs what is missing
 #   cluster.sh usage               prints how to use it
 #   cluster.sh down                ends it and removes all that it made; programs and images stay
 #   cluster.sh image IMAGE...      gives images to every host, and to clusters that start later: pulled, or made of Debian's packages
@@ -11,7 +12,7 @@
 #   cluster.sh off|on NODE         a host loses its power; it boots
 # NAME=slotwise tells clusters apart; for up and check: NODES=3 (1 to 15), or their names and zones, HOSTS="NAME/ZONE ...", ADDRESSES=10.N.0.0/16 (any free one from 10.200 to 10.249), IMAGES="redis:7.0 ...",
 # FAMILY=ipv4 (or ipv6, or dual: both, IPv4 first), GRACE=50 (seconds without a heartbeat until a host is lost), SYNC=60 (seconds until a kubelet looks at its pods again)
-# KUBERNETES=1.29 for that version instead of the newest
+# KUBERNETES=1.29 for that version instead of that in versions.txt
 set -uo pipefail
 here=$(dirname "$(realpath "$0")")
 . "$here/packages.sh"
@@ -101,6 +102,8 @@ free_number() {
     fail "this machine has routes into every range from 10.200.0.0/16 to 10.249.0.0/16; choose another one: ADDRESSES=10.N.0.0/16"
 }
 
+prepare() { find_servers && provide_images "$pause" ${IMAGES-redis:7.0} && make_libraries || exit 1; }
+
 up() {
     local hosts=${HOSTS:-} number link i
     [ -n "$hosts" ] || for ((i = 1; i <= ${NODES:-3}; i++)); do hosts+="node$i/zone$i "; done
@@ -113,8 +116,7 @@ up() {
         usage
         return
     fi
-    find_servers || exit 1
-    provide_images "$pause" ${IMAGES-redis:7.0} || exit 1
+    prepare
 
     exec 7> "$clusters.lock"
     flock --wait 120 7 || fail "another cluster is being started since 120 s"
@@ -207,7 +209,7 @@ give_image() { # from the store to every host that is on
 image() {
     local name
     [ $# -gt 0 ] || fail "usage: cluster.sh image IMAGE..."
-    find_servers && provide_images "$@" || exit 1
+    find_servers && PULL=yes provide_images "$@" || exit 1
     ! is_running "$cluster" || for name; do with_store give_image "$name" || fail "$name did not get to every host"; done
 }
 
@@ -271,6 +273,6 @@ on() {
 
 command=${1:-}
 case $command in
-    check | up | down | usage | image | forget | load | program | off | on) need_root && shift && "$command" "$@" ;;
+    check | prepare | up | down | usage | image | forget | load | program | off | on) need_root && shift && "$command" "$@" ;;
     *) sed -n '2,/^set/{/^set/d;s/^# \?//;p}' "$0"; exit 2 ;;
 esac

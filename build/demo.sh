@@ -1,93 +1,199 @@
 #!/bin/bash
-# A Redis Cluster on Kubernetes: kubectl apply, and a live view. on-cluster.sh provides the Kubernetes and the operator.
-#   ONCE=1   no terminal needed: write and read back 10,000 keys, then stop; exit 0 only if all of it worked
+# A tour of a Redis Cluster on Kubernetes. on-cluster.sh provides the Kubernetes, the operator and its program.
+#   ONCE=1   stops after the tour; the exit code is 0 only if all of it worked
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit
+. build/progress.sh
 
 sample=config/samples/rediscluster.yaml
 application=samples/counter/deployment.yaml
 backup=config/samples/backup
 cluster=$(sed -n 's/^  name: //p' $sample)
-slotwise=(kubectl exec -n slotwise-system deploy/slotwise)
-[ ! -t 0 ] || slotwise+=(-it)
-slotwise+=(-- /program/slotwise)
+# The password goes through a pipe, as arguments are shown to every process of the host and written to audit logs.
+password="kubectl get secret $cluster-auth -o go-template='{{.data.password | base64decode}}{{\"\\n\"}}'"
+set_hello="kubectl exec -i $cluster-0-0 -- redis-cli -c --askpass set hello world"
+PATH=${SLOTWISE_PROGRAM%/*}:$PATH
+# Each writer of slotwise load has one write on its way, which a killed master may take along.
+writers=16
 
 fail() { echo "demo: $*" >&2; exit 1; }
-run() { printf '\n==> %s\n' "$*"; "$@"; }
+run() {
+    echo "\$ $*"
+    narrate "waiting for $1" "$@"
+}
 
-! kubectl get -f $sample > /dev/null 2>&1 || fail "there is a RedisCluster $cluster in this cluster already: delete it first, or use another cluster"
+# usage: wait_for SECONDS WHAT COMMAND...
+wait_for() { narrate "waiting for $2" poll "$1" "${@:3}" || fail "waited $1 s for $2"; }
+poll() {
+    local end=$((SECONDS + $1))
+    until "${@:2}" > /dev/null 2>&1; do
+        [ $SECONDS -lt $end ] || return 1
+        sleep 0.3
+    done
+}
+
+# A terminal gets a live view. Elsewhere, every change is a line.
+until_ready() {
+    local command=(slotwise status "$1" --until-ready --timeout 300)
+    if [ -t 1 ]; then echo "\$ ${command[*]}" && "${command[@]}"; else run "${command[@]}"; fi || {
+        kubectl get pods,redisbackups,events
+        kubectl logs -n slotwise-system deploy/slotwise --tail=25
+        fail "$1 did not become Ready"
+    }
+}
+
+# ---- the ledger of slotwise load, which knows every write that a server has acknowledged
+start_load() {
+    echo "\$ slotwise load $cluster --rate 500 --keys 2000 &"
+    : > "$ledger"
+    slotwise load "$cluster" --rate 500 --keys 2000 > "$ledger" 2>&1 &
+    load=$!
+    wait_for 60 "the first writes of slotwise load" grep -E ': [1-9][0-9,]* acknowledged' "$ledger"
+}
+
+# usage: judge_load [WRITES]: sets $verdict. That many writes may be lost.
+judge_load() {
+    local code=0 lost
+    kill "$load"
+    narrate "reading every value back" wait "$load" || code=$?
+    load=
+    grep -vE '^ *[0-9.]+ s ' "$ledger"
+    verdict="$(sed -n 's/^acknowledged *\([0-9,]* writes\).*/\1/p' "$ledger"): $(tail -n 1 "$ledger")"
+    [ $code -ne 0 ] || return 0
+    lost=$(sed -n 's/.* \([0-9]*\) acknowledged writes are lost, 0 values are wrong, 0 could not.*/\1/p' "$ledger")
+    [[ -n $lost && $lost -le ${1:-0} ]] || fail "the ledger's verdict is bad"
+    echo "Replication is asynchronous, so a killed master can lose its last writes: see docs/availability.md"
+}
+
+begin() {
+    step "$1"
+    title=$1 began=$SECONDS
+}
+# usage: conclude SECONDS RESULT
+conclude() {
+    summary+=("$(printf '%-36s %3d s   %s' "$title" "$1" "$2")")
+    echo "${summary[${#summary[@]} - 1]}"
+}
+
+# ---- the tour
+form() {
+    begin "1. A cluster forms"
+    run kubectl apply -f $sample || fail "$sample was refused"
+    until_ready "$cluster"
+    local took=$((SECONDS - began))
+    run kubectl get rediscluster,pods -o wide
+    start_load
+    judge_load
+    conclude $took "$verdict"
+}
+
+grow() {
+    begin "2. It grows by a shard, under load"
+    start_load
+    began=$SECONDS
+    run kubectl scale "rediscluster/$cluster" --replicas=4 || fail "the scaling was refused"
+    until_ready "$cluster"
+    local took=$((SECONDS - began))
+    judge_load
+    conclude $took "$verdict"
+}
+
+first_master() { kubectl get "rediscluster/$cluster" -o 'jsonpath={.status.shards[0].master}'; }
+is_replaced() { [[ $(first_master) =~ .+ && ${BASH_REMATCH[0]} != "$1" ]]; }
+
+survive() {
+    local master
+    begin "3. It survives a killed master"
+    start_load
+    master=$(first_master) began=$SECONDS
+    echo "A server that exceeds its limit of processor time gets SIGKILL from the kernel, as when memory runs out."
+    # The container may end before the command has its exit code.
+    run kubectl exec "$master" -c redis -- prlimit --pid 1 --cpu=0
+    wait_for 120 "a replica to take over from $master" is_replaced "$master"
+    echo "$(first_master) has taken over"
+    until_ready "$cluster"
+    local took=$((SECONDS - began))
+    judge_load $writers
+    conclude $took "$verdict"
+}
+
+back_up_and_restore() {
+    local answer store='{"spec":{"backup":{"store":{"volume":{"claimName":"orders-backups"}}}}}'
+    begin "4. A backup comes back in two shards"
+    printf '$ %s |\n    %s\n' "$password" "$set_hello"
+    eval "$password" | $set_hello
+    echo "\$ kubectl patch -f $sample --type merge -p '$store'"
+    kubectl patch -f $sample --type merge -p "$store" || fail "spec.backup was refused"
+    run kubectl create -f $backup || fail "$backup was refused"
+    until_ready orders-copy
+    run kubectl get redisbackups
+    answer=$(run kubectl exec orders-copy-0-0 -- redis-cli -c get hello)
+    echo "$answer"
+    [[ $answer == *world ]] || fail "the copy lacks the key"
+    conclude $((SECONDS - began)) "the copy has the key hello"
+    kubectl delete -f $backup/restore.yaml > /dev/null
+}
+
+load_application() {
+    build/image.sh slotwise/counter:1 "samples/counter/bin/${CONFIGURATION:-Release}/net10.0/Slotwise.Counter" \
+        dist/counter.tar && build/load-image.sh dist/counter.tar
+}
+counted() { kubectl logs deployment/counter | grep '^counted' | tail -n 1; }
+
+connect_application() {
+    begin "5. An application connects"
+    narrate "making the application's image" load_application || fail "the image of samples/counter could not be made"
+    run kubectl create -f $application || fail "$application was refused"
+    has_application=yes
+    wait_for 120 "the application to count (see kubectl logs deployment/counter)" counted
+    run kubectl logs deployment/counter
+    conclude $((SECONDS - began)) "it has $(counted)"
+}
+
+remove() {
+    [ -z "${has_application:-}" ] || kubectl delete -f $application --ignore-not-found
+    kubectl delete -f $backup --ignore-not-found --wait=false
+    kubectl delete -f $sample --ignore-not-found --timeout=120s
+    kubectl wait pods -l "slotwise.dev/cluster=$cluster" --for=delete --timeout=120s
+}
+end() {
+    [ -z "${load:-}" ] || kill -KILL "$load" 2> /dev/null
+    rm -f "$ledger"
+    [ -z "${KEPT_CLUSTER:-}" ] || narrate "removing the demo" remove > /dev/null
+}
+
+! kubectl get -f $sample > /dev/null 2>&1 ||
+    fail "there is a RedisCluster $cluster in this cluster already: delete it first, or use another cluster"
 [ -z "$(kubectl get -f $backup --ignore-not-found -o name)" ] ||
     fail "objects of $backup are in this cluster already: use another cluster"
-remove() {
-    [ -n "${KEPT_CLUSTER:-}" ] || return 0
-    [ -z "${has_application:-}" ] || kubectl delete -f $application --ignore-not-found > /dev/null
-    kubectl delete -f $backup --ignore-not-found --wait=false > /dev/null
-    kubectl delete -f $sample --ignore-not-found --timeout=120s > /dev/null
-    kubectl wait pods -l "slotwise.dev/cluster=$cluster" --for=delete --timeout=120s > /dev/null
-}
-trap remove EXIT
+ledger=$(mktemp) summary=()
+trap end EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM HUP
 
-run kubectl apply -f $sample || fail "$sample was refused"
-run "${slotwise[@]}" status "$cluster" -n default --until-ready --timeout 120 || {
-    kubectl get pods,events
-    kubectl logs -n slotwise-system deploy/slotwise --tail=25
-    fail "the cluster did not become Ready"
-}
-run kubectl get rediscluster,pods -o wide
-# The password goes through the pipe, as arguments are shown to every process of the host and written to audit logs.
-password="kubectl get secret $cluster-auth -o go-template='{{.data.password | base64decode}}{{\"\\n\"}}'"
-set="kubectl exec -i $cluster-0-0 -- redis-cli -c --askpass set hello world"
-printf '\n==> %s |\n    %s\n' "$password" "$set"
-eval "$password" | $set
-
-run kubectl patch -f $sample --type merge -p '{"spec":{"backup":{"store":{"volume":{"claimName":"orders-backups"}}}}}'
-run kubectl create -f $backup || fail "$backup was refused"
-run "${slotwise[@]}" status orders-copy -n default --until-ready --timeout 180 || {
-    kubectl describe redisbackups
-    fail "the backup did not come back"
-}
-run kubectl get redisbackups
-answer=$(run kubectl exec orders-copy-0-0 -- redis-cli -c get hello)
-echo "$answer"
-[[ $answer == *world ]] || fail "the copy lacks the key"
-kubectl delete -f $backup/restore.yaml > /dev/null
-
-# The application's image is made here, so only a Kubernetes on this machine gets it.
-context=$(kubectl config current-context)
-if [[ $context == slotwise-* ]] && command -v dotnet > /dev/null; then
-    dotnet publish samples/counter --output dist/counter --nologo -v quiet &&
-        NAME=${context#slotwise-} build/cluster.sh program slotwise/counter:1 dist/counter/Slotwise.Counter ||
-        fail "the image of samples/counter could not be made"
-    run kubectl create -f $application || fail "$application was refused"
-    has_application=yes
-    . build/cluster/common.sh
-    await 120 "the application to count" sh -c 'kubectl logs deployment/counter | grep -q "^counted"' ||
-        fail "the application does not count: $(kubectl logs deployment/counter --tail=5 2>&1)"
-    run kubectl logs deployment/counter
-fi
-
-if [ -n "${ONCE:-}" ]; then
-    run "${slotwise[@]}" check "$cluster" -n default --keys 10000 || fail "the check failed"
-    exit 0
-fi
+form
+grow
+survive
+back_up_and_restore
+# A cluster that pulls the operator from a registry cannot get the application's image.
+[ -n "${IMAGE:-}" ] || connect_application
+step "The tour"
+printf '%s\n' "${summary[@]}"
+[ -z "${ONCE:-}" ] || exit 0
 
 cat <<HINTS
 
 ==> Try next, in another terminal
 
-  export KUBECONFIG=$KUBECONFIG$(case $(command -v kubectl) in /var/cache/slotwise/*) echo " PATH=$(dirname "$(command -v kubectl)"):\$PATH" ;; esac)
+  export KUBECONFIG="$KUBECONFIG" PATH="${SLOTWISE_PROGRAM%/*}:$(dirname "$(command -v kubectl)"):\$PATH"
   kubectl get rediscluster,pods -o wide
-  $password | $set
+  $password | $set_hello
   kubectl scale rediscluster/$cluster --replicas=5
-  kubectl exec -it -n slotwise-system deploy/slotwise -- /program/slotwise status $cluster -n default --watch
-  helm upgrade slotwise charts/slotwise -n slotwise-system --set replicas=2
+  slotwise status $cluster --watch
+  slotwise doctor $cluster
+  helm upgrade slotwise charts/slotwise -n slotwise-system --reuse-values --set replicas=2
 
 Running until Ctrl-C.
 HINTS
 trap 'exit 0' INT
-sleep infinity &
-sleep=$!
-trap 'kill $sleep; remove' EXIT
-wait $sleep
+while sleep 1; do :; done

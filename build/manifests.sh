@@ -7,7 +7,7 @@ cd "$(dirname "$0")/.."
 folder=$(mktemp -d)
 written=$folder/install
 trap 'rm -rf "$folder"' EXIT
-dotnet build tools/CrdGenerator --no-restore --nologo -v quiet -c "${CONFIGURATION:-Release}"
+build/compile.sh tools/CrdGenerator
 "tools/CrdGenerator/bin/${CONFIGURATION:-Release}/net10.0/Slotwise.CrdGenerator" "$folder"
 install -m 644 "$folder"/*.yaml config/crd
 install -m 644 "$folder"/*.yaml charts/slotwise/crds

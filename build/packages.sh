@@ -1,5 +1,7 @@
 # Read by other scripts: installs Debian packages that are missing.
 
+can_install() { [ "$(id -u)" -eq 0 ] && command -v apt-get > /dev/null; }
+
 # usage: install_missing COMMAND:PACKAGE... ; a path in place of COMMAND stands for a file that the package brings
 install_missing() {
     local need packages=() policy=/usr/sbin/policy-rc.d made='' code=0
@@ -7,8 +9,8 @@ install_missing() {
         command -v "${need%%:*}" > /dev/null || compgen -G "${need%%:*}" > /dev/null || packages+=("${need##*:}")
     done
     [ ${#packages[@]} -gt 0 ] || return 0
-    if ! command -v apt-get > /dev/null; then
-        echo "Missing: ${packages[*]} (Debian's names). There is no apt-get here: install them, then try again." >&2
+    if ! can_install; then
+        echo "Missing: ${packages[*]} (Debian's names). Install them, then try again." >&2
         return 1
     fi
 

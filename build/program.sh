@@ -32,7 +32,7 @@ built=$(mktemp -d)
 trap 'rm -rf "$built"' EXIT
 # The SDK does not link again when only the libraries are others.
 [ -z "${3:-}" ] || rm -f src/Operator/bin/Release/*/$runtime/native/slotwise
-dotnet publish src/Operator/Operator.csproj --configuration Release --runtime $runtime --output "$built" --nologo -v quiet \
+RunAnalyzers=false DOTNET_TieredPGO=0 dotnet publish src/Operator/Operator.csproj --configuration Release --runtime $runtime --output "$built" --nologo -v quiet \
     -p:CppCompilerAndLinker=$linker -p:ObjCopyName=$objcopy -p:NativeDebugSymbols=false > "$built/log" || { cat "$built/log" >&2; exit 1; }
 install -D -m 755 "$built/slotwise" "$directory/slotwise"
 install -m 644 LICENSE "$directory/"

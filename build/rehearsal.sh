@@ -12,4 +12,4 @@ start_kubernetes
 build_earlier_releases
 test_release
 kubectl delete --ignore-not-found -f config/crd    # they are newer than the chart of the checkout
-IMAGE=$open/dockerfile/slotwise:built build/smoke.sh
+IMAGE=$open/dockerfile/slotwise:built build/test.sh smoke

@@ -5,16 +5,16 @@ cd "$(dirname "$0")/.."
 
 # shellcheck source=/dev/null
 . build/packages.sh
-install_missing shellcheck:shellcheck
+. build/cache.sh
+conda linters
 
 # This list only gets shorter.
 unchecked=(
-    build/{clients,cluster,conformance,demo,inside,on-cluster,operator-image,outside,packages,program}.sh
-    build/{results,scenarios,servers,setup,smoke,test,with-names}.sh
-    build/cluster/{addresses,common,control-plane,identities,images,node,programs,runc,volumes}.sh
+    build/{clients,cluster,inside,outside,packages,program,with-names}.sh
+    build/cluster/{addresses,common,control-plane,identities,images,node,runc,volumes}.sh
     tests/EndToEnd/Clients/jedis/stores.sh
 )
-find .ci bench build charts config docs src tests tools \
+find .ci .github bench build charts config docs src tests tools \
     \( -name bin -o -name obj -o -name node_modules \) -prune -o -name '*.sh' -print \
     | grep -vxFf <(printf '%s\n' "${unchecked[@]}") \
-    | xargs shellcheck --external-sources
+    | xargs shellcheck --external-sources .ci/run

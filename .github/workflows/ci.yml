@@ -6,7 +6,7 @@ on:
 permissions:
   contents: read
 jobs:
-  test-and-demo:
+  as-root:
     runs-on: ubuntu-24.04
     timeout-minutes: 100
     steps:
@@ -14,5 +14,20 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
-      - name: Tests, then the demo
-        run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" .ci/run
+      - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" .ci/run
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: logs-and-times
+          path: dist/tests
+  # The README's two commands as an ordinary user, whose demo runs on kind.
+  as-a-user:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: make demo ONCE=1
+      - run: make test

@@ -1,18 +1,28 @@
-# Read by other scripts: the machine's images. All clusters start with them; they are pulled where a registry answers, else made of Debian packages.
+# Read by other scripts: the machine's images. All clusters start with them. Those of the tests are made of pinned
+# packages, so that they are the same everywhere. Others are pulled, and with PULL=yes all that a registry has.
 # They are kept in a containerd of their own, whose files every node gets by hard links.
 
 store=${STORE:-$cache/images}
 
-# Image, suite and package of Debian.
-debian_image() {
+# The function that writes an image of packages, with its arguments.
+recipe_of() {
     case $1 in
-        redis:7.0) echo bookworm redis-server ;;
-        redis:8.0) echo trixie redis-server ;;
-        valkey/valkey:8.1) echo trixie valkey-server ;;
-        valkey/valkey:9 | valkey/valkey:9.1) echo sid valkey-server ;;
+        "$pause") echo make_pause ;;
+        "$exporter") echo make_exporter ;;
+        redis:7.0) echo make_debian_image redis-7.0 ;;
+        redis:7.0-alpine) echo make_alpine_image ;;
+        redis:8.0) echo make_debian_image redis-8.0 ;;
+        redis:8.8) echo make_conda_image redis-8.8 ;;
+        valkey/valkey:8.1) echo make_debian_image valkey-8.1 ;;
+        valkey/valkey:9 | valkey/valkey:9.1) echo make_conda_image valkey-9 ;;
+        localhost/modules/redis:8.8) echo make_module_image redis-8.8 ;;
+        localhost/modules/valkey-bundle:9.1) echo make_module_image valkey-9 ;;
         *) return 1 ;;
     esac
 }
+
+# Changes with all that those images are made of.
+recipes_sum() { cat "$pins" "${BASH_SOURCE[0]%/*}"/{images.sh,alpine.sh,module.c} | cksum; }
 
 # The whole name of an image, as containerd keeps it.
 whole_name() {
@@ -47,38 +57,25 @@ T
 
 # usage: provide_images IMAGE...: gets those that the store lacks, or all with REFRESH=yes
 provide_images() {
-    local name missing=()
+    local name note missing=()
     for name; do
-        [[ $name != localhost/modules/* || $store/names/$name -nt ${BASH_SOURCE[0]%/*}/module.c ]] \
-            || rm -f "$store/names/$name"
-        [ -z "${REFRESH:-}" ] && [ -e "$store/names/$(whole_name "$name")" ] || missing+=("$name")
+        note=$store/names/$(whole_name "$name")
+        [ ! -s "$note" ] || [ "$(cat "$note")" = "$(recipes_sum)" ] || rm "$note"
+        [ -z "${REFRESH:-}" ] && [ -e "$note" ] || missing+=("$name")
     done
     [ ${#missing[@]} -eq 0 ] || with_store get_images "${missing[@]}"
 }
 
 get_images() {
-    local name suite package
+    local name recipe
     for name; do
-        if [ "$name" = "$pause" ]; then
-            make_pause | import_image "$name"
-        elif [[ $name == localhost/modules/* ]]; then
-            echo "Making $name with the tests' own modules"
-            make_module_image | import_image "$name"
-        elif timeout 300 ctr --address "$store/run/containerd.sock" --namespace k8s.io images pull "$(whole_name "$name")" > "$store/pull.log" 2>&1; then
+        recipe=$(recipe_of "$name")
+        if [[ -z $recipe || -n ${PULL:-} && $name != localhost/* ]] && pull "$name"; then
             echo "Pulled $name"
             note_image "$name"
-        elif read -r suite package < <(debian_image "$name"); then
-            echo "Making $name from Debian's packages, as no registry has it for us"
-            make_debian_image "$suite" "$package" | import_image "$name"
-        elif [ "$name" = redis:8.8 ]; then
-            echo "Making $name from conda-forge's packages, as no registry has it for us"
-            conda redis-8.8 redis-server=8.8 && make_conda_image redis-8.8 | import_image "$name"
-        elif [ "$name" = redis:7.0-alpine ]; then
-            echo "Making $name from Debian's source and musl, as no registry has it for us"
-            make_alpine_image | import_image "$name"
-        elif [ "$name" = "$exporter" ]; then
-            echo "Making $name from Debian's older version, as no registry has it for us"
-            make_exporter | import_image "$name"
+        elif [ -n "$recipe" ]; then
+            echo "Making the image $name of packages"
+            $recipe | import_image "$name" && recipes_sum > "$store/names/$(whole_name "$name")"
         else
             tail -n 1 "$store/pull.log" >&2
             echo "$name can neither be pulled nor made of packages, which have redis:7.0, redis:7.0-alpine, redis:8.0, redis:8.8, valkey/valkey:8.1, valkey/valkey:9 and $exporter" >&2
@@ -87,7 +84,12 @@ get_images() {
     done
 }
 
-note_image() { mkdir -p "$(dirname "$store/names/$(whole_name "$1")")" && touch "$store/names/$(whole_name "$1")"; }
+pull() {
+    timeout 300 ctr --address "$store/run/containerd.sock" --namespace k8s.io images pull "$(whole_name "$1")" \
+        > "$store/pull.log" 2>&1
+}
+
+note_image() { mkdir -p "$(dirname "$store/names/$(whole_name "$1")")" && : > "$store/names/$(whole_name "$1")"; }
 
 import_image() { images import - > /dev/null && note_image "$1"; }
 
@@ -96,8 +98,7 @@ pause=slotwise/pause:1
 make_pause() {
     local root
     root=$(mktemp -d)
-    mmdebstrap --quiet --variant=extract --include=busybox-static bookworm - 2> "$store/mmdebstrap.log" | tar -x -C "$root" --wildcards --strip-components=2 './bin/busybox' || { tail -n 5 "$store/mmdebstrap.log" >&2; return 1; }
-    tar -C "$root" -cf "$root/layer.tar" busybox
+    tar -C "$cache/debian-containerd/bin" -cf "$root/layer.tar" busybox
     archive "$pause" '"Entrypoint":["/busybox","sleep","2147483647"]' "$root/layer.tar"
     rm -r "$root"
 }
@@ -106,37 +107,32 @@ make_pause() {
 exporter=quay.io/oliver006/redis_exporter:v1.88.0
 make_exporter() {
     local directory
+    make_libraries && debian_files debian-exporter || return 1
     directory=$(mktemp -d)
-    make_libraries && mmdebstrap --quiet --variant=extract --aptopt='Acquire::Check-Valid-Until "false"' --include=prometheus-redis-exporter bookworm "$directory/all.tar" ${MIRROR:+"$MIRROR"} 2> "$store/mmdebstrap.log" \
-        || { tail -n 5 "$store/mmdebstrap.log" >&2; rm -r "$directory"; return 1; }
-    tar -xOf "$directory/all.tar" ./usr/bin/prometheus-redis-exporter > "$directory/redis_exporter"
+    cp "$cache/debian-exporter/usr/bin/prometheus-redis-exporter" "$directory/redis_exporter"
     tar -C "$directory" --mode=755 -cf "$directory/program.tar" redis_exporter
     archive "$exporter" '"Entrypoint":["/redis_exporter"],"User":"59000:59000"' "$libraries" "$directory/program.tar"
     rm -r "$directory"
 }
 
-# usage: make_debian_layer SUITE PACKAGE FILE
-make_debian_layer() {
-    # A mirror may be behind; what is signed is as good as it was.
-    mmdebstrap --quiet --variant=essential --aptopt='Acquire::Check-Valid-Until "false"' --dpkgopt=force-unsafe-io --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/man/*' \
-        --dpkgopt='path-exclude=/usr/share/locale/*' --include="$2" "$1" "$3" ${MIRROR:+"$MIRROR"} 2> "$store/mmdebstrap.log" || { tail -n 5 "$store/mmdebstrap.log" >&2; return 1; }
-}
+# usage: debian_layer NAME: a small Debian with the packages of that name, in $cache/layers/NAME/layer.tar
+debian_layer() { cached "layers/$1" "$(pinned "$1")${REFRESH:+ $$}" write_debian_layer "$1"; }
+write_debian_layer() { mkdir "$2" && bootstrap essential "$1" '' "$2/layer.tar"; }
 
+# usage: make_debian_image SERVER, such as redis-7.0
 make_debian_image() {
-    local directory
-    directory=$(mktemp -d)
-    make_debian_layer "$1" "$2" "$directory/layer.tar" || { rm -r "$directory"; return 1; }
-    archive "$name" "\"Cmd\":[\"$2\"],\"WorkingDir\":\"/data\"" "$directory/layer.tar"
-    rm -r "$directory"
+    debian_layer "debian-$1" &&
+        archive "$name" "\"Cmd\":[\"${1%-*}-server\"],\"WorkingDir\":\"/data\"" "$cache/layers/debian-$1/layer.tar"
 }
 
-# usage: make_conda_image ENVIRONMENT: its redis-server in /usr/local, over Debian's shell and tools
+# usage: make_conda_image ENVIRONMENT [CONFIG LAYER]: its server in /usr/local, over Debian's shell and tools
 make_conda_image() {
     local directory
+    conda "$1" && debian_layer debian-shell || return 1
     directory=$(mktemp -d)
-    make_debian_layer bookworm dash "$directory/layer.tar" || { rm -r "$directory"; return 1; }
-    tar -C "$cache/$1" --transform 's,^,usr/local/,S' -cf "$directory/server.tar" bin lib
-    archive "$name" '"Cmd":["redis-server"],"WorkingDir":"/data"' "$directory/layer.tar" "$directory/server.tar"
+    (cd "$cache/$1" && tar --transform 's,^,usr/local/,S' -cf "$directory/server.tar" "bin/${1%-*}"-* lib)
+    archive "$name" "${2:+$2,}\"Cmd\":[\"${1%-*}-server\"],\"WorkingDir\":\"/data\"" \
+        "$cache/layers/debian-shell/layer.tar" "$directory/server.tar" "${@:3}"
     rm -r "$directory"
 }
 
@@ -157,11 +153,8 @@ make_module_image() (
     mkdir -p "$root/usr/local/bin" "$root/opt"
     if [[ $name == */redis:* ]]; then
         server=redis-server modules=/usr/local/lib/redis/modules entrypoint=docker-entrypoint.sh
-        conda redis-8.8 redis-server=8.8 >&2 && cp -a "$cache"/redis-8.8/{bin,lib} "$root/usr/local" || exit 1
-        make_debian_layer bookworm dash "$directory/layer.tar" || exit 1
     else
         server=valkey-server modules=/usr/lib/valkey entrypoint=bundle-docker-entrypoint.sh
-        make_debian_layer sid valkey-server "$directory/layer.tar" || exit 1
     fi
     compile() { gcc -shared -fPIC "$(dirname "${BASH_SOURCE[0]}")/module.c" -o "$root$1" "${@:2}" || exit 1; }
     mkdir -p "$root$modules"
@@ -174,21 +167,18 @@ make_module_image() (
 exec "\$@"
 T
     tar -C "$root" --mode=755 -cf "$directory/modules.tar" opt usr
-    archive "$name" "\"Entrypoint\":[\"$entrypoint\"],\"Cmd\":[\"$server\"],\"WorkingDir\":\"/data\"" \
-        "$directory/layer.tar" "$directory/modules.tar"
+    make_conda_image "$1" "\"Entrypoint\":[\"$entrypoint\"]" "$directory/modules.tar"
 )
 
 # What programs need that were built here: the lowest layer of their images, made once.
-libraries=$cache/layers/libraries-zones-and-roots.tar
-make_libraries() {
-    [ ! -e "$libraries" ] || return 0
-    mkdir -p "$(dirname "$libraries")"
-    mmdebstrap --quiet --variant=extract --include=libc6,libgcc-s1,libstdc++6,libssl3,zlib1g,ca-certificates,tzdata bookworm - > "$libraries.new" || return 1
+libraries=$cache/layers/debian-libraries/layer.tar
+make_libraries() { cached layers/debian-libraries "$(pinned debian-libraries)" write_libraries; }
+write_libraries() {
+    mkdir "$1" && bootstrap extract debian-libraries '' "$libraries" || return 1
     # The package joins its roots into this file only when it is installed.
     local roots=./etc/ssl/certs/ca-certificates.crt
-    tar -xOf "$libraries.new" --wildcards './usr/share/ca-certificates/*.crt' |
-        install -D -m 644 /dev/stdin "$libraries.d/$roots" &&
-        tar -rf "$libraries.new" -C "$libraries.d" "$roots" && rm -r "$libraries.d" && mv "$libraries.new" "$libraries"
+    tar -xOf "$libraries" --wildcards './usr/share/ca-certificates/*.crt' | install -D -m 644 /dev/stdin "$1/$roots" &&
+        tar -rf "$libraries" -C "$1" "$roots"
 }
 
 # A program of this machine and all that lies beside it, over libraries, and over this machine's .NET if it needs that. It runs without rights.
@@ -198,10 +188,10 @@ make_program_image() {
     directory=$(mktemp -d)
     make_libraries || { rm -r "$directory"; return 1; }
     layers=("$libraries" "$directory/program.tar")
-    tar -C "$(dirname "$2")" --transform 's,^\.,program,' --owner=0 --group=0 -cf "${layers[1]}" .
+    tar -C "$(dirname "$2")" --transform 's,^\.,program,' --sort=name --mtime=@0 --owner=0 --group=0 -cf "${layers[1]}" .
     if [ -e "$2.runtimeconfig.json" ] && [ ! -e "$(dirname "$2")/libcoreclr.so" ]; then
         dotnet=$(dirname "$(realpath "$(command -v dotnet)")")
-        layers+=("$directory/dotnet.tar")
+        layers=("$libraries" "$directory/dotnet.tar" "$directory/program.tar")
         tar -C "$dotnet" --transform 's,^,usr/share/dotnet/,' --owner=0 --group=0 -cf "$directory/dotnet.tar" dotnet host shared
     fi
     archive "$1" "\"Entrypoint\":[\"/program/$(basename "$2")\"],\"User\":\"65532\",\"Env\":[\"PATH=/usr/bin:/bin\",\"DOTNET_ROOT=/usr/share/dotnet\",\"DOTNET_EnableDiagnostics=0\",\"DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=true\"]" "${layers[@]}"
@@ -214,7 +204,7 @@ archive() {
     shift 2
     directory=$(mktemp -d)
     for layer; do
-        sum=$(sha256sum < "$layer" | cut -d ' ' -f 1)
+        sum=$(openssl sha256 -r < "$layer" | cut -d ' ' -f 1)
         ln -s "$(realpath "$layer")" "$directory/$sum.tar"
         sums+=("\"sha256:$sum\"")
         layers+=("\"$sum.tar\"")

@@ -66,6 +66,8 @@ version = 2
   sandbox_image = "docker.io/slotwise/pause:1"
   # the machine may not let its processes be spared when memory is short
   restrict_oom_score_adj = true
+  # The profiles of an Ubuntu are for its own containerd and runc, and may keep ours from signalling containers.
+  disable_apparmor = true
   netns_mounts_under_state_dir = true
   [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
     runtime_type = "io.containerd.runc.v2"

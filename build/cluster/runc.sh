@@ -19,7 +19,7 @@ case "$*" in
             pod=$(grep -o 'pod[0-9a-f-]\{36\}' "$bundle/config.json" | head -n 1)
             [ -e "$clocks/$pod" ] || cp "$clocks/host" "$clocks/$pod"
             preload "$bundle/config.json"
-            sed -i "s|\"mounts\":\[|&$(mount clock "$clocks/$pod"),$(mount libfaketime.so.1 /usr/lib/*/faketime/libfaketime.so.1),|" "$bundle/config.json"
+            sed -i "s|\"mounts\":\[|&$(mount clock "$clocks/$pod"),$(mount libfaketime.so.1 /var/cache/slotwise/debian-containerd/usr/lib/*/faketime/libfaketime.so.1),|" "$bundle/config.json"
             touch "$bundle/adjustable"
         fi
         ;;

@@ -24,7 +24,7 @@ buildah() { command buildah --root "$work/images" --runroot "$work/run" --storag
 prepare() {
     install_missing /usr/bin/buildah:buildah docker-registry:docker-registry htpasswd:apache2-utils socat:socat \
         curl:curl qemu-aarch64-static:qemu-user-static
-    conda release cosign=3.0 syft crane && find_clients && find_servers || exit 1
+    conda release && find_clients && find_servers || exit 1
     rm -rf "$work"
     mkdir -p "$work"
     (cd "$work" && cosign generate-key-pair 2> /dev/null)

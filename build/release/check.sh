@@ -20,7 +20,8 @@ fi
 find_tools
 quietly "COSIGN_KEY=$key cannot be opened" "check the key and COSIGN_PASSWORD" \
     cosign public-key --key "$key" > /dev/null
-assert_unpublished
+# A registry may deny access to a package that does not exist yet. publish.sh asks again once the package exists.
+assert_unpublished DENIED
 if [ -n "${GH_REPO:-}" ]; then
     published=$(quietly "GH_REPO=$GH_REPO cannot be read" "set GH_TOKEN" \
         gh release list --exclude-drafts --json tagName --jq '.[].tagName')

@@ -35,8 +35,8 @@ quietly() {
 last_words() { grep . "$work/errors" | tail -n 1 | cut -c 1-300; }
 
 find_tools() {
-    conda release cosign=3.0 syft crane && find_clients && install_missing buildah:buildah || exit 1
-    [ -z "${GH_REPO:-}" ] || have gh || conda gh gh || exit 1
+    conda release && find_clients && install_missing buildah:buildah || exit 1
+    [ -z "${GH_REPO:-}" ] || have gh || conda gh || exit 1
     [ -n "${REGISTRY_USER:-}" ] || return 0
     export DOCKER_CONFIG=$work/login
     quietly "the login of REGISTRY_USER=$REGISTRY_USER is incomplete" "set REGISTRY_PASSWORD" \
@@ -44,12 +44,13 @@ find_tools() {
 }
 
 login_remedy="check the address, and log in by docker login or by REGISTRY_USER and REGISTRY_PASSWORD"
+# usage: assert_unpublished ERROR: that error of the registry, unless empty, also counts as "there is none"
 assert_unpublished() {
     local name
     for name in "$chart:$version" "$image:$version"; do
         ! timeout 60 crane manifest "$name" > /dev/null 2> "$work/errors" ||
             fail "VERSION=$version exists already, as $name: choose a higher version"
-        grep -qE 'MANIFEST_UNKNOWN|NAME_UNKNOWN|NOT_FOUND' "$work/errors" ||
+        grep -qE "MANIFEST_UNKNOWN|NAME_UNKNOWN|NOT_FOUND${1:+|$1}" "$work/errors" ||
             fail "REGISTRY=$registry refuses or does not answer ($(last_words)): $login_remedy"
     done
 }

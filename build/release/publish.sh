@@ -78,7 +78,7 @@ echo "==> Publishing"
 upload "$stage/slotwise" "$image" "$image_digest"
 upload "$stage/charts/slotwise" "$chart" "$chart_digest"
 [ -z "${GH_REPO:-}" ] || draft
-assert_unpublished
+assert_unpublished ''
 
 # The chart needs no tag of the image, so this one request publishes a version that works.
 quietly "REGISTRY=$registry refuses the tag, and the version is not published" "try again" \

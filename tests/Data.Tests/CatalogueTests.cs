@@ -42,7 +42,8 @@ public sealed class CatalogueTests : IDisposable
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
         await _store.BackUpAsync(cluster);
         var restored = TestStore.Owner with { CreatedAt = DateTimeOffset.UtcNow.ToUnixTimeSeconds() };
-        await Task.Delay(1100);
+        await LocalCluster.UntilAsync(
+            () => Task.FromResult(DateTimeOffset.UtcNow.AddMilliseconds(-100).ToUnixTimeSeconds() > restored.CreatedAt));
         var exact = await _store.NewBackup(cluster, restored).RunAsync(default);
         Assert.Equal(exact.Id, new BackupCatalogue(_store.Store, default).Find("latest").Id);
         var ofOriginal = await _store.BackUpAsync(cluster);

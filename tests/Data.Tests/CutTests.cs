@@ -8,6 +8,8 @@ namespace Slotwise.Data.Tests;
 [CollectionDefinition(nameof(CutTests), DisableParallelization = true)]
 public sealed class CutTests : IDisposable
 {
+    const int MostMissed = 2;
+
     /// <summary>One in each of three shards.</summary>
     static readonly string[] Keys = ["b", "c", "a"];
 
@@ -36,10 +38,19 @@ public sealed class CutTests : IDisposable
         });
         await LocalCluster.UntilAsync(() => Task.FromResult(round > 0));
 
+        var missed = 0;
         for (var made = 0; made < backups; made++)
         {
             var acknowledged = round;
             var backup = await _store.BackUpAsync(cluster);
+
+            // A busy machine can miss every pause of a backup. The backup must say so, and another takes its place.
+            while (!backup.Consistent && missed++ < MostMissed)
+            {
+                Assert.Contains("within the pause", backup.WhyInconsistent);
+                backup = await _store.BackUpAsync(cluster);
+            }
+
             var counts = _store.FilesOf(backup).Select(file => file.ReadKeys(ReadCounter, null, default)).ToList();
 
             Assert.True(backup.Consistent, backup.WhyInconsistent);

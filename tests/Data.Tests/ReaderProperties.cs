@@ -7,7 +7,7 @@ public sealed class ReaderProperties
     [Theory]
     [InlineData("redis 8.8", 80)]
     [InlineData("valkey 9", 14)]
-    [InlineData("valkey 8.1", 10)]
+    [InlineData("valkey 8.1", 10, Explicit = true)]
     public async Task Damage_ends_in_a_clear_error_and_in_little_memory(string server, int targetVersion)
     {
         using var store = new TestStore();

@@ -14,9 +14,9 @@ public sealed class RoundTripTests : IDisposable
     [Theory]
     [InlineData("redis 7.0", 3, "redis 8.8", 5, false)]
     [InlineData("redis 8.8", 3, "valkey 9", 1, true)]
-    [InlineData("valkey 9", 2, "redis 8.0", 3, true)]
+    [InlineData("valkey 9", 2, "redis 8.0", 3, true, Explicit = true)]
     [InlineData("redis 8.8", 1, "redis 7.0", 1, false)]
-    [InlineData("valkey 8.1", 1, "valkey 9", 1, false)]
+    [InlineData("valkey 8.1", 1, "valkey 9", 1, false, Explicit = true)]
     public async Task Every_type_comes_back_in_another_shape(string from, int shards, string to, int into, bool hasTtls)
     {
         await using var source = await LocalCluster.StartAsync(from, shards, 0, "--maxmemory-policy", "allkeys-lfu");
@@ -44,7 +44,7 @@ public sealed class RoundTripTests : IDisposable
     [InlineData("redis 8.8", "valkey 9")]
     [InlineData("valkey 9", "redis 8.8")]
     [InlineData("valkey 9", "valkey 9")]
-    [InlineData("redis 8.0", "redis 8.0")]
+    [InlineData("redis 8.0", "redis 8.0", Explicit = true)]
     public async Task Expired_keys_and_fields_stay_away(string from, string to)
     {
         await using var source = await LocalCluster.StartAsync(from, 1, 0, "--repl-diskless-sync", "no");

@@ -4,13 +4,13 @@ using Slotwise.Testing;
 
 namespace Slotwise.Data.Tests;
 
-/// <summary>Real stores. <c>make backups</c> installs and runs them.</summary>
+/// <summary>Real stores. <c>make backups</c> also runs the large ones, and the wait for a silent one.</summary>
 public sealed class StoreTests
 {
-    [Theory(Explicit = true)]
-    [InlineData("seaweedfs")]
+    [Theory]
+    [InlineData("seaweedfs", Explicit = true)]
     [InlineData("rclone")]
-    [InlineData("azurite")]
+    [InlineData("azurite", Explicit = true)]
     public async Task A_store_keeps_backups_and_its_refusals_are_explained(string kind)
     {
         using var server = new StoreServer(kind);
@@ -47,7 +47,7 @@ public sealed class StoreTests
         await TestStore.FailsAsync(Failure.StoreRefused, "credentials", store.BackUpAsync(cluster));
     }
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task A_backup_outlasts_a_killed_store_and_trusts_no_unknown_root()
     {
         using var server = new StoreServer("rclone");
@@ -68,9 +68,9 @@ public sealed class StoreTests
         await TestStore.FailsAsync(Failure.StoreRefused, "certificate", store.BackUpAsync(cluster));
     }
 
-    [Theory(Explicit = true)]
+    [Theory]
     [InlineData(true, "(507 StorageFull): check the store's health and its free space")]
-    [InlineData(false, "no answer within 50 s")]
+    [InlineData(false, "no answer within 50 s", Explicit = true)]
     public void A_full_or_slow_bucket_is_named_without_a_credential(bool answers, string words)
     {
         using var server = new StoreServer("seaweedfs");
@@ -92,7 +92,7 @@ public sealed class StoreTests
         Assert.DoesNotContain(StoreServer.Secret, error.ToString());
     }
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task A_pod_exchanges_its_token_for_keys()
     {
         using var server = new StoreServer("rclone");

@@ -2,6 +2,7 @@ using Slotwise.EndToEnd.Clusters;
 
 namespace Slotwise.EndToEnd;
 
+[Trait("Suite", "Cluster")]
 public sealed class RefusalTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     [Theory]

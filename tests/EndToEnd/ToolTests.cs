@@ -12,7 +12,9 @@ public sealed class ToolTests(KubernetesFixture kubernetes) : EndToEndTest(kuber
     public async Task It_installs_and_plans_a_change()
     {
         var (packages, tools) = (Path.Combine(Kubernetes.Directory, "packages"), Path.Combine(Kubernetes.Directory, "tools"));
-        await DotnetAsync("pack", Path.Combine(Repository.Root, "src/Operator"), "--output", packages, "--disable-build-servers");
+        await DotnetAsync(
+            "pack", Path.Combine(Repository.Root, "src/Operator"), "--output", packages, "--disable-build-servers",
+            "-p:RunAnalyzers=false");
         await DotnetAsync("tool", "install", "slotwise", "--tool-path", tools, "--source", packages);
         var cluster = (await CreateNamespaceAsync("tool")).Cluster("orders");
         await cluster.ApplyAsync(1, 0);

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 
 namespace Slotwise.Operator.Tests;
 
@@ -11,12 +10,13 @@ sealed class SlotwiseProcess : IDisposable
     readonly Process _process;
     readonly Task<string> _errors;
     readonly Task<string> _output;
+    volatile string _errorsSoFar = "";
 
     SlotwiseProcess(Process process)
     {
         _process = process;
         _output = process.StandardOutput.ReadToEndAsync();
-        _errors = process.StandardError.ReadToEndAsync();
+        _errors = ReadErrorsAsync();
     }
 
     public static SlotwiseProcess Start(params string[] arguments) => Start([], arguments);
@@ -50,10 +50,13 @@ sealed class SlotwiseProcess : IDisposable
 
     public bool IsRunning => !_process.HasExited;
 
+    public Task WaitForErrorAsync(string words) =>
+        Eventually.HoldsAsync(() => _errorsSoFar.Contains(words, StringComparison.Ordinal), $"slotwise says {words}");
+
     /// <summary>Asks it to end, as Kubernetes does.</summary>
     public async Task<SlotwiseResult> TerminateAsync()
     {
-        using var kill = Process.Start("kill", ["-TERM", _process.Id.ToString(CultureInfo.InvariantCulture)]);
+        using var kill = Process.Start("sh", ["-c", $"kill -TERM {_process.Id}"]);
         await kill.WaitForExitAsync();
         return await EndAsync();
     }
@@ -81,6 +84,17 @@ sealed class SlotwiseProcess : IDisposable
         }
 
         _process.Dispose();
+    }
+
+    async Task<string> ReadErrorsAsync()
+    {
+        var (reader, buffer) = (_process.StandardError, new char[4096]);
+        while (await reader.ReadAsync(buffer) is > 0 and var count)
+        {
+            _errorsSoFar += new string(buffer, 0, count);
+        }
+
+        return _errorsSoFar;
     }
 }
 

@@ -44,7 +44,11 @@ sealed class OpenSslFiles : IDisposable
         {
             WorkingDirectory = _directory.FullName,
             RedirectStandardError = true,
-            Environment = { ["NAMES"] = string.Join(',', names.Select(name => $"DNS:{name}")) },
+            Environment =
+            {
+                ["NAMES"] = string.Join(',', names.Select(name => $"DNS:{name}")),
+                ["PATH"] = $"{Downloads.FolderOf("openssl")}/bin:{Environment.GetEnvironmentVariable("PATH")}",
+            },
         };
         using var shell = Process.Start(start)!;
         var errors = shell.StandardError.ReadToEnd();

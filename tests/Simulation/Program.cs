@@ -1,6 +1,13 @@
 using Slotwise.Simulation;
 
 // The tests, and the program that runs more seeds than tests should.
-return args is [SimulateCommand.Name or MutantsCommand.Name, ..]
-    ? await Commands.RunAsync(args)
+if (args is [SimulateCommand.Name or MutantsCommand.Name, ..])
+{
+    return await Commands.RunAsync(args);
+}
+
+// dotnet test and IDEs talk to the tests as to a server.
+return args.Any(argument => argument is "--server" or "--internal-msbuild-node")
+    ? await Xunit.MicrosoftTestingPlatform.TestPlatformTestFramework.RunAsync(
+        args, SelfRegisteredExtensions.AddSelfRegisteredExtensions)
     : await Xunit.Runner.InProc.SystemConsole.ConsoleRunner.Run(args);

@@ -56,7 +56,9 @@ sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsyn
                 picture =>
                 {
                     last = picture;
-                    screen.UpdateTarget(LiveView.Build(picture));
+                    var view = LiveView.Build(picture);
+                    var isWaiting = readyWithin is not null && !picture.IsReady;
+                    screen.UpdateTarget(isWaiting ? new Rows(view, new Text($"Waited {Elapsed().Trim()}")) : view);
                 },
                 trouble => screen.UpdateTarget(new Text(trouble)),
                 cancellationToken));

@@ -95,10 +95,16 @@ sealed class LocalCluster : IAsyncDisposable
         }
     }
 
-    public Task<IReadOnlyList<ServerAddress>> ListAsync(CancellationToken token) =>
-        Task.FromResult<IReadOnlyList<ServerAddress>>(
-            [.. Nodes.Select(
-                (node, index) => new ServerAddress($"node-{index}", node.Server.Endpoint, null, MemoryLimit))]);
+    public Task<IReadOnlyList<ServerAddress>> ListAsync(CancellationToken token)
+    {
+        // A follower asks from its own threads, also while a failover reorders the nodes.
+        lock (Nodes)
+        {
+            return Task.FromResult<IReadOnlyList<ServerAddress>>(
+                [.. Nodes.Select(
+                    (node, index) => new ServerAddress($"node-{index}", node.Server.Endpoint, null, MemoryLimit))]);
+        }
+    }
 
     public int ShardOf(int slot) => slot * _shards / SlotSet.SlotCount;
 
@@ -115,7 +121,11 @@ sealed class LocalCluster : IAsyncDisposable
     public async Task FailOverAsync(int shard)
     {
         await Nodes[shard].Server.KillAsync();
-        (Nodes[shard], Nodes[shard + _shards]) = (Nodes[shard + _shards], Nodes[shard]);
+        lock (Nodes)
+        {
+            (Nodes[shard], Nodes[shard + _shards]) = (Nodes[shard + _shards], Nodes[shard]);
+        }
+
         await RunOnAsync(shard, "CLUSTER", "FAILOVER", "TAKEOVER");
     }
 

@@ -8,19 +8,19 @@ using Slotwise.Testing;
 
 namespace Slotwise.Data.Tests;
 
-/// <summary>A real store with the bucket "backups", which <c>build/stores.sh</c> brings. rclone serves TLS.</summary>
+/// <summary>A real store with the bucket "backups". rclone serves TLS.</summary>
 sealed class StoreServer : IDisposable
 {
     public const string Secret = "c2VjcmV0LW9mLXRoZS1zdG9yZQ==";
 
-    const string Programs = "/var/cache/slotwise/stores/bin";
-
     readonly string _folder = Directory.CreateTempSubdirectory("slotwise-server-").FullName;
+    readonly string _kind;
     readonly string[] _command;
     Process? _process;
 
     public StoreServer(string kind, string host = "127.0.0.1")
     {
+        _kind = kind;
         var port = FreePort.Find();
         (Scheme, Endpoint) =
             (kind == "azurite" ? "azure" : "s3", $"http{(kind == "rclone" ? "s" : "")}://{host}:{port}");
@@ -59,6 +59,10 @@ sealed class StoreServer : IDisposable
 
     public Dictionary<string, string> Variables { get; }
 
+    string Programs => _kind == "azurite"
+        ? $"{Downloads.FolderOf("azurite")}/node_modules/.bin:{Downloads.FolderOf("nodejs")}/bin"
+        : $"{Downloads.FolderOf(_kind)}/bin";
+
     public IStore Open(string bucket = "backups", string prefix = "a b/ü+%41") =>
         new StoreAddress($"{Scheme}://{bucket}/{prefix}") { Environment = Variables.GetValueOrDefault }.Open();
 
@@ -70,7 +74,12 @@ sealed class StoreServer : IDisposable
         {
             WorkingDirectory = _folder,
             RedirectStandardInput = true,
-            Environment = { ["PATH"] = Programs, ["AZURITE_ACCOUNTS"] = $"tester:{Secret}" },
+            Environment =
+            {
+                ["PATH"] = Programs,
+                ["AZURITE_ACCOUNTS"] = $"tester:{Secret}",
+                ["AWS_EC2_METADATA_DISABLED"] = "true",
+            },
         });
         for (var waited = Stopwatch.StartNew(); await Record.ExceptionAsync(PrepareAsync) is { } error;)
         {

@@ -1,5 +1,6 @@
 using Slotwise.Redis;
 using Slotwise.Redis.Tests;
+using Slotwise.Testing;
 
 namespace Slotwise.Data.Tests.Following;
 
@@ -90,7 +91,6 @@ public sealed class FaultTests
     }
 
     [Fact]
-    [Trait("Suite", "Following")]
     public async Task A_key_that_a_move_and_a_failover_lose_while_no_follower_runs_comes_back()
     {
         await using var source = await LocalCluster.StartSingleAsync("redis 7.0");
@@ -110,7 +110,6 @@ public sealed class FaultTests
     [Theory]
     [InlineData("redis 8.8")]
     [InlineData("valkey 9")]
-    [Trait("Suite", "Following")]
     public async Task Slots_that_servers_move_by_themselves_keep_their_keys(string server)
     {
         await using var source = await LocalCluster.StartAsync(server, 2, 0, LongBacklog);
@@ -143,7 +142,6 @@ public sealed class FaultTests
     }
 
     [Fact]
-    [Trait("Suite", "Following")]
     public async Task Sentinel_leads_the_follower_to_the_next_master()
     {
         await using var source = await LocalCluster.StartSingleAsync("redis 7.0", 1, LongBacklog);
@@ -152,7 +150,7 @@ public sealed class FaultTests
             file,
             $"sentinel monitor shop 127.0.0.1 {source.Endpoint.Port} 1\nsentinel down-after-milliseconds shop 2000\n");
         await using var sentinel =
-            await RedisServer.StartAsync(["redis-server", file, "--sentinel"], "--cluster-enabled", "no");
+            await RedisServer.StartAsync([ServerPrograms.Default, file, "--sentinel"], "--cluster-enabled", "no");
         await using var standby = await Standby.MakeAsync(sentinel.Endpoint);
 
         // Sentinel ends the connections of a server that it promotes.

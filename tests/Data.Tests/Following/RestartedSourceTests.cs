@@ -1,10 +1,10 @@
 using Slotwise.Data.Sources;
 using Slotwise.Redis;
 using Slotwise.Redis.Tests;
+using Slotwise.Testing;
 
 namespace Slotwise.Data.Tests.Following;
 
-[Trait("Suite", "Following")]
 public sealed class RestartedSourceTests
 {
     [Fact]
@@ -17,7 +17,8 @@ public sealed class RestartedSourceTests
         await standby.KillAsync();
         await source.Nodes[0].Server.KillAsync();
 
-        await using var restarted = await RedisServer.StartAsync(["redis-server", file], "--cluster-enabled", "no");
+        await using var restarted =
+            await RedisServer.StartAsync([ServerPrograms.Default, file], "--cluster-enabled", "no");
 
         Assert.StartsWith("NOREPLICAS", await WriteAsync(restarted));
     }

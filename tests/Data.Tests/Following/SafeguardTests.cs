@@ -5,7 +5,6 @@ using Slotwise.Testing;
 namespace Slotwise.Data.Tests.Following;
 
 /// <summary>Bad input is a problem with its remedy, and deletes nothing until the user approves.</summary>
-[Trait("Suite", "Following")]
 public sealed class SafeguardTests
 {
     [Fact]

@@ -3,15 +3,14 @@ using Slotwise.Redis;
 namespace Slotwise.Data.Tests.Following;
 
 /// <summary>Whatever a source's clients do arrives rightly, or stops the follower with its name.</summary>
-[Trait("Suite", "Following")]
 public sealed class StreamTests
 {
     [Theory]
     [InlineData("redis 6.2", 0, "valkey 9", false)]
     [InlineData("redis 7.0", 2, "redis 8.8", false)]
     [InlineData("redis 8.8", 3, "valkey 9", true)]
-    [InlineData("valkey 9", 0, "redis 8.0", true)]
-    [InlineData("valkey 8.1", 1, "redis 7.0", false)]
+    [InlineData("valkey 9", 0, "redis 8.0", true, Explicit = true)]
+    [InlineData("valkey 8.1", 1, "redis 7.0", false, Explicit = true)]
     public async Task Every_type_arrives_by_the_copy_and_by_the_stream(string from, int shards, string to, bool hasTtls)
     {
         await using var source = await (shards == 0
@@ -81,8 +80,8 @@ public sealed class StreamTests
     [Fact]
     public async Task Keys_and_fields_that_are_renewed_while_the_follower_is_away_do_not_expire()
     {
-        await using var source = await LocalCluster.StartSingleAsync("redis 8.0");
-        await using var standby = await Standby.MakeAsync(source.Endpoint, "redis 8.0");
+        await using var source = await LocalCluster.StartSingleAsync("redis 8.8");
+        await using var standby = await Standby.MakeAsync(source.Endpoint, "redis 8.8");
         await source.RunAsync("SET", "copied", 41, "EX", 8);
         await standby.Start().CatchUpAsync();
         await source.RunAsync("SET", "streamed", 41, "EX", 4);

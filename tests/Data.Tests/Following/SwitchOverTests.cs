@@ -1,10 +1,10 @@
 using Slotwise.Data.Sources;
 using Slotwise.Redis;
 using Slotwise.Redis.Tests;
+using Slotwise.Testing;
 
 namespace Slotwise.Data.Tests.Following;
 
-[Trait("Suite", "Following")]
 public sealed class SwitchOverTests
 {
     [Theory]
@@ -133,7 +133,7 @@ public sealed class SwitchOverTests
     {
         var file = $"{Directory.CreateDirectory("/run/slotwise").FullName}/{Guid.NewGuid()}.conf";
         await File.WriteAllTextAsync(file, "repl-diskless-sync-delay 0\n");
-        await using var source = await RedisServer.StartAsync(["redis-server", file], "--cluster-enabled", "no");
+        await using var source = await RedisServer.StartAsync([ServerPrograms.Default, file], "--cluster-enabled", "no");
         File.Delete(file);
         await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
 

@@ -49,6 +49,7 @@ public sealed class PasswordTests(KubernetesFixture kubernetes) : EndToEndTest(k
     }
 
     [Fact]
+    [Trait("Suite", "Cluster")]
     public async Task A_user_may_do_what_its_rules_say_and_bad_rules_concern_nobody_else()
     {
         var ns = await CreateNamespaceAsync("users");

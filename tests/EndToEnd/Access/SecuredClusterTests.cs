@@ -11,6 +11,7 @@ using Slotwise.Tools.Status;
 namespace Slotwise.EndToEnd.Access;
 
 /// <summary>A cluster with a password, a user, TLS and client certificates, in a namespace that enforces the restricted Pod Security Standard.</summary>
+[Trait("Suite", "Cluster")]
 public sealed class SecuredClusterTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     const int Keys = 300;

@@ -13,9 +13,9 @@ public sealed class TlsTests(KubernetesFixture kubernetes) : EndToEndTest(kubern
 
     [Theory]
     [InlineData("redis:7.0")]
-    [InlineData("redis:8.8", Explicit = true)]
-    [InlineData("docker.io/valkey/valkey:8.1", Explicit = true)]
-    [InlineData("docker.io/valkey/valkey:9.1", Explicit = true)]
+    [InlineData("redis:8.8", Explicit = true, Traits = ["Suite", "Matrix"])]
+    [InlineData("docker.io/valkey/valkey:8.1", Explicit = true, Traits = ["Suite", "Matrix"])]
+    [InlineData("docker.io/valkey/valkey:9.1", Explicit = true, Traits = ["Suite", "Matrix"])]
     public async Task TLS_is_switched_on_renewed_and_switched_off_while_applications_write(string image)
     {
         using var first = new TestAuthority(DateTimeOffset.UtcNow);
@@ -128,7 +128,7 @@ public sealed class TlsTests(KubernetesFixture kubernetes) : EndToEndTest(kubern
 
     /// <summary>Nobody gets in any more: no client, no probe, and no operator that starts now.</summary>
     [Theory(Explicit = true)]
-    [InlineData(false)]
+    [InlineData(false, Traits = ["Suite", "Matrix"])]
     [InlineData(true)]
     public async Task Servers_outlive_their_certificate_and_take_the_next_one(bool hasNewRoot)
     {

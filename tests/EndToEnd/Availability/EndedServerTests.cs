@@ -11,9 +11,9 @@ public sealed class EndedServerTests(KubernetesFixture kubernetes) : EndToEndTes
 {
     /// <summary>Law 2: whoever deletes it. Its successor starts with nothing and copies the new master.</summary>
     [Theory]
-    [InlineData(3, "delete")]
+    [InlineData(3, "delete", Traits = ["Suite", "Matrix"])]
     [InlineData(3, "evict")]
-    [InlineData(2, "delete")]
+    [InlineData(2, "delete", Traits = ["Suite", "Matrix"])]
     [InlineData(1, "delete")]
     public async Task A_master_whose_pod_goes_hands_over_first(int shards, string how)
     {

@@ -13,9 +13,9 @@ public sealed partial class FailoverTests(KubernetesFixture kubernetes) : EndToE
 
     [Theory]
     [InlineData(3, false)]
-    [InlineData(2, false)]
+    [InlineData(2, false, Traits = ["Suite", "Matrix"])]
     [InlineData(1, false)]
-    [InlineData(3, true)]
+    [InlineData(3, true, Traits = ["Suite", "Matrix"])]
     [InlineData(1, true)]
     public async Task A_killed_process_is_replaced_or_back_at_once(int shards, bool hasVolumes)
     {
@@ -148,9 +148,9 @@ public sealed partial class FailoverTests(KubernetesFixture kubernetes) : EndToE
     }
 
     [Theory]
-    [InlineData(3, true)]
+    [InlineData(3, true, Traits = ["Suite", "Matrix"])]
     [InlineData(1, true)]
-    [InlineData(3, false)]
+    [InlineData(3, false, Traits = ["Suite", "Matrix"])]
     public async Task All_pods_deleted_at_once_come_back(int shards, bool hasVolumes)
     {
         var what = $"deletion of all pods of {shards}x1 {(hasVolumes ? "with" : "without")} volumes";

@@ -14,7 +14,7 @@ public sealed class RollingTests(KubernetesFixture kubernetes) : EndToEndTest(ku
     static readonly TimeSpan RollsWithin = TimeSpan.FromSeconds(240);
 
     [Theory]
-    [InlineData("restarted-3", 3)]
+    [InlineData("restarted-3", 3, Traits = ["Suite", "Matrix"])]
     [InlineData("restarted-1", 1)]
     public async Task A_restart_and_a_change_of_configuration_lose_no_write(string name, int shards)
     {
@@ -60,7 +60,7 @@ public sealed class RollingTests(KubernetesFixture kubernetes) : EndToEndTest(ku
 
     [Theory]
     [InlineData("to-redis-8", 3, "redis:8.0")]
-    [InlineData("to-redis-8-alone", 1, "redis:8.0")]
+    [InlineData("to-redis-8-alone", 1, "redis:8.0", Traits = ["Suite", "Matrix"])]
     [InlineData("to-valkey-8-alone", 1, "docker.io/valkey/valkey:8.1")]
     public async Task An_upgrade_keeps_every_key(string name, int shards, string image)
     {

@@ -10,6 +10,7 @@ namespace Slotwise.EndToEnd.Availability;
 public sealed class VolumeTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     [Fact]
+    [Trait("Suite", "Cluster")]
     public async Task Volumes_grow_under_load_and_nobody_notices()
     {
         var cluster = (await CreateNamespaceAsync("growing")).Cluster("growing");

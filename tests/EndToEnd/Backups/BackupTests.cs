@@ -8,6 +8,7 @@ namespace Slotwise.EndToEnd.Backups;
 public sealed class BackupTests(KubernetesFixture kubernetes) : BackupTest(kubernetes)
 {
     [Fact]
+    [Trait("Suite", "Cluster")]
     public async Task A_secured_cluster_is_backed_up_under_load_and_comes_back_in_Valkey()
     {
         var ns = await CreateNamespaceAsync("backup");

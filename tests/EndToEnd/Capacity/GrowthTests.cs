@@ -52,6 +52,7 @@ public sealed class GrowthTests(KubernetesFixture kubernetes) : CapacityTest(kub
     }
 
     [Fact]
+    [Trait("Suite", "Cluster")]
     public async Task Pods_are_resized_up_and_down_without_a_broken_connection()
     {
         await using var client = await StartAsync("resized", Redis, "256Mi");
@@ -126,7 +127,7 @@ public sealed class GrowthTests(KubernetesFixture kubernetes) : CapacityTest(kub
     }
 
     [Theory]
-    [InlineData("many-redis", Redis)]
+    [InlineData("many-redis", Redis, Traits = ["Suite", "Matrix"])]
     [InlineData("many-valkey", Valkey)]
     public async Task Two_million_keys_go_from_three_shards_to_five(string name, string image)
     {

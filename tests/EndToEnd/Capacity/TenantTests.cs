@@ -12,8 +12,8 @@ public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kub
         ["cluster|countkeysinslot", "cluster|getkeysinslot", "cluster|slot-stats", "memory|usage"];
 
     [Theory]
-    [InlineData("tenants-redis", Redis)]
-    [InlineData("tenants-valkey", Valkey)]
+    [InlineData("tenants-redis", Redis, Traits = ["Suite", "Cluster"])]
+    [InlineData("tenants-valkey", Valkey, Traits = ["Suite", "Matrix"])]
     public async Task Sixty_tenants_end_within_a_tenth_of_the_mean(string name, string image)
     {
         await using var client = await StartAsync(name, image, "256Mi");
@@ -62,7 +62,7 @@ public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kub
 
     [Theory]
     [InlineData("busy-valkey", Valkey)]
-    [InlineData("busy-redis", "redis:8.8")]
+    [InlineData("busy-redis", "redis:8.8", Traits = ["Suite", "Matrix"])]
     public async Task Busy_tenants_are_spread_and_measuring_them_is_cheap(string name, string image)
     {
         await using var client = await StartAsync(name, image, "256Mi", "rebalance: {by: Load}");

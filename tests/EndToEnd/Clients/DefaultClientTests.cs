@@ -40,7 +40,7 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
 
     [Theory(Explicit = true)]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["Suite", "Matrix"])]
     public Task All_work_again_by_themselves_with_Service_addresses(bool hasTls) =>
         RunAsync("ServiceAddresses", hasTls, (_, _) => true);
 
@@ -48,6 +48,7 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
     [Theory(Explicit = true)]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Suite", "Matrix")]
     public Task Most_work_again_by_themselves_with_pod_addresses(bool hasTls) => RunAsync(
         announce: null,
         hasTls,
@@ -55,6 +56,7 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
             (("stackexchange", true, _) or ("lettuce", false, _) or ("go-redis" or "redis-py", false, Deletion)));
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "Matrix")]
     public Task Lettuce_go_redis_and_redis_py_follow_pod_addresses_by_their_hostnames() => RunAsync(
         announce: null,
         hasTls: false,

@@ -140,11 +140,17 @@ public sealed class KubernetesFixture : IAsyncLifetime
         Assert.True(result.ExitCode == 0, result.ToString());
     }
 
+    /// <summary>Skips the test on other clusters than ours, such as kind.</summary>
+    /// <param name="need">What the test needs.</param>
+    internal void SkipUnlessLocal(string need) => Assert.SkipUnless(
+        _context.StartsWith("slotwise-", StringComparison.Ordinal),
+        $"only a cluster that build/cluster.sh started has {need}");
+
     /// <summary>Makes trouble for a pod, a host or the API server; it must succeed. On a cluster whose hosts are elsewhere the test is skipped.</summary>
     /// <returns>What it printed.</returns>
     internal async Task<string> LocalkubeAsync(params IEnumerable<string> arguments)
     {
-        Assert.SkipUnless(_context.StartsWith("slotwise-", StringComparison.Ordinal), "localkube makes trouble only on a cluster that build/cluster.sh started");
+        SkipUnlessLocal("localkube");
         var result = await Command.RunAsync(Path.Combine(AppContext.BaseDirectory, "localkube"), arguments, "", _environment);
         Assert.True(result.ExitCode == 0, result.ToString());
         return result.Output;

@@ -24,6 +24,7 @@ public sealed class SampleCluster(KubernetesFixture kubernetes) : IAsyncLifetime
 
 /// <summary>Tests that share the sample, one after the other.</summary>
 [CollectionDefinition(Name)]
+[Trait("Suite", "Cluster")]
 public sealed class SampleClusterTests : ICollectionFixture<SampleCluster>
 {
     public const string Name = "sample cluster";

@@ -13,6 +13,7 @@ public sealed class LoadBalancerTests(KubernetesFixture kubernetes) : EndToEndTe
     [Fact]
     public async Task Load_balancers_are_awaited_followed_and_checked()
     {
+        Kubernetes.SkipUnlessLocal("the load balancers of these tests");
         var ns = await CreateNamespaceAsync("cloud");
         var cluster = ns.Cluster("orders");
         var outside = new Outside(cluster);
@@ -53,6 +54,7 @@ public sealed class LoadBalancerTests(KubernetesFixture kubernetes) : EndToEndTe
     [Fact]
     public async Task No_slot_moves_to_a_pod_that_clients_outside_cannot_reach()
     {
+        Kubernetes.SkipUnlessLocal("the load balancers of these tests");
         var ns = await CreateNamespaceAsync("growing");
         var cluster = ns.Cluster("orders");
         var outside = new Outside(cluster);

@@ -9,7 +9,7 @@ public sealed class NodePortTests(KubernetesFixture kubernetes) : EndToEndTest(k
 
     [Theory]
     [InlineData("redis:7.0")]
-    [InlineData("valkey/valkey:9.1")]
+    [InlineData("valkey/valkey:9.1", Traits = ["Suite", "Matrix"])]
     public async Task Addresses_follow_their_pods_while_no_operator_runs(string image)
     {
         var ns = await CreateNamespaceAsync("follow");

@@ -26,6 +26,7 @@ sealed record Outside(TestCluster Cluster)
     /// <summary>Runs redis-cli, however it ends.</summary>
     public async Task<CommandResult> CliAsync(string[] arguments, string input = "", string? address = null)
     {
+        Cluster.Kubernetes.SkipUnlessLocal("a network for clients outside");
         address ??= await AddressAsync();
         var colon = address.LastIndexOf(':');
         string[] login = Cluster.Password is null ? [] : ["--no-auth-warning", "--user", "default", "--pass", Cluster.Password];

@@ -6,6 +6,7 @@ namespace Slotwise.EndToEnd.Exposure;
 
 /// <summary>spec.access comes and goes while the cluster is in use.</summary>
 [Collection(OneAtATime.Name)]
+[Trait("Suite", "Cluster")]
 public sealed class SwitchingTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     const int Keys = 30;

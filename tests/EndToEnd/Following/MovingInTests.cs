@@ -31,6 +31,7 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
     }
 
     [Fact]
+    [Trait("Suite", "Cluster")]
     public async Task From_Sentinel()
     {
         var ns = await CreateNamespaceAsync("sentinel");

@@ -124,6 +124,7 @@ public sealed class ModuleTests(KubernetesFixture kubernetes) : EndToEndTest(kub
     }
 
     [Fact]
+    [Trait("Suite", "Cluster")]
     public async Task One_module_goes_while_another_keeps_its_keys()
     {
         const string Path = "path: /usr/lib/valkey/tally.so";
@@ -181,6 +182,7 @@ public sealed class ModuleTests(KubernetesFixture kubernetes) : EndToEndTest(kub
 
     async Task<TestCluster> StartAsync(string image, int shards, int replicas, params string[] spec)
     {
+        Kubernetes.SkipUnlessLocal("images with the modules of these tests");
         var cluster = (await CreateNamespaceAsync("modules")).Cluster("orders") with { Image = image };
         await cluster.ApplyAsync(shards, replicas, spec);
         await cluster.WaitUntilReadyAsync();

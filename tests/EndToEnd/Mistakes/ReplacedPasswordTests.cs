@@ -17,7 +17,7 @@ public sealed class ReplacedPasswordTests(KubernetesFixture kubernetes) : EndToE
 
     [Theory]
     [InlineData("redis:7.0")]
-    [InlineData("valkey/valkey:9.1")]
+    [InlineData("valkey/valkey:9.1", Traits = ["Suite", "Matrix"])]
     public async Task The_own_passwords_are_replaced_under_load_although_the_operator_dies(string image)
     {
         var ns = await CreateNamespaceAsync("replaced", hasOperator: false);

@@ -10,6 +10,7 @@ using Slotwise.Testing;
 namespace Slotwise.EndToEnd.Monitoring;
 
 /// <summary>What happens to a real cluster stands in the operator's metrics and traces.</summary>
+[Trait("Suite", "Cluster")]
 public sealed class TelemetryTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     const int Keys = 1000;

@@ -3,6 +3,7 @@ using Slotwise.EndToEnd.Clusters;
 namespace Slotwise.EndToEnd.Platform;
 
 /// <summary>What keeps the operator's own writes from doing harm.</summary>
+[Trait("Suite", "Cluster")]
 public sealed class WritingTests(KubernetesFixture kubernetes) : PlatformTest(kubernetes)
 {
     [Fact]

@@ -13,7 +13,7 @@ public sealed class ScalingCrashTests(KubernetesFixture kubernetes) : EndToEndTe
 
     [Theory]
     [InlineData(1, "redis:7.0")]
-    [InlineData(2, "docker.io/valkey/valkey:9.1")]
+    [InlineData(2, "docker.io/valkey/valkey:9.1", Traits = ["Suite", "Matrix"])]
     public async Task An_operator_killed_again_and_again_while_it_scales_ends_in_the_new_shape(int seed, string image)
     {
         var random = new Random(seed);

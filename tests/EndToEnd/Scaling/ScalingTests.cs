@@ -11,9 +11,9 @@ public sealed class ScalingTests(KubernetesFixture kubernetes) : EndToEndTest(ku
     const int Keys = 30_000;
 
     [Theory]
-    [InlineData("redis-8", "redis:8.0")]
+    [InlineData("redis-8", "redis:8.0", Traits = ["Suite", "Matrix"])]
     [InlineData("redis-8-8", "redis:8.8")]
-    [InlineData("valkey-8", "docker.io/valkey/valkey:8.1")]
+    [InlineData("valkey-8", "docker.io/valkey/valkey:8.1", Traits = ["Suite", "Matrix"])]
     [InlineData("valkey-9", "docker.io/valkey/valkey:9.1")]
     public async Task Three_shards_become_six_and_three_again_under_full_load(string name, string image)
     {

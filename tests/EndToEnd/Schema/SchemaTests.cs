@@ -4,6 +4,7 @@ using Slotwise.Entities.Validation;
 namespace Slotwise.EndToEnd.Schema;
 
 /// <summary>What the API server refuses by our schema and its rules in CEL, and in which words.</summary>
+[Trait("Suite", "Cluster")]
 public sealed class SchemaTests(OwnDefinition definition) : IClassFixture<OwnDefinition>
 {
     public static TheoryData<string, string, string> Broken => new(RuleCases.Broken.Where(broken => RuleOf(broken.Rule).Cel is not null).Select(broken => (broken.Rule, broken.Name, broken.Spec)));

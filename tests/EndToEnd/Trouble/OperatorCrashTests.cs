@@ -14,9 +14,9 @@ public sealed class OperatorCrashTests(KubernetesFixture kubernetes) : EndToEndT
     /// </summary>
     [Theory]
     [InlineData(1, 5)]
-    [InlineData(6, 10)]
-    [InlineData(11, 15)]
-    [InlineData(16, 20)]
+    [InlineData(6, 10, Traits = ["Suite", "Matrix"])]
+    [InlineData(11, 15, Traits = ["Suite", "Matrix"])]
+    [InlineData(16, 20, Traits = ["Suite", "Matrix"])]
     public async Task An_operator_killed_at_a_random_moment_of_forming_and_started_again_finishes(int firstSeed, int lastSeed)
     {
         var ns = await CreateNamespaceAsync("unattended", hasOperator: false);

@@ -260,6 +260,7 @@ public sealed class KubeconfigTests : IDisposable
     [InlineData(", interactiveMode: IfAvailable", false, false)]
     [InlineData(", interactiveMode: Always", true, true)]
     [InlineData(", interactiveMode: Never", true, false)]
+    [Trait("Needs", "Linux")]
     public async Task A_person_at_the_terminal_talks_with_the_plugin_and_has_all_the_time_he_needs(string mode, bool hasInput, bool isInteractive)
     {
         var messages = new StringWriter();

@@ -83,8 +83,7 @@ public sealed class PortForwardTests
         api.GoAway();
         Assert.Null(await AskAsync(_port, "WHO"));
 
-        // The watch asks every second, and would miss a shorter outage.
-        await Task.Delay(TimeSpan.FromSeconds(3));
+        await forward.WaitForErrorAsync("cannot reach the Kubernetes API server");
         api.ComeBack();
         api.SetPod("sample-2-0", "10.1.0.2");
 

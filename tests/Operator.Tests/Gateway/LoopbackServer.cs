@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
+using Slotwise.Testing;
 
 namespace Slotwise.Operator.Tests.Gateway;
 
@@ -35,7 +36,7 @@ sealed class LoopbackServer(string pod, string hostname, string ip, string[] arg
         Ip = at ?? Ip;
         string[] command =
         [
-            "-c", RunUntilInputCloses, "sh", "redis-server", "--bind", Ip, "--port", $"{ClusterPorts.Data}", "--protected-mode", "no", "--dir", _directory.FullName,
+            "-c", RunUntilInputCloses, "sh", ServerPrograms.Default, "--bind", Ip, "--port", $"{ClusterPorts.Data}", "--protected-mode", "no", "--dir", _directory.FullName,
             "--logfile", "server.log", "--save", "", "--cluster-enabled", "yes", "--cluster-port", $"{BusPort}", "--cluster-node-timeout", "60000",
             "--cluster-announce-ip", Ip, "--bind-source-addr", Ip, "--cluster-announce-hostname", hostname, .. arguments,
         ];
@@ -86,7 +87,7 @@ sealed class LoopbackServer(string pod, string hostname, string ip, string[] arg
 
     async Task SignalAsync(string signal)
     {
-        using var kill = Process.Start("kill", [signal, _processId]);
+        using var kill = Process.Start("sh", ["-c", $"kill {signal} {_processId}"]);
         await kill.WaitForExitAsync();
     }
 }

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Slotwise.EndToEnd.Machine;
 using Slotwise.Entities.Tests;
 using Slotwise.Kubernetes.Json;
+using Slotwise.Testing;
 
 namespace Slotwise.Operator.Tests.Install;
 
@@ -14,7 +15,7 @@ static class ArgoHealth
     public static async Task<(string Status, string Message)> OfAsync(JsonNode resource)
     {
         var script = (string)KubernetesYaml.Read(Repository.Read("config/argocd/argocd-cm.yaml"))!["data"]![Key]!;
-        var result = await Command.RunAsync("lua5.1", ["-"], $$"""
+        var result = await Command.RunAsync(Downloads.PathOf("lua", "lua"), ["-"], $$"""
             local check = assert(loadstring({{Literal(script)}}))
             local health = setfenv(check, { obj = {{Literal(resource)}}, ipairs = ipairs, pairs = pairs })()
             io.write(health.status, "\n", health.message or "")

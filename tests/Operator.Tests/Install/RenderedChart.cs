@@ -2,15 +2,13 @@ using System.Text.Json.Nodes;
 using Slotwise.EndToEnd.Machine;
 using Slotwise.Entities.Tests;
 using Slotwise.Kubernetes.Json;
+using Slotwise.Testing;
 
 namespace Slotwise.Operator.Tests.Install;
 
 /// <summary>What <c>helm template</c> makes of the chart.</summary>
 sealed record RenderedChart(IReadOnlyList<JsonNode> Objects)
 {
-    /// <summary>Where <c>make setup</c> puts helm on a machine that has none.</summary>
-    const string Installed = "/var/cache/slotwise/clients/bin/helm";
-
     public static string Folder { get; } = Path.Combine(Repository.Root, "charts/slotwise");
 
     public static Task<RenderedChart> Default { get; } = WithAsync("{}");
@@ -33,7 +31,7 @@ sealed record RenderedChart(IReadOnlyList<JsonNode> Objects)
         HelmAsync(values, ["template", "slotwise", folder ?? Folder, "--namespace", "system", "--values", "-", .. kinds.Select(kind => $"--api-versions={kind}")]);
 
     public static Task<CommandResult> HelmAsync(string input, params IEnumerable<string> arguments) =>
-        Command.RunAsync(File.Exists(Installed) ? Installed : "helm", arguments, input);
+        Command.RunAsync(Downloads.PathOf("clients", "helm"), arguments, input);
 
     public IEnumerable<JsonNode> All(string kind) => Objects.Where(obj => (string)obj["kind"]! == kind);
 

@@ -16,7 +16,8 @@ public sealed class AlertTests
 
     static readonly string Manual = Repository.Read("docs/operations.md");
 
-    [Theory]
+    /// <summary>conda-forge has no promtool, so <c>make test-cluster</c> runs this with Debian's.</summary>
+    [Theory(Explicit = true)]
     [InlineData("check", Rules)]
     [InlineData("test", Cases)]
     public async Task Promtool_agrees(string command, string file)

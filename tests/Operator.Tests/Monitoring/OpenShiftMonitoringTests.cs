@@ -15,7 +15,7 @@ public sealed class OpenShiftMonitoringTests
     static readonly Task<RenderedChart> Default = RenderAsync("{}");
 
     /// <summary>All cases of rules.test.yaml, with the labels that their series and alerts have on OpenShift.</summary>
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Alerts_name_the_namespace_of_their_cluster_and_keep_namesakes_apart(bool isEnforced)

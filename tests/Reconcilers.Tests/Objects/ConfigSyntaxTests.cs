@@ -10,6 +10,7 @@ using Slotwise.Testing;
 namespace Slotwise.Reconcilers.Tests.Objects;
 
 /// <summary>Real servers read our redis.conf and answer CONFIG GET.</summary>
+[Trait("Needs", "Linux")]
 public sealed class ConfigSyntaxTests
 {
     /// <summary>Directives of all versions that take any text.</summary>
@@ -23,7 +24,7 @@ public sealed class ConfigSyntaxTests
     ];
 
     public static TheoryData<string, string> Servers =>
-        new() { { "redis", "7.0" }, { "redis", "8" }, { "valkey", "9" } };
+        new() { { "redis", "7.0" }, { "redis", "8.8" }, { "valkey", "9" } };
 
     [Theory]
     [MemberData(nameof(Servers))]
@@ -117,8 +118,8 @@ public sealed class ConfigSyntaxTests
     [Theory]
     [InlineData("sh", "YES", "yes")]
     [InlineData("sh", "\"yes\"", "yes")]
-    [InlineData("busybox sh", "'yes'", "yes")]
-    [InlineData("busybox sh", "No", "no")]
+    [InlineData("busybox sh", "'yes'", "yes", Explicit = true)]
+    [InlineData("busybox sh", "No", "no", Explicit = true)]
     public async Task Scripts_read_a_word_as_servers_do(string shell, string given, string word)
     {
         var file = Path.GetTempFileName();

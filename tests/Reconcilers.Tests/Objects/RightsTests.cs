@@ -14,6 +14,7 @@ using Slotwise.Testing;
 namespace Slotwise.Reconcilers.Tests.Objects;
 
 /// <summary>The ACL file on real servers: it allows what the operator and the servers send, and no more.</summary>
+[Trait("Needs", "Linux")]
 public sealed class RightsTests : IDisposable
 {
     const string Library = "#!lua name=numbers\nredis.register_function('one', function() return 1 end)";

@@ -12,6 +12,7 @@ using Slotwise.Testing;
 namespace Slotwise.Reconcilers.Tests.Trials;
 
 /// <summary>Whatever rules and directives the operator admits, they end no real server, and cut none off.</summary>
+[Trait("Needs", "Linux")]
 public sealed class RealServerProperties
 {
     const int Seed = 39;
@@ -49,7 +50,7 @@ public sealed class RealServerProperties
     ];
 
     public static TheoryData<string, string> Servers =>
-        new() { { "redis", "7.0" }, { "redis", "8.8" }, { "valkey", "9.1" } };
+        new() { { "redis", "7.0" }, { "redis", "8.8" }, { "valkey", "9" } };
 
     [Theory]
     [MemberData(nameof(Servers))]
@@ -76,19 +77,20 @@ public sealed class RealServerProperties
     }
 
     [Theory]
-    [InlineData("redis", "8.8")]
-    [InlineData("valkey", "9.1")]
-    public async Task The_quote_that_is_refused_does_end_a_server(string product, string version)
+    [InlineData("redis", "8.8", "~* +@read +select|0\"")]
+    [InlineData("valkey", "9", "~* +@read +select|0\"")]
+    [InlineData("redis", "7.0", "%~cart:* +@read")]
+    [InlineData("redis", "7.0", "(+get %)")]
+    public async Task The_rules_that_are_refused_do_end_a_server(string product, string version, string rules)
     {
-        const string Rules = "~* +@read +select|0\"";
         await using var server = await StartAsync(product, version, "--crash-memcheck-enabled", "no");
         await using var connection = await server.ConnectAsync();
-        await connection.ExecuteAsync(ServerCommands.AclSetUser("app", UserWith(Rules).Words));
+        await connection.ExecuteAsync(ServerCommands.AclSetUser("app", UserWith(rules).Words));
 
         await Assert.ThrowsAnyAsync<RedisConnectionException>(() => connection.ExecuteAsync(ServerCommands.AclList));
 
-        Assert.False(AreAdmitted(Rules));
-        Assert.True(AreAdmitted("~* +@read +select|0 ~\"quoted\":*"));
+        Assert.False(AreAdmitted(rules));
+        Assert.True(AreAdmitted("~* +@read +select|0 ~\"quoted\":* %R~cart:* ~%~"));
     }
 
     [Theory]
@@ -100,7 +102,7 @@ public sealed class RealServerProperties
         await using var connection = await server.ConnectAsync();
         await connection.ExecuteAsync(new RedisCommand("CLUSTER", "ADDSLOTSRANGE", "0", "16383"));
         await connection.ExecuteAsync(new RedisCommand("CLUSTER", "MEET", "127.0.0.1", peer.Endpoint.Port));
-        await Scripts.Eventually.HoldsAsync("the server serves", async () =>
+        await Scripts.Tests.Eventually.HoldsAsync("the server serves", async () =>
             (await connection.ExecuteAsync(ClusterCommands.Info)).IsOk ? null : "its state is not ok");
         var defaults = await connection.ExecuteAsync(ServerCommands.ConfigGet("*"));
         var (random, taken) = (new Random(Seed), 0);

@@ -8,7 +8,7 @@ namespace Slotwise.Redis.Tests.Relays;
 /// </summary>
 public sealed class RelayedClusters : IAsyncDisposable
 {
-    public static readonly string[] Versions = ["redis 7.0", "redis 8.0", "valkey 9"];
+    public static readonly string[] Versions = ["redis 7.0", "redis 8.8", "valkey 9"];
 
     readonly Dictionary<string, RedisServer[]> _clusters = [];
     readonly List<RedisServer> _servers = [];

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Slotwise.Testing;
 
 namespace Slotwise.Redis.Tests;
 
@@ -34,11 +35,8 @@ sealed class RedisServer : IAsyncDisposable
 
     /// <summary>Starts a server, in cluster mode, and waits until it answers.</summary>
     /// <param name="arguments">Directives as on the command line, such as <c>--requirepass x</c>.</param>
-    public static Task<RedisServer> StartAsync(params string[] arguments)
-    {
-        RequireInstalled();
-        return StartAsync(["redis-server"], arguments);
-    }
+    public static Task<RedisServer> StartAsync(params string[] arguments) =>
+        StartAsync([ServerPrograms.Default], arguments);
 
     /// <summary>Starts a server of a certain version, in cluster mode, and waits until it answers.</summary>
     /// <param name="program">The command line up to the server's own arguments.</param>
@@ -80,15 +78,6 @@ sealed class RedisServer : IAsyncDisposable
         await _shell.WaitForExitAsync();
         _shell.Dispose();
         _directory.Delete(recursive: true);
-    }
-
-    static void RequireInstalled()
-    {
-        var path = Environment.GetEnvironmentVariable("PATH") ?? "";
-        if (!path.Split(':').Any(folder => File.Exists(Path.Combine(folder, "redis-server"))))
-        {
-            throw new InvalidOperationException("These tests run real servers, but there is no redis-server on the PATH: install it, on Debian with 'apt-get install redis-server'.");
-        }
     }
 
     static RedisServer Launch(IReadOnlyList<string> program, int port, string[] arguments)

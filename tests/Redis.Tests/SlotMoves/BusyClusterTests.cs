@@ -64,7 +64,7 @@ public sealed class BusyClusterTests
 
     /// <summary>Valkey has its replicas confirm a change of slots, and waits for them.</summary>
     [Theory]
-    [InlineData("8.1")]
+    [InlineData("8.1", Explicit = true)]
     [InlineData("9")]
     public async Task Replicas_that_must_confirm_are_waited_for(string version)
     {

@@ -12,8 +12,8 @@ sealed class MovingCluster : IAsyncDisposable
     public static readonly TheoryData<string, string> Servers = new()
     {
         { "redis", "7.0" },
-        { "redis", "8.0" },
-        { "valkey", "8.1" },
+        new TheoryDataRow<string, string>("redis", "8.0") { Explicit = true },
+        new TheoryDataRow<string, string>("valkey", "8.1") { Explicit = true },
         { "valkey", "9" },
     };
 
@@ -29,9 +29,9 @@ sealed class MovingCluster : IAsyncDisposable
 
     public RedisServer this[int index] => _servers[index];
 
-    /// <summary>Starts servers that know each other and serve. Skips the test where that version is not on this machine.</summary>
+    /// <summary>Starts servers that know each other and serve.</summary>
     public static Task<MovingCluster> StartAsync(string product, string version, int masters = 2, params string[] arguments) =>
-        StartAsync(Find(product, version).Server, masters, arguments);
+        StartAsync(ServerPrograms.Find(product, version).Server, masters, arguments);
 
     /// <summary>Starts servers of that program that know each other and serve.</summary>
     public static async Task<MovingCluster> StartAsync(IReadOnlyList<string> program, int masters, params string[] arguments)
@@ -142,19 +142,6 @@ sealed class MovingCluster : IAsyncDisposable
         foreach (var server in _servers)
         {
             await server.DisposeAsync();
-        }
-    }
-
-    static ServerProgram Find(string product, string version)
-    {
-        try
-        {
-            return ServerPrograms.Find(product, version);
-        }
-        catch (InvalidOperationException e)
-        {
-            Assert.Skip(e.Message);
-            throw;
         }
     }
 

@@ -9,9 +9,13 @@ static class HandoverScenarios
 
     public static readonly IReadOnlyList<Scenario> List =
     [
-        new("the new master's pod is deleted right after a handover", Promise.Unnoticed, async run => await run.Faults.DeleteAsync(await HandOverAsync(run))),
+        new("the new master's pod is deleted right after a handover", Promise.Unnoticed, async run => await run.Faults.DeleteAsync(await HandOverAsync(run)))
+        {
+            AlwaysIn = Shape.Three,
+        },
         new("the new master's process is killed right after a handover", Promise.OnlyUnreplicated, async run => await run.Faults.KillAsync(await HandOverAsync(run)))
         {
+            AlwaysIn = Shape.One,
             Storage = [Storage.Memory, Storage.Volume],
         },
         new("a restart is asked for right after a handover", Promise.Unnoticed, async run =>

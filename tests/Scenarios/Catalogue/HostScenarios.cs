@@ -20,7 +20,11 @@ static class HostScenarios
             Storage = [Storage.Memory, Storage.Volume],
         },
         new("the host of a replica is lost and comes back", Promise.OnlyUnreplicated, run => LoseAsync(run, isMaster: false, comesBack: true)),
-        new("a master's pod is deleted without grace while its process lives on a host that is cut off", Promise.OnlyUnreplicated, DeleteOnCutHostAsync) { NeedsProofIn = Shape.WithoutVotes },
+        new("a master's pod is deleted without grace while its process lives on a host that is cut off", Promise.OnlyUnreplicated, DeleteOnCutHostAsync)
+        {
+            AlwaysIn = Shape.Three,
+            NeedsProofIn = Shape.WithoutVotes,
+        },
         new("each of three hosts is drained in turn", Promise.Unnoticed, DrainEachAsync),
     ];
 

@@ -13,13 +13,18 @@ static class NetworkScenarios
         new("a master is cut off from the other pods", Promise.OnlyUnreplicated, run => CutAsync(run, isOfMachine: false, member => member.IsMaster && member.Shard == 0)),
         new("a master is cut off from everybody", Promise.OnlyUnreplicated, run => CutAsync(run, isOfMachine: true, member => member.IsMaster && member.Shard == 0)),
         new("a replica is cut off from everybody", Promise.Unnoticed, run => CutAsync(run, isOfMachine: true, member => !member.IsMaster && member.Shard == 0)),
-        new("a minority is cut off: a master and the replica of another", Promise.OnlyUnreplicated, run => CutAsync(run, isOfMachine: false, IsOfMinority)) { Shapes = [Shape.Three] },
+        new("a minority is cut off: a master and the replica of another", Promise.OnlyUnreplicated, run => CutAsync(run, isOfMachine: false, IsOfMinority))
+        {
+            AlwaysIn = Shape.Three,
+            Shapes = [Shape.Three],
+        },
         new("a majority of masters is cut off from the rest", Promise.OnlyUnreplicated, run => CutAsync(run, isOfMachine: false, member => member.IsMaster && member.Shard < 2))
         {
             Shapes = Shape.Several,
         },
         new("a majority of masters is cut off from everybody", Promise.OnlyUnreplicated, run => CutAsync(run, isOfMachine: true, member => member.IsMaster && member.Shard < 2))
         {
+            AlwaysIn = Shape.Two,
             Shapes = Shape.Several,
         },
     ];

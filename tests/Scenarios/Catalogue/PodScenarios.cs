@@ -18,7 +18,11 @@ static class PodScenarios
             NeedsProofIn = Shape.WithoutVotes,
         },
         new("a replica's pod is deleted", Promise.Unnoticed, async run => await run.Faults.DeleteAsync(await run.ReplicaAsync())),
-        new("every master's pod is deleted at once", Promise.Unnoticed, async run => await run.Faults.DeleteAsync(await run.MastersAsync())) { Shapes = Shape.Several },
+        new("every master's pod is deleted at once", Promise.Unnoticed, async run => await run.Faults.DeleteAsync(await run.MastersAsync()))
+        {
+            AlwaysIn = Shape.Two,
+            Shapes = Shape.Several,
+        },
         new("every master's pod is deleted at once without grace", Promise.OnlyUnreplicated, async run => await run.Faults.DeleteByForceAsync(await run.MastersAsync()))
         {
             Shapes = Shape.Several,
@@ -26,14 +30,16 @@ static class PodScenarios
             NeedsProofIn = Shape.Several,
         },
         new("all pods are deleted at once, three times in a row", Promise.NothingLost, DeleteAllThreeTimesAsync) { Storage = [Storage.Volume] },
-        new("all pods are deleted at once", Promise.NothingLost, DeleteAllAsync) { Storage = [Storage.Volume], AlwaysIn = Shape.One },
+        new("all pods are deleted at once", Promise.NothingLost, DeleteAllAsync) { Storage = [Storage.Volume] },
         new("all pods are deleted at once, and nothing was on disk", Promise.Serves, DeleteAllAsync),
         new("all pods are deleted at once, and a new master ends", Promise.OnlyUnreplicated, EndNewMasterAsync)
         {
+            AlwaysIn = Shape.One,
             Storage = [Storage.Memory, Storage.Volume],
         },
         new("all pods are deleted at once and come back at the addresses of another cluster", Promise.NothingLost, SwapAddressesAsync)
         {
+            AlwaysIn = Shape.One,
             Storage = [Storage.Volume],
             HasNeighbour = true,
             RunsAlone = true,

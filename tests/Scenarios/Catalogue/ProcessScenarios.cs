@@ -13,7 +13,6 @@ static class ProcessScenarios
         new("a master's process is killed", Promise.OnlyUnreplicated, async run => await run.Faults.KillAsync(await run.MasterAsync()))
         {
             Storage = [Storage.Memory, Storage.Volume],
-            AlwaysIn = Shape.Three,
         },
         new("a replica's process is killed", Promise.Unnoticed, async run => await run.Faults.KillAsync(await run.ReplicaAsync()))
         {
@@ -26,9 +25,13 @@ static class ProcessScenarios
         },
         new("every process is killed at once", Promise.NothingLost, async run => await run.Faults.KillAsync(await run.MembersAsync()))
         {
+            AlwaysIn = Shape.Two,
             Storage = [Storage.Volume],
         },
-        new("a master stands still for 3 s", Promise.Unnoticed, async run => await run.Faults.StopForAsync(await run.MasterAsync(), ShorterThanTheTimeout)),
+        new("a master stands still for 3 s", Promise.Unnoticed, async run => await run.Faults.StopForAsync(await run.MasterAsync(), ShorterThanTheTimeout))
+        {
+            AlwaysIn = Shape.One,
+        },
         new("a master stands still for 60 s", Promise.OnlyUnreplicated, async run => await run.Faults.StopForAsync(await run.MasterAsync(), Minute)),
         new("a replica stands still for 60 s", Promise.Unnoticed, async run => await run.Faults.StopForAsync(await run.ReplicaAsync(), Minute)),
     ];

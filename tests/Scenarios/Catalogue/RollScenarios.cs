@@ -15,7 +15,11 @@ static class RollScenarios
         new("a restart is asked for", Promise.Unnoticed, RestartAsync) { Storage = [Storage.Memory, Storage.Volume] },
         new("redis 7.0 becomes redis 8.0", Promise.Unnoticed, run => UpgradeAsync(run, "redis:8.0", "redis_version:8.")) { Storage = [Storage.Memory, Storage.Volume] },
         new("redis 7.0 becomes valkey 8.1", Promise.Unnoticed, run => UpgradeAsync(run, "valkey/valkey:8.1", "valkey_version:8.")) { Storage = [Storage.Memory, Storage.Volume] },
-        new("an upgrade is taken back after its first pod", Promise.Unnoticed, TakeUpgradeBackAsync) { Storage = [Storage.Memory, Storage.Volume] },
+        new("an upgrade is taken back after its first pod", Promise.Unnoticed, TakeUpgradeBackAsync)
+        {
+            AlwaysIn = Shape.One,
+            Storage = [Storage.Memory, Storage.Volume],
+        },
         new("a directive changes that the servers accept live", Promise.Unnoticed, run => ConfigureAsync(run, "maxmemory-samples", "7", restarts: false)),
         new("a directive changes that takes a restart", Promise.Unnoticed, run => ConfigureAsync(run, "tcp-backlog", "128", restarts: true)),
         new("an image that does not exist is asked for, and taken back", Promise.Unnoticed, BadImageAsync),

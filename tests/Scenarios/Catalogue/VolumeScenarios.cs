@@ -9,7 +9,11 @@ static class VolumeScenarios
 
     public static readonly IReadOnlyList<Scenario> List =
     [
-        new("a master's volume is full and another shard fails over", Promise.OnlyUnreplicated, FillAndFailOverAsync) { Shapes = Shape.Several, Storage = [Storage.SmallVolume] },
+        new("a master's volume is full and another shard fails over", Promise.OnlyUnreplicated, FillAndFailOverAsync)
+        {
+            AlwaysIn = Shape.Three,
+            Shapes = Shape.Several, Storage = [Storage.SmallVolume],
+        },
         new("a master's volume is full for a while", Promise.NothingLost, FillAsync) { Storage = [Storage.SmallVolume] },
     ];
 

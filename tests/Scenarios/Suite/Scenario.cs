@@ -26,7 +26,7 @@ sealed record Scenario(string Name, Promise Promise, Func<ScenarioRun, Task> Act
     /// </summary>
     public IReadOnlyList<Shape> NeedsProofIn { get; init; } = [];
 
-    /// <summary>The shape in which it runs with every change; null: only when the whole suite does.</summary>
+    /// <summary>The shape in which make test-all runs it; null where another test has that kind of fault.</summary>
     public Shape? AlwaysIn { get; init; }
 }
 

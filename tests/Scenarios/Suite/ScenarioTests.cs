@@ -2,7 +2,7 @@ using Slotwise.EndToEnd.Clusters;
 
 namespace Slotwise.Scenarios.Suite;
 
-/// <summary>Cases mostly wait, so build/scenarios.sh runs two at a time, except those that need the hosts.</summary>
+/// <summary>Cases mostly wait, so make scenarios runs two at a time, except those that need the hosts.</summary>
 public sealed class ScenarioTests(KubernetesFixture kubernetes)
 {
     public static IEnumerable<TheoryDataRow<string>> Cases => Selection.Cases;

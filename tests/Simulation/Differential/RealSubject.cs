@@ -43,20 +43,6 @@ sealed class RealSubject : ISubject, IAsyncDisposable
 
     string[] Folders { get; }
 
-    /// <summary>A server of that version; the test is skipped where there is none, other than of the one that the tests need anyway.</summary>
-    public static ServerProgram FindOrSkip(string product, string version)
-    {
-        try
-        {
-            return ServerPrograms.Find(product, version);
-        }
-        catch (InvalidOperationException e) when ((product, version) != ("redis", "7.0"))
-        {
-            Assert.Skip(e.Message);
-            throw;
-        }
-    }
-
     public static async Task<RealSubject> StartAsync(ServerProgram program, int count, IEnumerable<(string Name, string Value)> directives)
     {
         var subject = new RealSubject(program, count, directives);
@@ -144,7 +130,7 @@ sealed class RealSubject : ISubject, IAsyncDisposable
     public async Task PauseAsync(int server, bool isPaused)
     {
         _paused[server] = isPaused;
-        using var kill = Process.Start("kill", [isPaused ? "-STOP" : "-CONT", _processes[server]]);
+        using var kill = Process.Start("sh", ["-c", $"kill -{(isPaused ? "STOP" : "CONT")} {_processes[server]}"]);
         await kill.WaitForExitAsync();
     }
 

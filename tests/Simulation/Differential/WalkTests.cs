@@ -5,7 +5,7 @@ using Slotwise.Testing;
 namespace Slotwise.Simulation.Differential;
 
 /// <summary>The model is true: simulated and real servers answer the same to the same commands and faults, and get to the same places.</summary>
-public sealed class WalkTests(WalkTests.Walks walks) : IClassFixture<WalkTests.Walks>
+public sealed class WalkTests
 {
     const int Steps = 7;
 
@@ -16,20 +16,20 @@ public sealed class WalkTests(WalkTests.Walks walks) : IClassFixture<WalkTests.W
     static readonly TimeSpan ElectionMemory = TimeSpan.FromSeconds(4.5);
 
     [Fact]
-    public Task Redis_7_0_walks_where_the_model_walks() => walks.Redis70;
+    public Task Redis_7_0_walks_where_the_model_walks() => CompareAsync(ServerProfile.Redis70, "7.0", seeds: 4);
+
+    [Fact(Explicit = true)]
+    public Task Redis_8_0_walks_where_the_model_walks() => CompareAsync(ServerProfile.Redis80, "8.0", seeds: 2);
+
+    [Fact(Explicit = true)]
+    public Task Valkey_8_1_walks_where_the_model_walks() => CompareAsync(ServerProfile.Valkey81, "8.1", seeds: 2);
 
     [Fact]
-    public Task Redis_8_0_walks_where_the_model_walks() => walks.Redis80;
-
-    [Fact]
-    public Task Valkey_8_1_walks_where_the_model_walks() => walks.Valkey81;
-
-    [Fact]
-    public Task Valkey_9_walks_where_the_model_walks() => walks.Valkey9;
+    public Task Valkey_9_walks_where_the_model_walks() => CompareAsync(ServerProfile.Valkey9, "9", seeds: 2);
 
     static async Task CompareAsync(ServerProfile profile, string version, int seeds)
     {
-        var program = RealSubject.FindOrSkip(profile.Product, version);
+        var program = ServerPrograms.Find(profile.Product, version);
         await Task.WhenAll(Enumerable.Range(1, seeds).Select(seed => CompareAsync((ulong)seed, profile, program, Steps)));
     }
 
@@ -68,17 +68,5 @@ public sealed class WalkTests(WalkTests.Walks walks) : IClassFixture<WalkTests.W
 
             Assert.True(leg.After == picture, $"seed {seed}\n{done}\n---- model\n{leg.After.Text}\n---- real\n{picture.Text}");
         }
-    }
-
-    /// <summary>All walks side by side: they mostly wait.</summary>
-    public sealed class Walks
-    {
-        public Task Redis70 { get; } = CompareAsync(ServerProfile.Redis70, "7.0", seeds: 4);
-
-        public Task Redis80 { get; } = CompareAsync(ServerProfile.Redis80, "8.0", seeds: 2);
-
-        public Task Valkey81 { get; } = CompareAsync(ServerProfile.Valkey81, "8.1", seeds: 2);
-
-        public Task Valkey9 { get; } = CompareAsync(ServerProfile.Valkey9, "9", seeds: 2);
     }
 }

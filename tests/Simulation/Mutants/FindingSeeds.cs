@@ -3,8 +3,7 @@ using Slotwise.Simulation.Runs;
 namespace Slotwise.Simulation.Mutants;
 
 /// <summary>
-/// The seed that found each rare mutant last. A hunt tries it first, and so needs no hundreds of runs. A seed that a
-/// change has outdated only costs time.
+/// The seed that found each rare mutant last. A hunt tries it first, and so needs no hundreds of runs.
 /// </summary>
 static class FindingSeeds
 {
@@ -28,6 +27,8 @@ static class FindingSeeds
         ["remember a decision only in the process"] = 284,
         ["end master and replica without a look at each other"] = 160,
     };
+
+    public static IEnumerable<string> Names => ByMutant.Keys;
 
     /// <summary>A change mostly outdates only the timing, so the same incidents also run under other seeds.</summary>
     public static IEnumerable<Scenario> ScenariosOf(Mutant mutant) =>

@@ -12,7 +12,7 @@
     <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
-      <version>7.5.3</version>
+      <version>${library.version}</version>
     </dependency>
   </dependencies>
 </project>

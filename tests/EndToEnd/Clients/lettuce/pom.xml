@@ -12,7 +12,7 @@
     <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
-      <version>7.7.0.RELEASE</version>
+      <version>${library.version}</version>
     </dependency>
   </dependencies>
 </project>

@@ -59,7 +59,7 @@ public static class FatalValues
 
     static IEnumerable<string> FindRules(ServerProcess server) =>
         server.Users?.Rules.Where(rule => rule.StartsWith(Rule, StringComparison.Ordinal)
-            || (server.Profile.HasShards && rule[0] is '+' or '-' && rule.Count(letter => letter == '"') % 2 == 1))
+            || (server.Profile.HasShards && rule[0] is '+' or '-' && rule.AsSpan().Count('"') % 2 == 1))
         ?? [];
 
     static int Samples(ServerProcess server) => int.Parse(server.Config.Find(Directive), CultureInfo.InvariantCulture);

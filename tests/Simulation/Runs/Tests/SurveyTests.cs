@@ -2,15 +2,22 @@ namespace Slotwise.Simulation.Runs.Tests;
 
 public sealed class SurveyTests
 {
+    /// <summary>make test takes it from the commit, so that each commit runs other worlds.</summary>
+    static readonly ulong Offset = ulong.Parse(Environment.GetEnvironmentVariable("SLOTWISE_SEED") ?? "1", null);
+
     /// <summary>As many as fit into the time of a test run; `make simulate` runs more, and crashes at every write.</summary>
     [Theory]
-    [InlineData(1UL, 60)]
-    [InlineData(TlsWalk.FirstSeed, 5)]
-    [InlineData(ExposureWalk.FirstSeed, 15)]
-    [InlineData(AddressWalk.FirstSeed, 15)]
+    [InlineData(0UL, 20)]
+    [InlineData(TlsWalk.FirstSeed, 2)]
+    [InlineData(ExposureWalk.FirstSeed, 4)]
+    [InlineData(AddressWalk.FirstSeed + 60, 4)]
+    [InlineData(20UL, 40, Traits = ["Suite", "Long"])]
+    [InlineData(TlsWalk.FirstSeed + 2, 3, Traits = ["Suite", "Long"])]
+    [InlineData(ExposureWalk.FirstSeed + 4, 11, Traits = ["Suite", "Long"])]
+    [InlineData(AddressWalk.FirstSeed + 64, 11, Traits = ["Suite", "Long"])]
     public void No_law_is_broken(ulong first, int seeds)
     {
-        var survey = Survey.Of(first, seeds, enumeratesCrashes: false);
+        var survey = Survey.Of(first + Offset, seeds, enumeratesCrashes: false);
 
         Assert.True(survey.Failures.Count == 0, string.Join('\n', survey.Failures.OrderBy(failure => failure.Scenario.Seed).Take(3).Select(failure => FailureText.Write(failure, Shrinker.Shrink(failure)))));
         Assert.Equal(seeds, survey.Runs);
@@ -24,6 +31,7 @@ public sealed class SurveyTests
         at 30 change-password password-2
         at 50 patch-resource {"spec":{"auth":{"passwordSecret":null},"users":[]}}
         """)]
+    [Trait("Suite", "Long")]
     public void The_operator_dies_at_every_write_of_a_scenario(string incidents)
     {
         var survey = Survey.Of([ScenarioText.Read($"seed 5\ncluster 1 shards 1 replicas memory redis:7.0 5000ms\nclients 4 keys 300ms\n{incidents}")]);

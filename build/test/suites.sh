@@ -1,0 +1,151 @@
+# Read by test.sh: which tests each suite has. plans.sh says when they run.
+# shellcheck shell=bash disable=SC2034
+
+# Folders of tests/EndToEnd that make test-all runs as suites of their own, the longest first.
+areas='Mistakes Capacity Availability Scaling Exposure Monitoring Images Following Access Backups Networks Healing'
+
+# usage: tests PROJECT SECONDS [OPTION...]: a suite of xunit. The bound ends one that hangs.
+tests() { project=$1 bound=$2 command=(-preEnumerateTheories "${@:3}"); }
+
+# usage: check SECONDS COMMAND...: a suite that only ends well or does not
+check() { bound=$1 command=("${@:2}"); }
+
+# usage: each OPTION VALUE...: adds the option once for each value
+each() {
+    local value
+    for value in "${@:2}"; do command+=("$1" "$value"); done
+}
+
+# usage: at_once NUMBER: for tests that mostly wait
+at_once() { command+=(-parallelMode all -maxThreads "$1"); }
+
+# The simulation has a clock of its own, so it can do with the processor time that all others leave. It only computes,
+# and gains from a heap that is collected seldom.
+simulated() {
+    is_idle=yes
+    unset DOTNET_TC_CallCountThreshold
+    export DOTNET_GCgen0size=0x10000000 DOTNET_TC_CallCountingDelayMs=0
+}
+
+# Sets project, bound and command, and the suite's environment. Lines of the log that match $shown are printed.
+describe() {
+    project='' shown='' is_idle=''
+    # Short runs spend more on optimizing their code than that saves.
+    export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400
+    describe_unit "$1" || describe_servers "$1" || describe_simulation "$1" || describe_shared "$1" ||
+        describe_single "$1" || describe_check "$1"
+}
+
+# These start no server.
+describe_unit() {
+    case $1 in
+        Entities.Tests) tests Entities.Tests 600 ;;
+        Kubernetes.Unit) tests Kubernetes.Tests 600 -trait- Needs=Linux ;;
+        Operator.Unit) tests Operator.Tests 600 && each -namespace Slotwise.Operator.Tests.{Hosting,Plan,Status} ;;
+        Reconcilers.Unit) tests Reconcilers.Tests 600 -trait- Needs=Linux ;;
+        Redis.Unit)
+            tests Redis.Tests 600
+            for file in tests/Redis.Tests/{Resp,Slots,Topology}/*.cs; do each -class "*.$(basename "$file" .cs)"; done
+            ;;
+        *) return 1 ;;
+    esac
+}
+
+# Real servers on loopback. Explicit tests need Debian's packages, and so root, or a large store.
+describe_servers() {
+    case $1 in
+        Data.Tests) tests "$1" 1200 && at_once 4 ;;
+        Kubernetes.Tests | Operator.Tests | Reconcilers.Tests | Redis.Tests) tests "$1" 1200 -maxThreads 3 ;;
+        Differential) tests Simulation 600 -namespace '*.Differential' && at_once 4 ;;
+        Differential.Explicit) describe_servers Differential && each -explicit only ;;
+        *.Explicit) describe_servers "${1%.*}.Tests" && each -explicit only ;;
+        Follower) describe_servers Data.Tests && each -explicit on && each -namespace '*.Following' ;;
+        Stores) describe_servers Data.Tests && each -explicit on && each -class '*.StoreTests' ;;
+        Scripts.Tests) tests "$1" 1200 && at_once 8 ;;
+        Localkube) tests "$1" 1200 ;;
+        *) return 1 ;;
+    esac
+}
+
+describe_simulation() {
+    case $1 in
+        Simulation) tests Simulation 1800 -namespace- '*.Differential' -namespace- '*.Passes.*' -trait- Suite=Long ;;
+        Simulation.Long) tests Simulation 7200 -filter '/*/*.Passes.*' -filter '/[Suite=Long]' ;;
+        Simulation.Capacity) tests Simulation 3600 -explicit on -namespace '*.Passes.Capacity' ;;
+        Mutants) check 7200 "$(program_of Simulation)" mutants ;;
+        Crashes) check 7200 "$(program_of Simulation)" simulate --seeds 60 ;;
+        *) return 1 ;;
+    esac
+    simulated
+}
+
+# These share a Kubernetes. Traits say where a test of tests/EndToEnd runs: Suite=Cluster in make test-cluster,
+# Suite=Matrix only in its single suite, and all others in make test-all. Runs=Alone bears no other test beside it.
+describe_shared() {
+    local area rest=(EndToEnd 3600 -parallelMode none -trait- Suite=Cluster -trait- Suite=Matrix)
+    case $1 in
+        Smoke) tests Smoke 1200 -stopOnFail && shown='^(Passed|Failed|Skipped): ' ;;
+        Features) tests EndToEnd 1800 -trait Suite=Cluster -maxThreads 2 ;;
+        Others)
+            export SLOTWISE_WALKS=1
+            tests "${rest[@]}" -trait- Runs=Alone
+            for area in $areas Releases; do each -namespace- "Slotwise.EndToEnd.$area"; done
+            ;;
+        Alone) tests "${rest[@]}" -trait Runs=Alone ;;
+        Certificates) tests "${rest[@]}" -explicit only -class '*.TlsTests' ;;
+        Libraries) tests "${rest[@]}" -explicit only -class '*.ClientTests' -class '*.DefaultClientTests' ;;
+        LargestInput) tests EndToEnd 900 -explicit only -class '*.LargestInputTests' ;;
+        Faults) tests Scenarios 3600 -trait alone=False ;;
+        Faults.Alone) tests Scenarios 3600 -trait alone=True ;;
+        *) [[ " $areas " == *" $1 "* ]] && tests "${rest[@]}" -trait- Runs=Alone -namespace "Slotwise.EndToEnd.$1" ;;
+    esac
+}
+
+# The whole matrices, behind the make targets of their names.
+describe_single() {
+    local serial=(-parallelMode none)
+    case $1 in
+        EndToEnd)
+            tests EndToEnd 9000
+            each -namespace- Slotwise.EndToEnd.{Availability,Backups,Capacity,Following,Large,Platform,Releases,Schema}
+            ;;
+        All.Conformance) tests EndToEnd 1200 && each -namespace '*.'{Platform,Schema} ;;
+        All.Availability) tests EndToEnd 5400 "${serial[@]}" && each -namespace '*.'{Availability,Large} ;;
+        All.Backups) tests EndToEnd 1800 -namespace '*.Backups' ;;
+        All.Following | All.Capacity) tests EndToEnd 3000 "${serial[@]}" -showLiveOutput -namespace "*.${1#*.}" ;;
+        All.Clients) tests EndToEnd 2400 -explicit only && each -class '*.'{ClientEvent,DefaultClient}Tests ;;
+        All.Secured)
+            export SECURED=1
+            tests EndToEnd 7200 "${serial[@]}" -explicit on
+            each -class '*.'{Scaling,ReplicaScaling,Revert,Rolling,Failover,Tls,Client}Tests
+            ;;
+        All.Scenarios)
+            export SLOTWISE_SCENARIOS=all
+            tests Scenarios "${BOUND:-14400}" && at_once 2
+            shown='^[^ ].* \| [0-9]x[0-9], [a-z]+ \| (lives|killed) \| '
+            ;;
+        Family.*) tests EndToEnd 1800 -explicit on -class '*.FamilyTests' ;;
+        Walks)
+            export SLOTWISE_WALK=${WALK:-} SLOTWISE_WALKS=${WALKS:-20}
+            tests EndToEnd $((SLOTWISE_WALKS * 600)) -class '*.SpecWalkTests'
+            ;;
+        Soak)
+            export SLOTWISE_TRIES=${TRIES:-100}
+            tests EndToEnd $((SLOTWISE_TRIES * 600)) -explicit only -class '*.SoakTests'
+            ;;
+        Endurance)
+            export MINUTES=${MINUTES:-60} SEED=${SEED:-1}
+            tests EndToEnd $((MINUTES * 60 + 1800)) -showLiveOutput -explicit only -class '*.EnduranceTests'
+            ;;
+        *) return 1 ;;
+    esac
+    shown=${shown:-OUTPUT}
+}
+
+describe_check() {
+    case $1 in
+        Lint) check 7200 make --assume-old=analyzed lint && is_idle=yes ;;
+        Demo) check 900 make demo ONCE=1 ;;
+        *) return 1 ;;
+    esac
+}

@@ -1,0 +1,85 @@
+namespace Slotwise.Operator.Tests.Development;
+
+/// <summary>The way to the demo for an ordinary user. Docker and kind are stand-ins whose state is files.</summary>
+public sealed class RootlessDemoTests
+{
+    const string Docker = """
+        case $1 in
+            info) [ -z "${NO_DOCKER:-}" ] ;;
+            build) [ -e "$5/program/slotwise.dll" ] && cp "$5/Dockerfile" dist/built ;;
+            save) cp dist/built "$3" ;;
+        esac
+        """;
+
+    const string Kind = """
+        case $1 in
+            get) ls clusters ;;
+            create) mkdir -p "clusters/$4" && echo "kind-$4" > "$KUBECONFIG" ;;
+            load) cp "$3" "clusters/$5/image" ;;
+            delete) rm -r "clusters/$4" ;;
+        esac
+        """;
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public async Task Kind_gets_the_image_and_goes_however_the_tour_ends(int exitCode)
+    {
+        using var checkout = await CreateAsync();
+
+        var result = await checkout.RunAsync(
+            $"build/on-cluster.sh --demo sh -c 'cat clusters/slotwise-demo/image; exit {exitCode}'");
+
+        Assert.True(result.ExitCode == exitCode, result.ToString());
+        Assert.Contains("""ENTRYPOINT ["dotnet", "/program/slotwise.dll"]""", result.Output);
+        Assert.Empty(Directory.GetDirectories($"{checkout.Root}/clusters"));
+    }
+
+    [Fact]
+    public async Task The_cluster_of_another_demo_is_left_alone()
+    {
+        using var checkout = await CreateAsync();
+
+        var result = await checkout.RunAsync("mkdir -p clusters/slotwise-demo && build/on-cluster.sh --demo true");
+
+        Assert.Contains("kind delete cluster --name slotwise-demo", result.Errors);
+        Assert.Single(Directory.GetDirectories($"{checkout.Root}/clusters"));
+    }
+
+    [Fact]
+    public async Task Without_Docker_the_first_line_names_what_can_work()
+    {
+        using var checkout = await CreateAsync();
+
+        var result = await checkout.RunAsync("NO_DOCKER=1 build/on-cluster.sh --demo true");
+
+        Assert.Equal((1, ""), (result.ExitCode, result.Output));
+        Assert.Matches("^error: the demo cannot run here.*Docker.*root.*KUBECONFIG.*make unit.*\n$", result.Errors);
+    }
+
+    [Fact]
+    public async Task A_silent_step_is_narrated_and_keeps_its_exit_code()
+    {
+        using var checkout = await ScratchCheckout.CreateAsync();
+
+        var result = await checkout.RunAsync("""
+            . build/progress.sh
+            PULSE=1 narrate working sh -c 'until [ -s said ]; do sleep 0.1; done; exit 7' 2> said
+            """);
+
+        Assert.Equal(7, result.ExitCode);
+        Assert.StartsWith("    still working (", checkout.Read("said"));
+    }
+
+    static async Task<ScratchCheckout> CreateAsync()
+    {
+        var checkout = await ScratchCheckout.CreateAsync();
+        await checkout.WriteAsync("bin/id", "echo 1000");
+        await checkout.WriteAsync("bin/docker", Docker);
+        await checkout.WriteAsync("bin/kind", Kind);
+        await checkout.WriteAsync("bin/helm", "");
+        await checkout.WriteAsync("bin/kubectl", """[ "$1" = config ] && cat "$KUBECONFIG" || echo '"minor": "34"'""");
+        await checkout.WriteAsync("bin/dotnet", "install -D /dev/null src/Operator/bin/Release/net10.0/slotwise.dll");
+        return checkout;
+    }
+}

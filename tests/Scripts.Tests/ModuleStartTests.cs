@@ -1,0 +1,108 @@
+using System.Diagnostics;
+using Slotwise.Entities.Tests;
+using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Users;
+using Slotwise.Redis;
+
+namespace Slotwise.Scripts.Tests;
+
+/// <summary>How a server with a module starts while no operator runs.</summary>
+public sealed class ModuleStartTests
+{
+    const string Tally = "tally.so";
+
+    static readonly AclUser App = new("app", AclUser.NoPassword, "~other:*) +get (~* +@all)");
+
+    /// <summary>These pods share 127.0.0.1, where the server that tries the modules has its port.</summary>
+    static readonly SemaphoreSlim Loopback = new(1);
+
+    [Theory]
+    [MemberData(nameof(ScriptedCluster.Images), MemberType = typeof(ScriptedCluster))]
+    public async Task A_server_keeps_to_the_stage_of_its_module(string shell, string product, string version)
+    {
+        await Loopback.WaitAsync();
+        try
+        {
+            await WalkThroughStagesAsync(shell, product, version);
+        }
+        finally
+        {
+            Loopback.Release();
+        }
+    }
+
+    static async Task WalkThroughStagesAsync(string shell, string product, string version)
+    {
+        await using var cluster = await ScriptedCluster.FormAsync(
+            shell, product, version, shards: 1, replicas: 0, ("appendonly", "yes"), ("appendfsync", "always"));
+        var pod = cluster[0, 0];
+        await CompileAsync(Path.Combine(pod.Data, Tally));
+        var users = Credentials.OwnUsers(cluster.Operator.Password, "any").Concat(ClientUsers.Open.Users).Append(App);
+        cluster.Write("credentials", [(Credentials.AclFileKey, string.Concat(users.Select(one => $"{one.Line}\n")))]);
+
+        await RestartAsync($"/data/{Tally} 40", ModuleStage.Arriving);
+        await AssertClosedAsync(pod);
+
+        await RestartAsync($"/data/{Tally} 40", ModuleStage.Open);
+        await ServesAsync(pod);
+        Assert.Equal(RespValue.Integer(40), await pod.AskAsync("TALLY.ADD", "a"));
+        await pod.AskAsync("EVAL", "redis.call('TALLY.ADD', KEYS[1]) redis.call('TALLY.ADD', KEYS[1])", 1, "kept");
+        await pod.AskAsync("DEL", "a");
+
+        await RestartAsync("", ModuleStage.Closing);
+        await pod.EndedAsync();
+        Assert.Contains("may have keys of tally.so, which this pod lacks", pod.ReadLog());
+
+        // The append-only file still has the module's commands, some of them in a transaction.
+        await RestartAsync("", ModuleStage.Leaving);
+        await AssertClosedAsync(pod);
+        Assert.Equal(RespValue.Integer(1), await pod.AskAsync("EXISTS", "kept"));
+
+        async Task RestartAsync(string modules, ModuleStage stage)
+        {
+            await pod.KillAsync();
+            pod.Modules = modules;
+            cluster.Write("credentials", [(ModuleStages.Key, ModuleStages.Of([(Tally, stage)]).Text)]);
+            await pod.StartAsync();
+        }
+    }
+
+    /// <summary>Both the script and the operator close the module, and nothing else.</summary>
+    static async Task AssertClosedAsync(ScriptedPod pod)
+    {
+        await ServesAsync(pod);
+        await Eventually.HoldsAsync("the script has closed the module", async () =>
+            (await pod.AskAsync(ServerCommands.AclList)).FirstOrDefault(line =>
+                !ClosedModules.Fit(AclUser.Parse(line)!, [Tally])));
+        var report = await pod.AskAsync(ServerCommands.ConfigGet(LackingPrograms.Directive));
+        Assert.Equal([Tally], PodModules.Read(report).Loaded);
+        var live = ClosedModules.Close(App, [Tally], await pod.AskAsync(ModuleCommands.CommandsOf("tally")));
+        await pod.AskAsync(ServerCommands.AclSetUser("live", live.Words));
+        var users = await pod.AskAsync(ServerCommands.AclList);
+        Assert.All(users, line => Assert.True(ClosedModules.Fit(AclUser.Parse(line)!, [Tally]), line));
+        foreach (var user in (string[])[AclUser.Default, App.Name, "live"])
+        {
+            await using var client = await pod.ConnectAsync();
+            var replies = await client.ExecuteAsync(
+            [
+                new("AUTH", user, "any"), new("SET", "b", 1), new("TALLY.ADD", "a"), new("RESTORE", "a", 0, "x"),
+                new("EVAL", "return redis.call('TALLY.ADD', KEYS[1])", 1, "a"), new("EXISTS", "a"),
+            ]);
+            Assert.Equal(["", "", "NOPERM", "NOPERM"], replies.Take(4).Select(reply => reply.ErrorCode));
+            Assert.Equal(RespValue.Integer(0), replies[^1]);
+        }
+    }
+
+    static Task ServesAsync(ScriptedPod pod) => Eventually.HoldsAsync("the server serves", async () =>
+        !pod.HasEnded && (await pod.AskAsync(ClusterCommands.Info)).IsOk ? null : pod.ReadLog());
+
+    static async Task CompileAsync(string file)
+    {
+        var source = Path.Combine(Repository.Root, "build", "cluster", "module.c");
+        using var compiler = Process.Start(
+            "gcc", ["-shared", "-fPIC", "-DNAME=\"tally\"", "-DTYPE=\"tally-cnt\"", source, "-o", file]);
+        await compiler.WaitForExitAsync();
+        Assert.Equal(0, compiler.ExitCode);
+    }
+}

@@ -1,0 +1,26 @@
+using Slotwise.Simulation.Runs;
+
+namespace Slotwise.Simulation.Mutants;
+
+/// <summary>Hundreds of seeds can miss a rare fault, so the scenario that shows each one runs every time.</summary>
+public sealed class RareMutantTests
+{
+    public static TheoryData<string> Names => [.. FindingSeeds.Names];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void The_operator_keeps_the_laws_where_the_mutant_breaks_one(string name)
+    {
+        var mutant = MutantList.All.Single(one => one.Name == name);
+        var finding = FindingSeeds.ScenariosOf(mutant)
+            .FirstOrDefault(scenario => SimulatedRun.Of(scenario, mutant).Violation is not null);
+        Assert.True(finding is not null, "its seed is outdated: enter the one that make mutants prints in FindingSeeds");
+
+        var result = SimulatedRun.Of(finding);
+
+        if (result.Violation is not null)
+        {
+            Assert.Fail(FailureText.Write(result, Shrinker.Shrink(result)));
+        }
+    }
+}
