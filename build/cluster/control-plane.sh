@@ -55,7 +55,8 @@ await 240 "the API server" kubectl get --raw /readyz
 keep controllers kube-controller-manager --kubeconfig="$pki/controllers.conf" --leader-elect=false --use-service-account-credentials \
     --node-monitor-grace-period="${grace}s" --node-monitor-period="$((grace * 100))ms" \
     --service-account-private-key-file="$pki/accounts.key" --root-ca-file="$pki/ca.crt" --cluster-signing-cert-file="$pki/ca.crt" --cluster-signing-key-file="$pki/ca.key"
-keep scheduler kube-scheduler --kubeconfig="$pki/scheduler.conf" --leader-elect=false
+# The scheduler can miss that a claim was bound, and would try the pod again only after five minutes.
+keep scheduler kube-scheduler --kubeconfig="$pki/scheduler.conf" --leader-elect=false --pod-max-in-unschedulable-pods-duration=10s
 keep dns coredns -conf "$state/Corefile"
 keep volumes "$here/volumes.sh" "$state/volumes"
 

@@ -29,16 +29,19 @@ provide() {
     local fields='{.status.phase}|{.metadata.annotations.volume\.kubernetes\.io/storage-provisioner}|{.spec.storageClassName}|{.metadata.namespace}|{.metadata.name}|{.metadata.uid}|{.spec.resources.requests.storage}|{.status.capacity.storage}{"\n"}'
     kubectl get pvc --all-namespaces --watch -o jsonpath="$fields" | while IFS='|' read -r phase provisioner class namespace name uid size capacity; do
         case "$phase $provisioner" in
-            "Pending $directories" | "Pending $file_systems") [ -e "$directory/$uid" ] || make ;;
+            "Pending $directories" | "Pending $file_systems") [ -n "${made[$uid]:-}" ] || make ;;
             "Bound $directories" | "Bound $file_systems") [ "$size" = "$capacity" ] || grow ;;
         esac
     done
 }
 options() { echo "mode=755,size=$(numfmt --from=auto "$size")"; }
+# An earlier run of this script may have ended half-way.
+declare -A made
 make() {
-    mkdir "$directory/$uid"
-    [ "$provisioner" = $directories ] || mount -t tmpfs -o "$(options)" "$uid" "$directory/$uid"
-    kubectl apply -f - <<Y || discard "$directory/$uid"
+    mkdir -p "$directory/$uid"
+    [ "$provisioner" = $directories ] || mountpoint -q "$directory/$uid" ||
+        mount -t tmpfs -o "$(options)" "$uid" "$directory/$uid"
+    kubectl apply -f - <<Y && made[$uid]=yes
 apiVersion: v1
 kind: PersistentVolume
 metadata: {name: pvc-$uid, annotations: {pv.kubernetes.io/provisioned-by: $provisioner}}
@@ -58,7 +61,8 @@ grow() {
     kubectl patch pv "pvc-$uid" -p "{\"spec\": {\"capacity\": {\"storage\": \"$size\"}}}" &&
         kubectl patch pvc "$name" -n "$namespace" --subresource=status -p "{\"status\": {\"capacity\": {\"storage\": \"$size\"}}}"
 }
+set -m      # each watch gets a process group, so that none of its processes outlives this script
 remove &
 provide &
 wait -n     # a watch that ended begins again with a list, when this script is started again
-kill $(jobs -p)
+for group in $(jobs -p); do kill -- "-$group"; done
