@@ -39,6 +39,7 @@ one_suite() {
     local project
     project=$(describe "$1" && echo "$project")
     prepare building build/compile.sh "tests/${project:-Simulation}" || return
+    [[ $1 != *Backups ]] || prepare installing build/install.sh azurite || return
     case $project in
         EndToEnd | Scenarios) IMAGES=${IMAGES:-$all_images} GRACE=${GRACE:-10} on_kubernetes run "$@" ;;
         Smoke) CHART=installed on_kubernetes run "$@" ;;
@@ -117,7 +118,7 @@ plan_test_all() {
 run_shared() {
     run_features || return
     # shellcheck disable=SC2086
-    for _ in 1 2 3; do lane Others Faults $areas Certificates Libraries & done
+    for _ in 1 2 3; do lane Others Faults Certificates Libraries $areas & done
     wait
     lane Alone Faults.Alone LargestInput
 }

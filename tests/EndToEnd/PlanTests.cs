@@ -16,7 +16,6 @@ public sealed class PlanTests(KubernetesFixture kubernetes) : EndToEndTest(kuber
     const string Newer = "valkey/valkey:9.1";
 
     [Fact]
-    [Trait("Suite", "Cluster")]
     public async Task What_is_planned_then_happens()
     {
         var ns = await CreateNamespaceAsync("plan", hasOperator: false);

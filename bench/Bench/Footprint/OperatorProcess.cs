@@ -31,7 +31,8 @@ sealed class OperatorProcess : IDisposable
     /// <summary>From its start until it had read everything.</summary>
     public TimeSpan ReadyAfter { get; private set; }
 
-    public double Megabytes => Memory("VmRSS:");
+    /// <summary>Without the pages of files, which the kernel takes back before a container meets its limit.</summary>
+    public double Megabytes => Memory("RssAnon:");
 
     public double MostMegabytes => Memory("VmHWM:");
 

@@ -7,7 +7,6 @@ using Slotwise.Operator.Tests.Telemetry;
 namespace Slotwise.EndToEnd.Access;
 
 /// <summary>What the operator really asks the API server for, and <see cref="OperatorRights"/>, which its roles grant. <see cref="CertManagerTests"/> does the same for Certificates.</summary>
-[Trait("Suite", "Cluster")]
 public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     /// <summary>Rights that this run cannot need, and why.</summary>

@@ -12,7 +12,7 @@ public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kub
         ["cluster|countkeysinslot", "cluster|getkeysinslot", "cluster|slot-stats", "memory|usage"];
 
     [Theory]
-    [InlineData("tenants-redis", Redis, Traits = ["Suite", "Cluster"])]
+    [InlineData("tenants-redis", Redis)]
     [InlineData("tenants-valkey", Valkey, Traits = ["Suite", "Matrix"])]
     public async Task Sixty_tenants_end_within_a_tenth_of_the_mean(string name, string image)
     {
@@ -24,8 +24,10 @@ public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kub
 
         await Cluster.ChangeAsync("\"rebalance\": {\"by\": \"Memory\"}");
 
-        await Eventually.SeenAsync("the shards are even", OneAtATime.ScalesWithin, async () =>
-            FindSkew((await ReadMastersAsync()).ConvertAll(info => (double)info.UsedMemory)));
+        // Busy servers give coarse samples. The shards may then be even only in passing, until a second round.
+        await Eventually.SeenAsync("the shards are even and at rest", 2 * OneAtATime.ScalesWithin, async () =>
+            await FindMemorySkewAsync() ?? (await Cluster.GetAsync())["status"]!["operation"]?.ToJsonString()
+                ?? await FindMemorySkewAsync());
         await Cluster.WaitUntilReadyAsync();
         Assert.DoesNotContain("the mean", await RunAsync("status"));
         (await load.StopAsync()).AssertNothingWasNoticedByWhoFollows();
@@ -46,7 +48,9 @@ public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kub
         Assert.Equal(keys, await Cluster.CountKeysAsync());
     }
 
+    /// <summary>A command searches for three seconds, which suffice only on servers that get the processors.</summary>
     [Fact]
+    [Trait("Runs", "Alone")]
     public async Task A_large_key_is_found_in_a_shard_of_ten_times_its_size()
     {
         await using var client = await StartAsync("large-key", Redis, "1Gi");
@@ -89,6 +93,9 @@ public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kub
         async Task<int> CountOwnersAsync() => (await Cluster.GetAsync())["status"]!["shards"]!.AsArray()
             .Count(shard => SlotSet.Parse($"{shard!["slots"]}").Intersect(busy).Count >= 12);
     }
+
+    async Task<string?> FindMemorySkewAsync() =>
+        FindSkew((await ReadMastersAsync()).ConvertAll(info => (double)info.UsedMemory));
 
     static string? FindSkew(List<double> shards) =>
         shards.TrueForAll(one => Math.Abs((one / shards.Average()) - 1) <= 0.1) ? null : string.Join(", ", shards);
