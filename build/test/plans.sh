@@ -83,7 +83,7 @@ run_beside_compiler() {
     local compiling
     PULSE=60 prepare "compiling the native program" build/idly.sh build/program.sh dist/program &
     compiling=$!
-    lane Scripts.Tests {Operator,Redis,Reconcilers,Differential}.Explicit
+    lane Scripts.Tests {Operator,Redis,Reconcilers,Differential}.Explicit Data.Root
     wait $compiling
 }
 

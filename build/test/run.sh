@@ -83,6 +83,5 @@ lane() {
 on_kubernetes() {
     # The tests resolve names as pods do, and so cannot download.
     build/install.sh lua openssl rclone > /dev/null && conda clients && conda redis-7.0 || return 1
-    # The programs of Kubernetes collect their garbage less often, and so leave the tests more processor time.
-    GOGC=300 CHART=${CHART:-none} build/on-cluster.sh build/with-names.sh build/test.sh --continue "$results" "$@"
+    CHART=${CHART:-none} build/on-cluster.sh build/with-names.sh build/test.sh --continue "$results" "$@"
 }

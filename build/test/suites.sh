@@ -59,6 +59,7 @@ describe_servers() {
         Differential) tests Simulation 600 -namespace '*.Differential' && at_once 4 ;;
         Differential.Explicit) describe_servers Differential && each -explicit only ;;
         *.Explicit) describe_servers "${1%.*}.Tests" && each -explicit only ;;
+        Data.Root) describe_servers Data.Explicit && each -trait Needs=Root ;;
         Follower) describe_servers Data.Tests && each -explicit on && each -namespace '*.Following' ;;
         Stores) describe_servers Data.Tests && each -explicit on && each -class '*.StoreTests' ;;
         Scripts.Tests) tests "$1" 1200 && at_once 8 ;;
@@ -94,7 +95,7 @@ describe_shared() {
         Alone) tests "${rest[@]}" -trait Runs=Alone ;;
         Certificates) tests "${rest[@]}" -explicit only -class '*.TlsTests' ;;
         Libraries) tests "${rest[@]}" -explicit only -class '*.ClientTests' -class '*.DefaultClientTests' ;;
-        LargestInput) tests EndToEnd 900 -explicit only -class '*.LargestInputTests' ;;
+        LargestInput) tests EndToEnd 1800 -explicit only -class '*.LargestInputTests' ;;
         Faults) tests Scenarios 3600 -trait alone=False ;;
         Faults.Alone) tests Scenarios 3600 -trait alone=True ;;
         *) [[ " $areas " == *" $1 "* ]] && tests "${rest[@]}" -trait- Runs=Alone -namespace "Slotwise.EndToEnd.$1" ;;

@@ -163,7 +163,8 @@ public sealed class FaultTests
         // As in the middle of a failover: two servers lead, and the writes of one would be left behind.
         await source.RunOnAsync(1, "REPLICAOF", "NO", "ONE");
         standby.Orders = new() { Promotes = true, ClosesSource = true };
-        Assert.Contains("failing over", (await standby.AwaitAsync(Failure.SourceNotClosed)).Problem);
+        await standby.AwaitAsync(
+            report => report.Reason == $"{Failure.SourceNotClosed}" && report.Problem!.Contains("failing over"));
         standby.Orders = new();
         await source.RunOnAsync(1, "REPLICAOF", "127.0.0.1", source.Endpoint.Port);
         await LocalCluster.UntilAsync(async () => (await source.InfoAsync(1)).Readers == 1);

@@ -128,12 +128,14 @@ public sealed class SwitchOverTests
             await Contents.DescribeAsync(source.Masters), await Contents.DescribeAsync(standby.Cluster.Masters));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Needs", "Root")]
     public async Task A_RedisCluster_is_not_closed_under_an_operator_that_would_open_it_again()
     {
         var file = $"{Directory.CreateDirectory("/run/slotwise").FullName}/{Guid.NewGuid()}.conf";
         await File.WriteAllTextAsync(file, "repl-diskless-sync-delay 0\n");
-        await using var source = await RedisServer.StartAsync([ServerPrograms.Default, file], "--cluster-enabled", "no");
+        await using var source =
+            await RedisServer.StartAsync([ServerPrograms.Default, file], "--cluster-enabled", "no");
         File.Delete(file);
         await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
 
