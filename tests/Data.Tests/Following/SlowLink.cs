@@ -65,7 +65,13 @@ sealed class SlowLink : IAsyncDisposable
             }
 
             await Task.Delay(delay);
-            IsCut |= CutsAfter is { } text && buffer.AsSpan(0, count).IndexOf(Encoding.ASCII.GetBytes(text)) >= 0;
+            if (CutsAfter is { } text && buffer.AsSpan(0, count).IndexOf(Encoding.ASCII.GetBytes(text)) >= 0)
+            {
+                // The sender never gets its answer, however soon the link is mended.
+                from.Client.Shutdown(SocketShutdown.Send);
+                IsCut = true;
+            }
+
             await to.GetStream().WriteAsync(buffer.AsMemory(0, count));
         }
     }

@@ -84,7 +84,7 @@ public sealed class SwitchOverTests
 
         link.CutsAfter = "-evalsha";
         standby.Orders = new() { Promotes = true, ClosesSource = true };
-        await LocalCluster.UntilAsync(async () => await BarAsync(source) > 1);
+        await LocalCluster.UntilAsync(async () => link.IsCut && await BarAsync(source) > 1);
         await (isKilled ? standby.KillAsync() : Task.CompletedTask);
         (standby.Orders, link.CutsAfter) = (new(), null);
         _ = isKilled ? standby.Start() : null;
