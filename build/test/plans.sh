@@ -5,8 +5,8 @@ servers=(redis-7.0 valkey-9 redis-8.8 redis-6.2 clients lua openssl rclone)
 roots=(root-redis-7.0 root-redis-8.0 root-valkey-8.1 root-valkey-9)
 exporter=quay.io/oliver006/redis_exporter:v1.88.0
 few_images='redis:7.0 redis:8.8 valkey/valkey:9.1'
-all_images="$few_images redis:8.0 valkey/valkey:8.1 $exporter localhost/modules/redis:8.8"
-all_images+=' localhost/modules/valkey-bundle:9.1'
+module_images='localhost/modules/redis:8.8 localhost/modules/valkey-bundle:9.1'
+all_images="$few_images $module_images redis:8.0 valkey/valkey:8.1 $exporter"
 
 # usage: build_beside PROJECT COMMAND...: the command installs, while the compiler works
 build_beside() {
@@ -73,7 +73,7 @@ plan_test_cluster() {
     # The tests on Kubernetes leave processor time, for which make test has no room.
     choose_seeds
     lane Simulation.Long &
-    IMAGES="redis:7.0 valkey/valkey:9.1 localhost/modules/redis:8.8" on_kubernetes run_features || code=1
+    IMAGES="$few_images $module_images" on_kubernetes run_features || code=1
     wait
     return $code
 }
