@@ -113,4 +113,5 @@ await 30 "containerd of $name" ctr version
 keep "$name-kubelet" kubelet --config=/var/lib/kubelet.yaml --kubeconfig="$state/pki/$name.conf" --hostname-override="$name" --node-ip="$(listed host_address $((10 + number)))" \
     --node-labels="topology.kubernetes.io/region=here,topology.kubernetes.io/zone=$zone"
 keep "$name-proxy" kube-proxy --config=/var/lib/proxy.yaml
+keep "$name-weights" "$here/weights.sh" "$cluster/$name"
 while :; do wait -n || true; sleep 0.1; done
