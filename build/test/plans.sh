@@ -69,10 +69,9 @@ run_without_root() {
 plan_test_cluster() {
     local code=0
     unset KUBECONFIG
-    build_as_root Operator.sln "${roots[@]}" && run_beside_compiler || return
+    build_as_root Operator.sln && run_beside_compiler || return
     # The tests on Kubernetes leave processor time, for which make test has no room.
-    choose_seeds
-    lane Simulation.Long &
+    lane Simulation.Passes &
     IMAGES="$few_images $module_images" on_kubernetes run_features || code=1
     wait
     return $code
@@ -80,11 +79,12 @@ plan_test_cluster() {
 
 # These tests mostly wait, so the native program is compiled meanwhile.
 run_beside_compiler() {
-    local compiling
+    local compiling code=0
     PULSE=60 prepare "compiling the native program" build/idly.sh build/program.sh dist/program &
     compiling=$!
-    lane Scripts.Tests {Operator,Redis,Reconcilers,Differential}.Explicit Data.Root
-    wait $compiling
+    prepare "installing the servers" build/install.sh "${roots[@]}" &&
+        lane Scripts.Tests {Operator,Redis,Reconcilers,Differential}.Explicit Data.Root || code=1
+    wait $compiling && return $code
 }
 
 # The smoke test's operator keeps to its namespace, as the other tests have their own.
@@ -101,12 +101,12 @@ plan_test_all() {
     unset KUBECONFIG
     need_root
     choose_seeds
-    RunAnalyzers=true build_as_root Operator.sln "${servers[@]}" "${roots[@]}" seaweedfs azurite || return
+    RunAnalyzers=true build_as_root Operator.sln "${servers[@]}" seaweedfs azurite || return
     prepare "building the clients" build/clients.sh || return
     lane Demo
     run_without_root
     run_beside_compiler || return
-    lane Lint Simulation.Long Mutants Crashes &
+    lane Lint Simulation.{Passes,Long} Mutants Crashes &
     # A host is lost after 10 s, so that its tests need not wait for a minute.
     IMAGES=$all_images GRACE=10 on_kubernetes run_shared || code=1
     lane Localkube Data.Explicit &
@@ -115,12 +115,17 @@ plan_test_all() {
     return $code
 }
 
+# Two cores bear three suites at a time. Those that disturb a whole Kubernetes get a second one.
 run_shared() {
+    local code=0 shared
+    read -r -a shared <<< "Others Faults Certificates Libraries $areas"
     run_features || return
-    # shellcheck disable=SC2086
-    for _ in 1 2 3; do lane Others Faults Certificates Libraries $areas & done
+    for _ in 1 2; do lane "${shared[@]}" & done
+    on_second_kubernetes lane Alone Faults.Alone LargestInput || code=1
+    lane "${shared[@]}" &
     wait
-    lane Alone Faults.Alone LargestInput
+    lane Quiet
+    return $code
 }
 
 run_families() {

@@ -85,3 +85,13 @@ on_kubernetes() {
     build/install.sh lua openssl rclone > /dev/null && conda clients && conda redis-7.0 || return 1
     CHART=${CHART:-none} build/on-cluster.sh build/with-names.sh build/test.sh --continue "$results" "$@"
 }
+
+# The same inside of on_kubernetes, which has made the images.
+on_second_kubernetes() (
+    # The name ends as that of the first, so that the next run removes both after a kill.
+    export NAME=run-second-${NAME#run-}
+    trap 'build/cluster.sh down' EXIT
+    trap 'exit 130' INT TERM
+    build/cluster.sh up > /dev/null || exit
+    KUBECONFIG=$cache/clusters/$NAME/kubeconfig build/with-names.sh build/test.sh --continue "$results" "$@"
+)

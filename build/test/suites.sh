@@ -71,7 +71,8 @@ describe_servers() {
 describe_simulation() {
     case $1 in
         Simulation) tests Simulation 1800 -namespace- '*.Differential' -namespace- '*.Passes.*' -trait- Suite=Long ;;
-        Simulation.Long) tests Simulation 7200 -filter '/*/*.Passes.*' -filter '/[Suite=Long]' ;;
+        Simulation.Passes) tests Simulation 7200 -namespace '*.Passes.*' -trait- Suite=Long ;;
+        Simulation.Long) tests Simulation 7200 -trait Suite=Long ;;
         Simulation.Capacity) tests Simulation 3600 -explicit on -namespace '*.Passes.Capacity' ;;
         Mutants) check 7200 "$(program_of Simulation)" mutants ;;
         Crashes) check 7200 "$(program_of Simulation)" simulate --seeds 60 ;;
@@ -81,9 +82,11 @@ describe_simulation() {
 }
 
 # These share a Kubernetes. Traits say where a test of tests/EndToEnd runs: Suite=Cluster in make test-cluster,
-# Suite=Matrix only in its single suite, and all others in make test-all. Runs=Alone bears no other test beside it.
+# Suite=Matrix only in its single suite, and all others in make test-all. Runs=Alone bears no other test on its
+# Kubernetes, and Needs=Processors none on the machine.
 describe_shared() {
-    local area rest=(EndToEnd 3600 -parallelMode none -trait- Suite=Cluster -trait- Suite=Matrix)
+    local area serial=(EndToEnd 3600 -parallelMode none -trait- Suite=Cluster -trait- Suite=Matrix)
+    local rest=("${serial[@]}" -trait- Needs=Processors)
     case $1 in
         Smoke) tests Smoke 1200 -stopOnFail && shown='^(Passed|Failed|Skipped): ' ;;
         Features) tests EndToEnd 1800 -trait Suite=Cluster -maxThreads 2 ;;
@@ -93,6 +96,7 @@ describe_shared() {
             for area in $areas Releases; do each -namespace- "Slotwise.EndToEnd.$area"; done
             ;;
         Alone) tests "${rest[@]}" -trait Runs=Alone ;;
+        Quiet) tests "${serial[@]}" -trait Needs=Processors ;;
         Certificates) tests "${rest[@]}" -explicit only -class '*.TlsTests' ;;
         Libraries) tests "${rest[@]}" -explicit only -class '*.ClientTests' -class '*.DefaultClientTests' ;;
         LargestInput) tests EndToEnd 1800 -explicit only -class '*.LargestInputTests' ;;

@@ -6,6 +6,7 @@ namespace Slotwise.EndToEnd;
 
 /// <summary>The program as a .NET tool, packed from this checkout and installed from that file, as docs/cli.md says.</summary>
 [Collection(Alone.Name)]
+[Trait("Needs", "Processors")]
 public sealed class ToolTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     [Fact]

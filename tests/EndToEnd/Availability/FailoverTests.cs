@@ -17,6 +17,7 @@ public sealed partial class FailoverTests(KubernetesFixture kubernetes) : EndToE
     [InlineData(1, false)]
     [InlineData(3, true, Traits = ["Suite", "Matrix"])]
     [InlineData(1, true)]
+    [Trait("Needs", "Processors")]
     public async Task A_killed_process_is_replaced_or_back_at_once(int shards, bool hasVolumes)
     {
         var what = $"SIGKILL of a master of {shards}x1 {(hasVolumes ? "with" : "without")} volumes";
@@ -47,6 +48,7 @@ public sealed partial class FailoverTests(KubernetesFixture kubernetes) : EndToE
     }
 
     [Fact]
+    [Trait("Needs", "Processors")]
     public async Task A_pod_that_is_forced_away_is_replaced_by_votes()
     {
         const string What = "forced deletion of the pod of a master of 3x1 without volumes";

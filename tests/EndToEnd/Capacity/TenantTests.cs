@@ -50,7 +50,7 @@ public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kub
 
     /// <summary>A command searches for three seconds, which suffice only on servers that get the processors.</summary>
     [Fact]
-    [Trait("Runs", "Alone")]
+    [Trait("Needs", "Processors")]
     public async Task A_large_key_is_found_in_a_shard_of_ten_times_its_size()
     {
         await using var client = await StartAsync("large-key", Redis, "1Gi");

@@ -4,6 +4,7 @@ namespace Slotwise.EndToEnd.Large;
 
 /// <summary>Sixty real servers on one machine: asking them how they are, every other second, takes most of two processors.</summary>
 [Collection(Alone.Name)]
+[Trait("Needs", "Processors")]
 public sealed class LargeClusterTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     const int Shards = 30;

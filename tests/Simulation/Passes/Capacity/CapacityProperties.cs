@@ -10,6 +10,7 @@ public sealed class CapacityProperties
     [Theory]
     [InlineData(1)]
     [MemberData(nameof(ManySeeds), Explicit = true)]
+    [Trait("Suite", "Long")]
     public void No_shard_overflows_no_key_is_lost_and_the_cluster_comes_to_rest(int seed)
     {
         var random = new Random(seed);
