@@ -13,10 +13,13 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
 {
     const int Users = 64;
     const int Secrets = 4 * Users;
-    const int MostMebibytes = 128;
+    const int MostMebibytes = 128 + RelocatedMebibytes;
+
+    /// <summary>What address randomisation costs the native program, whatever its input.</summary>
+    const int RelocatedMebibytes = 15;
 
     /// <summary>What the native program needs for one small cluster.</summary>
-    const int IdleMebibytes = 46;
+    const int IdleMebibytes = 46 + RelocatedMebibytes;
 
     /// <summary>What the runtime takes of the chart's 256 MiB, in hex.</summary>
     static readonly Dictionary<string, string> HeapLimit = new() { ["DOTNET_GCHeapHardLimit"] = "C000000" };
