@@ -146,6 +146,15 @@ public sealed class KubernetesFixture : IAsyncLifetime
         _context.StartsWith("slotwise-", StringComparison.Ordinal),
         $"only a cluster that build/cluster.sh started has {need}");
 
+    /// <summary>Ends the API server's faults, and waits for their proxy, whose end breaks open requests.</summary>
+    internal async Task MendApiAsync()
+    {
+        await LocalkubeAsync("api", "mend");
+        var proxyLock = $"/var/cache/slotwise/clusters/{_context.Trim()["slotwise-".Length..]}/api.lock";
+        var result = await Command.RunAsync("flock", ["--wait", "80", proxyLock, "true"]);
+        Assert.True(result.ExitCode == 0, $"the proxy before the API server did not end: {result}");
+    }
+
     /// <summary>Makes trouble for a pod, a host or the API server; it must succeed. On a cluster whose hosts are elsewhere the test is skipped.</summary>
     /// <returns>What it printed.</returns>
     internal async Task<string> LocalkubeAsync(params IEnumerable<string> arguments)

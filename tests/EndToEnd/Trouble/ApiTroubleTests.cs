@@ -51,7 +51,7 @@ public sealed class ApiTroubleTests(KubernetesFixture kubernetes) : EndToEndTest
         }
         finally
         {
-            await Kubernetes.LocalkubeAsync("api", "mend");
+            await Kubernetes.MendApiAsync();
         }
 
         await cluster.AssertWholeAsync(4, 1);

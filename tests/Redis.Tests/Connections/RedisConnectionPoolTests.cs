@@ -161,7 +161,7 @@ public sealed class RedisConnectionPoolTests
         Assert.True(broken.MayHaveBeenCarriedOut);
         await PingAsync(node);
         Assert.Equal(2, server.Accepted);
-        Assert.Equal(1, server.Open);
+        await RedisConnectionTests.Eventually(() => server.Open == 1);
     }
 
     [Fact]
