@@ -28,11 +28,15 @@ static class FindingSeeds
         ["end master and replica without a look at each other"] = 160,
     };
 
+    /// <summary>Where the timing of a seed no longer shows the fault: the first timing to try instead.</summary>
+    static readonly Dictionary<int, int> TimingBySeed = new() { [434] = 442 };
+
     public static IEnumerable<string> Names => ByMutant.Keys;
 
     /// <summary>A change mostly outdates only the timing, so the same incidents also run under other seeds.</summary>
     public static IEnumerable<Scenario> ScenariosOf(Mutant mutant) =>
         ByMutant.TryGetValue(mutant.Name, out var seed) && ScenarioGenerator.Draw((ulong)seed) is var known
-            ? Enumerable.Range(seed, Timings).Select(other => known with { Seed = (ulong)other })
+            ? Enumerable.Range(TimingBySeed.GetValueOrDefault(seed, seed), Timings)
+                .Select(other => known with { Seed = (ulong)other })
             : [];
 }

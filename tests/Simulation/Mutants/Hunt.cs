@@ -11,7 +11,7 @@ public sealed record Hunt(RunResult? Found, int Runs)
     public string Origin =>
         ScenarioText.Write(Found!.Scenario) == ScenarioText.Write(ScenarioGenerator.Draw(Found.Scenario.Seed))
             ? $"seed {Found.Scenario.Seed}"
-            : "its known incidents, with another timing";
+            : $"its known incidents, with timing {Found.Scenario.Seed}";
 
     /// <summary>Runs a mutant with one seed after the other. A scenario in which the operator without the fault breaks a law says nothing about the mutant.</summary>
     public static Hunt For(Mutant mutant, int seeds)
