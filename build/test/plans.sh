@@ -69,10 +69,10 @@ run_without_root() {
 plan_test_cluster() {
     local code=0
     unset KUBECONFIG
-    build_as_root Operator.sln && run_beside_compiler || return
-    # The tests on Kubernetes leave processor time, for which make test has no room.
+    build_as_root Operator.sln || return
+    # The other suites leave processor time, for which make test has no room.
     lane Simulation.Passes &
-    IMAGES="$few_images $module_images" on_kubernetes run_features || code=1
+    run_beside_compiler && IMAGES="$few_images $module_images" on_kubernetes run_features || code=1
     wait
     return $code
 }
