@@ -42,6 +42,28 @@ public static class FieldManagers
         return entries;
     }
 
+    /// <summary>
+    /// The managers after the operator has applied over a copy, and has taken the content from the copy's creator.
+    /// Null if nobody else manages content.
+    /// </summary>
+    public static JsonArray? TakeFromOthers(JsonArray managers)
+    {
+        var entries = managers.DeepClone().AsArray();
+        var writers = entries.OfType<JsonObject>().Where(entry => entry["subresource"] is null).ToList();
+        if (writers.Find(IsApplyOfOperator)?[Fields] is not JsonObject own)
+        {
+            return null;
+        }
+
+        foreach (var fields in writers.Select(writer => writer[Fields]).OfType<JsonObject>().Where(one => one != own))
+        {
+            Move(fields, own, ["f:spec"]);
+            Move(fields, own, ["f:data"]);
+        }
+
+        return JsonNode.DeepEquals(entries, managers) ? null : entries;
+    }
+
     static bool IsApplyOfOperator(JsonObject entry) =>
         (string?)entry["manager"] == ObjectApplier.FieldManager && (string?)entry["operation"] == "Apply";
 

@@ -24,6 +24,10 @@ public sealed class ObjectApplier(IKubernetesApi api)
         }
 
         var applied = await api.ApplyAsync(Stamp(desired), new ApplyOptions { FieldManager = FieldManager }, cancellationToken);
+        if (live is null && HasMoreMetadata(applied.Metadata, desired.Metadata))
+        {
+            await TakeFieldsAsync<T>(applied.Metadata, cancellationToken);
+        }
 
         // the server may write a value in another form: then the object looks different for ever and nothing changes
         return new Applied<T>(applied, Written: live is null || applied.Metadata.ResourceVersion != live.Metadata.ResourceVersion);
@@ -48,6 +52,25 @@ public sealed class ObjectApplier(IKubernetesApi api)
         metadata["annotations"] ??= new JsonObject();
         metadata["annotations"]![StampAnnotation] = StampOf(desired);
         return stamped.Deserialize(T.JsonTypeInfo)!;
+    }
+
+    /// <summary>
+    /// A restore of the namespace may create an object between the look and the apply, and would then keep its fields
+    /// from ever being removed. Such a copy has the tool's labels, or notes beyond the stamp.
+    /// </summary>
+    static bool HasMoreMetadata(V1ObjectMeta applied, V1ObjectMeta desired) =>
+        applied.Labels?.Count > (desired.Labels?.Count ?? 0)
+        || applied.Annotations?.Count > (desired.Annotations?.Count ?? 0) + 1;
+
+    async Task TakeFieldsAsync<T>(V1ObjectMeta applied, CancellationToken token)
+        where T : class, IKubernetesObject<T>
+    {
+        var (ns, name) = (applied.NamespaceProperty!, applied.Name!);
+        if (FieldManagers.TakeFromOthers(await api.GetFieldManagersAsync<T>(ns, name, token)) is { } taken)
+        {
+            var metadata = new JsonObject { ["uid"] = applied.Uid, ["managedFields"] = taken };
+            await api.MergePatchAsync<T>(ns, name, new() { ["metadata"] = metadata }, subresource: null, token);
+        }
     }
 
     static string StampOf<T>(T desired)
