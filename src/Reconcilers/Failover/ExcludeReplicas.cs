@@ -24,7 +24,7 @@ public static class ExcludeReplicas
            select step,
     ]);
 
-    /// <summary>While the master does not answer, the replica's note says what was last seen.</summary>
+    /// <summary>While the master does not answer, the replica's note or the master's image tells.</summary>
     public static bool IsOlderThanItsMaster(ClusterView view, Member member)
     {
         if (member.Server.Myself.MasterId is not { } id)
@@ -36,7 +36,23 @@ public static class ExcludeReplicas
             && ServerVersion.Of(member.Server.Info) is { } own
             && ServerVersion.Of(master.Server.Info) is { } written
                 ? !own.CanFollow(written)
-                : view.Notes.Any(note => note.Id == member.Id && note.IsOlder);
+                : view.Notes.Any(note => note.Id == member.Id && note.IsOlder) || HasOlderImage(view, member, id);
+    }
+
+    /// <summary>A newer master may fall silent before any pass has noted it.</summary>
+    static bool HasOlderImage(ClusterView view, Member replica, NodeId master)
+    {
+        var trace = NodeTrace.Of(view, master);
+        var pod = view.Observation.Pods.FirstOrDefault(pod =>
+            pod.Name == trace?.Pod && !pod.NeverStarted && (trace.IsIn(pod) || pod.Uid == trace.PossiblePodUid));
+        if (pod?.Image is not { } image || image == replica.Pod.Image)
+        {
+            return false;
+        }
+
+        var twin = view.Members.FirstOrDefault(member => member.Pod.Image == image);
+        return (twin is null ? ServerVersion.Expect(image) : ServerVersion.Of(twin.Server.Info)) is { } written
+            && ServerVersion.Of(replica.Server.Info)?.CanFollow(written) == false;
     }
 
     static IStep? Plan(ClusterView view, Member member)

@@ -78,7 +78,8 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     static LostMaster OfReturned(ClusterView view, Member master)
     {
         var fate = new NodeFate(ProcessEnd.Proven, "it came back without its keys");
-        var replicas = MostDataFirst(view.Members.Where(replica => HoldsKeysOf(view, master, replica)), master.Shard);
+        var replicas =
+            MostDataFirst(view, view.Members.Where(replica => HoldsKeysOf(view, master, replica)), master.Shard);
         return new LostMaster(master.Id, master.ToString(), master.Shard, fate, replicas) { Returned = master };
     }
 
@@ -89,7 +90,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
         var name = trace?.Pod ?? id.ToString();
         var shard = Enumerable.Range(0, view.Spec.Shards).Union(view.SurplusShards)
             .FirstOrDefault(shard => ClusterNames.IsPodOf(view.Observation.Key.Name, shard, name), replicas[0].Shard);
-        return new LostMaster(id, name, shard, NodeFate.Of(view, id), MostDataFirst(replicas, shard))
+        return new LostMaster(id, name, shard, NodeFate.Of(view, id), MostDataFirst(view, replicas, shard))
         {
             Trace = trace,
             EndedAt = pod is not null && trace!.IsIn(pod) ? EndOf(pod.Container) : null,
@@ -134,10 +135,11 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
         && replica.Server.Info.Uptime >= master.Server.Info.Uptime
         && !GuestMasters.HoldsOnlyKeysOfOwnMaster(view, replica);
 
-    static List<Member> MostDataFirst(IEnumerable<Member> replicas, int shard) =>
+    static List<Member> MostDataFirst(ClusterView view, IEnumerable<Member> replicas, int shard) =>
     [
         .. from replica in replicas
-           orderby replica.Server.Info.ReplicaOffset descending, replica.Shard != shard, replica.Ordinal
+           orderby replica.Server.Info.ReplicaOffset descending,
+               ExcludeReplicas.IsOlderThanItsMaster(view, replica), replica.Shard != shard, replica.Ordinal
            select replica,
     ];
 }

@@ -33,6 +33,17 @@ public sealed class ExcludeReplicasTests
         { "an older replica has restarted without its master", Older(Given.Cluster(3)).Silent("orders-0-0"), Excluded },
         { "a silent master was never noted as master", Upgrading(Unnoted(note => note with { IsMaster = false })) },
         { "a silent master was noted in its former pod", Upgrading(Unnoted(note => note with { PodUid = "former" })) },
+        { "a newer master fell silent before any note said so", SilentWithImage("redis:7.2"), Excluded },
+        {
+            "the same, and only another server tells the image's version",
+            SilentWithImage("own:new").Server("orders-1-1", other =>
+            {
+                other.Image = "own:new";
+                other.Info["redis_version"] = "7.2.4";
+            }),
+            Excluded
+        },
+        { "a silent master has another image of the same version", SilentWithImage("redis:7.0-alpine") },
         { "the notes are old, and no image changes", Unnoted(note => note with { PodUid = "former" }), Admitted },
         { "a replica that was older has been upgraded", NotElected(Older(Given.Cluster(3))), Admitted },
         {
@@ -80,6 +91,14 @@ public sealed class ExcludeReplicasTests
         .Servers(server => server.Image = "redis:7.0")
         .Silent("orders-0-0")
         .Server("orders-0-0", master => master.Noted = masterNote);
+
+    static Given SilentWithImage(string image) => Versions(master: "", replica: "7.0.15")
+        .Silent("orders-0-0")
+        .Server("orders-0-0", master =>
+        {
+            master.Image = image;
+            master.Noted = note => note with { IsMaster = false };
+        });
 
     static Given Upgrading(Given given) => given.Server("orders-0-2", replica => replica.Image = "redis:7.2");
 
