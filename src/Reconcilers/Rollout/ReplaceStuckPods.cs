@@ -157,11 +157,13 @@ public static class ReplaceStuckPods
            from pod in shard.Pods
            where shard.IsCurrent(pod) && pod.StartProblem is not null && !(pod.Server is not null && pod.IsReady)
            where pod.Host.Length > 0 || AgeOf(view, pod) > Scheduling
-           let hasServed = MemberNote.ReadAll(shard.Set).Any(note => note.PodUid == pod.Uid) && pod.Restarts > 0
-           let past = hasServed ? "has served before" : $"was replaced ({shard.Reason})"
+           let isNoted = MemberNote.ReadAll(shard.Set).Any(note => note.PodUid == pod.Uid)
+           let past = isNoted && (pod.Restarts > 0 || pod.HasEnded) ? "has served before and "
+               : view.Annotation(pod.Shard, ClusterMetadata.UpdateAnnotation) is null ? ""
+               : $"was replaced ({shard.Reason}) and "
            select new Refusal(
                pod.StartProblem!.Reason,
-               $"{pod.Name} {past} and does not start: {pod.StartProblem.Message}. "
+               $"{pod.Name} {past}does not start: {pod.StartProblem.Message}. "
                + "No other pod is replaced until it does. "
                + $"{AdviseOnAffinity(view, shard, pod)}Correct the spec, or revert the change"),
     ];

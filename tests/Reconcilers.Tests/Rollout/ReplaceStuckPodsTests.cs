@@ -294,21 +294,26 @@ public sealed class ReplaceStuckPodsTests
     [MemberData(nameof(Rows))]
     public void Decides(string situation) => Table.Check(situation);
 
-    [Fact]
-    public void A_single_pod_that_crashes_is_not_said_to_be_replaced()
+    [Theory]
+    [InlineData(3, true, "has served before and does not start")]
+    [InlineData(0, true, "has served before and does not start")]
+    [InlineData(3, false, "does not start")]
+    public void A_single_pod_that_crashes_is_not_said_to_be_replaced(int restarts, bool isNoted, string words)
     {
         var given = Given.Cluster(1, replicas: 0)
             .Server("orders-0-0", HasNoImage)
+            .Server("orders-0-0", server => server.Noted = note => isNoted ? note : note with { PodUid = "former" })
             .Pod("orders-0-0", pod =>
             {
                 var status = pod.Pod.Status!;
-                var crashed = status.ContainerStatuses![0] with { RestartCount = 3 };
+                var crashed =
+                    status.ContainerStatuses![0] with { RestartCount = restarts, LastState = new(Terminated: new(1)) };
                 return pod with { Pod = pod.Pod with { Status = status with { ContainerStatuses = [crashed] } } };
             });
 
         var refusal = Assert.Single(ReplaceStuckPods.Plan(given.Build()).Refusals);
 
-        Assert.StartsWith("orders-0-0 has served before and does not start", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"orders-0-0 {words}", refusal.Message, StringComparison.Ordinal);
     }
 
     static RedisClusterSpec Pause(RedisClusterSpec spec) => spec with { Update = new() { Paused = true } };
