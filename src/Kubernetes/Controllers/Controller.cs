@@ -94,7 +94,7 @@ public sealed partial class Controller<T>(
         }
 
         await using var shutDown = cancellationToken.UnsafeRegister(_ => Queue.Dispose(), null);
-        await Task.WhenAll(Enumerable.Range(0, options.Workers).Select(_ => WorkAsync()));
+        await Task.WhenAll(Enumerable.Range(0, options.Workers).Select(_ => WorkAsync(cancellationToken)));
     }
 
     public void Dispose() => Queue.Dispose();
@@ -114,14 +114,14 @@ public sealed partial class Controller<T>(
         return true; // a resource that is gone has something to clean up
     }
 
-    async Task WorkAsync()
+    async Task WorkAsync(CancellationToken stopping)
     {
         await Task.Yield(); // or a pass that never waits would keep the other workers from starting
         while (await Queue.GetAsync() is { } key)
         {
             try
             {
-                await PassAsync(key);
+                await PassAsync(key, stopping);
             }
             finally
             {
@@ -130,7 +130,7 @@ public sealed partial class Controller<T>(
         }
     }
 
-    async Task PassAsync(NamespacedName key)
+    async Task PassAsync(NamespacedName key, CancellationToken stopping)
     {
         var id = Interlocked.Increment(ref _passes).ToString(CultureInfo.InvariantCulture);
         using var scope = logger.BeginScope(
@@ -155,6 +155,11 @@ public sealed partial class Controller<T>(
             LogTooSlow(logger, key, options.PassTimeout!.Value.TotalSeconds);
             Queue.AddRateLimited(key, IsUrgent(key));
         }
+        catch (Exception exception) when (stopping.IsCancellationRequested
+            && exception is ObjectDisposedException or OperationCanceledException)
+        {
+            LogAbandoned(logger, key); // a process that has lost its lease closes its clients at once
+        }
 #pragma warning disable CA1031 // whatever one pass throws must not end the worker: its resource is tried again
         catch (Exception exception)
 #pragma warning restore CA1031
@@ -166,6 +171,9 @@ public sealed partial class Controller<T>(
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "{Key}: {Reason}; looking again")]
     static partial void LogOutrun(ILogger logger, NamespacedName key, string reason);
+
+    [LoggerMessage(Level = LogLevel.Debug, Message = "{Key}: the pass was abandoned, as this process ends")]
+    static partial void LogAbandoned(ILogger logger, NamespacedName key);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Key}: the pass took longer than {Seconds} s and was cancelled")]
     static partial void LogTooSlow(ILogger logger, NamespacedName key, double seconds);

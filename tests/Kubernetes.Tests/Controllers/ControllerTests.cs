@@ -24,6 +24,22 @@ public sealed class ControllerTests
     });
 
     [Fact]
+    public void A_pass_that_outlasts_the_lease_and_its_clients_logs_no_error() => VirtualLoop.Run(async time =>
+    {
+        await using var world = new World(time, default, Map("a"));
+        world.Reconcile = async _ =>
+        {
+            await Task.Delay(TimeSpan.FromSeconds(2), time);
+            throw new ObjectDisposedException("client");
+        };
+        await Task.Delay(TimeSpan.FromSeconds(1), time);
+
+        await world.StopAsync();
+
+        Assert.StartsWith("Debug", Assert.Single(world.Lines), StringComparison.Ordinal);
+    });
+
+    [Fact]
     public void A_pass_that_asks_is_looked_at_again_and_one_that_does_not_is_not() => VirtualLoop.Run(async time =>
     {
         await using var world = new World(time, default, Map("a"), Map("b"));
