@@ -1,7 +1,7 @@
 # Read by test.sh: what each make target builds, installs and runs. A plan fails only if it cannot run its suites.
 # shellcheck shell=bash disable=SC2154
 
-servers=(redis-7.0 valkey-9 redis-8.8 redis-6.2 clients lua openssl rclone)
+servers=(redis-7.0 valkey-9 redis-8.8 redis-6.2 clients argocd openssl rclone)
 roots=(root-redis-7.0 root-redis-8.0 root-valkey-8.1 root-valkey-9)
 exporter=quay.io/oliver006/redis_exporter:v1.88.0
 few_images='redis:7.0 redis:8.8 valkey/valkey:9.1'

@@ -82,7 +82,7 @@ lane() {
 # usage: on_kubernetes FUNCTION [ARGUMENT...]: on a new Kubernetes with the native image, or on that of KUBECONFIG
 on_kubernetes() {
     # The tests resolve names as pods do, and so cannot download.
-    build/install.sh lua openssl rclone > /dev/null && conda clients && conda redis-7.0 || return 1
+    build/install.sh argocd openssl rclone > /dev/null && conda clients && conda redis-7.0 || return 1
     CHART=${CHART:-none} build/on-cluster.sh build/with-names.sh build/test.sh --continue "$results" "$@"
 }
 

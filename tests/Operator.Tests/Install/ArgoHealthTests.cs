@@ -18,9 +18,14 @@ public sealed class ArgoHealthTests
     [InlineData(2, "Ready=False:QuorumLost Reconciling=True:Working Stalled=True:QuorumLost", "Degraded", "Stalled=True")]
     [InlineData(2, "Ready=True:Ready Stalled=False:NotStalled Reconciling=False:Paused", "Suspended", "Paused")]
     [InlineData(2, "Ready=True:Ready Stalled=False:NotStalled Reconciling=False:UpdatePaused", "Suspended", "UpdatePaused")]
-    public async Task Health_follows_the_conditions_of_generation_2(int observed, string conditions, string status, string message)
+    [InlineData(2, "Ready=False:Running Reconciling=True:Running", "Progressing", "Running", "RedisBackup")]
+    [InlineData(2, "Ready=True:Completed", "Healthy", "Completed", "RedisBackup")]
+    [InlineData(2, "Ready=False:WrongKey Stalled=True:WrongKey", "Degraded", "WrongKey", "RedisBackup")]
+    public async Task Health_follows_the_conditions_of_generation_2(
+        int observed, string conditions, string status, string message, string kind = "RedisCluster")
     {
-        var resource = JsonNode.Parse($$"""{"metadata": {"generation": 2}, "status": {"observedGeneration": {{observed}}, "conditions": []} }""")!;
+        var resource = Resource(kind);
+        resource["status"] = new JsonObject { ["observedGeneration"] = observed, ["conditions"] = new JsonArray() };
         foreach (var condition in conditions.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             var parts = condition.Split('=', ':');
@@ -33,7 +38,12 @@ public sealed class ArgoHealthTests
         Assert.Contains(message, health.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_resource_without_a_status_is_progressing() =>
-        Assert.Equal("Progressing", (await ArgoHealth.OfAsync(JsonNode.Parse("""{"metadata": {"generation": 1}}""")!)).Status);
+    [Theory]
+    [InlineData("RedisCluster")]
+    [InlineData("RedisBackup")]
+    public async Task A_resource_without_a_status_is_progressing(string kind) =>
+        Assert.Equal("Progressing", (await ArgoHealth.OfAsync(Resource(kind))).Status);
+
+    static JsonNode Resource(string kind) => JsonNode.Parse(
+        $$"""{"apiVersion": "redis.slotwise.dev/v1beta1", "kind": "{{kind}}", "metadata": {"generation": 2} }""")!;
 }
