@@ -160,6 +160,7 @@ make_module_image() (
     mkdir -p "$root$modules"
     compile "$modules/tally.so" -DNAME='"tally"' -DTYPE='"tally-cnt"'
     compile "$modules/search.so" -DNAME='"search"' -DTYPE='"search-ix"'
+    compile /opt/timeseries.so -DNAME='"timeseries"' -DTYPE='"TSDB-TYPE"'
     compile /opt/foreign.so -DNAME='"foreign"' -DTYPE='"foreign-t"' -DENTRY=OtherModule_OnLoad
     cat > "$root/usr/local/bin/$entrypoint" <<T
 #!/bin/sh

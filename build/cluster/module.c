@@ -5,6 +5,10 @@
  *   NAME.GET key   reads the counter
  *   NAME.INDEX n   keeps one index, named after the digit n, or none for 0
  *   FT._LIST       lists that index, if NAME is "search"; INFO counts it, as the search modules do
+ *   FT.CREATE n    the same as NAME.INDEX, in the category write as with Valkey Search
+ *
+ * If NAME is "timeseries", TS.CREATERULE key and TS.DELETERULE key switch a rule, which TS.INFO key lists. No dump has
+ * the rule.
  *
  * With the second argument "aux", the module writes data of its own into every dump. */
 #include <stddef.h>
@@ -44,7 +48,7 @@
 #define FIND(result, name, ...) find("RedisModule_" #name, &name);
 API(DECLARE)
 
-enum { OK, FAILED, READ = 1, WRITE = 2, BEFORE_KEYS = 1 };
+enum { OK, FAILED, READ = 1, WRITE = 2, BEFORE_KEYS = 1, RULE = 1 };
 
 struct methods {
     unsigned long long version;
@@ -56,8 +60,9 @@ static void *type;
 static long long first = 1, index_name;
 
 static void *new_counter(long long count) {
-    long long *counter = Alloc(sizeof *counter);
-    *counter = count;
+    long long *counter = Alloc(2 * sizeof *counter);
+    counter[0] = count;
+    counter[RULE] = 0;
     return counter;
 }
 
@@ -82,6 +87,24 @@ static int get(void *context, void **words, int count) {
     CloseKey(key);
     return OK;
 }
+
+/* Sets the rule, unless `wanted` is negative, and answers as TS.INFO does. */
+static int rule(void *context, void **words, int count, int wanted) {
+    if (count != 2) return WrongArity(context);
+    void *key = OpenKey(context, words[1], READ);
+    long long none[2] = {0}, *counter = ModuleTypeGetType(key) == type ? ModuleTypeGetValue(key) : none;
+    if (wanted >= 0) counter[RULE] = wanted;
+    ReplyWithArray(context, 2);
+    ReplyWithSimpleString(context, "rules");
+    ReplyWithArray(context, counter[RULE]);
+    if (counter[RULE]) ReplyWithSimpleString(context, "hourly");
+    CloseKey(key);
+    return OK;
+}
+
+static int create_rule(void *context, void **words, int count) { return rule(context, words, count, 1); }
+static int delete_rule(void *context, void **words, int count) { return rule(context, words, count, 0); }
+static int list_rules(void *context, void **words, int count) { return rule(context, words, count, -1); }
 
 static int set_index(void *context, void **words, int count) {
     if (count != 2 || StringToLongLong(words[1], &index_name) != OK) return WrongArity(context);
@@ -110,7 +133,15 @@ int ENTRY(void *context, void **arguments, int count) {
     CreateCommand(context, NAME ".add", add, "write deny-oom", 1, 1, 1);
     CreateCommand(context, NAME ".get", get, "readonly", 1, 1, 1);
     CreateCommand(context, NAME ".index", set_index, "", 0, 0, 0);
-    if (strcmp(NAME, "search") == 0) CreateCommand(context, "FT._LIST", list_indexes, "readonly", 0, 0, 0);
+    if (strcmp(NAME, "search") == 0) {
+        CreateCommand(context, "FT._LIST", list_indexes, "readonly", 0, 0, 0);
+        CreateCommand(context, "FT.CREATE", set_index, "write", 0, 0, 0);
+        if (AddACLCategory) SetCommandACLCategories(GetCommand(context, "FT.CREATE"), "write");
+    } else if (strcmp(NAME, "timeseries") == 0) {
+        CreateCommand(context, "ts.createrule", create_rule, "write", 1, 1, 1);
+        CreateCommand(context, "ts.deleterule", delete_rule, "write", 1, 1, 1);
+        CreateCommand(context, "ts.info", list_rules, "readonly", 1, 1, 1);
+    }
     RegisterInfoFunc(context, report);
 
     /* Redis 7.0 has no categories for modules. */

@@ -66,6 +66,9 @@ spec:
                 type: string
                 minLength: 1
                 maxLength: 40
+              pinned:
+                description: Whether spec.backup.keep neither counts nor deletes this backup. It can be changed at any time. Deleting the resource does not end a pin that a backup has recorded in the store.
+                type: boolean
             required:
             - cluster
           status:

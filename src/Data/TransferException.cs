@@ -9,6 +9,9 @@ public sealed class TransferException(Failure reason, string message, Exception?
     /// <summary>Whether another attempt may succeed without the user.</summary>
     public bool MayPass => reason is Failure.Interrupted or Failure.StoreUnavailable;
 
+    /// <summary>Whether the user's approval ends it.</summary>
+    public bool IsQuestion { get; init; }
+
     public static TransferException Damaged(string how, Exception? cause = null) =>
         new(Failure.BadFile, $"the file {how}: copy it again, or use another one", cause);
 
@@ -38,4 +41,5 @@ public enum Failure
     SourceLostKeys,
     TargetHasKeys,
     SourceNotClosed,
+    ClusterIncomplete,
 }

@@ -37,6 +37,7 @@ public sealed class RedisBackupController(
         {
             MayBeRead = cluster?.Spec.Backup?.Keep is not null
                 && caches.Clusters.List().Any(other => BackupPlan.MayRestoreFrom(other, cluster, now)),
+            KeysLostAt = secrets.Max(secret => LossNote.Of(secret)?.At),
         };
         var plan = new BackupPlan(key.Name, cluster, JobSecret.Find(key.Name, secrets), seen, now, place.IsOpenShift);
         string? refusal = null;

@@ -146,6 +146,7 @@ public static class Rules
         // Last, because nothing waits for notes.
         RecordState.Plan,
         RecordOperation.Plan,
+        NoteFence.Plan,
     ];
 
     /// <summary>
@@ -199,6 +200,8 @@ public static class Rules
             plan.Add(rule(view));
         }
 
+        plan.Add(NoteLoss.Plan(view, plan.Build().Steps));
+
         // An invalid spec is not carried out by half.
         if (InvalidSpec.Of(view).Count > 0)
         {
@@ -218,6 +221,7 @@ public static class Rules
         plan.Add(ProvideServices.Plan(view));
         plan.Add(ExposeServers.Plan(view));
         plan.Add(Autoscale.Plan(view, plan.Build().IsSettled));
+        plan.Add(ReportFullServers.Plan(view));
         return plan.Build();
     }
 

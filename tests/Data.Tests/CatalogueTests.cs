@@ -30,7 +30,7 @@ public sealed class CatalogueTests : IDisposable
         Assert.Equal(own[1].TakenAt, _store.Keep(2)?.Since);
         Assert.Equal([namesake.Id, pinned.Id, own[1].Id, own[3].Id], _store.Ids);
 
-        Assert.Equal([own[2].Id], _store.Keep(null, days: 1, daysLater: 2)!.Value.Older);
+        Assert.Equal([own[2].Id], _store.Keep(null, days: 1, daysLater: 2)!.Older);
         Assert.Equal([namesake.Id, pinned.Id, own[3].Id], _store.Ids);
         Assert.True(File.Exists(note));
         await TestStore.FailsAsync(Failure.NoSuchBackup, "ambiguous", _store.RestoreAsync(cluster));
@@ -78,7 +78,7 @@ public sealed class CatalogueTests : IDisposable
         await _store.BackUpAsync(cluster);
         var empty = await _store.BackUpAsync(cluster);
 
-        Assert.Equal([full.Id], _store.Keep(1)!.Value.Older);
+        Assert.Equal([full.Id], _store.Keep(1)!.Older);
 
         Assert.Equal([full.Id, empty.Id], _store.Ids);
         await TestStore.FailsAsync(Failure.NoSuchBackup, full.Id, _store.RestoreAsync(cluster));

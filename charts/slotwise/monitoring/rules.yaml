@@ -144,6 +144,16 @@ groups:
           summary: "The certificate of {{ $labels.namespace }}/{{ $labels.rediscluster }} ends soon or is unusable."
           runbook_url: docs/operations.md#slotwisecertificateexpiring
 
+      # For an hour. The operator keeps the time of the loss in a Secret, so no change of leader hides one.
+      - alert: SlotwiseKeysLost
+        expr: min by (namespace, rediscluster) (last_over_time(slotwise_cluster_keys_lost_age_seconds[2m])) < 3600
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A shard of {{ $labels.namespace }}/{{ $labels.rediscluster }} has lost keys."
+          runbook_url: docs/operations.md#slotwisekeyslost
+
       - alert: SlotwiseBackupOverdue
         expr: rediscluster:slotwise_cluster_condition:last{condition="BackupOverdue"} == 1
         for: 15m

@@ -11,10 +11,21 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
 {
     static readonly TimeSpan CleansUpWithin = TimeSpan.FromSeconds(15);
 
+    /// <summary>The last attempt that came as far as its manifest.</summary>
+    string? _finishing;
+
     public EncryptionKey? Key { get; init; }
 
     /// <summary>A backup from a terminal: retention leaves it alone, and another may be written beside it.</summary>
     public bool IsPinned { get; init; }
+
+    public SpareOrders Orders { get; init; } = new();
+
+    /// <summary>Whether its RedisBackup is pinned from the start. Unlike a terminal's pin, that can end.</summary>
+    public bool PinsItself { get; init; }
+
+    /// <summary>Whether the cluster follows a source.</summary>
+    public bool IsOfStandby { get; init; }
 
     public TransferProgress Progress { get; } = new();
 
@@ -32,12 +43,19 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
         return await Workers.RetryAsync(() => TryAsync(token), Progress, token);
     }
 
+    /// <summary>What a run that has failed or was interrupted has left in the store.</summary>
+    public string DescribeRemains() => string.Join("; ", Warnings.Distinct().Prepend(_finishing is null
+        ? "no backup was made"
+        : $"it is unknown whether the store has the whole of {_finishing}: see slotwise backup list"));
+
     async Task<Manifest> TryAsync(CancellationToken token)
     {
         var id = new BackupId(owner, DateTimeOffset.UtcNow, IsPinned).ToString();
         try
         {
             var manifest = await BackupCheck.VerifyAsync(store, await CopyAsync(id, token), Key, Progress, token);
+            manifest = IsPinned ? manifest : manifest with { Spared = FindSpared(manifest, token) };
+            _finishing = id;
             var json = JsonSerializer.SerializeToUtf8Bytes(manifest, ManifestJson.Default.Manifest);
             store.Write($"{id}/{Manifest.FileName}", json.Length, file => file.Write(json), token);
             return new BackupCatalogue(store, token).List($"{id}/", onBroken: error => throw error).SingleOrDefault()
@@ -51,11 +69,28 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
         }
     }
 
+    /// <summary>Null where older manifests cannot be read now. The next backup catches up.</summary>
+    Spared? FindSpared(Manifest made, CancellationToken token)
+    {
+        try
+        {
+            var own = new BackupCatalogue(store, token).ListOwn(owner, made.TakenAt);
+            var orders = PinsItself ? Orders with { Pinned = [.. Orders.Pinned, made.Id] } : Orders;
+            return Spared.Of([.. own, made], orders);
+        }
+        catch (TransferException error)
+        {
+            Warnings.Add($"it was not compared with earlier backups: {error.Message}");
+            return null;
+        }
+    }
+
     async Task<Manifest> CopyAsync(string id, CancellationToken token)
     {
         await using var cluster = await ConnectedCluster.OpenAsync(servers, Progress, token);
         using var cut = new Cut(cluster, token);
         Progress.Begin("waiting for servers to fork");
+        var ofStandby = IsOfStandby ? await StandbyCheck.DescribeAsync(cluster, token) : null;
         await cut.MakeAsync();
 
         // All at once: each fork lives until it is read, and gives up on a reader that stalls.
@@ -75,8 +110,8 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
             Namespace = ns,
             Cluster = owner.Name,
             TakenAt = cut.At,
-            Consistent = cut.WhyInexact is null,
-            WhyInconsistent = cut.WhyInexact,
+            Consistent = (ofStandby ?? cut.WhyInexact) is null,
+            WhyInconsistent = ofStandby ?? cut.WhyInexact,
             PauseMilliseconds = Math.Round(cut.LongestPause.TotalMilliseconds, 1),
             Encrypted = Key is not null,
             Shards = await copying,

@@ -61,6 +61,39 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
             + $"an id. The latest ones are {string.Join(", ", newest.Take(5))}");
     }
 
+    /// <summary>
+    /// A warning that names the newest earlier backup of the same cluster, or of its predecessors, that is held or has
+    /// over twice the keys. Null if there is none.
+    /// </summary>
+    public string? WarnOfFuller(Manifest backup)
+    {
+        try
+        {
+            var fuller = List($"{backup.Cluster}-", onBroken: _ => { }).LastOrDefault(one =>
+                one.Cluster == backup.Cluster && one.Namespace == backup.Namespace && one.TakenAt < backup.TakenAt
+                && (Spared.IsSharpFall(one.Keys, backup.Keys)
+                    || (one.Keys > backup.Keys && backup.Spared?.Held.Contains(one.Id) == true)));
+            return fuller is null
+                ? null
+                : $"{backup.Id} has only {backup.Keys:N0} keys, and the earlier {fuller.Id} has {fuller.Keys:N0}";
+        }
+        catch (TransferException error) when (error.Reason == Failure.StoreRefused)
+        {
+            return $"it is unknown whether an earlier backup has more keys than {backup.Id} ({error.Message})";
+        }
+    }
+
+    /// <summary>
+    /// The backups that retention counts. Broken ones do not count, as a later release may have written them. Nor do
+    /// those of a wrong clock.
+    /// </summary>
+    internal List<Manifest> ListOwn(BackupOwner owner, DateTimeOffset now) =>
+    [
+        .. from one in List($"{owner.Name}-", onBroken: _ => { })
+           where BackupId.Parse(one.Id) is { IsPinned: false } id && owner.Owns(id) && one.TakenAt <= now
+           select one with { Shards = [.. one.Shards.Select(Shorten)] },
+    ];
+
     /// <summary>Reads the manifest in a folder. The folder's name counts as the id, as people rename copies.</summary>
     public Manifest Read(string folder)
     {
@@ -106,6 +139,9 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
             store.Delete(file.Name, token);
         }
     }
+
+    /// <summary>Thousands of manifests have to fit into a Job's memory.</summary>
+    static ShardFile Shorten(ShardFile shard) => new("", string.Intern(shard.Slots), "", "", 0, 0, "", shard.Keys);
 
     static bool IsManifest(StoredFile file) => file.Name.EndsWith($"/{Manifest.FileName}", StringComparison.Ordinal);
 

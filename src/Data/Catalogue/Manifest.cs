@@ -28,6 +28,9 @@ public sealed record Manifest
 
     public required IReadOnlyList<ShardFile> Shards { get; init; }
 
+    /// <summary>Null in a backup from a terminal, and in one of commit f3a98a99.</summary>
+    public Spared? Spared { get; init; }
+
     public long Keys => Shards.Sum(shard => shard.Keys);
 
     public long Bytes => Shards.Sum(shard => shard.Bytes);

@@ -12,6 +12,8 @@ public sealed record RdbFile(IStore Store, StoredFile Stored, EncryptionKey? Key
 
     string? Sha256 { get; init; }
 
+    internal bool IsOfBackup => Sha256 is not null;
+
     public static RdbFile Find(IStore store, string name, EncryptionKey? key, CancellationToken token) =>
         new(store, new StoredFile(name, store.SizeOf(name, token)), key);
 

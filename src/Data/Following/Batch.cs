@@ -38,8 +38,7 @@ sealed class Batch(SourceMaster master, CommandKeys keyFinder, int database, boo
 
     public bool ChangesFunctions { get; private set; }
 
-    /// <summary>The commands that the cluster will refuse when clients send them.</summary>
-    public SortedSet<string> SpanSlots { get; } = new(StringComparer.Ordinal);
+    public AcrossSlots AcrossSlots { get; } = new();
 
     /// <summary>Takes what has arrived. A transaction stays whole up to 4 MiB.</summary>
     public void Read(CommandReader reader)
@@ -92,6 +91,7 @@ sealed class Batch(SourceMaster master, CommandKeys keyFinder, int database, boo
         {
             case "MULTI" or "EXEC":
                 _isInTransaction = command.Name == "MULTI";
+                AcrossSlots.BeginTransaction();
                 break;
             case "SELECT":
                 Database = command.Number(1) ?? 0;
@@ -108,6 +108,9 @@ sealed class Batch(SourceMaster master, CommandKeys keyFinder, int database, boo
                 (Last, IsLastUnknown) = (command, true);
                 break;
             case "PING" or "REPLCONF" or "PUBLISH" or "SPUBLISH" or "SCRIPT" or "CLUSTER":
+
+            // Indexes are not copied, and the preflight says so.
+            case var name when ModuleCommands.DefinesIndex(name):
                 break;
 
             // The follower stops for as long as another database has keys.
@@ -126,11 +129,17 @@ sealed class Batch(SourceMaster master, CommandKeys keyFinder, int database, boo
         var spansSlots = keys.Length > 1 && keys.Any(key => SlotHash.Of(key) != SlotHash.Of(keys[0]));
         if (spansSlots)
         {
-            SpanSlots.Add(command.Name);
+            AcrossSlots.AddCommand(command.Name);
+        }
+
+        var mayBeExpiry = command.Name is "DEL" or "UNLINK" or "HDEL";
+        if (_isInTransaction && !master.IsInCluster && keys is [var first, ..])
+        {
+            AcrossSlots.AddToTransaction(command.Name, SlotHash.Of(first), mayBeExpiry);
         }
 
         var kind = KindOf(command);
-        Writes |= command.Name is not ("DEL" or "UNLINK" or "HDEL");
+        Writes |= !mayBeExpiry;
         if (command.Name is "DEL" or "UNLINK")
         {
             Deletes = true;

@@ -1,4 +1,5 @@
 using Slotwise.Data.Servers;
+using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following;
 
@@ -28,6 +29,9 @@ sealed class FollowBoard(SlotRouter target, string sourceName, FollowReport inhe
     public string Lineup => $"{Moves.Doubts} {target.Lineup}";
 
     public string SourceName => sourceName;
+
+    /// <summary>Outlasts the board, for the watch after a promotion.</summary>
+    public required WriteCounters Counters { get; init; }
 
     public FollowOrders Orders { get; set; } = new();
 
@@ -116,19 +120,24 @@ sealed class FollowBoard(SlotRouter target, string sourceName, FollowReport inhe
     public void Warn(string warning) =>
         Change(report => report with { Warnings = [.. (report.Warnings ?? []).Union([warning]).Take(8)] });
 
-    /// <summary>Fails until the user approves. Each question has its own word, so no old approval answers it.</summary>
-    public void Require(Failure reason, string situation)
+    /// <summary>A hazard stays, as a client may send its command only once a night.</summary>
+    public void Note(Hazard hazard) => Change(report =>
+    {
+        var all = (report.Hazards ?? []).UnionBy([hazard], one => one.Kind)
+            .Select(one => one.Kind == hazard.Kind ? one with { SeenAt = SteadyClock.Now } : one);
+        return report with { Hazards = [.. all] };
+    });
+
+    /// <summary>Fails until the user approves.</summary>
+    public void Require(Failure reason, Doubt doubt)
     {
         lock (_gate)
         {
             _askedAt = SteadyClock.Now;
-            _report = _report with { Question = _report.Question ?? $"yes-{Random.Shared.GetHexString(6, true)}" };
-            if (Orders.Approval != _report.Question)
+            _report = Questions.Raise(_report, doubt, Orders.Approval);
+            if (!Questions.IsApproved(_report, doubt))
             {
-                throw new TransferException(
-                    reason,
-                    $"{situation}: to replace the cluster's keys by the source's, annotate the RedisCluster with "
-                    + $"slotwise.dev/replace-keys={_report.Question}; to keep them, promote it by force");
+                throw new TransferException(reason, doubt.Situation) { IsQuestion = true };
             }
         }
     }
@@ -153,8 +162,9 @@ sealed class FollowBoard(SlotRouter target, string sourceName, FollowReport inhe
                 : FollowPhase.Streaming,
             Source = isAnswered ? sourceName : _report.Source,
             Question = isAnswered ? null : _report.Question,
+            Doubts = isAnswered ? null : _report.Doubts,
             Reason = problem?.Reason.ToString(),
-            Problem = problem?.Message,
+            Problem = (problem is { IsQuestion: true } ? Questions.Describe(_report) : null) ?? problem?.Message,
             SyncedAt = syncedAt == default ? null : syncedAt,
             LagBytes = feeds.Count == 0 ? _report.LagBytes : feeds.Sum(feed => feed.LagBytes),
             CopiedKeys = feeds.Sum(feed => Math.Min(feed.Progress.Keys, feed.Progress.TotalKeys)),

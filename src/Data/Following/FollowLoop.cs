@@ -11,15 +11,17 @@ sealed class FollowLoop(
     const long SpoolBytes = 1L << 30;
 
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan SurveysEvery = TimeSpan.FromSeconds(30);
 
     readonly CancellationToken _token = stop.Token;
     bool _isReplaced;
+    (DateTimeOffset At, FollowOrders? Orders, bool SeesWrites) _surveyed;
 
     /// <param name="keepClosed">Gets the report, from the promotion until the operator has seen it.</param>
     /// <returns>Whether a later follower has taken over.</returns>
     public bool Run(Action<FollowReport> keepClosed)
     {
-        var switchOver = new SwitchOver(board, source, Save, key.Number, _token);
+        var switchOver = new SwitchOver(board, source, Save, key.Number, orders, _token);
         var reporting = Workers.Start(Report);
         try
         {
@@ -31,6 +33,7 @@ sealed class FollowLoop(
                 }
 
                 board.Orders = given;
+                board.Change(report => report with { Generation = given.Generation });
                 board.Problem = Try(() => Step(switchOver, keepClosed)) ?? switchOver.Problem;
                 _token.WaitHandle.WaitOne(board.Problem is null ? Second / 4 : Second);
             }
@@ -78,16 +81,31 @@ sealed class FollowLoop(
         {
             Safeguards.AssertMayBegin(board, shards, _token);
             key.RemoveMarks();
-            Save(report => report with { Source = board.SourceName, Question = null });
+            Save(report => report with { Source = board.SourceName, Question = null, Doubts = null });
         }
 
         board.Moves.Review(board, _token);
         KeepFeeds(shards);
+        Try(() => Survey(shards[0]));
         board.Functions.Run(board, _token);
         if (board.Orders.Promotes)
         {
             switchOver.Try(shards);
             switchOver.Finish();
+        }
+    }
+
+    /// <summary>A master that does not answer is reported by its feed.</summary>
+    void Survey(SourceShard shard)
+    {
+        var seesWrites = board.Feeds.All(feed => feed.Round is null);
+        if (SteadyClock.Now - _surveyed.At > SurveysEvery
+            || board.Orders != _surveyed.Orders || seesWrites != _surveyed.SeesWrites)
+        {
+            _surveyed = (SteadyClock.Now, board.Orders, seesWrites);
+            using var master = SourceMaster.Connect(shard, _token);
+            var traits = SourceSurvey.Read(master, seesWrites, _token);
+            board.Change(report => report with { Traits = traits });
         }
     }
 

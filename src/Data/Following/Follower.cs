@@ -45,6 +45,11 @@ public sealed class Follower(
                         isClean = isClean || Clean(key);
                     }
 
+                    if (over.WatchesSource)
+                    {
+                        guard.WatchOpen(finder, target);
+                    }
+
                     if (guard.FoundOpen is { } found && found != told)
                     {
                         key.TellOpen(run, found);
@@ -65,7 +70,7 @@ public sealed class Follower(
     /// <returns>Whether a later follower has taken over.</returns>
     bool Follow(SlotRouter target, SourceFinder finder, SourceGuard guard, ReportKey key, CancellationToken token)
     {
-        using var board = new FollowBoard(target, sourceName, key.TakeOver(run));
+        using var board = new FollowBoard(target, sourceName, key.TakeOver(run)) { Counters = guard.Counters };
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
         try
         {

@@ -9,7 +9,8 @@ namespace Slotwise.Data.Following;
 /// Reads keys from the source whose commands could not be replayed. Each comes with the source's offset at that moment,
 /// so the target knows which commands the value has already.
 /// </summary>
-sealed class OwedKeys(SlotRouter router, SlotMarks marks, SourceMaster master, CancellationToken token) : IDisposable
+sealed class OwedKeys(
+    SlotRouter router, SlotMarks marks, SourceMaster master, DumpedSeries series, CancellationToken token) : IDisposable
 {
     /// <summary>A slot with more keys is listed by neither side, as that blocks a server.</summary>
     const int MostListed = 20_000;
@@ -98,6 +99,7 @@ sealed class OwedKeys(SlotRouter router, SlotMarks marks, SourceMaster master, C
 
     void Add(DumpedKey key, Payload payload)
     {
+        series.Add(key);
         var kind = Change.KindOfCopy(key.Expiry, key.Value);
         var copy = new Change(kind, OffsetOf(key.Place!), [key.Name], ["UNLINK", key.Name]);
         if (key.Value is { } value)
@@ -139,6 +141,7 @@ sealed class OwedKeys(SlotRouter router, SlotMarks marks, SourceMaster master, C
 
     void Flush()
     {
+        series.Check();
         marks.Move(_copies.GroupBy(copy => copy.Slot).Select(slot => (slot.Key, marks[slot.Key], slot.AsEnumerable())));
         _copies.Clear();
         _held = 0;

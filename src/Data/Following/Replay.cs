@@ -35,7 +35,7 @@ sealed class Replay(
     /// <summary>Returns when the link should be made anew.</summary>
     public void Run()
     {
-        using var owed = new OwedKeys(_board.Target, marks, master, token);
+        using var owed = new OwedKeys(_board.Target, marks, master, new(_board, master.Server, token), token);
         marks.Move(
             from slot in marks.Where(_slots, mark => mark.History != link.History)
             select (slot, Mark.At(link.History, marks[slot].Offset, marks[slot].Database), Enumerable.Empty<Change>()));
@@ -150,9 +150,9 @@ sealed class Replay(
             _board.WrittenAt = SteadyClock.Now;
         }
 
-        foreach (var name in batch.SpanSlots)
+        foreach (var hazard in batch.AcrossSlots.Hazards)
         {
-            _board.Warn($"clients send {name} across slots, which a cluster refuses");
+            _board.Note(hazard);
         }
 
         if (batch.Last is { } last)
@@ -180,7 +180,8 @@ sealed class Replay(
 
         if (isUnknown)
         {
-            _board.Require(Failure.UnsupportedData, $"{master.Server} ran {command.Name}, which cannot be replayed");
+            var situation = $"{master.Server} ran {command.Name}, which cannot be replayed";
+            _board.Require(Failure.UnsupportedData, new Doubt($"{master.Info.RunId} {command.Offset}", situation));
         }
 
         marks.Move(hit, Mark.Copying(link.History), []);

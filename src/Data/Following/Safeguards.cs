@@ -41,7 +41,8 @@ static class Safeguards
 
         if (!isProven && SlotCopy.CountKeys(cluster, SlotSet.Full, token) is > 0 and var keys)
         {
-            board.Require(Failure.TargetHasKeys, $"the cluster has {keys:N0} keys, which the source may lack");
+            var situation = $"the cluster has {keys:N0} keys, which the source may lack";
+            board.Require(Failure.TargetHasKeys, new Doubt(board.SourceName, situation));
         }
     }
 
@@ -93,12 +94,13 @@ static class Safeguards
         var counted = master.IsInCluster ? unrelated : SlotSet.Full;
         var (here, there) = (SlotCopy.CountKeys(cluster, counted, token), master.CountKeys(counted));
         var report = board.Report;
-        if (here > 0 && (report.Question is not null || report.Source != board.SourceName
+        if (here > 0 && (Questions.MayHaveLost(report, unrelated) || report.Source != board.SourceName
             || there < here * LeastShare || MayHaveLostWrites(master.Info, report.SyncedAt)))
         {
-            board.Require(
-                Failure.SourceLostKeys,
-                $"{master.Server} has restarted or is another server, and may lack keys that the cluster has");
+            var situation = $"{master.Server} may lack keys, as it has restarted or is another server "
+                + $"(it had {there:N0} keys where the cluster has {here:N0})";
+            var subject = $"{master.Server} {master.Info.RunId}";
+            board.Require(Failure.SourceLostKeys, new Doubt(subject, situation, $"{unrelated}"));
         }
 
         bool MayBeNewer(Mark mark) => !mark.IsProof || mark.Offset > master.EndOf(mark.History);

@@ -11,6 +11,7 @@ namespace Slotwise.Data.Following;
 sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, CancellationToken token)
 {
     static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+    static readonly TimeSpan CountsEvery = TimeSpan.FromSeconds(5);
 
     readonly ConcurrentDictionary<string, bool> _closed = [];
     volatile Dictionary<string, ServerAddress> _listed = [];
@@ -18,6 +19,9 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, Cancell
     /// <summary>The ids of a cluster's masters; empty for any other source.</summary>
     volatile string[] _masters = [];
     Task? _watching;
+    DateTimeOffset _countedAt;
+
+    public WriteCounters Counters { get; } = new(token);
 
     /// <summary>The RedisCluster that this process has closed, if any.</summary>
     public string? SourceUid { get; set; }
@@ -42,6 +46,25 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, Cancell
         {
             List(finder, shards);
             _watching = Workers.Start(() => WatchAll(bar.Value));
+        }
+    }
+
+    /// <summary>Notes the first write to a source that could not be closed.</summary>
+    public void WatchOpen(SourceFinder finder, SlotRouter target)
+    {
+        if (FoundOpen is not null || SteadyClock.Now - _countedAt < CountsEvery)
+        {
+            return;
+        }
+
+        _countedAt = SteadyClock.Now;
+        if (Counters.Look(finder.Find()) == SourceWrites.Seen)
+        {
+            // The source's address may lead to the promoted cluster by now.
+            target.Refresh();
+            FoundOpen = Counters.HasSeenAny(target.Masters.Select(master => master.Info.RunId))
+                ? null
+                : $"the source counted new writes at {SteadyClock.Now:yyyy-MM-dd HH:mm:ss} UTC";
         }
     }
 

@@ -7,17 +7,21 @@ namespace Slotwise.Data.Following;
 /// Closes the source, waits for its last write, and records that. The operator then opens the cluster.
 /// </summary>
 /// <param name="save">Changes the report, and returns when the target has it.</param>
+/// <param name="orders">As they are now, also in the middle of an attempt.</param>
 sealed class SwitchOver(
     FollowBoard board, SourceFinder source, Action<Func<FollowReport, FollowReport>> save, long follower,
-    CancellationToken token)
+    Func<FollowOrders> orders, CancellationToken token)
 {
     /// <summary>The source's clients are refused for this long at most, unless the switch-over succeeds.</summary>
     static readonly TimeSpan ArrivesWithin = TimeSpan.FromSeconds(3);
-    static readonly TimeSpan QuietFor = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>So that no later attempt slips through between two writes of a writer that was seen.</summary>
+    static readonly TimeSpan QuietAfterWriters = TimeSpan.FromSeconds(10);
 
     DateTimeOffset _nextAttempt;
     DateTimeOffset _nextOpening;
     int _closings;
+    bool _hasSeenWriters;
 
     /// <summary>Why the last attempt has failed.</summary>
     public TransferException? Problem { get; private set; }
@@ -92,6 +96,7 @@ sealed class SwitchOver(
 
     void Run(IReadOnlyList<SourceShard> shards)
     {
+        AssertAccepted();
         using var cluster = ConnectedCluster.OpenAsync(board.Target.Servers, new TransferProgress(), token).Await();
         using var servers = new SourceGate(shards, token);
         var rights = PrepareClosing(servers, shards, board.Orders.ClosesSource);
@@ -101,6 +106,11 @@ sealed class SwitchOver(
 
         // A rehearsal: whatever is slow happens while the source still serves.
         var began = SteadyClock.Now;
+        if (gate is null)
+        {
+            board.Counters.Look(shards);
+        }
+
         if (board.Feeds.Any(feed => feed.Round is null))
         {
             AwaitWrites(cluster);
@@ -118,7 +128,7 @@ sealed class SwitchOver(
             }
         }
 
-        token.Sleep(gate is null ? QuietFor : TimeSpan.Zero);
+        var writes = gate is null ? AwaitQuiet(shards, began) : SourceWrites.None;
         AwaitWrites(cluster);
         var finding = Task.Run(source.Find, token);
         try
@@ -135,13 +145,65 @@ sealed class SwitchOver(
             throw Failed("the source has failed over meanwhile");
         }
 
-        if (gate is null && board.WrittenAt > began)
+        if (gate is null && writes != SourceWrites.Seen)
         {
-            throw Failed("writes still arrive at the source: stop its writers");
+            writes = FindWrites(shards, began);
         }
 
+        AssertAccepted();
+        AssertOrdered();
+        board.Change(report => report with { LastWrites = writes });
         int? closing = gate is null ? null : Random.Shared.Next(WriteBar.FirstToken, int.MaxValue);
         Promote(cluster, closing);
+    }
+
+    void AssertAccepted()
+    {
+        if (board.Report.OpenHazards(board.Orders.Accepted) is [_, ..] open)
+        {
+            throw Unaccepted(open);
+        }
+    }
+
+    void AssertOrdered()
+    {
+        if (!orders().Promotes)
+        {
+            throw Failed("the order was taken back");
+        }
+    }
+
+    TransferException Unaccepted(IReadOnlyList<Hazard> open) => Failed(
+        string.Join("; ", open.Select(hazard => hazard.Text).Append(Hazard.HowToAccept(open, board.Report.Run))));
+
+    SourceWrites AwaitQuiet(IReadOnlyList<SourceShard> shards, DateTimeOffset began)
+    {
+        var end = SteadyClock.Now + (_hasSeenWriters ? QuietAfterWriters : WriteCounters.QuietFor);
+        SourceWrites writes;
+        do
+        {
+            token.Sleep(TimeSpan.FromMilliseconds(500));
+            AssertOrdered();
+            writes = FindWrites(shards, began);
+        }
+        while (writes != SourceWrites.Seen && SteadyClock.Now < end);
+
+        return writes;
+    }
+
+    /// <summary>Fails for writes that the user has not accepted.</summary>
+    SourceWrites FindWrites(IReadOnlyList<SourceShard> shards, DateTimeOffset began)
+    {
+        var counted = board.Counters.Look(shards);
+        if (counted != SourceWrites.Seen && board.WrittenAt <= began)
+        {
+            return counted ?? throw Failed("the source has saved or restarted, which resets its count of writes");
+        }
+
+        _hasSeenWriters = true;
+        return Hazard.Writers.IsAccepted(board.Report.Run, board.Orders.Accepted)
+            ? SourceWrites.Seen
+            : throw Unaccepted([Hazard.Writers]);
     }
 
     /// <returns>The rights to give back after a failure; null if the source stays open, on the user's word.</returns>
@@ -202,6 +264,7 @@ sealed class SwitchOver(
         var (goal, patience) = (board.WantedSync = SteadyClock.Now, Patience);
         while (!(board.SyncedAt >= goal))
         {
+            AssertOrdered();
             token.Sleep(SteadyClock.Now - goal < patience
                 ? TimeSpan.FromMilliseconds(5)
                 : throw Failed($"the last writes did not arrive within {patience.TotalSeconds:0} s"));

@@ -39,16 +39,19 @@ sealed class WholeCopy(Feed feed, SourceMaster master, SlotSet slots, Cancellati
     public Mark? ByScan(SlotCopy copy)
     {
         using var reader = new KeyReader(master.Server, token);
+        var series = new DumpedSeries(feed.Board, master.Server, token);
         foreach (var keys in master.Server.ScanKeys(200, token))
         {
             reader.Read(keys, wantsPlace: false, key =>
             {
                 feed.Progress.AddKey();
+                series.Add(key);
                 if (key.Value is { } value)
                 {
                     copy.Add(key.Name, new KeyTimes(key.Expiry), value, notesTtls: false);
                 }
             });
+            series.Check();
         }
 
         master.Look();

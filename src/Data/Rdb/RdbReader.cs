@@ -10,16 +10,16 @@ sealed class RdbReader : IDisposable
 
     readonly MemoryStream _key = new();
     readonly RdbVersion _version;
+    RdbOrigin _origin;
 
     public RdbReader(Stream stream)
     {
         Input = new RdbInput(stream);
-        var header = Input.TakeUpTo(9);
+        ReadOnlySpan<byte> header = Input.TakeUpTo(9).ToArray();
         var digits = header.StartsWith("REDIS"u8) ? header[5..] : header.StartsWith("VALKEY"u8) ? header[6..] : [];
         _version = int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? new RdbVersion(number)
-            : throw new TransferException(
-                Failure.BadFile, "this is no RDB file: name a dump.rdb, as SAVE or redis-cli --rdb writes it");
+            : throw OtherFormats.Explain([.. header, .. Input.TakeUpTo(OtherFormats.TellingBytes - header.Length)]);
     }
 
     enum Opcode : byte
@@ -91,6 +91,17 @@ sealed class RdbReader : IDisposable
         return true;
     }
 
+    /// <summary>Reads only the properties that begin a file of any format. No key can be read afterwards.</summary>
+    public RdbOrigin ReadOrigin()
+    {
+        while ((Opcode)Input.ReadByte() == Opcode.Property)
+        {
+            ReadProperty();
+        }
+
+        return _origin;
+    }
+
     public void SkipValue() => RdbValues.Skip(Input, Type);
 
     public void Dispose() => _key.Dispose();
@@ -118,10 +129,7 @@ sealed class RdbReader : IDisposable
                 Input.SkipNumbers(code == Opcode.TableSizes ? 2 : 3);
                 break;
             case Opcode.Property:
-                var name = Encoding.ASCII.GetString(Input.ReadString(_key));
-                var isNumber = long.TryParse(Input.ReadString(_key), out var number);
-                UsedMemory = isNumber && name == "used-mem" ? number : UsedMemory;
-                StreamDatabase = name == "repl-stream-db" ? (int)number : StreamDatabase;
+                ReadProperty();
                 break;
             case Opcode.Function:
                 var source = Input.ReadString(_key);
@@ -146,6 +154,22 @@ sealed class RdbReader : IDisposable
         return true;
     }
 
+    void ReadProperty()
+    {
+        var name = Encoding.ASCII.GetString(Input.ReadString(_key));
+        var value = Input.ReadString(_key);
+        var isNumber = long.TryParse(value, out var number);
+        UsedMemory = isNumber && name == "used-mem" ? number : UsedMemory;
+        StreamDatabase = name == "repl-stream-db" ? (int)number : StreamDatabase;
+        _origin = name switch
+        {
+            "aof-base" => _origin with { IsAofBase = number == 1 },
+            "repl-id" => _origin with { History = Encoding.ASCII.GetString(value) },
+            "repl-offset" => _origin with { Offset = number },
+            _ => _origin,
+        };
+    }
+
     void ReadEnd()
     {
         Checksum = Input.ChecksumSoFar();
@@ -156,12 +180,13 @@ sealed class RdbReader : IDisposable
 
         if (Input.TakeUpTo(MarkLength + 1) is not ([] or ({ Length: MarkLength } and [not (byte)'*', ..])))
         {
-            throw new TransferException(
-                Failure.BadFile,
-                "more data follow the end of the RDB, as in an append-only file: load it into a server, and use SAVE");
+            throw OtherFormats.AppendOnly("more data follow the end of the RDB, as in an append-only file");
         }
     }
 }
+
+/// <param name="History">The replication id, which a master shares with its replicas; null without replicas.</param>
+readonly record struct RdbOrigin(bool IsAofBase, string? History, long Offset);
 
 /// <summary>A value that the input has next.</summary>
 readonly record struct RdbValue(RdbInput Input, RdbType Type)

@@ -129,7 +129,8 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
         var server = shard.Master.ConnectAgainAsync(token).Await();
         var batchSize = Math.Min(64 << 10, (4 << 20) / cluster.Shards.Count);
         var replicas = shard.Replicas.Count(replica => replica.Info.IsMasterLinkUp);
-        _writers.Add(new KeyWriter(new BulkConnection(server, batchSize, token), target.Version, replicas, replaces));
+        var sent = new SentKeys(Math.Clamp(32_768 / cluster.Shards.Count, 256, 8192));
+        _writers.Add(new KeyWriter(new(server, batchSize, token), target.Version, replicas, replaces, sent));
         foreach (var owned in shard.Node.Slots)
         {
             _bySlot[owned] = _writers[^1];

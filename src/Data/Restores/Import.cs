@@ -10,8 +10,12 @@ namespace Slotwise.Data.Restores;
 public sealed class Import(ServerList servers)
 {
     static readonly TimeSpan ReplicasFollowWithin = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan CountsWithin = TimeSpan.FromSeconds(10);
 
     readonly EvictionWatch _evictions = new();
+
+    /// <summary>What the cluster had before the first write; null until then.</summary>
+    long? _keysBefore;
 
     public bool Replaces { get; init; }
 
@@ -37,15 +41,40 @@ public sealed class Import(ServerList servers)
         }
     }
 
+    /// <summary>What a run that has failed or was interrupted has left in the cluster.</summary>
+    public async Task<string> DescribeRemainsAsync()
+    {
+        if (_keysBefore is not { } before)
+        {
+            return "no key was written";
+        }
+
+        const string Remedy = "Those keys stay: run the import again to add the rest";
+        using var limit = new CancellationTokenSource(CountsWithin);
+        try
+        {
+            await using var cluster = await ConnectedCluster.OpenAsync(servers, new TransferProgress(), limit.Token);
+            var now = cluster.Masters.Sum(master => master.Info.KeyCount);
+            return $"the import is incomplete: the cluster had {before:N0} keys, and has {now:N0} now"
+                + $"{(Replaces ? ", some maybe overwritten" : "")}. {Remedy}";
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // Listing the servers may fail in ways of Kubernetes too.
+            return $"the import is incomplete, and the cluster does not tell how many keys were written. {Remedy}";
+        }
+    }
+
     internal async Task<CheckedFiles> CheckAsync(
         IReadOnlyList<RdbFile> files, bool isNewCluster, CancellationToken token)
     {
+        (files, var leftOut) = FileChoice.Among(files, token);
         await using var cluster = await ConnectedCluster.OpenAsync(servers, Progress, token);
         var target = await Target.ReadAsync(cluster.Masters, token);
         Progress.Begin("checking", files.Sum(file => file.Stored.Size));
         var checking = Workers.RunAsync(files, Loader is null ? Workers.Readers : 1, Check, token);
         await cluster.KeepAliveAsync(checking, token);
-        var found = new CheckedFiles(target, await checking, isNewCluster);
+        var found = new CheckedFiles(target, await checking, isNewCluster) { LeftOut = leftOut };
         foreach (var shard in AllowsEviction ? [] : cluster.Shards)
         {
             await MemoryFit.AssertAsync(shard, found, Replaces, token);
@@ -77,6 +106,7 @@ public sealed class Import(ServerList servers)
     internal async Task<ImportResult> WriteAsync(ConnectedCluster cluster, CheckedFiles files, CancellationToken token)
     {
         var (target, surveys, _) = files;
+        _keysBefore ??= cluster.Masters.Sum(master => master.Info.KeyCount);
         Progress.Begin("writing", files.Bytes, files.Keys);
         var functions = surveys.SelectMany(survey => survey.Functions)
             .Where(code => !FollowKeys.IsOwnLibrary(code))
@@ -99,15 +129,13 @@ public sealed class Import(ServerList servers)
 
         // Last and for all at once: keys count only if the masters that took them are still the masters.
         await cluster.AssertUnchangedAsync(token);
-        var modules = surveys.SelectMany(survey => survey.ModuleData).Distinct().Select(module =>
-            $"what module {module} keeps outside of keys, such as indexes, is not restored: create it again");
         return new ImportResult(
             files.Keys - kept,
             kept,
             surveys.Sum(survey => survey.Expired),
             functions.Count,
             files.Bytes,
-            [.. troubles.OfType<string>(), .. modules]);
+            [.. troubles.OfType<string>(), .. files.Warn(Replaces)]);
 
         long Write(Survey survey, CancellationToken stop)
         {
@@ -145,13 +173,6 @@ public sealed class Import(ServerList servers)
             : followed.Contains(false) ? $"a replica of {shard.Master} does not have the keys yet"
             : null;
     }
-}
-
-sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
-{
-    public long Keys => Surveys.Sum(survey => survey.Keys);
-
-    public long Bytes => Surveys.Sum(survey => survey.File.Stored.Size);
 }
 
 /// <param name="Kept">Keys that the cluster had already: its own, of an earlier file, or of an earlier attempt.</param>

@@ -8,18 +8,17 @@ namespace Slotwise.Data.Restores;
 /// <summary>
 /// Sends RESTORE commands to one master, and reads the replies while later commands are on their way.
 /// </summary>
-sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replicas, bool replaces) : IDisposable
+sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replicas, bool replaces, SentKeys sent)
+    : IDisposable
 {
     public const int FooterLength = 10;
 
-    const int MostUnanswered = 8192;
     const int MostAhead = 4 << 20;
 
     readonly Crc64 _crc = new(RdbInput.Crc);
     readonly ArrayBufferWriter<byte> _strings = new();
     readonly List<int> _lengths = [];
     int _slot;
-    int _unanswered;
     long _ahead;
 
     /// <summary>For other commands, after <see cref="Drain"/>.</summary>
@@ -34,6 +33,7 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     public void Begin(ReadOnlySpan<byte> key, KeyTimes times, long length)
     {
         var hasUse = (times.Frequency ?? times.IdleSeconds) is not null;
+        sent.Add(key);
         connection.BeginCommand(4 + (times.Expiry is null ? 0 : 1) + (replaces ? 1 : 0) + (hasUse ? 2 : 0));
         connection.WriteArgument("RESTORE"u8);
         connection.WriteArgument(key);
@@ -75,6 +75,7 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     {
         if (expiry is { } at)
         {
+            sent.Add(key);
             connection.BeginCommand(5);
             connection.WriteArgument("SET"u8);
             connection.WriteArgument(key);
@@ -106,6 +107,7 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
 
         var left = _strings.WrittenSpan;
         _ahead += left.Length + (16 * _lengths.Count);
+        sent.Add(left[.._lengths[0]]);
         connection.BeginCommand(1 + _lengths.Count);
         connection.WriteArgument("MSET"u8);
         foreach (var length in _lengths)
@@ -122,9 +124,9 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     /// <summary>
     /// A master buffers what its replicas lack, outside of maxmemory. A dead replica only slows the writer.
     /// </summary>
-    public void AwaitReplicas(long sent)
+    public void AwaitReplicas(long bytes)
     {
-        if (replicas > 0 && (_ahead += sent) > MostAhead)
+        if (replicas > 0 && (_ahead += bytes) > MostAhead)
         {
             connection.WriteCommand("WAIT", replicas, 2000);
             Drain();
@@ -136,31 +138,34 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     public void Ping()
     {
         connection.WriteCommand("PING");
-        _unanswered++;
-        Drain(until: MostUnanswered);
+        sent.Add([]);
+        Drain(until: sent.Capacity - 1);
     }
 
     public void Drain(int until = 0)
     {
-        for (connection.Flush(); _unanswered > until; _unanswered--)
+        for (connection.Flush(); sent.Count > until; sent.RemoveFirst())
         {
             if (connection.ReadLine() is [not (byte)'+', .. var error])
             {
-                Kept += error.StartsWith("BUSYKEY"u8) ? 1
-                    : throw connection.Server.Refusal("a key", Encoding.UTF8.GetString(error));
+                Kept += error.StartsWith("BUSYKEY"u8) ? 1 : throw Refusal(Encoding.UTF8.GetString(error));
             }
         }
     }
 
     public void Dispose() => connection.Dispose();
 
+    /// <summary>Other errors, such as OOM and MOVED, are not the fault of a key.</summary>
+    TransferException Refusal(string error) => connection.Server.Refusal(
+        error.StartsWith("ERR", StringComparison.Ordinal) ? sent.DescribeFirst() : "a key", error);
+
     void CountCommand()
     {
-        if (++_unanswered >= MostUnanswered)
+        if (sent.Count == sent.Capacity)
         {
-            Drain(until: MostUnanswered * 3 / 4);
+            Drain(until: sent.Capacity * 3 / 4);
         }
 
-        AwaitReplicas(sent: 0);
+        AwaitReplicas(bytes: 0);
     }
 }

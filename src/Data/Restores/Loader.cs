@@ -57,6 +57,8 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
 
         await foreach (var keys in ScanAsync(server, file, token))
         {
+            survey.LosesRules = survey.LosesRules
+                || (server.Info.Modules.Contains("timeseries") && CompactionRules.MayBeAmong(keys, server, token));
             var sizes =
                 await server.SendAsync([.. keys.Select(ServerCommands.MemoryUsage)], Server.AnswerWithin, token);
             foreach (var (key, size) in keys.Zip(sizes))
@@ -65,6 +67,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
                 size.TryGetInteger(out var bytes);
                 survey.Memory[slot] = survey.Memory.GetValueOrDefault(slot) + bytes;
                 survey.Keys++;
+                survey.Sketch.Add(key);
                 if (bytes > Survey.LongestHeld)
                 {
                     var length = await MeasurePayloadAsync(server, key, token);

@@ -24,6 +24,9 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
     /// <summary>The backup that <see cref="Id"/> has led to.</summary>
     public Manifest? Found { get; private set; }
 
+    /// <summary>See <see cref="BackupCatalogue.WarnOfFuller"/>.</summary>
+    public string? Fuller { get; private set; }
+
     /// <summary>Whose latest backup is meant.</summary>
     public string? Cluster { get; init; }
 
@@ -42,6 +45,7 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
         }
 
         var backup = Found = Id is null ? null : FindBackup(Id, begun ?? "", token);
+        Fuller = backup is null ? null : new BackupCatalogue(store, token).WarnOfFuller(backup);
         var files = await import.CheckAsync(
             backup is null
                 ? [.. Files.Select(name => RdbFile.Find(store, name, key, token))]
@@ -63,8 +67,9 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
 
         _begun = Id == source ? ById + source : source;
         var result = await WriteAsync(files, new RestoreMark(_begun, 0, files.Keys, 0, files.Bytes, 0), token);
+        var why = backup?.WhyInconsistent is { } cause ? $", as {cause}" : "";
         return backup is { Consistent: false }
-            ? result with { Warnings = [.. result.Warnings, "the shards of this backup are of different moments"] }
+            ? result with { Warnings = [.. result.Warnings, $"its shards are of different moments{why}"] }
             : result;
     }
 

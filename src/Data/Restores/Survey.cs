@@ -33,6 +33,11 @@ sealed class Survey(RdbFile file)
     /// <summary>Some keys with their estimated memory, spread evenly over the file.</summary>
     public List<(byte[] Key, long Bytes)> Samples { get; private set; } = [];
 
+    public KeySketch Sketch { get; } = new();
+
+    /// <summary>Whether the loader has found time series whose rules it cannot pass on.</summary>
+    public bool LosesRules { get; set; }
+
     public List<byte[]> Functions { get; } = [];
 
     /// <summary>The modules that have saved data outside of keys, such as search indexes.</summary>
@@ -118,6 +123,7 @@ sealed class Survey(RdbFile file)
 
     void Count(ReadOnlySpan<byte> key, long bytes)
     {
+        Sketch.Add(key);
         if (Keys++ % _sampleEvery == 0 && key.Length <= 256)
         {
             Samples.Add((key.ToArray(), bytes));

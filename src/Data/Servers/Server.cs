@@ -115,10 +115,12 @@ sealed class Server(ServerAddress address, RedisConnection connection) : IAsyncD
             "OOM" when address.IsSource => (Failure.SourceRefused, "free some memory on the source"),
             "OOM" => (Failure.DoesNotFit, "give the cluster more memory or more shards"),
             "NOAUTH" when address.IsSource => (Failure.SourceRefused, CheckLogin),
+            "NOPERM" when address.IsSource && error.Contains(" key", StringComparison.Ordinal) =>
+                (Failure.SourceRefused, "give spec.follow.user %R~*, and also %R~ for a key with an empty name"),
             "NOPERM" when address.IsSource => (Failure.SourceRefused, "give spec.follow.user that right"),
             "NOPERM" or "NOAUTH" => (Failure.ServerRefused, "log in as a user with that right"),
-            _ when error.Contains("Bad data format", StringComparison.Ordinal) =>
-                (Failure.UnsupportedData, "give the cluster the modules that wrote the value"),
+            _ when error.Contains("Bad data format", StringComparison.Ordinal) => (Failure.UnsupportedData,
+                "the value is damaged, or needs the kind of server that wrote it: rewrite or delete it at its source"),
             _ => (address.IsSource ? Failure.SourceRefused : Failure.ServerRefused, "see that server's log"),
         };
         return new TransferException(reason, $"{this} refuses {what} ({error}): {remedy}");

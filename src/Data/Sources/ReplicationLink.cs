@@ -91,6 +91,31 @@ sealed class ReplicationLink : IDisposable
 
     TransferException Ended(string why) => new(Failure.Interrupted, $"{_watched} {why}");
 
+    /// <summary>A server that drops a reader says nothing, so that looks like a lost server at first.</summary>
+    TransferException? Explain(Exception error)
+    {
+        if (End is not null || error is not TransferException { Reason: Failure.SourceUnreachable } lost)
+        {
+            return error as TransferException;
+        }
+
+        try
+        {
+            using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+            using var again = _watched.ConnectAgainAsync(limit.Token).Await();
+            const string Overflows = "client_output_buffer_limit_disconnections";
+            const string Remedy = "raise client-output-buffer-limit for replicas on the source";
+            var cause = again.Info[Overflows] is null ? $"if its log blames the output buffer, {Remedy}"
+                : again.Info[Overflows] == _watched.Info[Overflows] ? "see its log, and any proxy in between"
+                : $"an output buffer overflowed, so {Remedy}";
+            return new(lost.Reason, $"{_watched} answers, but the replication link broke: {cause}", lost);
+        }
+        catch (Exception other) when (other is TransferException or OperationCanceledException)
+        {
+            return lost;
+        }
+    }
+
     void Receive()
     {
         try
@@ -109,7 +134,7 @@ sealed class ReplicationLink : IDisposable
         }
         catch (Exception error) when (error is TransferException or IOException)
         {
-            Break(error as TransferException ?? Ended($"cannot be buffered ({error.Message}): free the host's disk"));
+            Break(Explain(error) ?? Ended($"cannot be buffered ({error.Message}): free the host's disk"));
         }
     }
 
@@ -137,7 +162,7 @@ sealed class ReplicationLink : IDisposable
         }
         catch (Exception error) when (error is TransferException or OperationCanceledException)
         {
-            Break(error as TransferException ?? Ended("is followed no more"));
+            Break(Explain(error) ?? Ended("is followed no more"));
         }
     }
 }

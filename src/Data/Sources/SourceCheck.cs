@@ -4,7 +4,14 @@ namespace Slotwise.Data.Sources;
 
 /// <param name="Description">What the source is, how large, and which types it has.</param>
 /// <param name="Bytes">The memory of its keys.</param>
-public sealed record SourceFacts(string Description, long Bytes, IReadOnlyList<string> Warnings);
+public sealed record SourceFacts(string Description, long Bytes, IReadOnlyList<string> Warnings)
+{
+    /// <summary>Null in the answer of an image of commit f3a98a99.</summary>
+    public SourceTraits? Traits { get; init; }
+
+    /// <summary>Whether the source cannot be closed, and was written to during the check.</summary>
+    public bool HasWriters { get; init; }
+}
 
 /// <summary>Tries what a follower will need, without a fork and without changing the source.</summary>
 public static class SourceCheck
@@ -16,6 +23,8 @@ public static class SourceCheck
         using var finder = new SourceFinder(() => address, token);
         var (shards, product, keys, bytes) = (finder.Find(), "", 0L, 0L);
         var (types, warnings) = (new SortedSet<string>(StringComparer.Ordinal), new List<string>());
+        var staysOpen = false;
+        SourceTraits? traits = null;
         foreach (var shard in shards)
         {
             using var master = SourceMaster.Connect(shard, token);
@@ -25,7 +34,9 @@ public static class SourceCheck
             Libraries.Read(server, token);
             types.UnionWith(FindTypes(server, warnings, token));
             using var replica = master.FindReplica(shard.Replicas);
-            if (!AllowsStream(server, token))
+            var hasStream = AllowsStream(server, token);
+            traits ??= SourceSurvey.Read(master, hasStream, token);
+            if (!hasStream)
             {
                 warnings.Add("it forbids PSYNC, so keys are copied by SCAN and DUMP in rounds, and a switch-over takes "
                     + "a whole round");
@@ -37,6 +48,7 @@ public static class SourceCheck
 
             if (!Allows(server, ServerCommands.ConfigSet(WriteBar.Directive, "0"), token))
             {
+                staysOpen = true;
                 warnings.Add("it forbids CONFIG SET, so you have to stop its writers for the switch-over yourself");
             }
             else if (!master.IsInCluster && SourceGate.FindRewriteObstacle(server) is { } why)
@@ -49,7 +61,19 @@ public static class SourceCheck
             $"{address.Endpoint} is {product} ({finder.Mode}, masters: {shards.Count}), with {keys:N0} keys in "
             + $"{ByteText.Of(bytes)}{(types.Count > 0 ? $"; a sample has {string.Join(", ", types)}" : "")}",
             bytes,
-            [.. warnings.Distinct()]);
+            [.. warnings.Distinct()])
+        {
+            Traits = traits,
+            HasWriters = staysOpen && HasWriters(shards, token),
+        };
+    }
+
+    static bool HasWriters(IReadOnlyList<SourceShard> shards, CancellationToken token)
+    {
+        var counters = new WriteCounters(token);
+        counters.Look(shards);
+        token.Sleep(WriteCounters.QuietFor);
+        return counters.Look(shards) == SourceWrites.Seen;
     }
 
     static List<string> FindTypes(Server server, List<string> warnings, CancellationToken token)

@@ -24,6 +24,12 @@ public sealed record RedisBackupSpec
     /// <summary>A RedisCluster in this namespace.</summary>
     [StringLength(40, MinimumLength = 1)]
     public required string Cluster { get; init; }
+
+    /// <summary>
+    /// Whether spec.backup.keep neither counts nor deletes this backup. It can be changed at any time. Deleting the
+    /// resource does not end a pin that a backup has recorded in the store.
+    /// </summary>
+    public bool? Pinned { get; init; }
 }
 
 /// <summary>How the backup went.</summary>

@@ -12,6 +12,9 @@ public static class RedisClusterAnnotations
     /// <summary>The word from the condition Following lets the follower replace the cluster's keys, once.</summary>
     public const string ReplaceKeys = "slotwise.dev/replace-keys";
 
+    /// <summary>Ids of backups, with commas, that retention is to hold no more.</summary>
+    public const string ReleaseBackups = "slotwise.dev/release-backups";
+
     /// <summary>The word from the condition ReadOnly opens a cluster that a switch-over has closed.</summary>
     public const string Reopen = "slotwise.dev/reopen";
 

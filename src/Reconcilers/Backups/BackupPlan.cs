@@ -13,6 +13,9 @@ public sealed class BackupPlan
 
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(10);
 
+    /// <summary>For a cluster that is getting its keys from a restore or a source.</summary>
+    static readonly TimeSpan FillsWithin = TimeSpan.FromDays(1);
+
     /// <summary>The cache of pods may be behind that of Jobs.</summary>
     static readonly TimeSpan ReportsWithin = TimeSpan.FromSeconds(30);
 
@@ -32,7 +35,8 @@ public sealed class BackupPlan
         if (seen.Find(JobObjects.BackupName(name)) is { } run)
         {
             Current = open.Find(backup => run.Job.Metadata.IsControlledBy(backup.Metadata.Uid));
-            Follow(run);
+            var mayBuild = Current is not null && FindMistake(name, cluster) is null;
+            Follow(run, mayBuild ? BackupJob.Build(cluster!, Current!, seen, isOpenShift) : null);
         }
         else if (open is [var first, ..])
         {
@@ -58,6 +62,9 @@ public sealed class BackupPlan
 
     public bool IsRunning { get; private set; }
 
+    /// <summary>Whether that backup has waited too long for its Job. It still starts as soon as it can.</summary>
+    public bool IsOverdue { get; private set; }
+
     /// <summary>What that backup does or waits for.</summary>
     public string Message { get; private set; } = "";
 
@@ -71,7 +78,12 @@ public sealed class BackupPlan
         var own = source.Spec.Backup!.Store;
         return other is { Spec.RestoreFrom: { } from } and not { Status.Binding: not null }
             && now - other.Metadata.CreationTimestamp < TimeSpan.FromDays(1)
-            && (from.Store is { } read ? IsInside(read, own) || IsInside(own, read) : isNeighbour);
+            && (from.Store is { } read ? MayReach(read) && (IsInside(read, own) || IsInside(own, read)) : isNeighbour);
+
+        // A claim's name means nothing in another namespace, and a restore that fails there may have no access.
+        bool MayReach(BackupStore store) =>
+            (store.S3 is null, store.Azure is null) == (own.S3 is null, own.Azure is null)
+            && (isNeighbour || (own.Volume is null && ConditionOf(other, "Stalled")?.Status != "True"));
 
         static bool IsInside(BackupStore inner, BackupStore outer) =>
             FolderOf(inner).StartsWith(FolderOf(outer), StringComparison.Ordinal);
@@ -81,11 +93,14 @@ public sealed class BackupPlan
             $"{store.S3?.Bucket ?? store.Azure?.Container ?? store.Volume?.ClaimName}/{store.Prefix?.Trim('/')}";
     }
 
+    static V1Condition? ConditionOf(RedisCluster? cluster, string type) =>
+        cluster?.Status?.Conditions.FirstOrDefault(condition => condition.Type == type);
+
     static bool IsScheduled(RedisBackup backup) =>
         backup.Metadata.Labels?.ContainsKey(RedisClusterLabels.Scheduled) == true;
 
     /// <summary>The Job goes only when the cache shows its result, so that no backup is made twice.</summary>
-    void Follow(JobRun run)
+    void Follow(JobRun run, V1Job? wanted)
     {
         IsRunning = run.IsRunning || run.Report is not null;
         Message = run.Report is { MayPass: true } failed ? $"the Job tries again, after: {failed.Message}"
@@ -100,15 +115,13 @@ public sealed class BackupPlan
         {
             Steps.Add(new NoteResult(ObjectReference.Of(Current), run.Report ?? new("JobFailed", run.Trouble)));
         }
-        else if (_seen.MayBeRead
-            && run.Job.Metadata.Annotations?.ContainsKey(ClusterMetadata.DeletesAnnotation) == true)
+        else if (wanted is not null && BackupJob.IsOutdated(run, wanted))
         {
-            // A restore has come meanwhile. The next Job deletes nothing.
             Steps.Add(new RemoveJob(ObjectReference.Of(run.Job)));
         }
     }
 
-    string TryStart(string name, RedisCluster? cluster, V1Secret? secret, bool isOpenShift)
+    string? FindMistake(string name, RedisCluster? cluster)
     {
         if (cluster?.Spec.Backup is not { } spec)
         {
@@ -119,28 +132,38 @@ public sealed class BackupPlan
 
         // A mistake elsewhere in the spec must not stop backups.
         RedisClusterValidation.TryValidate(cluster, out var errors);
-        var settings = _seen.Complete(spec.Job);
         var error = errors.FirstOrDefault(one => one.Field.StartsWith("spec.backup", StringComparison.Ordinal)
             && one.Field is not ("spec.backup.schedule" or "spec.backup.timeZone"));
-        var obstacle = error switch
+        return error is not null ? $"RedisCluster {name}: {error}"
+            : _seen.Complete(spec.Job) is null
+                ? "the operator runs in no pod: name an image of Slotwise in spec.backup.job.image"
+            : null;
+    }
+
+    string TryStart(string name, RedisCluster? cluster, V1Secret? secret, bool isOpenShift)
+    {
+        // Only to spare a failure: the Job itself checks that a standby is whole.
+        var following = ConditionOf(cluster, "Following")?.Reason;
+        var isPartial =
+            following is "Copying" or "FollowerStarting" || ConditionOf(cluster, "Promotable")?.Reason == "Copying";
+        var obstacle = FindMistake(name, cluster) switch
         {
-            not null => $"RedisCluster {name}: {error}",
-            _ when settings is null =>
-                "the operator runs in no pod: name an image of Slotwise in spec.backup.job.image",
+            { } mistake => mistake,
             _ when Credentials.Read(secret, Credentials.BackupUser) is null =>
                 $"RedisCluster {name} is not ready for its first backup: see its conditions",
+            _ when isPartial => $"RedisCluster {name} has only a part of its source's keys: see its conditions",
             _ => _seen.HasLivePod(_now) ? "the pod of an earlier Job is still ending" : null,
         };
         if (obstacle is null)
         {
-            var task = new JobTask(cluster.Metadata.NamespaceProperty!, name, spec.Store)
-            {
-                ClusterCreatedAt = cluster.Metadata.CreationTimestamp!.Value,
-                Keep = _seen.MayBeRead ? null : spec.Keep,
-            };
-            Steps.Add(new CreateOnce<V1Job>(JobObjects.Build(cluster, Current!, task, settings!, isOpenShift)));
+            Steps.Add(new CreateOnce<V1Job>(BackupJob.Build(cluster!, Current!, _seen, isOpenShift)));
         }
 
+        // The end of a restore counts too, as a backup may have waited for it until a moment ago.
+        DateTimeOffset?[] times =
+            [Current!.Metadata.CreationTimestamp, ConditionOf(cluster, "Restored")?.LastTransitionTime];
+        var patience = following == "Copying" || _seen.HasLivePod(_now) ? FillsWithin : StartsWithin;
+        IsOverdue = obstacle is not null && _now - times.Max() > patience;
         return obstacle ?? $"Job {JobObjects.BackupName(name)} starts";
     }
 
@@ -184,8 +207,11 @@ public sealed class BackupPlan
             ObjectReference.Of(one.Resource),
             new JobReport(JobReport.Expired, "spec.backup.keep has deleted the files"))));
         var ended = _backups.FindAll(one => IsScheduled(one.Resource) && one.Report is not null);
+        var held = (_seen.LastKept?.Held ?? []).Select(backup => backup.Id).ToList();
+        var unprotected = ended.Where(one =>
+            one is (Resource: { Spec.Pinned: not true }, Report: { Backup.Id: var id }) && !held.Contains(id));
         var old = ended.Where(one => one.Report!.Backup is null).SkipLast(MostFailed)
-            .Union(ended.Where(one => one.Report!.Backup is not null).SkipLast(MostCompleted))
+            .Union(unprotected.SkipLast(MostCompleted))
 
             // The newest one tells when the next is due.
             .Union(ended.SkipLast(1).Intersect(expired))

@@ -10,20 +10,23 @@ public static class BackupStatus
         var stored = report?.Backup;
         var (state, message) = report switch
         {
-            null when backup.Metadata.Uid != plan.Current?.Metadata.Uid => ("Pending", "an earlier backup comes first"),
+            null when backup.Metadata.Uid != plan.Current?.Metadata.Uid =>
+                ("Pending", $"an earlier backup comes first{(plan.IsOverdue ? $", and waits: {plan.Message}" : "")}"),
             null => (plan.IsRunning ? "Running" : "Pending", refusal ?? plan.Message),
             _ when report.Reason == JobReport.Expired || (stored is not null && plan.HasExpired(stored)) =>
                 (JobReport.Expired, "spec.backup.keep has deleted the files"),
             _ => (stored is null ? "Failed" : JobReport.Completed, report.Message),
         };
+        var isStalled = state == "Failed" || (report is null && (plan.IsOverdue || refusal is not null));
         return new RedisBackupStatus
         {
             ObservedGeneration = backup.Metadata.Generation,
             Conditions =
             [
-                Condition("Ready", state == JobReport.Completed),
+                // An expired backup leaves nothing to wait for. kstatus goes by the first of the other two.
+                Condition("Ready", state is JobReport.Completed or JobReport.Expired),
+                .. isStalled ? [Condition("Stalled", true)] : Array.Empty<V1Condition>(),
                 .. report is null ? [Condition("Reconciling", true)] : Array.Empty<V1Condition>(),
-                .. state == "Failed" ? [Condition("Stalled", true)] : Array.Empty<V1Condition>(),
             ],
             State = state,
             Id = stored?.Id,

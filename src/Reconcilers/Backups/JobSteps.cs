@@ -35,19 +35,6 @@ public sealed record RemoveJob(ObjectReference Job) : IObjectStep, IRepair
     }
 }
 
-/// <summary>Notes on a claim whether it may hold half a restore.</summary>
-public sealed record NoteRestore(ObjectReference Claim, bool IsRestoring) : IObjectStep, IQuietRepair
-{
-    public string Description => $"note the {(IsRestoring ? "start" : "end")} of the restore on claim {Claim}";
-
-    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
-    {
-        await Claim.NoteAsync<V1PersistentVolumeClaim>(
-            api, ClusterMetadata.RestoringAnnotation, IsRestoring ? "true" : null, cancellationToken);
-        return new StepOutcome(StepResult.Done, Description);
-    }
-}
-
 /// <summary>Notes on a RedisBackup how it has ended.</summary>
 public sealed record NoteResult(ObjectReference Backup, JobReport Report) : IObjectStep, IRepair
 {

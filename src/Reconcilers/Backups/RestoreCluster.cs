@@ -48,7 +48,7 @@ public static class RestoreCluster
         if (source.Backup is { } name && backup?.Backup is null)
         {
             return jobs.Source is not null && backup is null
-                ? Wait($"RedisBackup {name} is not complete yet")
+                ? AwaitBackup(view, jobs.Source)
                 : Refuse("NoSuchBackup", $"RedisBackup {name} {(backup is null ? "does not exist" : "has no files")}: "
                     + "name one that kubectl get redisbackups shows as Completed, or a store and an id");
         }
@@ -71,7 +71,11 @@ public static class RestoreCluster
             [
                 .. from claim in view.Observation.Objects.Claims
                    where RestoreState.MayHoldHalf(claim) != state.IsClosed
-                   select new NoteRestore(ObjectReference.Of(claim), state.IsClosed),
+                   select new WriteNote<V1PersistentVolumeClaim>(
+                       ObjectReference.Of(claim),
+                       ClusterMetadata.RestoringAnnotation,
+                       state.IsClosed ? "true" : null,
+                       $"note the {(state.IsClosed ? "start" : "end")} of the restore on claim {claim.Metadata.Name}"),
             ])
             : RuleResult.Nothing;
 
@@ -81,6 +85,20 @@ public static class RestoreCluster
             ? $"{mark.Keys:N0} of {mark.TotalKeys:N0} keys and {ByteText.Of(mark.Bytes)} of "
                 + $"{ByteText.Of(mark.TotalBytes)} are restored{(mark.Bytes > 0 ? $", {mark.SecondsLeft} s left" : "")}"
             : null;
+
+    /// <summary>Git brings a RedisBackup back without its result, so that one asks for a new backup.</summary>
+    static RuleResult AwaitBackup(ClusterView view, RedisBackup backup)
+    {
+        var why = backup.Spec.Cluster == view.Observation.Key.Name
+            ? "is to back up this very cluster, so each waits for the other"
+            : backup.Status?.Conditions.FirstOrDefault(one => one.Type == "Stalled") is { } stalled
+                ? $"cannot start ({stalled.Message})"
+            : null;
+        return why is null
+            ? Wait($"RedisBackup {backup.Metadata.Name} is not complete yet")
+            : Refuse("NoSuchBackup", $"RedisBackup {backup.Metadata.Name} has no files, and {why}: name a store and an "
+                + $"id that slotwise backup list shows, or remove {Field} to start empty");
+    }
 
     static RuleResult KeepJob(ClusterView view, JobTask task, JobSettings settings, bool isSettled)
     {

@@ -58,7 +58,12 @@ public static class ServeJobs
         return new JobServers(
             door.Port,
             door.Tls is { } tls ? tls with { ServerName = null } : null,
-            [.. present.UnionBy(pods, pod => pod.Name).OrderBy(pod => pod.Name, StringComparer.Ordinal)]);
+            [.. present.UnionBy(pods, pod => pod.Name).OrderBy(pod => pod.Name, StringComparer.Ordinal)])
+        {
+            IsStandby = WriteState.Of(view).Now.Stage == FollowStage.Following,
+            LackCpuRequest = view.Spec.Resources.Requests?.ContainsKey("cpu") != true
+                && view.Spec.Resources.Limits?.ContainsKey("cpu") != true,
+        };
     }
 
     /// <summary>The first Job starts only when servers know its user.</summary>

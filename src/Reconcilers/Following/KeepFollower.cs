@@ -70,7 +70,12 @@ public static class KeepFollower
         var (record, wanted) = (WriteState.Of(view).Now, view.Spec.Follow);
         var notes = view.Observation.Cluster.Metadata.Annotations;
         return record.Stage != FollowStage.Following
-            ? new() { IsOver = true, KeepsClosed = record.SourceToken }
+            ? new()
+            {
+                IsOver = true,
+                KeepsClosed = record.SourceToken,
+                WatchesSource = record is { SourceToken: null, WasForced: false, FoundOpen: null },
+            }
             : new()
             {
                 // With spec.readOnly, both sides would refuse writes afterwards.
@@ -78,6 +83,8 @@ public static class KeepFollower
                     && wanted.SourceName == record.Follow!.SourceName && view.Spec.ReadOnly != true,
                 ClosesSource = wanted?.Promote == Promotion.CloseSource,
                 Approval = notes?.GetValueOrDefault(RedisClusterAnnotations.ReplaceKeys),
+                Accepted = Preflight.AcceptedBy(view.Observation.Cluster),
+                Generation = view.Observation.Cluster.Metadata.Generation ?? 0,
                 HandedOver = record.IsUnchanged ? record.OwnToken : null,
             };
     }

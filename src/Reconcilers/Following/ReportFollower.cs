@@ -99,6 +99,13 @@ public static class ReportFollower
                 : Refuse("FollowerSilent", $"the follower does not report{Since(state.Report)}: {why}");
         }
 
+        if (view.Spec.Follow.Promote is not null
+            && state.Report is { Phase: < FollowPhase.Closing, Reason: null or "SourceNotClosed" }
+            && Preflight.DescribeOpen(state.Report, seen.Cluster) is { } findings)
+        {
+            return Refuse(Preflight.FindingsOpen, $"the switch-over is held back, as {findings}");
+        }
+
         return state.Report is { Reason: { } reason } report
             ? Refuse(reason, report.Problem + (reason == "SourceNotClosed" ? "" : Since(report))) with
             {
@@ -127,7 +134,8 @@ public static class ReportFollower
                 KeepsUp: true),
             _ => new("Streaming", $"less than {NotableLag.TotalSeconds} s behind {source}", KeepsUp: true),
         };
-        string?[] parts = [verdict.Message, report.LastRecopy, .. report.Warnings ?? []];
+        var hazards = (report.Hazards ?? []).Select(hazard => hazard.Text);
+        string?[] parts = [verdict.Message, report.LastRecopy, .. hazards, .. report.Warnings ?? []];
         return verdict with { Message = string.Join("; ", parts.OfType<string>()) };
     }
 

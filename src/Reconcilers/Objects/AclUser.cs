@@ -102,6 +102,28 @@ public sealed record AclUser(string Name, string Login, string Rules)
         return this with { Rules = string.Join(' ', [.. words, denied, .. marks]) };
     }
 
+    /// <summary>Whether the rules outside of selectors allow a command. The last rule that names it decides.</summary>
+    public bool MayCall(CommandInfo command)
+    {
+        string[] names = ["@all", command.Name, .. command.Categories];
+        var (isInSelector, isAllowed) = (false, false);
+        foreach (var word in RuleWords)
+        {
+            isInSelector |= word[0] == '(';
+            isAllowed = word.ToLowerInvariant() switch
+            {
+                _ when isInSelector => isAllowed,
+                "allcommands" => true,
+                "nocommands" => false,
+                [('+' or '-') and var sign, .. var name] when names.Contains(name) => sign == '+',
+                _ => isAllowed,
+            };
+            isInSelector &= word[^1] != ')';
+        }
+
+        return isAllowed;
+    }
+
     /// <summary>Without the hashes: a weak password can be guessed from its hash.</summary>
     public override string ToString() => Name;
 

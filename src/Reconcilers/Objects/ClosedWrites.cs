@@ -9,18 +9,42 @@ public static class ClosedWrites
     /// <summary>A selector that allows no command marks a user who may not write.</summary>
     const string Mark = "(~slotwise-read-only";
 
+    /// <summary>Marks a user to whom the writing commands of modules are denied by name.</summary>
+    const string ModuleMark = "(~slotwise-module-reads";
+
     public static bool Holds(AclUser reported) => Has(reported, Mark);
 
     /// <summary>Whether a server has closed the user exactly as the record says.</summary>
-    public static bool Fit(AclUser reported, WriteRecord record) =>
+    public static bool Fit(AclUser reported, WriteRecord record, ModuleStages modules) =>
         Credentials.IsOwn(reported)
-        || (Holds(reported), Has(reported, WriteBar.HandedOverMark)) == (record.IsReadOnly, record.IsHandedOver);
+        || (Holds(reported) == record.IsReadOnly
+            && Has(reported, WriteBar.HandedOverMark) == record.IsHandedOver
+            && Has(reported, ModuleMark) == (record.IsReadOnly && modules != ModuleStages.None));
 
-    /// <summary>The user as a running server should have it, by the Secret with the credentials.</summary>
-    public static AclUser Apply(AclUser user, V1Secret? secret) =>
-        WriteRecord.Read(secret) is { IsReadOnly: true } record && !Credentials.IsOwn(user)
-            ? Close(user, record, ModuleStages.Read(secret))
-            : user;
+    /// <summary>Whether the Secret with the credentials closes this user.</summary>
+    public static bool Concern(AclUser user, V1Secret? secret) =>
+        WriteRecord.Read(secret) is { IsReadOnly: true } && !Credentials.IsOwn(user);
+
+    /// <summary>
+    /// The user as a running server should have it. Many reads of modules demand full access to their keys, so the keys
+    /// stay open, and the modules' writes are denied by name. Indexes can still be built before a promotion.
+    /// </summary>
+    /// <param name="ofModules">The commands of all modules of that server.</param>
+    public static AclUser Apply(AclUser user, V1Secret? secret, IReadOnlyList<CommandInfo> ofModules)
+    {
+        if (!Concern(user, secret))
+        {
+            return user;
+        }
+
+        var marks = MarksOf(WriteRecord.Read(secret)!);
+        var indexing = ofModules.Where(one => ModuleCommands.DefinesIndex(one.Name.ToUpperInvariant())).ToList();
+        var denied = ofModules.Except(indexing).Where(one => one.MayWrite).Select(one => $"-{one.Name}");
+        var allowed = indexing.Where(user.MayCall).Select(one => $"+{one.Name}");
+        return user.Deny(
+            string.Join(' ', denied.Prepend("-@write")),
+            ModuleStages.Read(secret) == ModuleStages.None ? marks : [.. allowed, .. marks, $"{ModuleMark})"]);
+    }
 
     /// <summary>
     /// The users with which a server starts. An append-only file is replayed with the rights of the user default
@@ -37,13 +61,15 @@ public static class ClosedWrites
     public static string AfterLoading(ClientUsers clients) =>
         Close(new(AclUser.Default, "", "on resetkeys ~*"), clients.Writes!, clients.Modules).Rules;
 
-    /// <summary>A module's commands need not be in any category, so with modules the keys are closed too.</summary>
+    /// <summary>A file cannot name a module's commands, which need no category. So keys close too.</summary>
     static AclUser Close(AclUser user, WriteRecord record, ModuleStages modules)
     {
         var words = modules == ModuleStages.None ? user.RuleWords : user.RuleWords.Select(ForReading);
-        string[] marks = record.IsHandedOver ? [$"{Mark})", $"{WriteBar.HandedOverMark})"] : [$"{Mark})"];
-        return (user with { Rules = string.Join(' ', words) }).Deny("-@write", marks);
+        return (user with { Rules = string.Join(' ', words) }).Deny("-@write", MarksOf(record));
     }
+
+    static string[] MarksOf(WriteRecord record) =>
+        record.IsHandedOver ? [$"{Mark})", $"{WriteBar.HandedOverMark})"] : [$"{Mark})"];
 
     static bool Has(AclUser user, string mark) => user.RuleWords.Any(word => word.TrimEnd(')') == mark);
 

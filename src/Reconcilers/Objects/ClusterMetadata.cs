@@ -141,14 +141,20 @@ public static class ClusterMetadata
     /// <summary>On a RedisBackup: its <see cref="JobReport"/>.</summary>
     public const string ResultAnnotation = "slotwise.dev/result";
 
-    /// <summary>On the Job of a restore: what it was made from. A correction starts another Job.</summary>
+    /// <summary>On a Job: what it was made from. A correction starts another Job.</summary>
     public const string MadeFromAnnotation = "slotwise.dev/made-from";
 
-    /// <summary>On the Job of a backup that also deletes old backups.</summary>
+    /// <summary>On the Job of a backup that also deletes old backups: a hash of what it spares.</summary>
     public const string DeletesAnnotation = "slotwise.dev/deletes";
 
     /// <summary>On a claim that may hold half a restore. A later cluster on that claim starts closed.</summary>
     public const string RestoringAnnotation = "slotwise.dev/restoring";
+
+    /// <summary>On a claim: why its keys must not be written to, also under a later cluster.</summary>
+    public const string WritesAnnotation = "slotwise.dev/writes";
+
+    /// <summary>On the Secret with the credentials: when keys were last lost.</summary>
+    public const string KeysLostAnnotation = "slotwise.dev/keys-lost";
 
     /// <summary>On pods whose servers serve, while the Service of clients cannot go by the readiness of pods.</summary>
     public const string ServingLabel = "slotwise.dev/serving";

@@ -83,7 +83,8 @@ public static class Credentials
     const string GatewayRules = "resetchannels -@all +ping +cluster|nodes";
 
     const string BackupRules =
-        "resetchannels -@all +info +cluster|nodes +cluster|info +client|pause +client|unpause +replconf +psync";
+        $"%R~{FollowKeys.Report} resetchannels -@all +info +cluster|nodes +cluster|info +client|pause +client|unpause "
+        + "+replconf +psync +hgetall";
 
     /// <summary>The commands after RESTORE build a large value in parts.</summary>
     const string RestoreRules =
@@ -93,9 +94,10 @@ public static class Credentials
         + "+expire +pexpireat +persist +renamenx +unlink +scan";
 
     /// <summary>After the promotion, a follower can only read, and change its own notes.</summary>
+    /// <remarks>The pattern * does not match a key with an empty name.</remarks>
     const string FollowerRules =
-        $"%R~* ~{FollowKeys.Prefix}* resetchannels -@all +ping +info +time +multi +exec +cluster|nodes +cluster|info "
-        + "+script|load +scan +randomkey +dump +pexpiretime +hgetall +memory|usage +unlink +hset +expire";
+        $"%R~* %R~ ~{FollowKeys.Prefix}* resetchannels -@all +ping +info +time +multi +exec +cluster|nodes "
+        + "+cluster|info +script|load +scan +randomkey +dump +pexpiretime +hgetall +memory|usage +unlink +hset +expire";
 
     /// <summary>The users that only some clusters have, with their rules, in the order of the ACL file.</summary>
     public static readonly IReadOnlyList<AclUser> OptionalUsers =

@@ -14,12 +14,26 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
 
     public BackupsToKeep? Keep { get; init; }
 
+    public BackupsToSpare? Spare { get; init; }
+
+    public bool IsPinned { get; init; }
+
+    /// <summary>For the report.</summary>
+    public string? Remark { get; init; }
+
     public JobSource? Source { get; init; }
 
     public bool AllowsEviction { get; init; }
 
     public bool HasLoader { get; init; }
 }
+
+/// <summary>What retention has to know besides its limits: ids of backups, and the last loss of keys.</summary>
+public sealed record BackupsToSpare(
+    IReadOnlyList<string> Pinned,
+    IReadOnlyList<string> Unpinned,
+    IReadOnlyList<string> Released,
+    DateTimeOffset? LostAt);
 
 /// <summary>As in <see cref="RedisClusterRestore"/>.</summary>
 public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string> Files);
@@ -38,6 +52,9 @@ public sealed record JobReport(string Reason, string Message)
 
     /// <summary>Also of a Job that has failed, as retention comes before the copy.</summary>
     public KeptBackups? Kept { get; init; }
+
+    /// <summary>Of a restore: says that an earlier backup has many more keys.</summary>
+    public string? Fuller { get; init; }
 
     /// <summary>
     /// The RedisBackup that has this note. A copy of its manifest under another name is a new backup.
@@ -79,15 +96,43 @@ public sealed record StoredBackup(
 /// <summary>What retention has left of one cluster in one store: all since a time, and these older ones.</summary>
 public sealed record KeptBackups(string Series, DateTimeOffset Since, IReadOnlyList<string> Older)
 {
+    /// <summary>The report of a Job has 4 KiB.</summary>
+    const int MostNamed = 8;
+    const int MostPrints = 150;
+
+    /// <summary>Short hashes of the older backups for whose names there is no room.</summary>
+    public string? Prints { get; init; }
+
+    public IReadOnlyList<HeldBackup>? Held { get; init; }
+
+    /// <summary>Beyond the room for hashes, nothing is said to have gone.</summary>
+    public static KeptBackups Of(string series, DateTimeOffset since, IReadOnlyList<string> older) =>
+        older.Count > MostNamed + MostPrints ? new(series, default, [])
+        : new(series, since, [.. older.TakeLast(MostNamed)])
+        {
+            Prints = string.Join(' ', older.SkipLast(MostNamed).Select(PrintOf)),
+        };
+
     public static string SeriesOf(string identity, BackupStore store) =>
         ContentHash.Of($"{identity} {store with { EncryptionSecret = null }}");
 
     public bool Lack(StoredBackup backup) =>
-        backup.TakenAt < Since && !Older.Contains(backup.Id) && Series == SeriesOf(backup.Identity, backup.Store);
+        backup.TakenAt < Since && !Older.Contains(backup.Id) && Series == SeriesOf(backup.Identity, backup.Store)
+        && Prints?.Contains(PrintOf(backup.Id), StringComparison.Ordinal) != true;
+
+    static string PrintOf(string id) => ContentHash.Of(id)[..6];
 }
 
+/// <summary>The last backup from before a loss or a sharp fall in keys.</summary>
+public sealed record HeldBackup(string Id, long Keys);
+
 /// <summary>How a Job reaches the servers. Its pod has no rights in Kubernetes.</summary>
-public sealed record JobServers(int Port, RedisTls? Tls, IReadOnlyList<JobServer> Pods);
+public sealed record JobServers(int Port, RedisTls? Tls, IReadOnlyList<JobServer> Pods)
+{
+    public bool IsStandby { get; init; }
+
+    public bool LackCpuRequest { get; init; }
+}
 
 public sealed record JobServer(string Name, long? MemoryLimit);
 

@@ -48,8 +48,6 @@ public static class JobObjects
                 Name = task.Source is null ? BackupName(task.Cluster) : RestoreName(task.Cluster, task.HasLoader),
                 NamespaceProperty = task.Namespace,
                 Labels = labels,
-                Annotations = task.Keep is null ? null
-                    : new SortedDictionary<string, string> { [ClusterMetadata.DeletesAnnotation] = "true" },
                 OwnerReferences = [controller],
             },
             Spec = new V1JobSpec(template, BackoffLimit: 4, (long)TimeSpan.FromDays(1).TotalSeconds),

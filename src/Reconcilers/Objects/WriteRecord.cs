@@ -44,13 +44,13 @@ public sealed record WriteRecord
     public bool IsHandedOver { get; init; }
 
     /// <summary>Null for a cluster that has always been open. A record that cannot be read opens nothing.</summary>
-    public static WriteRecord? Read(V1Secret? secret)
+    public static WriteRecord? Read(V1Secret? secret) => Parse(Credentials.Read(secret, Key));
+
+    public static WriteRecord? Parse(string? json)
     {
         try
         {
-            return Credentials.Read(secret, Key) is { } json
-                ? JsonSerializer.Deserialize(json, JobJson.Default.WriteRecord)
-                : null;
+            return json is null ? null : JsonSerializer.Deserialize(json, JobJson.Default.WriteRecord);
         }
         catch (JsonException)
         {

@@ -156,7 +156,8 @@ public static class RebalanceSlots
             AllowEviction = view.AllowsEviction && !isAgainstSkew,
             Reshapes = true,
             Senders = method == SlotMoveMethod.SetSlot ? CountSenders(view, target) : 1,
-            WithoutIndexes = ModuleMoves.ExplainMissingIndex(source, target, method),
+            WithoutIndexes = ModuleMoves.ExplainMissingIndex(source, target, SlotMoveMethod.SetSlot),
+            Search = MoveSearch.For(view, source, method),
             Reason = isAgainstSkew ? $"spec.rebalance.by is {view.Spec.Rebalance.Measure}"
                 : SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing ? "the slots are spread unevenly"
                 : Phrases.Shards(view),

@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Slots;
 
@@ -11,7 +12,7 @@ static class IndexComparison
     /// <summary>Why the keys must stay; null if they may move.</summary>
     public static async Task<StepOutcome?> RefuseAsync(MoveSlots move, StepContext context, CancellationToken token)
     {
-        if (move.WithoutIndexes is not { } refusal)
+        if (move is not { WithoutIndexes: { } refusal, Method: not SlotMoveMethod.RedisTask })
         {
             return null;
         }

@@ -51,8 +51,11 @@ public sealed record MoveSlots(
     /// <summary>Whether new moves start, to reshape the cluster; false if only interrupted ones are finished.</summary>
     public bool Reshapes { get; init; }
 
-    /// <summary>What to say if the target lacks a search index of the source; null where that cannot be.</summary>
+    /// <summary>What to say if keys move one by one to a target that lacks a search index of the source.</summary>
     public Refusal? WithoutIndexes { get; init; }
+
+    /// <summary>Null for an interrupted move, which has to end whatever its keys are.</summary>
+    public MoveSearch? Search { get; init; }
 
     public string Reason { get; init; } = "an earlier move was interrupted";
 
@@ -64,6 +67,12 @@ public sealed record MoveSlots(
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
+        if (Search is not null)
+        {
+            var (harmless, outcome) = await Search.NarrowAsync(this with { Search = null }, context, cancellationToken);
+            return outcome ?? await harmless!.ExecuteAsync(context, cancellationToken);
+        }
+
         if (await IndexComparison.RefuseAsync(this, context, cancellationToken) is { } refusal)
         {
             return refusal;

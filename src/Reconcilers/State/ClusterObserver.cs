@@ -102,6 +102,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             Published = published,
             Gateway = Gateways.Observe(cluster, published),
             Jobs = Jobs?.Read(key, cluster.Spec),
+            SuccessorToken = secret is null ? InheritedFence.FindSuccessorToken(caches, key) : null,
             NamedSecrets = caches.NamedSecrets(cluster),
             Certificates = ReadNamed(caches.Certificates, ClusterCaches.CertificatesOf(cluster)),
         };

@@ -15,6 +15,13 @@ public sealed record JobObservation(IReadOnlyList<RedisBackup> Backups, string? 
     /// <summary>Whether another cluster may be restoring one of these backups, which must stay then.</summary>
     public bool MayBeRead { get; init; }
 
+    /// <summary>See <see cref="LossNote"/>.</summary>
+    public DateTimeOffset? KeysLostAt { get; init; }
+
+    /// <summary>What retention said last.</summary>
+    public KeptBackups? LastKept =>
+        Backups.Reverse().Select(backup => JobReport.Of(backup)?.Kept).FirstOrDefault(kept => kept is not null);
+
     public JobRun? Find(string name) => Jobs.FirstOrDefault(job => job.Metadata.Name == name) is { } job
         ? new JobRun(job, [.. Pods.Where(pod => pod.Metadata.IsControlledBy(job.Metadata.Uid))])
         : null;

@@ -20,7 +20,7 @@ public sealed class WriteState
         _view = view;
         var stored = WriteRecord.Read(view.Observation.CredentialsSecret);
         Now = stored ?? Open;
-        var next = Advance(NoteHandover(Now));
+        var next = Advance(NoteHandover(stored ?? InheritedFence.Find(view.Observation) ?? Open));
         var isClosed = view.Spec.ReadOnly == true || next.IsHandedOver || next.Stage == FollowStage.Following;
         next = next with { IsReadOnly = isClosed, IsUnchanged = next.IsUnchanged && isClosed };
         Next = stored is null && next == Open ? null : next;
@@ -139,8 +139,15 @@ public sealed class WriteState
             _ => $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost, and at least "
                 + $"{ByteText.Of(Report.LagBytes)} were still on their way",
         };
+        var until = $"{Report?.SyncedAt:HH:mm:ss} UTC";
+        var arrived = Report?.LastWrites switch
+        {
+            SourceWrites.None => "every write has arrived, as the source counted none in its last seconds",
+            SourceWrites.Seen => $"the source still took writes, so those after {until} may be lost",
+            _ => $"it is unknown whether the writers had stopped, so writes after {until} may be lost",
+        };
         var result = isForced ? $"{loss}; {source} was not closed: keep writers away from it"
-            : Report!.Token is null ? $"every write has arrived; {source} is still open: keep writers away from it"
+            : Report!.Token is null ? $"{arrived}; {source} is still open: keep writers away from it"
             : $"every write has arrived, and {source} refuses writes{(Report.SourceUid is null ? $"; {Guarded}" : "")}";
         return record with
         {

@@ -5,7 +5,7 @@ using static Slotwise.Reconcilers.Status.Conditions;
 namespace Slotwise.Reconcilers.Status;
 
 /// <summary>What a cluster's status says of its backups and its restore.</summary>
-static class BackupConditions
+public static class BackupConditions
 {
     /// <summary>The status remembers it for when RedisBackups are deleted. No decision depends on it.</summary>
     public static DateTimeOffset? LastTime(ClusterView view) => view.Spec.Backup is null ? null
@@ -18,6 +18,11 @@ static class BackupConditions
             yield return JudgeAge(view, backup);
         }
 
+        if (JudgeHolds(view) is { } holds)
+        {
+            yield return holds;
+        }
+
         var restore = RestoreState.Of(view);
         if (restore.WasClosed)
         {
@@ -25,10 +30,58 @@ static class BackupConditions
         }
         else if (view.Spec.RestoreFrom is not null)
         {
-            var (reason, message) = restore.Result ?? new JobReport(
-                "NotNew", "spec.restoreFrom fills only a new cluster: make one, or use slotwise import");
-            yield return new(Restored, reason == JobReport.Restored, reason, message);
+            var reason = restore.Result?.Reason ?? "NotNew";
+            string?[] parts = [restore.Result?.Message, WarnAboutRestore(view)?.Message];
+            yield return new(Restored, reason == JobReport.Restored, reason, string.Join("; ", parts.OfType<string>()));
         }
+    }
+
+    /// <summary>Why the cluster may have other keys than its user expects of <c>spec.restoreFrom</c>.</summary>
+    public static Condition? WarnAboutRestore(ClusterView view)
+    {
+        if (view.Spec.RestoreFrom is not { } source || RestoreState.Of(view) is not { WasClosed: false } restore)
+        {
+            return null;
+        }
+
+        var (ns, name) = view.Observation.Key;
+        var claims = view.Spec.Storage is null
+            ? ""
+            : $" && kubectl delete pvc -l {RedisClusterLabels.Cluster}={name} -n {ns}";
+        var password = view.Spec.Auth is { Enabled: true, PasswordSecret: null } ? " (its password changes)" : "";
+        var remedy = "To keep the present keys, remove spec.restoreFrom. To delete them and restore instead, run "
+            + $"kubectl delete rediscluster {name} -n {ns}{claims}, and apply the manifest again{password}";
+        var why = restore.Result?.Reason == "KeysFound" ? "its claims held keys already" : "it is not new";
+        return restore.Result switch
+        {
+            not { Reason: JobReport.Restored } =>
+                new(SpecWarning, true, "RestoreSkipped", $"the cluster was not restored, as {why}. {remedy}"),
+            { Fuller: { } fuller } when source.Id is null or "latest" => new(
+                SpecWarning, true, "FullerBackup", $"{fuller}. {remedy}, naming that backup in spec.restoreFrom.id"),
+            _ => null,
+        };
+    }
+
+    static Condition? JudgeHolds(ClusterView view)
+    {
+        var cluster = view.Observation.Cluster;
+        if (view.Spec.Backup is not { Keep: not null, Store: var store }
+            || view.Observation.Jobs?.LastKept is not { Held: { } all } kept
+            || kept.Series != KeptBackups.SeriesOf(JobSecret.IdentityOf(cluster, Secret(view)), store)
+            || all.ExceptBy(BackupJob.ReleasedBy(cluster), one => one.Id).ToList() is not [_, ..] held)
+        {
+            return null;
+        }
+
+        var (ns, name) = view.Observation.Key;
+        return new(
+            BackupHeld,
+            true,
+            "KeysFell",
+            "keys were lost or fell sharply, so spec.backup.keep spares "
+            + $"{string.Join(", ", held.Select(one => $"{one.Id} ({one.Keys:N0} keys)"))}. To release them, run "
+            + $"kubectl annotate rediscluster {name} -n {ns} --overwrite "
+            + $"{RedisClusterAnnotations.ReleaseBackups}={string.Join(',', all.Select(one => one.Id))}");
     }
 
     /// <summary>A backup may be late by an hour or two periods, and by twice the time that the last one took.</summary>

@@ -31,8 +31,10 @@ public static class Conditions
     public const string Exposed = "Exposed";
     public const string SpecWarning = "SpecWarning";
     public const string BackupOverdue = "BackupOverdue";
+    public const string BackupHeld = "BackupHeld";
     public const string Restored = "Restored";
     public const string Following = "Following";
+    public const string Promotable = "Promotable";
     public const string ReadOnly = "ReadOnly";
     public const string Skewed = "Skewed";
     public const string Autoscaled = "Autoscaled";

@@ -9,6 +9,11 @@ public static class SpecWarnings
 {
     public static IEnumerable<Condition> Find(ClusterView view)
     {
+        if (BackupConditions.WarnAboutRestore(view) is { } restore)
+        {
+            yield return restore;
+        }
+
         if (MemoryLimit.WarnAboveLimit(view) is { } warning)
         {
             yield return new(SpecWarning, true, "MaxMemoryAboveLimit", warning);

@@ -42,7 +42,9 @@ public static class StatusReport
             yield return (EventType.Warning, "NotReady", $"The cluster is no longer ready: {ready.Message}");
         }
 
-        foreach (var type in (string[])[Conditions.Stalled, Conditions.SpecWarning, Conditions.BackupOverdue])
+        string[] troubles =
+            [Conditions.Stalled, Conditions.SpecWarning, Conditions.BackupOverdue, Conditions.BackupHeld];
+        foreach (var type in troubles)
         {
             if (Find(after, type) is { Status: "True" } trouble && Find(before, type)?.Message != trouble.Message)
             {

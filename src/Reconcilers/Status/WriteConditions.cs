@@ -15,6 +15,11 @@ static class WriteConditions
         }
 
         var state = WriteState.Of(view);
+        if (state.Now.Stage == FollowStage.Following)
+        {
+            yield return JudgePreflight(view.Observation.Cluster, state);
+        }
+
         if (view.Members.FirstOrDefault(state.NeedsBar) is { } barred && !state.Now.IsReadOnly)
         {
             yield return new(
@@ -37,5 +42,36 @@ static class WriteConditions
             };
             yield return new(ReadOnly, reason != "Pending", reason, message);
         }
+    }
+
+    /// <summary>Any reason but Checking also proves that no switch-over of an earlier spec can still succeed.</summary>
+    static Condition JudgePreflight(RedisCluster cluster, WriteState state)
+    {
+        var pending = state.Report switch
+        {
+            _ when state.Next?.Stage != FollowStage.Following => "the cluster is being opened",
+            { Phase: >= FollowPhase.Closing } => "a switch-over has begun, and the source may refuse writes",
+            _ when !state.IsReportFresh || state.Report!.Generation != cluster.Metadata.Generation =>
+                "the follower has not confirmed the last change of the spec",
+            _ => null,
+        };
+        if (pending is not null)
+        {
+            return new(Promotable, false, Preflight.Checking, pending);
+        }
+
+        var open = Preflight.DescribeOpen(state.Report, cluster);
+        string?[] lines =
+        [
+            open ?? "no finding stops a switch-over so far",
+            state.Report!.ClosedServers is [_, ..]
+                ? $"a failed switch-over could not open every server of the source: check {WriteBar.Directive} there"
+                : null,
+            .. Preflight.Remark(state.Report.Traits, cluster),
+        ];
+        var message = string.Join("; ", lines.OfType<string>());
+        return open is not null ? new(Promotable, false, Preflight.FindingsOpen, message)
+            : state.Report.SyncedAt is null ? new(Promotable, false, "Copying", $"the copy is not whole; {message}")
+            : new(Promotable, true, "NoFindings", message);
     }
 }

@@ -39,6 +39,8 @@ public sealed record ClusterFigures
 
     public DateTimeOffset? LastBackupTime { get; init; }
 
+    public DateTimeOffset? KeysLostAt { get; init; }
+
     /// <summary>Null unless the cluster follows.</summary>
     public TimeSpan? FollowLag { get; init; }
 
@@ -84,6 +86,7 @@ public sealed record ClusterFigures
                 : before is null ? NotReadySince(status) ?? view.Observation.At
                 : before.NotWholeSince ?? view.Observation.At,
             LastBackupTime = status.LastBackupTime,
+            KeysLostAt = LossNote.Of(view.Observation.CredentialsSecret)?.At,
             FollowLag = writes is { Report: null } && before?.Follower?.SyncedAt is { } known
                 ? view.Observation.At - known
                 : writes?.Lag,

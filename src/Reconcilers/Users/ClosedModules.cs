@@ -53,17 +53,32 @@ public static class ClosedModules
     public static async Task<(string[] Names, string[] Commands)> DescribeAsync(
         IRedisSession server, IReadOnlyList<string> files, CancellationToken cancellationToken)
     {
-        var modules = (await AskAsync(ModuleCommands.List)).Where(one => files.Contains(Path.GetFileName(one.Path)));
-        string[] names = [.. modules.Select(module => module.Name)];
+        var modules = await server.AskAsync(ModuleCommands.List, cancellationToken);
+        string[] names = [.. modules.Where(one => files.Contains(Path.GetFileName(one.Path))).Select(one => one.Name)];
+        return (names, await ListNamesAsync(server, names, cancellationToken));
+    }
+
+    /// <summary>The commands of all modules, also of those that are built into the server.</summary>
+    public static async Task<IReadOnlyList<CommandInfo>> ListCommandsAsync(
+        IRedisSession server, CancellationToken cancellationToken)
+    {
+        var modules = await server.AskAsync(ModuleCommands.List, cancellationToken);
+        var names = await ListNamesAsync(server, modules.Select(module => module.Name), cancellationToken);
+        return names is [] ? [] : await server.AskAsync(ModuleCommands.Describe(names), cancellationToken);
+    }
+
+    static async Task<string[]> ListNamesAsync(
+        IRedisSession server, IEnumerable<string> modules, CancellationToken cancellationToken)
+    {
         var commands = new List<string>();
-        foreach (var name in names)
+        foreach (var module in modules)
         {
-            commands.AddRange(await AskAsync(ModuleCommands.CommandsOf(name)));
+            commands.AddRange(await server.AskAsync(ModuleCommands.CommandsOf(module), cancellationToken));
         }
 
-        return (names, [.. commands]);
-
-        async Task<T> AskAsync<T>(RedisCommand<T> command) =>
-            command.Read((await server.ExecuteAsync([command], StepContext.AnswerTimeout, cancellationToken))[0]);
+        return [.. commands.Order(StringComparer.Ordinal)];
     }
+
+    static async Task<T> AskAsync<T>(this IRedisSession server, RedisCommand<T> command, CancellationToken token) =>
+        command.Read((await server.ExecuteAsync([command], StepContext.AnswerTimeout, token))[0]);
 }

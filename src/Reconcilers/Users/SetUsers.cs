@@ -57,8 +57,8 @@ public sealed record SetUsers(
         foreach (var node in cluster.Nodes)
         {
             List<string> closed = [.. Closed.Where(on => on.Server.Pod == node.Name).Select(on => on.File)];
-            var given = users.ConvertAll(user =>
-                ClosedModules.Close(ClosedWrites.Apply(user, cluster.Seen.CredentialsSecret), closed, commands: []));
+            var given = users.ConvertAll(user => ClosedModules.Close(
+                ClosedWrites.Apply(user, cluster.Seen.CredentialsSecret, ofModules: []), closed, commands: []));
             node.Users = node.Users is null ? null : [.. node.Users.Where(user => !gone.Contains(user.Name)), .. given];
             readings = users.Zip(given).Aggregate(readings, (known, user) => known.With(user.First, user.Second));
         }
@@ -129,8 +129,9 @@ public sealed record SetUsers(
         /// <summary>The user without closed modules and writes; null where the server is not ready for that.</summary>
         async Task<AclUser?> CloseAsync(ServerReference server, AclUser user, IReadOnlyList<string> files)
         {
-            user = ClosedWrites.Apply(user, context.CredentialsSecret);
-            if ((files.Count == 0 && !ClosedWrites.Holds(user)) || Credentials.IsOwn(user))
+            var secret = context.CredentialsSecret;
+            var isReadOnly = ClosedWrites.Concern(user, secret);
+            if ((files.Count == 0 && !isReadOnly) || Credentials.IsOwn(user))
             {
                 return user;
             }
@@ -150,7 +151,10 @@ public sealed record SetUsers(
                     var (_, commands) = files.Count == 0
                         ? ([], [])
                         : await ClosedModules.DescribeAsync(session, files, cancellationToken);
-                    return ClosedModules.Close(user, files, commands);
+                    var ofModules = isReadOnly && ModuleStages.Read(secret) != ModuleStages.None
+                        ? await ClosedModules.ListCommandsAsync(session, cancellationToken)
+                        : [];
+                    return ClosedModules.Close(ClosedWrites.Apply(user, secret, ofModules), files, commands);
                 }
 
                 Failures.Add(doubt);

@@ -127,7 +127,7 @@ public sealed class UserState
         users.FirstOrDefault(user => user.Name == wanted.Name) is { } reported
         && wanted.IsLoginOf(reported)
         && ClosedModules.Fit(reported, closedModules)
-        && ClosedWrites.Fit(reported, WriteState.Of(_view).Now)
+        && ClosedWrites.Fit(reported, WriteState.Of(_view).Now, ModuleStages.Read(_view.Observation.CredentialsSecret))
         && Readings.AreSame(wanted, reported);
 
     /// <summary>

@@ -3,6 +3,8 @@ namespace Slotwise.Redis;
 /// <summary>What a server tells about its modules, and about the types of its keys.</summary>
 public static class ModuleCommands
 {
+    public const string TimeSeriesType = "TSDB-TYPE";
+
     /// <summary>The loaded modules, with those that are built into the server.</summary>
     public static RedisCommand<IReadOnlyList<(string Name, string Path)>> List { get; } =
         new(reply => [.. reply.Items.ToArray().Select(ReadModule)], "MODULE", "LIST");
@@ -20,6 +22,36 @@ public static class ModuleCommands
     public static RedisCommand<(string Cursor, RespValue[] Keys)> Scan(string cursor, int count) =>
         new(ReadScan, "SCAN", cursor, "COUNT", count);
 
+    public static RedisCommand<(string Cursor, RespValue[] Keys)> Scan(string cursor, int count, string type) =>
+        new(ReadScan, "SCAN", cursor, "COUNT", count, "TYPE", type);
+
+    /// <summary>Whether a time series has compaction rules. Only an RDB file has them, and no DUMP.</summary>
+    public static RedisCommand<bool> HasCompactionRules(RedisArgument key) =>
+        new(reply => reply.TryGetEntry("rules", out var rules) && !rules.Items.IsEmpty, "TS.INFO", key);
+
+    public static RedisCommand<IReadOnlyList<CommandInfo>> Describe(IEnumerable<string> commands) =>
+        new(reply => [.. reply.Items.ToArray().Select(ReadCommand)], ["COMMAND", "INFO", .. commands]);
+
+    /// <summary>Whether a command, in capitals, changes a search index and no key. A drop may delete keys.</summary>
+    public static bool DefinesIndex(string command) =>
+        command.AsSpan().TrimStart('_') is ['F', 'T', '.', .. var verb]
+        && verb.TrimStart('_') is "CREATE" or "CREATEIFNX" or "RESTOREIFNX" or "ALTER" or "ALTERIFNX" or "ALIASADD"
+            or "ALIASADDIFNX" or "ALIASUPDATE" or "ALIASDEL" or "ALIASDELIFX" or "DICTADD" or "DICTDEL" or "SYNUPDATE"
+            or "INTERNAL_UPDATE";
+
+    static CommandInfo ReadCommand(RespValue command)
+    {
+        if (command.Items is not [var name, _, var flagList, var firstKey, _, _, var categories, ..])
+        {
+            throw new FormatException("a command lacks its flags");
+        }
+
+        var flags = Replies.Texts(flagList);
+        var hasKeys = Replies.Integer(firstKey) > 0 || flags.Contains("movablekeys");
+        var mayWrite = flags.Contains("write") || (hasKeys && !flags.Contains("readonly"));
+        return new CommandInfo($"{name}".ToLowerInvariant(), mayWrite, Replies.Texts(categories));
+    }
+
     static (string, string) ReadModule(RespValue module) =>
         module.TryGetEntry("name", out var name) && module.TryGetEntry("path", out var path)
             ? (name.AsText() ?? "", path.AsText() ?? "")
@@ -30,3 +62,6 @@ public static class ModuleCommands
             ? (next, keys.Items.ToArray())
             : throw new FormatException("a cursor and keys were expected");
 }
+
+/// <param name="Categories">Such as <c>@write</c>.</param>
+public sealed record CommandInfo(string Name, bool MayWrite, IReadOnlyList<string> Categories);

@@ -14,6 +14,12 @@ public sealed record FollowOrders
     /// <summary>The <see cref="FollowReport.Question"/> that the user has approved.</summary>
     public string? Approval { get; init; }
 
+    /// <summary>The ids of the <see cref="Hazard"/>s that the user has accepted, with commas.</summary>
+    public string? Accepted { get; init; }
+
+    /// <summary>Of the RedisCluster from which the orders follow.</summary>
+    public long Generation { get; init; }
+
     /// <summary>The token with which this cluster was closed, if it has taken no write since.</summary>
     public int? HandedOver { get; init; }
 
@@ -22,6 +28,9 @@ public sealed record FollowOrders
 
     /// <summary>The token with which the source has to stay closed.</summary>
     public int? KeepsClosed { get; init; }
+
+    /// <summary>Whether the source was left open on the user's word, so that later writes are worth a report.</summary>
+    public bool WatchesSource { get; init; }
 }
 
 /// <summary>What a follower says of itself twice a second, and what its successor has to know.</summary>
@@ -48,6 +57,19 @@ public sealed record FollowReport(string Run)
 
     /// <summary>What the user has to put into the annotation before keys are replaced.</summary>
     public string? Question { get; init; }
+
+    /// <summary>What <see cref="Question"/> asks about, and what earlier questions have had approved.</summary>
+    public IReadOnlyList<Doubt>? Doubts { get; init; }
+
+    /// <summary>Of the orders in force. No attempt under earlier orders can succeed any more.</summary>
+    public long Generation { get; init; }
+
+    public SourceTraits? Traits { get; init; }
+
+    public IReadOnlyList<Hazard>? Hazards { get; init; }
+
+    /// <summary>What the switch-over saw of a source that stayed open.</summary>
+    public SourceWrites LastWrites { get; init; }
 
     /// <summary>The cluster has every write from before this time; null before its first whole copy.</summary>
     public DateTimeOffset? SyncedAt { get; init; }
@@ -90,6 +112,9 @@ public sealed record FollowReport(string Run)
     /// <summary>After the promotion: which server of the source was last found open, and for how long.</summary>
     public string? FoundOpen { get; init; }
 
+    public IReadOnlyList<Hazard> OpenHazards(string? accepted) =>
+        [.. (Hazards ?? []).Where(hazard => !hazard.IsAccepted(Run, accepted))];
+
     public string ToJson() => JsonSerializer.Serialize(this, FollowJson.Default.FollowReport);
 
     static FollowReport? Parse(RespValue reply)
@@ -105,6 +130,18 @@ public sealed record FollowReport(string Run)
             return null;
         }
     }
+}
+
+/// <summary>One reason to ask before the cluster's keys are replaced.</summary>
+/// <param name="Subject">Tells it from all others, such as by the process that came back empty.</param>
+/// <param name="LostSlots">The slots whose keys the source may have lost.</param>
+public sealed record Doubt(string Subject, string Situation, string? LostSlots = null, bool IsApproved = false);
+
+public enum SourceWrites
+{
+    Unknown,
+    None,
+    Seen,
 }
 
 public enum FollowPhase

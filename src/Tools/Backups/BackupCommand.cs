@@ -1,6 +1,7 @@
 using Slotwise.Data;
 using Slotwise.Data.Backups;
 using Slotwise.Data.Catalogue;
+using Slotwise.Reconcilers.Status;
 using Slotwise.Tools.Status;
 
 namespace Slotwise.Tools.Backups;
@@ -29,8 +30,11 @@ static class BackupCommand
             {
                 Key = options.FindKey(result),
                 IsPinned = true,
+                IsOfStandby = resource.Status?.Conditions.Any(one =>
+                    one is { Type: Conditions.Promotable } or { Type: Conditions.ReadOnly, Reason: "Standby" }) == true,
             };
-            var made = await TransferView.ShowAsync(backup.Progress, () => backup.RunAsync(token));
+            var made = await TransferView.ShowAsync(
+                backup.Progress, () => backup.RunAsync(token), () => Task.FromResult(backup.DescribeRemains()));
             backup.Warnings.ForEach(result.InvocationConfiguration.Error.WriteLine);
             options.Print(result, made, ManifestJson.Default.Manifest, TransferOptions.Describe);
         });
@@ -61,7 +65,13 @@ static class BackupCommand
         {
             using var store = options.Open(result, result.GetRequiredValue(place));
             var (progress, key) = (new TransferProgress(), options.FindKey(result));
-            var backup = new BackupCatalogue(store, token).Find(result.GetRequiredValue(id));
+            var catalogue = new BackupCatalogue(store, token);
+            var backup = catalogue.Find(result.GetRequiredValue(id));
+            if (result.GetValue(id) == BackupCatalogue.Latest && catalogue.WarnOfFuller(backup) is { } warning)
+            {
+                await result.InvocationConfiguration.Error.WriteLineAsync($"Warning: {warning}.");
+            }
+
             var read = await TransferView.ShowAsync(
                 progress, () => BackupCheck.VerifyAsync(store, backup, key, progress, token));
             options.Print(result, read, ManifestJson.Default.Manifest, TransferOptions.Describe);

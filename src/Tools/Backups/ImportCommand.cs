@@ -39,15 +39,19 @@ static class ImportCommand
                 Replaces = result.GetValue(replace),
                 AllowsEviction = result.GetValue(evict),
             };
-            var done = await TransferView.ShowAsync(import.Progress, () => import.RunAsync(files, token));
+            var done = await TransferView.ShowAsync(
+                import.Progress, () => import.RunAsync(files, token), import.DescribeRemainsAsync);
             options.Print(result, done, ImportJson.Default.ImportResult, TransferOptions.Describe);
         });
         return command;
     }
 
-    static RdbFile[] Find(IStore store, string name, EncryptionKey? key, CancellationToken token) =>
-        name.TrimEnd('/') is var folder
-        && (BackupId.Parse(Path.GetFileName(folder)) is not null || Directory.Exists(Path.Combine(store.Place, name)))
+    static RdbFile[] Find(IStore store, string name, EncryptionKey? key, CancellationToken token)
+    {
+        var (folder, path) = (name.TrimEnd('/'), Path.Combine(store.Place, name));
+        AppendOnlyFiles.AssertNoneIn(path);
+        return BackupId.Parse(Path.GetFileName(folder)) is not null || Directory.Exists(path)
             ? RdbFile.AllOf(store, new BackupCatalogue(store, token).Read(folder), key, token)
             : [RdbFile.Find(store, name, key, token)];
+    }
 }

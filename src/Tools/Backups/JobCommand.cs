@@ -42,6 +42,11 @@ static class JobCommand
             task.HasLoader ? new Loader(new("127.0.0.1", ClusterPorts.Data), JobObjects.LoaderDirectory) : null;
         try
         {
+            if (ReadServers().LackCpuRequest)
+            {
+                SpareProcessor.Leave();
+            }
+
             using var store = AddressOf(task.Store).Open();
             return task.Source is null
                 ? await BackUpAsync(task, store, token)
@@ -60,7 +65,7 @@ static class JobCommand
     static JobReport Describe(TransferException error, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
-        var mayPass = error.MayPass || error.Reason == Failure.ClusterUnavailable;
+        var mayPass = error.MayPass || error.Reason is Failure.ClusterUnavailable or Failure.ClusterIncomplete;
         return new JobReport($"{error.Reason}", error.Message) { MayPass = mayPass };
     }
 
@@ -69,7 +74,23 @@ static class JobCommand
         var (identity, took) = (ReadSecret(JobSecret.IdentityKey), Stopwatch.StartNew());
         var servers = ServersOf(new(task.Namespace, task.Cluster), Credentials.BackupUser);
         var owner = BackupOwner.Of(task.Cluster, identity, task.ClusterCreatedAt);
-        var backup = new Backup(servers, store, task.Namespace, owner) { Key = FindKey(task.Store) };
+        var orders = task.Spare is { } spare
+            ? new SpareOrders
+            {
+                Pinned = spare.Pinned,
+                Unpinned = spare.Unpinned,
+                Released = spare.Released,
+                LostAt = spare.LostAt,
+            }
+            : new SpareOrders();
+        var backup = new Backup(servers, store, task.Namespace, owner)
+        {
+            Key = FindKey(task.Store),
+            Orders = orders,
+            PinsItself = task.IsPinned,
+            IsOfStandby = ReadServers().IsStandby,
+        };
+        backup.Warnings.AddRange(task.Remark is null ? [] : [task.Remark]);
 
         // Also before the copy, so that a lower spec.backup.keep frees a full store.
         var kept = DeleteOld();
@@ -97,9 +118,12 @@ static class JobCommand
         {
             try
             {
-                return new Retention(task.Keep?.Last, task.Keep?.Days)
-                    .Apply(store, owner, DateTimeOffset.UtcNow, token) is var (since, older)
-                    ? new KeptBackups(KeptBackups.SeriesOf(identity, task.Store), since, older)
+                var retention = new Retention(task.Keep?.Last, task.Keep?.Days) { Orders = orders };
+                return retention.Apply(store, owner, DateTimeOffset.UtcNow, token) is var (since, older, held)
+                    ? KeptBackups.Of(KeptBackups.SeriesOf(identity, task.Store), since, older) with
+                    {
+                        Held = [.. held.Select(one => new HeldBackup(one.Id, one.Keys))],
+                    }
                     : null;
             }
             catch (TransferException error)
@@ -124,7 +148,10 @@ static class JobCommand
         // The operator starts no Job on keys without a mark, and no client can write. So an earlier pod wrote those.
         return await TransferView.ShowAsync(import.Progress, () => restore.RunAsync(token)) is { } result
             ? new(JobReport.Restored, $"{restore.Found?.Id ?? "the files"}: {TransferOptions.Describe(result)}")
-            : new JobReport(JobReport.Restored, "all keys were written by a pod that ended before its report");
+            {
+                Fuller = restore.Fuller,
+            }
+            : new JobReport(JobReport.Restored, "a pod finished the restore, but its figures and warnings are unknown");
     }
 
     static StoreAddress AddressOf(BackupStore store)
@@ -154,7 +181,7 @@ static class JobCommand
     /// <summary>Read anew each time, as the kubelet brings new servers, passwords and certificates.</summary>
     public static ServerList ServersOf(NamespacedName cluster, string user) => _ =>
     {
-        var servers = JsonSerializer.Deserialize(ReadSecret(JobSecret.ServersKey), JobJson.Default.JobServers)!;
+        var servers = ReadServers();
         var login = new RedisCredentials(user, ReadSecret(user));
         return Task.FromResult<IReadOnlyList<ServerAddress>>(
         [
@@ -164,6 +191,9 @@ static class JobCommand
                    pod.Name, new(host, servers.Port) { Tls = servers.Tls }, login, pod.MemoryLimit),
         ]);
     };
+
+    static JobServers ReadServers() =>
+        JsonSerializer.Deserialize(ReadSecret(JobSecret.ServersKey), JobJson.Default.JobServers)!;
 
     public static string ReadSecret(string key) =>
         $"{JobObjects.SecretDirectory}/{key}" is var path && File.Exists(path)

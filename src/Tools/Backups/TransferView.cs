@@ -9,6 +9,22 @@ static class TransferView
 {
     static readonly TimeSpan LineEvery = TimeSpan.FromSeconds(5);
 
+    /// <param name="describeRemains">Says what work that has failed or was interrupted has left behind.</param>
+    public static async Task<T> ShowAsync<T>(
+        TransferProgress progress, Func<Task<T>> run, Func<Task<string>> describeRemains)
+    {
+        try
+        {
+            return await ShowAsync(progress, run);
+        }
+        catch (Exception error)
+        {
+            var how = error is OperationCanceledException ? "Interrupted" : "Failed";
+            await Console.Error.WriteLineAsync($"{how}: {await describeRemains()}.");
+            throw;
+        }
+    }
+
     public static async Task<T> ShowAsync<T>(TransferProgress progress, Func<Task<T>> run)
     {
         var work = Task.Run(run);

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Storage;
 using Slotwise.Tools.Live;
@@ -59,12 +60,22 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
             forecast = Rehearse(observation, step => PodOutlook.SuccessorOf(step) is null ? refusals.GetValueOrDefault(step.GetType()) : successor, cancellationToken);
         }
 
+        var report = observation.Follower.Report is { Phase: < FollowPhase.Decided } current ? current : null;
         if (wanted.Spec.Follow is { Promote: not Promotion.Force } follow
             && (present.Spec.Follow is not { } old
                 || follow with { Resources = old.Resources, PodLabels = old.PodLabels } != old)
             && forecast.Refusals.All(refusal => refusal.Reason != Invalid))
         {
-            forecast = await SourceOutlook.AddAsync(forecast, live, observation.Cluster, cancellationToken);
+            forecast = await SourceOutlook.AddAsync(forecast, live, observation.Cluster, report, cancellationToken);
+        }
+        else if (wanted.Spec.Follow is not null && report is not null)
+        {
+            forecast = SourceOutlook.AddPreflight(forecast, observation.Cluster, report, facts: null);
+        }
+
+        if (forecast.Actions.Any(action => action.Step is MoveSlots { Search.HasTimeSeries: true }))
+        {
+            _remarks.Add("Time series were not searched. The operator refuses to move any with compaction rules.");
         }
 
         return forecast with { Refusals = added is null ? forecast.Refusals : [.. forecast.Refusals, added], Remarks = [.. forecast.Remarks, .. _remarks] };

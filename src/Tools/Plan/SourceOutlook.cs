@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using Slotwise.Data.Sources;
 using Slotwise.Entities.Validation;
 using Slotwise.Kubernetes.Client;
+using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Tools.Following;
 using Slotwise.Tools.Live;
@@ -25,11 +27,38 @@ static class SourceOutlook
                 [$"RedisCluster {live.Name.Name} does not exist yet, so only its spec and its source are checked."],
             IsComplete = false,
         };
-        return forecast.Refusals.Count > 0 ? forecast : await AddAsync(forecast, live, wanted, token);
+        return forecast.Refusals.Count > 0 ? forecast : await AddAsync(forecast, live, wanted, report: null, token);
+    }
+
+    /// <summary>The preflight of a switch-over, from what the follower and the check have found.</summary>
+    public static Forecast AddPreflight(
+        Forecast forecast, RedisCluster wanted, FollowReport? report, SourceFacts? facts)
+    {
+        var promote = wanted.Spec.Follow!.Promote;
+        if (facts is { HasWriters: true } && promote == Promotion.WritersStopped && report is not null)
+        {
+            report = report with { Hazards = [.. report.Hazards ?? [], Hazard.Writers with { SeenAt = report.At }] };
+        }
+
+        var open = Preflight.DescribeOpen(report, wanted);
+        var isRefused = open is not null && promote is Promotion.CloseSource or Promotion.WritersStopped;
+        string?[] lines =
+        [
+            isRefused ? null : open,
+            facts is { HasWriters: true } && !isRefused ? $"{Hazard.Writers.Text} before the switch-over" : null,
+            report is null ? "writes across slots are found while the cluster follows: see Promotable then" : null,
+            .. Preflight.Remark(facts?.Traits ?? report?.Traits, wanted),
+        ];
+        var others = forecast.Refusals.Where(refusal => refusal.Reason != Preflight.FindingsOpen);
+        return forecast with
+        {
+            Remarks = [.. forecast.Remarks, .. lines.OfType<string>().Select(line => $"Preflight: {line}")],
+            Refusals = [.. isRefused ? others.Append(new(Preflight.FindingsOpen, $"spec.follow: {open}")) : others],
+        };
     }
 
     public static async Task<Forecast> AddAsync(
-        Forecast forecast, LiveCluster live, RedisCluster wanted, CancellationToken token)
+        Forecast forecast, LiveCluster live, RedisCluster wanted, FollowReport? report, CancellationToken token)
     {
         using var api = live.Api.OpenForWriting();
         var image = wanted.Spec.Follow!.Image ?? await FindImageAsync(api, live.Name.Namespace, token)
@@ -38,7 +67,8 @@ static class SourceOutlook
         {
             var why =
                 image is null ? "the operator's image is unknown: set spec.follow.image" : "you may not create pods";
-            return forecast with { Remarks = [.. forecast.Remarks, $"The source was not checked, as {why}."] };
+            forecast = forecast with { Remarks = [.. forecast.Remarks, $"The source was not checked, as {why}."] };
+            return report is null ? forecast : AddPreflight(forecast, wanted, report, facts: null);
         }
 
         var answer = await SourcePod.RunAsync(api, wanted, image, ["check"], token);
@@ -51,13 +81,14 @@ static class SourceOutlook
         string[] remarks = answer.Facts is { } facts
             ? [$"{facts.Description}.", .. facts.Warnings.Select(warning => $"About the source: {warning}.")]
             : [];
-        return forecast with
+        forecast = forecast with
         {
             Remarks = [.. forecast.Remarks, .. remarks],
             Refusals = failure is null
                 ? forecast.Refusals
                 : [.. forecast.Refusals, new Refusal(failure.Reason, $"spec.follow: {failure.Message}")],
         };
+        return answer.Facts is null ? forecast : AddPreflight(forecast, wanted, report, answer.Facts);
     }
 
     /// <summary>The image gets the source's password, so none is chosen where pods with the label disagree.</summary>

@@ -41,8 +41,7 @@ sealed class TestStore : IDisposable
     public Task<ImportResult?> RestoreAsync(LocalCluster cluster, string id = "latest", string? of = null) =>
         new Restore(new Import(cluster.ListAsync), Store, Key) { Id = id, Cluster = of }.RunAsync(default);
 
-    public (DateTimeOffset Since, string[] Older)? Keep(
-        int? last, int? days = null, BackupOwner? owner = null, int daysLater = 0) =>
+    public Retained? Keep(int? last, int? days = null, BackupOwner? owner = null, int daysLater = 0) =>
         new Retention(last, days).Apply(Store, owner ?? Owner, DateTimeOffset.UtcNow.AddDays(daysLater), default);
 
     public RdbFile Add(byte[] content)

@@ -39,7 +39,8 @@ public sealed class SafeguardTests
         standby.Orders = new() { Approval = report.Question };
         Assert.Equal(FollowPhase.Streaming, (await standby.CatchUpAsync()).Phase);
         await source.RunAsync("RENAME", "key:1", "renamed");
-        await standby.PromoteAsync();
+        await source.RunAsync("SET", "", "a key with an empty name");
+        await standby.PromoteAsync(accepted: (await standby.CatchUpAsync()).Hazards!.Single().IdIn(report.Run));
         await standby.AssertComparesAsync();
 
         async Task<FollowReport> AssertAsync(RedisEndpoint address, string? password, Failure reason, string remedy)

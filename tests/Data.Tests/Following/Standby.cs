@@ -72,9 +72,9 @@ sealed class Standby(LocalCluster cluster, RedisClusterClient client, RedisEndpo
         return AwaitAsync(report => report.SyncedAt >= now);
     }
 
-    public Task<FollowReport> PromoteAsync(bool closesSource = true)
+    public Task<FollowReport> PromoteAsync(bool closesSource = true, string? accepted = null)
     {
-        Orders = new() { Promotes = true, ClosesSource = closesSource };
+        Orders = new() { Promotes = true, ClosesSource = closesSource, Accepted = accepted };
         return AwaitAsync(report => report.Phase == FollowPhase.Promoted);
     }
 

@@ -112,16 +112,13 @@ public sealed class SwitchOverTests
 
         standby.Start().Orders = new() { Promotes = true, ClosesSource = true };
         Assert.Contains("WritersStopped", (await standby.AwaitAsync(Failure.SourceNotClosed)).Problem);
-        if (stream == "+psync")
-        {
-            standby.Orders = new() { Promotes = true };
-            await standby.AwaitAsync(report => $"{report.Problem}".Contains("still arrive", StringComparison.Ordinal));
-            standby.Orders = new();
-        }
+        standby.Orders = new() { Promotes = true };
+        await standby.AwaitAsync(report => $"{report.Problem}".Contains("still arrive", StringComparison.Ordinal));
+        standby.Orders = new();
 
         await source.RunAsync("DEL", "deleted last");
         await writer.DisposeAsync();
-        await standby.PromoteAsync(closesSource: false);
+        Assert.Equal(SourceWrites.None, (await standby.PromoteAsync(closesSource: false)).LastWrites);
 
         Assert.Equal(0, writer.Refused);
         Assert.Equal(

@@ -74,6 +74,45 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
         });
     }
 
+    [Fact]
+    public async Task Plan_promote_and_Git_share_one_preflight()
+    {
+        var ns = await CreateNamespaceAsync("preflight");
+        const string Cache = "--maxmemory 64mb --maxmemory-policy allkeys-lru --notify-keyspace-events Ex";
+        const string Follow = "address: old, passwordSecret: {name: old}";
+        var (old, cluster) = ((await StartAsync(ns, "old", 1, $"{Server} {Cache}"))[0], ns.Cluster("orders"));
+        await CliAsync(old, "ACL", "SETUSER", "billing");
+        await CliAsync(old, "SET", "", "a key with an empty name");
+        AssertRemarks(await PlanAsync(Follow));
+        await cluster.ApplyAsync(1, 0, $"follow: {{{Follow}}}");
+        await cluster.WaitForConditionAsync("Promotable", "NoFindings");
+
+        await CliAsync(old, "EVAL", "redis.call('incr', 'stock') redis.call('rpush', 'orders', 1)", "0");
+        await cluster.WaitForConditionAsync("Promotable", "FindingsOpen");
+        var refused = await Kubernetes.SlotwiseAsync("promote", "orders", "-n", ns.Name);
+        var id = Regex.Match(refused.Errors, @"--accept (\S+)").Groups[1].Value;
+        Assert.Equal(1, refused.ExitCode);
+        AssertRemarks(refused.Errors);
+        Assert.Matches($"FindingsOpen: .*{id}", await PlanAsync($"{Follow}, promote: CloseSource"));
+        await cluster.ApplyAsync(1, 0, $"follow: {{{Follow}, promote: CloseSource}}");
+        await cluster.WaitForConditionAsync("Stalled", "FindingsOpen", id);
+        Assert.StartsWith("OK", await CliAsync(old, "SET", "still", "open"));
+
+        Assert.Contains("every write has arrived", await SlotwiseAsync(cluster, "promote", "--accept", id));
+        Assert.Contains("4 keys of the source were compared", await SlotwiseAsync(cluster, "compare"));
+
+        static void AssertRemarks(string said) => Assert.All(
+            ["maxmemory-policy: \"allkeys-lru\"", "notify-keyspace-events: \"xE\"", "billing"],
+            line => Assert.Contains(line, said));
+
+        async Task<string> PlanAsync(string follow)
+        {
+            var file = Path.Combine(Kubernetes.Directory, $"{ns.Name}.yaml");
+            await File.WriteAllTextAsync(file, cluster.Manifest(1, 0, $"follow: {{{follow}}}"));
+            return $"{await Kubernetes.SlotwiseAsync("plan", "-n", ns.Name, "-f", file)}";
+        }
+    }
+
     static Task<string> CliAsync(string address, params string[] arguments) =>
         TestCluster.RedisCliAsync(address, ["-a", Login.Password, .. arguments]);
 

@@ -106,6 +106,25 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
     }
 
     [Fact]
+    public async Task A_former_primary_without_volumes_stays_closed_beside_its_successor()
+    {
+        var ns = await CreateNamespaceAsync("again");
+        var (source, copy) = (ns.Cluster("old"), ns.Cluster("orders"));
+        await copy.ApplyAsync(1, 0, "follow: {cluster: old}");
+        await source.ApplyAsync(1, 0);
+        await copy.WaitForConditionAsync("Following", "Streaming");
+        await SlotwiseAsync(copy, "promote");
+
+        await source.DeleteAsync();
+        await source.ApplyAsync(1, 0);
+
+        await source.WaitUntilReadyAsync();
+        await source.WaitForConditionAsync("ReadOnly", "HandedOver");
+        await using var client = await ConnectAsync(source);
+        Assert.False(await TakesWritesAsync(client));
+    }
+
+    [Fact]
     public async Task A_standby_in_a_second_Kubernetes_takes_over_and_hands_back()
     {
         await ControlSecondAsync("down");

@@ -144,6 +144,66 @@ public sealed class ModuleTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         Assert.Equal(["2"], await SendAsync(cluster, ["TALLY.ADD a"]));
     }
 
+    [Theory]
+    [InlineData(Redis, "shards")]
+    [InlineData(Bundle, "autoscaling")]
+    public async Task No_slot_moves_while_a_time_series_would_lose_its_rule(string image, string field)
+    {
+        var cluster =
+            await StartAsync(image, 1, 0, Load("path: /opt/timeseries.so"), "resources: {limits: {memory: 1Gi}}");
+        await SendAsync(cluster, ["TIMESERIES.ADD a", "TIMESERIES.ADD b", "TS.CREATERULE a", "TS.CREATERULE b"]);
+
+        await cluster.ChangeAsync($"\"{field}\": {(field == "shards" ? "2" : """{"minShards": 2, "maxShards": 3}""")}");
+
+        await cluster.WaitForConditionAsync("Stalled", "WouldLoseRules", "TS.DELETERULE");
+        Assert.Equal(["rules", "hourly", "rules", "hourly"], await SendAsync(cluster, ["TS.INFO a", "TS.INFO b"]));
+        await SendAsync(cluster, ["TS.DELETERULE a", "TS.DELETERULE b"]);
+        await SettleAsync(cluster, 2, 0);
+        Assert.Equal(["1\n", "1\n"], await cluster.AskAllAsync("DBSIZE"));
+    }
+
+    [Theory]
+    [InlineData(Redis)]
+    [InlineData(Bundle)]
+    public async Task A_slot_moves_with_pending_entries_whose_messages_were_deleted(string image)
+    {
+        var cluster = await StartAsync(image, 1, 0);
+        await SendAsync(cluster, "ab".SelectMany(key => new[]
+        {
+            $"EVAL \"for i = 1, 2000 do redis.call('xadd', KEYS[1], i, 'f', 'v') end\" 1 {key}",
+            $"XGROUP CREATE {key} g 0", $"XREADGROUP GROUP g c COUNT 3 STREAMS {key} >", $"XDEL {key} 2",
+        }));
+
+        await cluster.ApplyAsync(2, 0);
+
+        await SettleAsync(cluster, 2, 0);
+        Assert.Equal(["1\n", "1\n"], await cluster.AskAllAsync("DBSIZE"));
+        Assert.Equal(["3", "3"], await SendAsync(cluster, ["XACK a g 1 2 3", "XACK b g 1 2 3"]));
+    }
+
+    [Fact]
+    public async Task A_standby_serves_the_reads_of_modules_builds_indexes_and_tells_of_lost_rules()
+    {
+        const string Modules = "modules: {fromImage: true, load: [{path: /opt/timeseries.so}]}";
+        var source = await StartAsync(Redis, 1, 0, Modules);
+        await SendAsync(source, ["TALLY.ADD a", "VADD v VALUES 2 1 1 one", "TIMESERIES.ADD t", "TS.CREATERULE t"]);
+        await SendAsync(source, ["FT.CREATE 1", "ACL SETUSER reader on >secret ~* +@all -psync"]);
+        await Kubernetes.KubectlAsync(
+            "create", "secret", "generic", "reader", "-n", source.Namespace, "--from-literal=password=secret");
+        var standby = source with { Name = "standby" };
+
+        await standby.ApplyAsync(
+            1, 0, Modules, "follow: {cluster: orders, user: reader, passwordSecret: {name: reader}}");
+
+        await standby.WaitForConditionAsync("Promotable", "FindingsOpen", "TS.CREATERULE");
+        await standby.WaitForConditionAsync("Promotable", "FindingsOpen", "FT.CREATE");
+        await SettleAsync(standby, 1, 0);
+        Assert.Equal(["1", "one", "1"], await SendAsync(standby, ["TALLY.GET a", "VSIM v ELE one", "FT.CREATE 1"]));
+        var refusals = await SendAsync(
+            standby, ["TALLY.ADD a", "VREM v one", "TS.DELETERULE t", "EVAL \"redis.call('VREM', 'v', 'one')\" 1 v"]);
+        Assert.Equal(4, refusals.Count(line => line.Contains("no permissions")));
+    }
+
     static string Load(string entry) => $"modules: {{load: [{{{entry}}}]}}";
 
     static int CountReplaced(string plan) => plan.Split("replace pod ").Length - 1;

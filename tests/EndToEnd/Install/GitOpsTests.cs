@@ -1,4 +1,6 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Slotwise.EndToEnd.Backups;
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Machine;
 using Slotwise.Entities.Tests;
@@ -51,6 +53,36 @@ public sealed partial class GitOpsTests(KubernetesFixture kubernetes) : EndToEnd
         Assert.Equal(("Failed", "Degraded"), await JudgeAsync(ns, invalid));
     }
 
+    [Fact]
+    public async Task A_backup_is_awaited_may_come_first_and_stays_healthy_when_it_has_expired()
+    {
+        var ns = await CreateNamespaceAsync("backups");
+        var cluster = ns.Cluster("orders") with { IsSecured = false };
+        Assert.Equal(("InProgress", "Progressing"), await JudgeBackupAsync("before-sale"));
+
+        await cluster.ApplyAsync(1, 0, $"backup: {{store: {BackupTest.Claim}, keep: {{last: 1}} }}");
+        await BackupTest.CreateClaimAsync(cluster);
+        await AwaitAsync("before-sale", "Completed");
+        Assert.Equal(("Current", "Healthy"), await JudgeBackupAsync("before-sale"));
+        await BackupTest.BackUpAsync(cluster, "later");
+        await AwaitAsync("before-sale", "Expired");
+        Assert.Equal(("Current", "Healthy"), await JudgeBackupAsync("before-sale"));
+
+        await cluster.ChangeAsync(""" "backup": {"store": {"encryptionSecret": {"name": "none", "key": "k"}}} """);
+        await JudgeBackupAsync("broken");
+        await AwaitAsync("broken", "Failed");
+        Assert.Equal(("Failed", "Degraded"), await JudgeBackupAsync("broken"));
+
+        Task AwaitAsync(string name, string state) =>
+            ns.KubectlAsync("wait", $"rdb/{name}", $"--for=jsonpath={{.status.state}}={state}", "--timeout=120s");
+
+        Task<(string, string)> JudgeBackupAsync(string name) => JudgeAsync(
+            ns,
+            $"apiVersion: redis.slotwise.dev/v1beta1\nkind: RedisBackup\nmetadata: {{name: {name}}}\n"
+            + "spec: {cluster: orders}",
+            $"rdb/{name}");
+    }
+
     [Theory]
     [InlineData("--server-side=false")]
     [InlineData("--server-side=true")]
@@ -78,8 +110,8 @@ public sealed partial class GitOpsTests(KubernetesFixture kubernetes) : EndToEnd
         }
     }
 
-    /// <summary>Applies a RedisCluster named orders as a chart, and says how both tools judge it.</summary>
-    async Task<(string Flux, string Argo)> JudgeAsync(TestNamespace ns, string manifest)
+    /// <summary>Applies a resource as a chart, and says how both tools judge it.</summary>
+    async Task<(string Flux, string Argo)> JudgeAsync(TestNamespace ns, string manifest, string name = "rdc/orders")
     {
         Assert.SkipWhen((await Command.RunAsync("helm", ["version", "--short"])).Output.StartsWith("v3", StringComparison.Ordinal), "Helm 3 does not know kstatus");
         var chart = Path.Combine(Kubernetes.Directory, $"{ns.Name}-chart");
@@ -93,7 +125,8 @@ public sealed partial class GitOpsTests(KubernetesFixture kubernetes) : EndToEnd
             flux = result.ExitCode == 0 ? "Current" : NotReady().Match(result.Errors).Groups[1].Value;
             return flux == "" ? result.ToString() : null;
         });
-        return (flux, (await ArgoHealth.OfAsync(await ns.Cluster("orders").GetAsync())).Status);
+        var resource = JsonNode.Parse(await ns.KubectlAsync("get", name, "-o=json"))!;
+        return (flux, (await ArgoHealth.OfAsync(resource)).Status);
     }
 
     [GeneratedRegex("status: (InProgress|Failed)")]

@@ -1,4 +1,6 @@
+using Slotwise.Data.Tests.Following;
 using Slotwise.EndToEnd.Clusters;
+using Slotwise.EndToEnd.Following;
 using Slotwise.EndToEnd.Ledger;
 using Slotwise.EndToEnd.Scaling;
 
@@ -12,6 +14,7 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
     [Theory]
     [InlineData("3e3d0b9", false)]
     [InlineData("6c6a79b", true)]
+    [InlineData("f3a98a99", true)]
     public async Task No_client_notices_the_upgrade_or_the_way_back(string commit, bool hasEverything)
     {
         var release = await StartEmptyAsync("upgrade");
@@ -58,6 +61,47 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
             var images = await release.Namespace.KubectlAsync("get", "deployments", "-o=jsonpath={..image}");
             Assert.All(images.Split(' '), one => Assert.StartsWith(image, one));
             Assert.Equal(containers, await ReadContainersAsync());
+        }
+    }
+
+    [Fact]
+    public async Task A_standby_and_a_schedule_of_f3a98a99_go_on()
+    {
+        var release = await StartEmptyAsync("data");
+        var (ns, chart) = (release.Namespace, $"{Variable("REHEARSAL")}/f3a98a99/charts/slotwise");
+        var (primary, standby, copy) = (ns.Cluster("orders"), ns.Cluster("standby"), ns.Cluster("copy"));
+        await release.RunAsync("install", chart, "--set-string=image.tag=f3a98a99");
+        await CreateClaimAsync(primary);
+        await primary.ApplyAsync(2, 0, $"backup: {{store: {Claim}, schedule: '* * * * *', keep: {{last: 20}} }}");
+        await standby.ApplyAsync(1, 1, "storage: {size: 1Gi}", "follow: {cluster: orders}");
+        await primary.WaitUntilReadyAsync();
+        await primary.WriteKeysAsync(1000);
+        await BackUpAsync(primary, "old");
+        await using var client = await FollowTest.ConnectAsync(primary);
+        await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
+        await standby.WaitForConditionAsync("Following", "Streaming");
+        await AwaitScheduledBackupAsync();
+        var processes = await primary.ProcessesAsync() + await standby.ProcessesAsync();
+
+        var published = $"--set=image.repository={Registry}/slotwise,image.tag=";
+        await release.RunAsync("upgrade", [.. ChartOf(Registry), "--reset-then-reuse-values", published]);
+
+        await standby.WaitForConditionAsync("Promotable", "NoFindings");
+        await AwaitScheduledBackupAsync();
+        Assert.DoesNotContain("Failed", await ns.KubectlAsync("get", "redisbackups"));
+        await standby.WaitForConditionAsync("Following", "Streaming");
+        Assert.DoesNotContain("copied again", (await standby.ConditionsAsync())["Following"].Message);
+        await FollowTest.SwitchOverAsync(standby, writer, () => FollowTest.SlotwiseAsync(standby, "promote"));
+        Assert.Equal(processes, await primary.ProcessesAsync() + await standby.ProcessesAsync());
+        await copy.ApplyAsync(1, 0, "restoreFrom: {backup: old}");
+        await copy.WaitUntilReadyAsync();
+        Assert.Equal(1000, await copy.CountKeysAsync());
+
+        Task AwaitScheduledBackupAsync()
+        {
+            var since = DateTimeOffset.UtcNow;
+            return EventuallyAsync("the schedule has made a backup", async () =>
+                (DateTimeOffset?)(await primary.GetAsync())["status"]!["lastBackupTime"] > since ? null : "not yet");
         }
     }
 }

@@ -266,6 +266,22 @@ tests:
               runbook_url: docs/operations.md#slotwisecertificateexpiring
       - {eval_time: 40m, alertname: SlotwiseCertificateExpiring, exp_alerts: []}
 
+  - name: A shard loses its keys
+    interval: 1m
+    input_series:
+      - series: slotwise_cluster_keys_lost_age_seconds{namespace="shop", rediscluster="orders"}
+        values: _x10 0+60x70
+    alert_rule_test:
+      - {eval_time: 9m, alertname: SlotwiseKeysLost, exp_alerts: []}
+      - eval_time: 11m
+        alertname: SlotwiseKeysLost
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, severity: critical}
+            exp_annotations:
+              summary: A shard of shop/orders has lost keys.
+              runbook_url: docs/operations.md#slotwisekeyslost
+      - {eval_time: 71m, alertname: SlotwiseKeysLost, exp_alerts: []}
+
   - name: A backup is overdue, until the next one succeeds
     interval: 1m
     input_series:

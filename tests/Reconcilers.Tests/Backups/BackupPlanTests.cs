@@ -169,6 +169,46 @@ public sealed class BackupPlanTests
         Assert.Equal(waits, BackupPlan.MayRestoreFrom(other, source, Start.AddHours(hours)));
     }
 
+    [Theory]
+    [InlineData("shop", true)]
+    [InlineData("test", false)]
+    public void A_claim_of_the_same_name_is_the_same_store_only_in_one_namespace(string ns, bool waits)
+    {
+        var other = new RedisCluster
+        {
+            Metadata = Named("copy") with { NamespaceProperty = ns },
+            Spec = Cluster.Spec with { RestoreFrom = new() { Store = Nightly.Store, Id = "latest" } },
+        };
+
+        Assert.Equal(waits, BackupPlan.MayRestoreFrom(other, Cluster, Start));
+    }
+
+    [Theory]
+    [InlineData(9, "Ready Reconciling")]
+    [InlineData(11, "Ready Stalled Reconciling")]
+    public void A_backup_without_its_cluster_stalls_after_ten_minutes(int minutes, string types)
+    {
+        var plan = new BackupPlan("orders", null, null, new([Open], "image"), Start.AddMinutes(minutes), false);
+
+        var status = BackupStatus.Of(Open, plan, refusal: null, Start);
+
+        Assert.Equal(("Pending", types), (status.State, string.Join(' ', status.Conditions.Select(one => one.Type))));
+    }
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(158)]
+    [InlineData(1000)]
+    public void No_pinned_backup_counts_as_expired_and_the_report_fits(int pins)
+    {
+        var ids = Enumerable.Range(0, pins).Select(number => $"{number}".PadLeft(80, 'a')).ToList();
+
+        var kept = KeptBackups.Of(KeptBackups.SeriesOf("ours", Nightly.Store), Start, ids);
+
+        Assert.DoesNotContain(ids, id => kept.Lack(new(id, Nightly.Store, "ours", Start.AddDays(-1), 1, 1, 1)));
+        Assert.InRange((new JobReport("", "") with { Kept = kept }).ToJson().Length, 0, 2000);
+    }
+
     static RedisCluster With(RedisClusterBackup spec) => Cluster with { Spec = Cluster.Spec with { Backup = spec } };
 
     static V1ObjectMeta Named(string name) =>

@@ -22,6 +22,9 @@ public sealed class ClusterJobTests
     {
         { "the field is added to a cluster that exists", WantsRestore(Given.Cluster(2)) },
         { "half a restore has lost its Job", Closed(isHalf: true), $"create Job {Restore}", Waits },
+        { "the RedisBackup is still being made", FromOpenBackup(of: "other"), Waits },
+        { "the RedisBackup waits for this very cluster", FromOpenBackup(of: "orders"), "refuses: NoSuchBackup" },
+        { "the RedisBackup is stuck in a longer circle", FromOpenBackup("other", "Stalled"), "refuses: NoSuchBackup" },
         { "the Job runs", WithJob(Closed(isHalf: true), Restore), Waits },
         { "the Job has failed", WithJob(Closed(isHalf: true), Restore, "WrongKey"), "refuses: WrongKey" },
         {
@@ -76,6 +79,20 @@ public sealed class ClusterJobTests
     public void A_failover_waits_for_no_backup() => Assert.Single(
         Rules.Plan(WithJob(Given.Cluster(3).Ended("orders-0-0"), "orders-slotwise-backup").Build())
             .Steps.OfType<PromoteReplica>());
+
+    static Given FromOpenBackup(string of, string condition = "Reconciling") => Closed(isHalf: true)
+        .Wants(spec => spec with { RestoreFrom = new() { Backup = "nightly" } })
+        .Observed(seen => seen with
+        {
+            Jobs = seen.Jobs! with
+            {
+                Source = new()
+                {
+                    Spec = new() { Cluster = of },
+                    Status = new() { Conditions = [new() { Type = condition, Status = "True" }] },
+                },
+            },
+        });
 
     static Given WantsRestore(Given given) =>
         given.Wants(spec => spec with { RestoreFrom = new() { Store = Store, Id = "latest" } });

@@ -16,6 +16,8 @@ static partial class SourceReasons
     [
         ("AdoptEndingPods.cs", ["StatefulSet"]),
         ("AnnounceAddresses.cs", ["Service"]),
+        ("BackupPlan.cs", ["Stalled", "True", "Following", "Promotable"]),
+        ("RestoreCluster.cs", ["Stalled"]),
         ("BackupStatus.cs", ["Ready", "Reconciling", "Stalled", "Failed"]),
         ("PodResize.cs", ["PodResizePending", "PodResizeInProgress", "Error", "RestartContainer", "BestEffort",
             "Guaranteed", "Burstable"]),

@@ -91,6 +91,65 @@ public sealed class BackupJobTests
         Assert.Equal((1, null), (_jobs.Finished, _jobs.LastTask.Keep));
     }
 
+    [Fact]
+    public void A_corrected_store_reaches_the_Job_that_waits()
+    {
+        _jobs.Course = JobCourse.NeverStarts;
+        Ask("first");
+        _world.RunUntil(() => _world.Kubernetes.Store.List<V1Job>().Any());
+
+        _world.Change(spec => spec with { Backup = new() { Store = spec.Backup!.Store with { Prefix = "right" } } });
+        _world.Run(20);
+        _jobs.Course = JobCourse.EndsWell;
+
+        _world.RunUntil(() => States is ["Completed"]);
+        Assert.Equal("right", _jobs.LastTask!.Store.Prefix);
+    }
+
+    [Fact]
+    public void A_pin_reaches_the_Job_that_runs()
+    {
+        _world.Change(spec => spec with { Backup = spec.Backup! with { Keep = new() { Last = 1 } } });
+        Ask("first");
+        _world.RunUntil(() => States is ["Completed"]);
+        _jobs.Course = JobCourse.NeverEnds;
+        Ask("second");
+        _world.RunUntil(() => States[1] == "Running");
+
+        _world.Patch<RedisBackup>("first", """{"spec": {"pinned": true}}""");
+        _world.Run(20);
+
+        Assert.Equal(["backup-1"], _jobs.LastTask!.Spare!.Pinned);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Retention_learns_of_a_shard_that_lost_its_keys_and_not_of_a_failover(bool arePodsDeleted)
+    {
+        _world.End(_world.Master(0));
+        _world.Settle();
+        Ask("first");
+        _world.RunUntil(() => States is ["Completed"]);
+        Assert.Null(_jobs.LastTask!.Spare!.LostAt);
+        var before = _world.Simulator.Time.GetUtcNow();
+
+        _world.Forget(_world.Master(1).View.Slots);
+        foreach (var server in new[] { _world.Master(1), _world.Replica(1) })
+        {
+            _world.End(server);
+            if (arePodsDeleted)
+            {
+                _world.Delete<V1Pod>(server.Name);
+            }
+        }
+
+        _world.Settle();
+        Ask("second");
+        _world.RunUntil(() => States[1] == "Completed");
+        Assert.InRange(_jobs.LastTask.Spare.LostAt!.Value, before.AddSeconds(-1), _world.Simulator.Time.GetUtcNow());
+    }
+
     void Ask(string name) => _world.Create(new RedisBackup
     {
         Metadata = new() { Name = name, NamespaceProperty = ClusterCase.Key.Namespace },

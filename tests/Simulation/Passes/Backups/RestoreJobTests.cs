@@ -32,6 +32,7 @@ public sealed class RestoreJobTests
         Recreate(Source);
 
         AssertWhole("KeysFound");
+        Assert.Contains("kubectl delete pvc -l", _world.Condition("SpecWarning").Message);
     }
 
     [Fact]

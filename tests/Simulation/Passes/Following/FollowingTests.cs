@@ -5,6 +5,8 @@ using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
 using Slotwise.Simulation.Redis.Data;
 using Slotwise.Simulation.Redis.Server;
+using Slotwise.Simulation.World;
+using Slotwise.Tools.Following;
 
 namespace Slotwise.Simulation.Passes.Following;
 
@@ -138,6 +140,89 @@ public sealed class FollowingTests
         Assert.Equal(("NotFollowing", null), (_world.Condition("Stalled").Reason, Orders));
     }
 
+    [Theory]
+    [InlineData(false, "HandedOver")]
+    [InlineData(true, "Standby")]
+    public void A_fence_outlasts_its_resource_on_kept_volumes_and_goes_with_them(bool isStandby, string reason)
+    {
+        Create(isStandby ? Source : null);
+        Action close = isStandby ? () => Report(FollowPhase.Streaming) : () => SetBar(Token);
+        close();
+        _world.Run(60);
+
+        _world.Writing = () => Assert.DoesNotContain(_world.Redis.Running, TakesWrites);
+        Delete();
+        Create(follow: null);
+        AssertRests(takesWrites: false);
+        Assert.Equal(reason, _world.Condition("ReadOnly").Reason);
+
+        _world.Writing = null;
+        Delete();
+        _world.Caches.Claims.List().ToList().ForEach(one => _world.Delete<V1PersistentVolumeClaim>(one.Metadata.Name!));
+        Create(follow: null);
+        AssertRests(takesWrites: true);
+    }
+
+    [Fact]
+    public void A_cluster_that_was_opened_again_stays_open_when_it_is_made_again()
+    {
+        Create(follow: null);
+        SetBar(Token);
+        AssertRests(takesWrites: false);
+        _world.Annotate(RedisClusterAnnotations.Reopen, $"yes-{Token}");
+        AssertRests(takesWrites: true);
+
+        Delete();
+        Create(follow: null);
+
+        AssertRests(takesWrites: true);
+    }
+
+    [Theory]
+    [InlineData(FollowPhase.Promoted, "had come too far", Promotion.CloseSource)]
+    [InlineData(FollowPhase.Streaming, "is not promoted, and goes on following", null)]
+    [InlineData(FollowPhase.Closing, "unknown whether orders will be promoted, as a switch-over has begun", null)]
+    [InlineData(null, "unknown whether orders will be promoted, as the follower has not confirmed", null)]
+    public void An_interrupted_promote_says_what_has_happened(FollowPhase? outcome, string words, Promotion? left)
+    {
+        Create(Source);
+        Report(FollowPhase.Streaming);
+        Await("Promotable", "NoFindings");
+        var process = new Process(_world.Simulator, "terminal");
+        var api = _world.Kubernetes.Api.Connect(process, "user");
+        using var interrupt = new CancellationTokenSource();
+        using var said = new StringWriter();
+        var command = new PromoteRun(api, _world.Cluster, said, process.Time);
+        Task? running = null;
+        process.Start(() => Task.WhenAny([running = command.RunAsync(Promotion.CloseSource, [], interrupt.Token)]));
+        _world.RunUntil(() => Orders!.Promotes);
+
+        process.Post(_ => interrupt.Cancel(), null);
+        _world.RunUntil(() => !Orders!.Promotes);
+        if (outcome is { } phase)
+        {
+            Report(phase);
+        }
+
+        _world.RunUntil(() => running!.IsCompleted);
+        Assert.Contains(words, $"{said}");
+        Assert.Equal((left is not null, left), (running!.IsCompletedSuccessfully, _world.Cluster.Spec.Follow!.Promote));
+    }
+
+    [Theory]
+    [InlineData(SourceWrites.None, "every write has arrived")]
+    [InlineData(SourceWrites.Seen, "still took writes.*may be lost")]
+    [InlineData(SourceWrites.Unknown, "unknown whether.*may be lost")]
+    public void A_promotion_from_an_open_source_claims_only_what_was_seen(SourceWrites writes, string words)
+    {
+        Create(Source);
+
+        Report(FollowPhase.Promoted, change: report => report with { Token = null, LastWrites = writes });
+
+        Await("Following", "Promoted");
+        Assert.Matches(words, _world.Condition("Following").Message);
+    }
+
     static bool TakesWrites(ServerProcess server) =>
         server.Users!.Has(AclUser.Default, "", AclUser.AllRules) && server.Config.MinReplicasToWrite == 0;
 
@@ -150,6 +235,12 @@ public sealed class FollowingTests
         _world.Run(20);
     }
 
+    void Delete()
+    {
+        _world.Delete<RedisCluster>(ClusterCase.Key.Name);
+        _world.WaitUntil(() => _world.Caches.Pods.List().Count == 0, within: 200);
+    }
+
     void Promote(Promotion? way, bool? readOnly = null) =>
         _world.Change(spec => spec with { Follow = Source with { Promote = way }, ReadOnly = readOnly });
 
@@ -158,7 +249,7 @@ public sealed class FollowingTests
     void SetBar(int value) =>
         _world.Servers.ToList().ForEach(server => _world.Tell(server, "CONFIG", "SET", WriteBar.Directive, value));
 
-    void Report(FollowPhase phase, string? foundOpen = null)
+    void Report(FollowPhase phase, string? foundOpen = null, Func<FollowReport, FollowReport>? change = null)
     {
         var now = _world.Simulator.Time.GetUtcNow();
         var report = new FollowReport(WriteRecord.Read(Secret("orders-credentials"))!.Run!)
@@ -166,10 +257,12 @@ public sealed class FollowingTests
             At = now,
             SyncedAt = now,
             Phase = phase,
+            Generation = Orders!.Generation,
             FoundOpen = foundOpen,
             Source = Source.Address,
             Token = phase >= FollowPhase.Decided ? Token : null,
         };
+        report = change?.Invoke(report) ?? report;
         _world.OwnerOf(FollowKeys.ReportSlot).Data.Write(new(WriteKind.Set, FollowKeys.Report, new(report.ToJson())));
     }
 

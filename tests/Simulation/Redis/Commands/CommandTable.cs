@@ -49,6 +49,8 @@ static class CommandTable
             "TYPE" => RespValue.SimpleString(keys.TryGet(command.ArgumentText(1), out _) ? "string" : "none"),
             "DUMP" => keys.TryGet(command.ArgumentText(1), out var value) ? RespValue.Text(KeyDump.Of(value)) : RespValue.Null,
             "RESTORE" or "RESTORE-ASKING" => Restore(server, command),
+            "SCAN" when command.ArgumentText(4) == "TYPE" && command.ArgumentText(5) != "string" =>
+                RespValue.Array(RespValue.Text("0"), RespValue.Array()),
             "DBSIZE" => RespValue.Integer(keys.Count),
             "MEMORY USAGE" => keys.TryGet(command.ArgumentText(2), out var value) ? RespValue.Integer(Keyspace.SizeOf(command.ArgumentText(2), value)) : RespValue.Null,
             "INFO" => RespValue.Text(InfoText.Of(server)),

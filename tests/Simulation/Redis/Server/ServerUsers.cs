@@ -54,7 +54,8 @@ public sealed class ServerUsers
         _users.GetValueOrDefault(name) is { } user && (user.Rules.Contains("+@all") || user.Rules.Contains($"+{command.Replace(' ', '|').ToLowerInvariant()}"));
 
     public bool HasSelectorFor(string name, string command) =>
-        _users.GetValueOrDefault(name)?.Rules is [.., ['(', ..] last] && last == $"(+{command.Replace(' ', '|')})";
+        _users.GetValueOrDefault(name)?.Rules is [.., ['(', ..] last]
+        && last[1..^1].Split(' ').Contains($"+{command.Replace(' ', '|')}", StringComparer.OrdinalIgnoreCase);
 
     /// <summary>ACL SETUSER: all of the words, or none.</summary>
     /// <returns>The error; null for none.</returns>

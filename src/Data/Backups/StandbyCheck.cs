@@ -1,0 +1,21 @@
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Backups;
+
+/// <summary>
+/// A standby is backed up only after a whole copy. A copy that begins after this check deletes its surplus keys last,
+/// so the backup lacks none even then.
+/// </summary>
+static class StandbyCheck
+{
+    /// <returns>Why the backup is of no single moment of the source.</returns>
+    public static async Task<string> DescribeAsync(ConnectedCluster cluster, CancellationToken token)
+    {
+        var master = cluster.Shards.First(shard => shard.Node.Slots.Contains(FollowKeys.ReportSlot)).Master;
+        return await master.AskAsync(FollowReport.Read, token) is { Phase: > FollowPhase.Copying, SyncedAt: { } at }
+            ? $"it is of a standby, which had all writes until {at:yyyy-MM-dd HH:mm:ss} UTC and maybe some later ones"
+            : throw new TransferException(
+                Failure.ClusterIncomplete,
+                "the standby has only a part of its source's keys: wait until its condition Following is True");
+    }
+}

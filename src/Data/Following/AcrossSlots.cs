@@ -1,0 +1,43 @@
+namespace Slotwise.Data.Following;
+
+/// <summary>Finds the writes in a source's stream that a cluster would refuse with CROSSSLOT.</summary>
+sealed class AcrossSlots
+{
+    readonly Dictionary<string, Hazard> _found = [];
+    (string Command, int Slot)? _first;
+    string? _inOtherSlot;
+    bool _writes;
+
+    public IEnumerable<Hazard> Hazards => _found.Values;
+
+    public void AddCommand(string name)
+    {
+        if (!_found.ContainsKey(name))
+        {
+            _found[name] = Hazard.AcrossSlots(name, name);
+        }
+    }
+
+    public void BeginTransaction()
+    {
+        _first = null;
+        _inOtherSlot = null;
+        _writes = false;
+    }
+
+    /// <summary>
+    /// A script arrives as a transaction too. So do the keys that expire during one SCAN or MGET, so deletions alone
+    /// prove nothing. Beside a write, a key expires only because the same transaction has touched it.
+    /// </summary>
+    public void AddToTransaction(string name, int slot, bool mayBeExpiry)
+    {
+        var first = _first ??= (name, slot);
+        _inOtherSlot ??= slot == first.Slot ? null : name;
+        _writes |= !mayBeExpiry;
+        if (_writes && _inOtherSlot is not null && !_found.ContainsKey("MULTI"))
+        {
+            var what = $"transactions or scripts (such as {first.Command} with {_inOtherSlot})";
+            _found["MULTI"] = Hazard.AcrossSlots("transactions", what);
+        }
+    }
+}

@@ -1,0 +1,28 @@
+namespace Slotwise.Data.Restores;
+
+/// <summary>The files of an import, after each was read once.</summary>
+sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
+{
+    /// <summary>See <see cref="FileChoice.Warnings"/>.</summary>
+    public IReadOnlyList<string> LeftOut { get; init; } = [];
+
+    public long Keys => Surveys.Sum(survey => survey.Keys);
+
+    public long Bytes => Surveys.Sum(survey => survey.File.Stored.Size);
+
+    /// <summary>In what the cluster may differ from the servers that wrote the files.</summary>
+    public IEnumerable<string> Warn(bool replaces) =>
+    [
+        .. from later in Surveys
+           let earlier = Surveys.TakeWhile(one => one != later).FirstOrDefault(one => one.Sketch.Overlaps(later.Sketch))
+           where earlier is not null
+           select $"{earlier.File.Stored.Name} and {later.File.Stored.Name} share keys, and the "
+               + $"{(replaces ? "second" : "first")} has won: if both are of one server, deleted keys may be back",
+        .. from module in Surveys.SelectMany(survey => survey.ModuleData).Distinct()
+           select $"what module {module} keeps outside of keys, such as indexes, is not restored: create it again",
+        .. from survey in Surveys
+           where survey.LosesRules
+           select $"the compaction rules in {survey.File.Stored.Name} are not restored: run TS.CREATERULE again",
+        .. LeftOut,
+    ];
+}

@@ -1,0 +1,60 @@
+using System.Text.Json;
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Kubernetes.Json;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Backups;
+
+/// <summary>The Job that a RedisBackup needs now, and whether an existing Job still is that one.</summary>
+public static class BackupJob
+{
+    public static V1Job Build(RedisCluster cluster, RedisBackup backup, JobObservation seen, bool isOpenShift)
+    {
+        var spec = cluster.Spec.Backup!;
+        var spare = new BackupsToSpare(
+            IdsOf(seen.Backups.Where(one => one.Spec.Pinned == true)),
+            IdsOf(seen.Backups.Where(one => one is { Spec.Pinned: not true, Metadata.Generation: > 1 })),
+            ReleasedBy(cluster),
+            seen.KeysLostAt);
+        var task = new JobTask(cluster.Metadata.NamespaceProperty!, cluster.Metadata.Name!, spec.Store)
+        {
+            ClusterCreatedAt = cluster.Metadata.CreationTimestamp!.Value,
+            Keep = seen.MayBeRead ? null : spec.Keep,
+            Spare = spare,
+            IsPinned = backup.Spec.Pinned == true,
+            Remark = seen.MayBeRead ? "spec.backup.keep was suspended, as a new cluster may restore from here" : null,
+        };
+        var job = JobObjects.Build(cluster, backup, task, seen.Complete(spec.Job)!, isOpenShift);
+        var pod = JsonSerializer.SerializeToNode(job.Spec!.Template!, KubernetesJson.Default.V1PodTemplateSpec)!;
+        var notes = new SortedDictionary<string, string> { [ClusterMetadata.MadeFromAnnotation] = ContentHash.Of(pod) };
+        if (task.Keep is not null)
+        {
+            notes[ClusterMetadata.DeletesAnnotation] =
+                ContentHash.Of($"{task.Keep} {spare.LostAt:O} {string.Join(' ', spare.Pinned)}");
+        }
+
+        return job with { Metadata = job.Metadata with { Annotations = notes } };
+    }
+
+    /// <summary>
+    /// A Job that waits gives way to any correction. One that runs gives way only if it might delete what has to stay.
+    /// </summary>
+    public static bool IsOutdated(JobRun run, V1Job wanted)
+    {
+        // A Job of commit f3a98a99 says only that it deletes.
+        var isSpareChanged = NoteOn(run.Job, ClusterMetadata.DeletesAnnotation) == "true"
+            ? NoteOn(wanted, ClusterMetadata.DeletesAnnotation) is null
+            : Differs(ClusterMetadata.DeletesAnnotation);
+        return isSpareChanged || (!run.IsRunning && run.EndedAt is null && Differs(ClusterMetadata.MadeFromAnnotation));
+
+        bool Differs(string name) => NoteOn(run.Job, name) is { } note && note != NoteOn(wanted, name);
+    }
+
+    public static string[] ReleasedBy(RedisCluster cluster) =>
+        NoteOn(cluster, RedisClusterAnnotations.ReleaseBackups)?.Split(',', StringSplitOptions.TrimEntries) ?? [];
+
+    static string? NoteOn(IKubernetesObject obj, string name) => obj.Metadata.Annotations?.GetValueOrDefault(name);
+
+    static string[] IdsOf(IEnumerable<RedisBackup> backups) =>
+        [.. backups.Select(backup => JobReport.Of(backup)?.Backup?.Id).OfType<string>().Order(StringComparer.Ordinal)];
+}

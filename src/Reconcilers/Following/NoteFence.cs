@@ -1,0 +1,29 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Following;
+
+/// <summary>Keeps the notes on claims current from which an <see cref="InheritedFence"/> follows.</summary>
+public static class NoteFence
+{
+    public static RuleResult Plan(ClusterView view)
+    {
+        if (view.Observation.CredentialsSecret is null)
+        {
+            return RuleResult.Nothing;
+        }
+
+        var note = InheritedFence.NoteFor(WriteState.Of(view).Now);
+        return RuleResult.Of(
+        [
+            .. from claim in view.Observation.Objects.Claims
+               where InheritedFence.NoteOn(claim) != note
+               select new WriteNote<V1PersistentVolumeClaim>(
+                   ObjectReference.Of(claim),
+                   ClusterMetadata.WritesAnnotation,
+                   note,
+                   $"note on claim {claim.Metadata.Name} whether clients may write"),
+        ]);
+    }
+}

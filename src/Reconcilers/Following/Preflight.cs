@@ -1,0 +1,81 @@
+namespace Slotwise.Reconcilers.Following;
+
+/// <summary>
+/// What the user has to know before a switch-over. <c>slotwise plan</c>, <c>slotwise promote</c> and the condition
+/// Promotable all say it from here. A <see cref="Hazard"/> stops the switch-over, and a remark does not.
+/// </summary>
+public static class Preflight
+{
+    public const string Checking = "Checking";
+    public const string FindingsOpen = "FindingsOpen";
+
+    /// <summary>A recent hazard has no time in the status, which must not change with traffic.</summary>
+    static readonly TimeSpan Recent = TimeSpan.FromMinutes(10);
+
+    /// <summary>The hazards that the user has not accepted, and how to accept them; null if there are none.</summary>
+    public static string? DescribeOpen(FollowReport? report, RedisCluster cluster)
+    {
+        if (report?.OpenHazards(AcceptedBy(cluster)) is not [_, ..] open)
+        {
+            return null;
+        }
+
+        var texts = open.Select(hazard => report.At - hazard.SeenAt < Recent
+            ? hazard.Text
+            : $"{hazard.Text} (last seen at {hazard.SeenAt:yyyy-MM-dd HH:mm} UTC)");
+        return string.Join("; ", texts.Append(Hazard.HowToAccept(open, report.Run)));
+    }
+
+    public static string? AcceptedBy(RedisCluster cluster) =>
+        cluster.Metadata.Annotations?.GetValueOrDefault(Hazard.Annotation);
+
+    /// <summary>What will behave differently, what stays behind, and what is unknown.</summary>
+    public static IEnumerable<string> Remark(SourceTraits? source, RedisCluster cluster)
+    {
+        source ??= new SourceTraits();
+        var directives = RedisConfig.Directives(cluster, memory: null);
+        var policy = directives.GetValueOrDefault("maxmemory-policy", "noeviction").ToLowerInvariant();
+        if (source.EvictionPolicy is { } evicts && evicts != policy)
+        {
+            var effect = policy == "noeviction" ? "refuse writes" : $"evict keys by {policy}";
+            yield return $"when full, the cluster will {effect}, unlike the source. For spec.config: "
+                + $"maxmemory-policy: \"{evicts}\"";
+        }
+
+        var events = directives.GetValueOrDefault("notify-keyspace-events", "");
+        if (source.KeyspaceEvents is { } sent && FlagsOf(sent).Except(FlagsOf(events)).Any())
+        {
+            yield return "the cluster lacks keyspace events of the source, and clients must subscribe on every "
+                + $"master. For spec.config: notify-keyspace-events: \"{sent}\"";
+        }
+
+        var known = cluster.Spec.Users.Select(user => user.Name).Append(cluster.Spec.Follow?.User);
+        if (source.Users?.Except(known).ToList() is [_, ..] users)
+        {
+            yield return $"ACL users stay behind ({string.Join(", ", users)}): add them to spec.users";
+        }
+
+        if (source.SearchIndexes > 0)
+        {
+            yield return $"search indexes are not copied (the source has {source.SearchIndexes}): run FT.CREATE here";
+        }
+
+        if (source.UnseenCommands is [_, ..] commands)
+        {
+            yield return $"Slotwise cannot see the keys of {string.Join(", ", commands)} that clients send: "
+                + "check that each stays in one slot";
+        }
+
+        (string Name, object? Value)[] traits =
+        [
+            ("eviction", source.EvictionPolicy), ("keyspace events", source.KeyspaceEvents), ("users", source.Users),
+            ("search indexes", source.SearchIndexes),
+        ];
+        if (traits.Where(trait => trait.Value is null).Select(trait => trait.Name).ToList() is [_, ..] unknown)
+        {
+            yield return $"the source has not told its {string.Join(", ", unknown)}: compare them yourself";
+        }
+    }
+
+    static string FlagsOf(string events) => events.Replace("A", "g$lshzxetd", StringComparison.Ordinal);
+}

@@ -1,0 +1,45 @@
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>
+/// Keeps a former primary or a standby read-only when it is deleted and applied again. Its <see cref="WriteRecord"/>
+/// goes with its Secret, so its claims carry a copy, and a successor in its namespace bears witness.
+/// </summary>
+public static class InheritedFence
+{
+    /// <summary>The record with which a new cluster begins; null where it begins open.</summary>
+    public static WriteRecord? Find(ClusterObservation seen)
+    {
+        if (seen.CredentialsSecret is not null)
+        {
+            return null;
+        }
+
+        var noted = seen.Objects.Claims.Where(claim => !VolumeClaims.WillBeDeleted(claim, seen.Cluster))
+            .Select(claim => WriteRecord.Parse(NoteOn(claim)))
+            .OfType<WriteRecord>()
+            .MaxBy(record => (record.IsHandedOver, record.Stage));
+        return seen.SuccessorToken is { } token && token != noted?.OwnToken
+            ? (noted ?? new WriteRecord()) with { IsHandedOver = true, OwnToken = token }
+            : noted;
+    }
+
+    public static string? NoteOn(V1PersistentVolumeClaim claim) =>
+        claim.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.WritesAnnotation);
+
+    /// <summary>
+    /// A later cluster inherits no proof of unchanged keys. Nor does it keep a former source closed, which the user
+    /// may have gone back to.
+    /// </summary>
+    public static string? NoteFor(WriteRecord record) =>
+        record.Stage == FollowStage.Following ? (record with { IsUnchanged = false }).ToJson()
+        : record.OwnToken is null ? null
+        : new WriteRecord { OwnToken = record.OwnToken, IsHandedOver = record.IsHandedOver }.ToJson();
+
+    /// <summary>The token of a neighbour that has taken over from a cluster of this name, and still names it.</summary>
+    public static int? FindSuccessorToken(ClusterCaches caches, NamespacedName key) => (
+        from other in caches.Clusters.List()
+        where other.Spec.Follow?.Cluster == key.Name && other.Metadata.NamespaceProperty == key.Namespace
+        let record = WriteRecord.Read(ClusterObservation.FindCredentials(other, caches.Read(NamespacedName.Of(other))))
+        where record is { Stage: >= FollowStage.Cleaning, IsHandedOver: false } && record.Follow?.Cluster == key.Name
+        select record.SourceToken ?? (int?)record.FollowsSince?.ToUnixTimeSeconds()).Max();
+}

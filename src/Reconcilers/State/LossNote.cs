@@ -1,0 +1,16 @@
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>The last loss of keys, as noted on the Secret with the credentials: <c>TIME PROCESS...</c></summary>
+/// <param name="Processes">The run ids of the servers whose losses are accounted for.</param>
+public sealed record LossNote(DateTimeOffset At, IReadOnlyList<string> Processes)
+{
+    public static LossNote? Of(V1Secret? secret) =>
+        secret?.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.KeysLostAnnotation)?.Split(' ')
+            is [var time, .. var processes]
+        && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var at)
+            ? new LossNote(at, processes)
+            : null;
+
+    public override string ToString() =>
+        string.Join(' ', Processes.Prepend($"{At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'}"));
+}

@@ -1,0 +1,40 @@
+using System.Security.Cryptography;
+
+namespace Slotwise.Redis;
+
+/// <summary>
+/// A finding that would lose writes, or leave the application unable to write. No switch-over begins until the user
+/// has accepted it by its id.
+/// </summary>
+/// <param name="Kind">Begins the id.</param>
+/// <param name="Text">What was found, and the remedy. It names no key, as it goes into the status.</param>
+public sealed record Hazard(string Kind, string Text)
+{
+    public const string Annotation = "slotwise.dev/accept-findings";
+
+    public static Hazard Writers { get; } = new("writers", "writes still arrive at the source: stop its writers");
+
+    public static Hazard CompactionRules { get; } = new(
+        "compaction-rules",
+        "time series were copied by DUMP, which drops compaction rules: run TS.CREATERULE after the switch-over");
+
+    public DateTimeOffset SeenAt { get; init; }
+
+    public static Hazard AcrossSlots(string kind, string what) => new(
+        $"across-slots-{kind.ToLowerInvariant()}",
+        $"clients send {what} across slots, which a cluster refuses: give those keys a common {{hash tag}}");
+
+    public static string HowToAccept(IEnumerable<Hazard> hazards, string run)
+    {
+        var ids = string.Join(',', hazards.Select(hazard => hazard.IdIn(run)));
+        return $"to switch over even so, add --accept {ids} to slotwise promote, or add that to the annotation "
+            + Annotation;
+    }
+
+    /// <summary>The id names the run, so an acceptance that stays in Git does not count for a later move.</summary>
+    public string IdIn(string run) =>
+        $"{Kind}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(run)), 0, 3)}";
+
+    public bool IsAccepted(string run, string? accepted) =>
+        accepted?.Split(',', StringSplitOptions.TrimEntries).Contains(IdIn(run)) == true;
+}

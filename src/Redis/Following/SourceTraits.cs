@@ -1,0 +1,18 @@
+namespace Slotwise.Redis;
+
+/// <summary>What applications rely on in a source besides its keys. Null stands for what it does not tell.</summary>
+public sealed record SourceTraits
+{
+    /// <summary><c>noeviction</c> also for a source without a memory limit.</summary>
+    public string? EvictionPolicy { get; init; }
+
+    public string? KeyspaceEvents { get; init; }
+
+    /// <summary>Without <c>default</c>, and without those of Slotwise.</summary>
+    public IReadOnlyList<string>? Users { get; init; }
+
+    public int? SearchIndexes { get; init; }
+
+    /// <summary>Commands that clients have sent, that may span slots, and whose keys no follower sees.</summary>
+    public IReadOnlyList<string>? UnseenCommands { get; init; }
+}

@@ -1,0 +1,109 @@
+namespace Slotwise.Redis.SlotMoves;
+
+/// <summary>
+/// Searches one master, in slices, for the slots with a kind of keys that a move would damage. If this memory is lost,
+/// the master is searched again.
+/// </summary>
+public sealed class FragileKeys
+{
+    const int KeysAtOnce = 2000;
+
+    /// <summary>A result stands for so many times as long as its search took, which bounds the cost.</summary>
+    const int StandsForSearches = 10;
+
+    /// <summary>A failover may be waiting for the end of the caller's pass.</summary>
+    static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(500);
+    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
+
+    readonly string _type;
+    readonly Func<RedisArgument, RedisCommand<bool>> _isFragile;
+    Search? _search;
+
+    FragileKeys(string type, Func<RedisArgument, RedisCommand<bool>> isFragile)
+    {
+        _type = type;
+        _isFragile = isFragile;
+    }
+
+    /// <summary>No way of moving a time series carries its compaction rules.</summary>
+    public static FragileKeys SeriesWithRules() =>
+        new(ModuleCommands.TimeSeriesType, ModuleCommands.HasCompactionRules);
+
+    /// <summary>
+    /// The servers' own migrations send a stream as commands, and XCLAIM drops a pending entry whose message was
+    /// deleted or trimmed. MIGRATE keeps it.
+    /// </summary>
+    public static FragileKeys StreamsWithDeletedPending() =>
+        new("stream", key => new(MayHaveDeletedPending, "XINFO", "STREAM", key, "FULL", "COUNT", 1));
+
+    /// <summary>Those of the slots that have such keys; null while the search goes on.</summary>
+    /// <param name="owned">All slots of the master. Those that came after a search began need another.</param>
+    /// <param name="version">Changes when such a key is known to have come, which ends a result.</param>
+    public async Task<SlotSet?> FindAsync(
+        IRedisSession master, SlotSet slots, SlotSet owned, string version, TimeProvider time, CancellationToken token)
+    {
+        var start = time.GetTimestamp();
+        var search = _search is { } last && slots.Intersect(owned).IsSubsetOf(last.Owned)
+            && (last.Cursor is not null || (last.Version == version && IsRecent(last)))
+                ? last
+                : new Search(owned, version, SlotSet.Empty, Cursor: "0", TimeSpan.Zero, start);
+        while (search.Cursor is { } cursor && time.GetElapsedTime(start) < Slice)
+        {
+            var askedAt = time.GetTimestamp();
+            var (next, found) = await ScanAsync(master, cursor, token);
+            _search = search = search with
+            {
+                Found = search.Found.Union(found),
+                Cursor = next == "0" ? null : next,
+                Took = search.Took + time.GetElapsedTime(askedAt),
+                At = time.GetTimestamp(),
+            };
+        }
+
+        var fragile = search.Found.Intersect(slots);
+        return search.Cursor is null && (search.Version == version || !fragile.IsEmpty) ? fragile : null;
+
+        bool IsRecent(Search ended) => time.GetElapsedTime(ended.At) < ended.Took * StandsForSearches;
+    }
+
+    static bool MayHaveDeletedPending(RespValue stream)
+    {
+        var (first, deleted) = (IdOf(Field(stream, "recorded-first-entry-id")), Field(stream, "max-deleted-entry-id"));
+        return Field(stream, "groups").Items.ToArray().Any(group =>
+            Field(group, "pending").Items is [{ Items: [var oldest, ..] }, ..]
+            && (Field(stream, "entries").Items.IsEmpty || IdOf(oldest) < first || IdOf(oldest) <= IdOf(deleted)));
+
+        static RespValue Field(RespValue map, string name) => map.TryGetEntry(name, out var value) ? value : default;
+
+        static UInt128 IdOf(RespValue id) =>
+            $"{id}".Split('-') is [var time, var count] && ulong.TryParse(time, out var high)
+            && ulong.TryParse(count, out var low)
+                ? new UInt128(high, low)
+                : UInt128.MaxValue;
+    }
+
+    async Task<(string Cursor, SlotSet Found)> ScanAsync(IRedisSession master, string cursor, CancellationToken token)
+    {
+        var scan = ModuleCommands.Scan(cursor, KeysAtOnce, _type);
+        var (next, keys) = scan.Read((await master.ExecuteAsync([scan], AnswerWithin, token))[0]);
+        var found = new List<int>();
+
+        // Few at a time, as the answer about a stream includes its first message.
+        foreach (var some in keys.Chunk(64))
+        {
+            var questions = Array.ConvertAll(some, key => _isFragile(key.AsMemory()));
+            var replies = await master.ExecuteAsync(questions, AnswerWithin, token);
+            found.AddRange(
+                from one in some.Zip(questions, replies)
+                let hasGone = one.Third.ErrorCode is "ERR" or "WRONGTYPE" or "MOVED" or "ASK"
+                where !hasGone && one.Second.Read(one.Third)
+                select SlotHash.Of(one.First.Bytes));
+        }
+
+        return (next, SlotSet.Of([.. found]));
+    }
+
+    /// <param name="Cursor">Null when the search has ended.</param>
+    /// <param name="At">When it last went on.</param>
+    sealed record Search(SlotSet Owned, string Version, SlotSet Found, string? Cursor, TimeSpan Took, long At);
+}

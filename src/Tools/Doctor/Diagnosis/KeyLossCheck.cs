@@ -1,0 +1,35 @@
+using Slotwise.Reconcilers.Status;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>The cluster has the keys that its user believes it to have.</summary>
+static class KeyLossCheck
+{
+    const string Name = "keys";
+
+    static readonly TimeSpan Recent = TimeSpan.FromDays(1);
+
+    public static IEnumerable<Finding> Find(Examination exam)
+    {
+        var seen = exam.View.Observation;
+        if (BackupConditions.WarnAboutRestore(exam.View)?.Message.Split(". ", 2) is [var problem, var remedy])
+        {
+            yield return new(Urgency.Warning, Name, problem, remedy);
+        }
+
+        if (LossNote.Of(seen.CredentialsSecret) is { } loss && seen.At - loss.At < Recent)
+        {
+            yield return new(
+                Urgency.Note,
+                Name,
+                $"a shard lost keys at {loss.At:yyyy-MM-dd HH:mm} UTC",
+                "slotwise import adds the missing keys from an earlier backup");
+        }
+
+        var holds = seen.Cluster.Status?.Conditions.FirstOrDefault(one => one.Type == Conditions.BackupHeld);
+        if (holds?.Message?.Split(". ", 2) is [var held, var release])
+        {
+            yield return new(Urgency.Note, Name, held, release);
+        }
+    }
+}

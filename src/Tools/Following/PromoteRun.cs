@@ -1,0 +1,183 @@
+using System.Text.Json.Nodes;
+using Slotwise.Reconcilers.Following;
+using Slotwise.Reconcilers.Status;
+
+namespace Slotwise.Tools.Following;
+
+/// <summary>
+/// Orders a switch-over and waits. A run that gives up or is interrupted takes the order back, and then finds out
+/// whether that came in time.
+/// </summary>
+/// <param name="before">The resource as the command has found it.</param>
+public sealed class PromoteRun(IKubernetesApi api, RedisCluster before, TextWriter log, TimeProvider time)
+{
+    static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(30);
+    static readonly TimeSpan IsSeenWithin = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan FailurePassesWithin = TimeSpan.FromSeconds(20);
+    static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The program ends 28 s after Ctrl-C.</summary>
+    static readonly TimeSpan FindsOutWithin = TimeSpan.FromSeconds(24);
+
+    readonly NamespacedName _key = NamespacedName.Of(before);
+    readonly HashSet<string> _said = [];
+
+    string SeeStatus => $"see slotwise status {_key.Name} -n {_key.Namespace}";
+
+    /// <returns>The condition Following of the promoted cluster.</returns>
+    public async Task<V1Condition> RunAsync(Promotion way, string[] accepted, CancellationToken token)
+    {
+        if (FindEnd(before) is { } done)
+        {
+            return done;
+        }
+
+        AssertFollows(way);
+        await TellPreflightAsync(before);
+        if (way != Promotion.Force && accepted is []
+            && Find(before, Conditions.Promotable) is { Reason: Preflight.FindingsOpen })
+        {
+            throw new UserErrorException($"{_key.Name} is not promoted, because of the findings above");
+        }
+
+        var ids = string.Join(',', accepted.Prepend(Preflight.AcceptedBy(before)).OfType<string>());
+        var order = Patch(way, readOnly: null, ids == "" ? null : ids);
+        var isOrdered = false;
+        try
+        {
+            await ApplyAsync(order, CancellationToken.None);
+            isOrdered = true;
+            await SayAsync(before.Spec.ReadOnly == true ? "spec.readOnly is removed: remove it in Git too." : null);
+            return await AwaitEndAsync(token);
+        }
+        catch (Exception error) when (error is UserErrorException or OperationCanceledException
+            or KubernetesUnreachableException || (isOrdered && error is KubernetesApiException))
+        {
+            var (end, outcome) = await TakeBackAsync(order);
+            if (end is null && token.IsCancellationRequested)
+            {
+                await SayAsync($"Interrupted: {outcome}.");
+                throw;
+            }
+
+            return end ?? throw new UserErrorException($"{outcome}. The command gave up after: {error.Message}", error);
+        }
+    }
+
+    static V1Condition? Find(RedisCluster cluster, string type) => cluster.Status?.Conditions
+        .FirstOrDefault(one => one.Type == type && one.ObservedGeneration == cluster.Metadata.Generation);
+
+    static V1Condition? FindEnd(RedisCluster cluster) =>
+        Find(cluster, Conditions.Following) is { Reason: "Promoted" or "PromotedByForce" } end ? end : null;
+
+    static JsonObject Patch(Promotion? promote, bool? readOnly, string? accepted) => new()
+    {
+        ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [Hazard.Annotation] = accepted } },
+        ["spec"] = new JsonObject
+        {
+            ["follow"] = new JsonObject { ["promote"] = promote?.ToString() },
+            ["readOnly"] = readOnly,
+        },
+    };
+
+    /// <summary>A failure that the status shows may be that of earlier orders, or pass with the next attempt.</summary>
+    static TimeSpan PatienceFor(V1Condition? state) =>
+        state is null ? IsSeenWithin : state.Status == "True" ? EndsWithin : FailurePassesWithin;
+
+    void AssertFollows(Promotion way)
+    {
+        var state = Find(before, Conditions.Following);
+        if (before.Spec.Follow is null || before.Spec.Paused || state is null or { Reason: "NotFollowing" })
+        {
+            throw new UserErrorException($"{_key.Name} follows nothing yet, or is paused: {SeeStatus}");
+        }
+
+        if (way != Promotion.Force && state.Status != "True"
+            && state.Reason is not ("SourceNotClosed" or "StillReadOnly" or Preflight.FindingsOpen))
+        {
+            throw new UserErrorException(
+                $"{_key.Name} does not keep up ({state.Message}): wait, or use --force if the source is gone");
+        }
+    }
+
+    async Task<V1Condition> AwaitEndAsync(CancellationToken token)
+    {
+        V1Condition? last = null;
+        for (var since = time.GetTimestamp(); ; await Task.Delay(Interval, time, token))
+        {
+            var cluster = await api.GetAsync<RedisCluster>(_key.Namespace, _key.Name, token);
+            if (FindEnd(cluster) is { } end)
+            {
+                return end;
+            }
+
+            var state = Find(cluster, Conditions.Following);
+            since = last?.Status == state?.Status ? since : time.GetTimestamp();
+            last = state;
+            if (time.GetElapsedTime(since) > PatienceFor(state))
+            {
+                throw new UserErrorException(state?.Message ?? "no operator reacts");
+            }
+
+            await TellPreflightAsync(cluster);
+            await SayAsync(state?.Message);
+        }
+    }
+
+    /// <summary>Otherwise the source would be closed at some later time, when nobody expects it.</summary>
+    async Task<(V1Condition? End, string Outcome)> TakeBackAsync(JsonObject order)
+    {
+        await SayAsync($"Taking the order back, and waiting up to {FindsOutWithin.TotalSeconds} s for the outcome.");
+        using var limit = new CancellationTokenSource(FindsOutWithin, time);
+        var earlier = before.Spec.Follow!.Promote;
+        var doubt = "spec.follow.promote may still be set";
+        V1Condition? end = null;
+        try
+        {
+            // spec.readOnly returns only when it is certain that the source still takes the writes.
+            var cluster = await ApplyAsync(Patch(earlier, readOnly: null, Preflight.AcceptedBy(before)), limit.Token);
+            while ((end = FindEnd(cluster)) is null)
+            {
+                var preflight = Find(cluster, Conditions.Promotable);
+                if (preflight is { Reason: not Preflight.Checking })
+                {
+                    await ApplyAsync(Patch(earlier, before.Spec.ReadOnly, Preflight.AcceptedBy(before)), limit.Token);
+                    await TellPreflightAsync(cluster);
+                    return (null, earlier is null
+                        ? $"{_key.Name} is not promoted, and goes on following"
+                        : $"{_key.Name} is not promoted yet, but spec.follow.promote was set before, and stays");
+                }
+
+                doubt = preflight?.Message ?? "the operator has not confirmed the last change of the spec";
+                await Task.Delay(Interval, time, limit.Token);
+                cluster = await api.GetAsync<RedisCluster>(_key.Namespace, _key.Name, limit.Token);
+            }
+
+            await SayAsync("The switch-over had come too far to be taken back.");
+            await ApplyAsync(order, limit.Token);
+        }
+        catch (Exception error)
+            when (error is OperationCanceledException or KubernetesUnreachableException or KubernetesApiException)
+        {
+            await SayAsync(error is OperationCanceledException ? null : error.Message);
+        }
+
+        return (end, $"it is unknown whether {_key.Name} will be promoted, as {doubt}: {SeeStatus}");
+    }
+
+    Task<RedisCluster> ApplyAsync(JsonObject patch, CancellationToken token) =>
+        api.MergePatchAsync<RedisCluster>(_key.Namespace, _key.Name, patch, subresource: null, token);
+
+    async Task TellPreflightAsync(RedisCluster cluster)
+    {
+        var found = Find(cluster, Conditions.Promotable) is { Reason: not Preflight.Checking } preflight
+            ? preflight.Message
+            : null;
+        foreach (var line in found?.Split("; ") ?? [])
+        {
+            await SayAsync($"Preflight: {line}");
+        }
+    }
+
+    Task SayAsync(string? line) => line is not null && _said.Add(line) ? log.WriteLineAsync(line) : Task.CompletedTask;
+}

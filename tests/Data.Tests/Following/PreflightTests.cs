@@ -1,0 +1,110 @@
+using Slotwise.Data.Sources;
+using Slotwise.Redis;
+using Slotwise.Redis.Tests;
+using Slotwise.Testing;
+
+namespace Slotwise.Data.Tests.Following;
+
+/// <summary>What cannot be undone is checked first (law 17).</summary>
+public sealed class PreflightTests
+{
+    [Theory]
+    [InlineData("redis 6.2")]
+    [InlineData("valkey 9")]
+    public async Task Writes_across_slots_keep_the_source_open_until_each_kind_is_accepted(string server)
+    {
+        await using var source = await LocalCluster.StartSingleAsync(server);
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        await standby.Start().CatchUpAsync();
+        await source.RunAsync("EVAL", "redis.call('incr', 'bull:q:id') redis.call('lpush', 'bull:q:wait', 1)", 0);
+
+        standby.Orders = new() { Promotes = true, ClosesSource = true };
+        var first = await standby.AwaitAsync(Failure.SourceNotClosed);
+        var id = Assert.Single(first.Hazards!).IdIn(first.Run);
+        Assert.Matches($"INCR with LPUSH.*across slots.*--accept {id}", first.Problem);
+
+        await standby.KillAsync();
+        await LocalCluster.UntilAsync(async () =>
+            !(await source.Masters.First().ExecuteAsync(new RedisCommand("MSET", "a", 1, "b", 2))).IsError);
+        await standby.Start().CatchUpAsync();
+        standby.Orders = standby.Orders with { Accepted = id };
+        var second = await standby.AwaitAsync(report => report.Problem?.Contains(id) == false);
+        Assert.Contains("MSET", second.Problem);
+        await source.RunAsync("SET", "still", "open");
+
+        await standby.PromoteAsync(accepted: string.Join(',', second.Hazards!.Select(one => one.IdIn(first.Run))));
+        Assert.Equal("open", await standby.GetAsync("still"));
+        Assert.False(first.Hazards![0].IsAccepted("a later run", id));
+    }
+
+    [Theory]
+    [InlineData("redis 7.0")]
+    [InlineData("redis 8.8")]
+    public async Task Expiry_eviction_and_hash_tags_are_no_finding_and_what_stays_behind_is_told(string server)
+    {
+        await using var source = await LocalCluster.StartSingleAsync(
+            server, 0, "--maxmemory", "8mb", "--maxmemory-policy", "allkeys-lru", "--notify-keyspace-events", "Ex");
+        await source.RunAsync("ACL", "SETUSER", "billing");
+        await source.RunAsync("DEBUG", "SET-ACTIVE-EXPIRE", 0);
+        await source.RunAsync("MGET", "a", "b");
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        await standby.Start().CatchUpAsync();
+
+        await source.RunAsync("SET", "a", 1, "PX", 1);
+        await source.RunAsync("SET", "b", 1, "PX", 1);
+        await source.RunAsync("DEBUG", "SLEEP", "0.01");
+        await source.RunAsync("MGET", "a", "b");
+        foreach (var number in Enumerable.Range(0, 100))
+        {
+            await source.RunAsync(
+                "EVAL", "redis.call('setrange', KEYS[1], 1e5, 1) redis.call('incr', KEYS[1] .. 1)", 1, $"{{{number}}}");
+        }
+
+        var report = await standby.PromoteAsync();
+        Assert.NotEqual(0, (await source.InfoAsync(0)).EvictedKeys);
+        Assert.Null(report.Hazards);
+        var expected = new SourceTraits
+        {
+            EvictionPolicy = "allkeys-lru",
+            KeyspaceEvents = "xE",
+            Users = ["billing"],
+            SearchIndexes = 0,
+            UnseenCommands = ["MGET"],
+        };
+        Assert.Equivalent(expected, report.Traits, strict: true);
+    }
+
+    [Fact]
+    public async Task An_accepted_writer_is_on_record_and_later_writes_are_reported()
+    {
+        await using var source = await LocalCluster.StartSingleAsync("redis 7.0");
+        await source.RunAsync("ACL", "SETUSER", "default", "-psync", "-config");
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        await using var writer = new CountingWriter(command => source.Masters.First().ExecuteAsync(command));
+        var run = (await standby.Start().CatchUpAsync()).Run;
+        Assert.True((await Task.Run(() => SourceCheck.Run(standby.Source, default))).HasWriters);
+
+        var promoted = await standby.PromoteAsync(closesSource: false, Hazard.Writers.IdIn(run));
+
+        Assert.Equal(SourceWrites.Seen, promoted.LastWrites);
+        standby.Orders = new() { IsOver = true, WatchesSource = true };
+        Assert.Contains("new writes", (await standby.AwaitAsync(report => report.FoundOpen is not null)).FoundOpen);
+    }
+
+    [Fact]
+    public async Task An_order_that_is_taken_back_in_the_middle_leaves_the_source_open()
+    {
+        await using var source = await LocalCluster.StartSingleAsync("redis 7.0");
+        await using var link = new SlowLink(source.Endpoint);
+        await using var standby = await Standby.MakeAsync(link.Endpoint, shards: 1);
+        await standby.Start().CatchUpAsync();
+        link.Delay = TimeSpan.FromMilliseconds(300);
+
+        standby.Orders = new() { Promotes = true, ClosesSource = true, Generation = 1 };
+        await standby.AwaitAsync(report => report.Phase == FollowPhase.Closing);
+        standby.Orders = new() { Generation = 2 };
+
+        await standby.AwaitAsync(report => report is { Generation: 2, Phase: FollowPhase.Streaming });
+        await source.RunAsync("SET", "a", 1);
+    }
+}
