@@ -1,4 +1,3 @@
-using Slotwise.Data.Streams;
 using Slotwise.Redis;
 using Slotwise.Redis.SlotMoves;
 
@@ -23,8 +22,8 @@ public sealed class FragileKeysTests
         await cluster.RunAsync("XDEL", "deleted", 10);
         await cluster.RunAsync("XTRIM", "trimmed", "MAXLEN", 2);
         await cluster.RunAsync("XTRIM", "emptied", "MAXLEN", 0);
-        await cluster.RunAsync("XACK", "acknowledged", "group", 9);
-        await cluster.RunAsync("XDEL", "acknowledged", 9);
+        await cluster.RunAsync("XACK", "acknowledged", "group", 10);
+        await cluster.RunAsync("XDEL", "acknowledged", 10);
         var (search, all) = (FragileKeys.StreamsWithDeletedPending(), SlotSet.Full);
         SlotSet? found = null;
 

@@ -1,6 +1,5 @@
 using System.Formats.Tar;
 using System.Text;
-using Slotwise.Data.Streams;
 using Slotwise.Redis;
 
 namespace Slotwise.Data.Tests;
@@ -38,6 +37,8 @@ public sealed class PartialInputTests : IDisposable
 
         Assert.Throws<TransferException>(() => AppendOnlyFiles.AssertNoneIn(_store.Root));
         Assert.Equal(0, await cluster.CountAsync());
+        var ofDump = await ImportAsync(cluster, await SaveAsync(old, node: 0));
+        Assert.Contains("beside an append-only file", Assert.Single(ofDump.Warnings));
     }
 
     [Fact]
@@ -56,6 +57,9 @@ public sealed class PartialInputTests : IDisposable
 
         Assert.Equal((39_999, "new"), (await cluster.CountAsync(), $"{await cluster.RunAsync("GET", "key:2")}"));
         Assert.StartsWith($"{older} was left out", Assert.Single(result.Warnings));
+
+        await Task.WhenAll(old.FlushAsync(), cluster.FlushAsync());
+        Assert.Equal(40_000, (await ImportAsync(cluster, older, await SaveAsync(old, node: 0))).Written);
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using Slotwise.Data.Backups;
-using Slotwise.Data.Streams;
 
 namespace Slotwise.Data.Tests;
 
@@ -22,7 +21,8 @@ public sealed class SparedTests : IDisposable
     [InlineData("500+500+500 500+0+500", "0")]
     [InlineData("5+5+5 5+1+5", "")]
     [InlineData("900+900 600+600+600", "")]
-    [InlineData("1000 3 1 3 1 3 1 3 1", "0 7")]
+    [InlineData("1000 3 1 3 1 3 1 3 1", "0 5 7")]
+    [InlineData("1200 1 1100 1 1000 3 1", "0 2 4 5")]
     public void The_last_backup_before_a_fall_is_held(string keys, string held)
     {
         var all = keys.Split(' ').Select(Describe).ToList();
@@ -63,6 +63,20 @@ public sealed class SparedTests : IDisposable
     }
 
     [Fact]
+    public async Task A_fall_over_several_backups_keeps_its_beginning()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0");
+        var full = await BackUpAsync(cluster, 1000);
+
+        foreach (var keys in new[] { 800, 640, 510, 410 })
+        {
+            await BackUpAsync(cluster, keys);
+        }
+
+        Assert.Equal(full.Id, Assert.Single(_store.Keep(1)!.Held).Id);
+    }
+
+    [Fact]
     public async Task A_pin_does_not_count_and_outlasts_its_resource()
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
@@ -84,6 +98,7 @@ public sealed class SparedTests : IDisposable
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
         var full = await BackUpAsync(cluster, 1000);
+        await BackUpAsync(cluster, 7);
         await cluster.FlushAsync();
         await cluster.FillAsync(3);
         await _store.NewBackup(cluster, BackupOwner.Of("orders", "new", DateTimeOffset.UtcNow)).RunAsync(default);
@@ -92,7 +107,7 @@ public sealed class SparedTests : IDisposable
 
         await restore.RunAsync(default);
 
-        Assert.EndsWith($"only 3 keys, and the earlier {full.Id} has 1,000", restore.Fuller);
+        Assert.Matches($"only 3 keys, and the earlier {full.Id} has 1,000, and .* has 7$", restore.Fuller);
     }
 
     static Manifest Describe(string shards, int hour) => new()

@@ -90,7 +90,7 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
         await using var cluster = await ConnectedCluster.OpenAsync(servers, Progress, token);
         using var cut = new Cut(cluster, token);
         Progress.Begin("waiting for servers to fork");
-        var ofStandby = IsOfStandby ? await StandbyCheck.DescribeAsync(cluster, token) : null;
+        var ofStandby = IsOfStandby ? await StandbyCheck.DescribeAsync(cluster, Orders.LostAt, token) : null;
         await cut.MakeAsync();
 
         // All at once: each fork lives until it is read, and gives up on a reader that stalls.

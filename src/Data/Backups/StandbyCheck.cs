@@ -8,11 +8,14 @@ namespace Slotwise.Data.Backups;
 /// </summary>
 static class StandbyCheck
 {
+    /// <param name="lostAt">A shard that came back empty lacks its keys until the follower has caught up.</param>
     /// <returns>Why the backup is of no single moment of the source.</returns>
-    public static async Task<string> DescribeAsync(ConnectedCluster cluster, CancellationToken token)
+    public static async Task<string> DescribeAsync(
+        ConnectedCluster cluster, DateTimeOffset? lostAt, CancellationToken token)
     {
         var master = cluster.Shards.First(shard => shard.Node.Slots.Contains(FollowKeys.ReportSlot)).Master;
         return await master.AskAsync(FollowReport.Read, token) is { Phase: > FollowPhase.Copying, SyncedAt: { } at }
+            && !(at < lostAt)
             ? $"it is of a standby, which had all writes until {at:yyyy-MM-dd HH:mm:ss} UTC and maybe some later ones"
             : throw new TransferException(
                 Failure.ClusterIncomplete,

@@ -62,20 +62,31 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
     }
 
     /// <summary>
-    /// A warning that names the newest earlier backup of the same cluster, or of its predecessors, that is held or has
-    /// over twice the keys. Null if there is none.
+    /// Names the earlier backups of the same cluster, or of its predecessors, that are held or have over twice the
+    /// keys: the newest, and those that are much fuller again. Null if there is none.
     /// </summary>
     public string? WarnOfFuller(Manifest backup)
     {
         try
         {
-            var fuller = List($"{backup.Cluster}-", onBroken: _ => { }).LastOrDefault(one =>
-                one.Cluster == backup.Cluster && one.Namespace == backup.Namespace && one.TakenAt < backup.TakenAt
-                && (Spared.IsSharpFall(one.Keys, backup.Keys)
-                    || (one.Keys > backup.Keys && backup.Spared?.Held.Contains(one.Id) == true)));
-            return fuller is null
+            var earlier =
+                from one in List($"{backup.Cluster}-", onBroken: _ => { })
+                where one.Cluster == backup.Cluster && one.Namespace == backup.Namespace && one.TakenAt < backup.TakenAt
+                select (one.Id, one.Keys);
+            var named = new List<string>();
+            var most = backup.Keys;
+            foreach (var (id, keys) in earlier.Reverse())
+            {
+                if (Spared.IsSharpFall(keys, most) || (keys > most && backup.Spared?.Held.Contains(id) == true))
+                {
+                    named.Insert(0, $"the earlier {id} has {keys:N0}");
+                    most = keys;
+                }
+            }
+
+            return named is []
                 ? null
-                : $"{backup.Id} has only {backup.Keys:N0} keys, and the earlier {fuller.Id} has {fuller.Keys:N0}";
+                : string.Join(", and ", named.Take(3).Prepend($"{backup.Id} has only {backup.Keys:N0} keys"));
         }
         catch (TransferException error) when (error.Reason == Failure.StoreRefused)
         {

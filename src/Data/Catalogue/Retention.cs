@@ -30,7 +30,10 @@ public sealed record Retention(int? Last, int? Days)
             .Where(one => now - one.TakenAt > TimeSpan.FromDays(Days ?? 0))
             .ToList();
         string?[] staying =
-            [own.FindLast(one => one.Consistent)?.Id, own.FindLast(one => one.Keys > 0)?.Id, .. spared.Held];
+        [
+            own.FindLast(one => one.Consistent)?.Id, own.FindLast(one => one.Keys > 0)?.Id, spared.FindPeak(own).Id,
+            .. spared.Held,
+        ];
         foreach (var expired in old.ExceptBy(staying, one => one.Id))
         {
             catalogue.Folders($"{expired.Id}/").ForEach(catalogue.Delete);

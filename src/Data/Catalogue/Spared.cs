@@ -27,7 +27,7 @@ public sealed record Spared(
     DateTimeOffset? FellAt = null,
     DateTimeOffset? LostAt = null)
 {
-    /// <summary>So many of the fullest are held beside the newest, however often a cache empties.</summary>
+    /// <summary>So many of the fullest are held, however often a cache empties.</summary>
     const int MostFullest = 2;
 
     /// <summary>Fewer keys come and go by chance in a single shard.</summary>
@@ -59,10 +59,9 @@ public sealed record Spared(
 
         held.ExceptWith(orders.Released);
         var candidates = own.FindAll(backup => held.Contains(backup.Id));
-        var chosen = candidates.OrderBy(backup => backup.Keys).TakeLast(MostFullest).Union(candidates.TakeLast(1));
         var pinned = last.Pinned.Except(orders.Unpinned).Except(orders.Released).Union(orders.Pinned);
         return new Spared(
-            [.. candidates.Intersect(chosen).Select(backup => backup.Id)],
+            [.. candidates.Intersect(Limit(candidates)).Select(backup => backup.Id)],
             [.. own.Select(backup => backup.Id).Intersect(pinned)],
             fellAt,
             orders.LostAt ?? last.LostAt);
@@ -71,19 +70,38 @@ public sealed record Spared(
     /// <summary>Whether more than half of the keys have gone.</summary>
     public static bool IsSharpFall(long before, long after) => before > 2 * after;
 
+    /// <summary>The backup with which a fall may have begun that is not sharp yet; else the newest.</summary>
+    public Manifest FindPeak(List<Manifest> own) => FindPeak(own, own.Count, own[^1].TakenAt, FellAt);
+
+    /// <summary>The newest of the first so many backups that has nearly as many keys as any recent one.</summary>
+    static Manifest FindPeak(List<Manifest> own, int count, DateTimeOffset now, DateTimeOffset? fellAt)
+    {
+        var recent = Enumerable.Range(1, count).Select(back => own[count - back])
+            .TakeWhile(one => now - one.TakenAt < FallsWithin && !(one.TakenAt < fellAt))
+            .DefaultIfEmpty(own[count - 1])
+            .ToList();
+        var most = recent.Max(backup => backup.Keys);
+        return recent.First(backup => backup.Keys >= most * 0.9);
+    }
+
+    /// <summary>The fullest, the newest, and one that only a much smaller fall has followed.</summary>
+    static List<Manifest> Limit(List<Manifest> held)
+    {
+        var fullest = held.OrderBy(backup => backup.Keys).TakeLast(MostFullest).ToList();
+        return held.Except(fullest).ToList() is [_, ..] others
+            ? [.. fullest, held[^1], others.Aggregate((old, next) => IsSharpFall(old.Keys, next.Keys) ? old : next)]
+            : fullest;
+    }
+
     /// <summary>The backups from before a fall that ends with the one at the index; empty without a fall.</summary>
     static List<Manifest> FindFuller(List<Manifest> own, int index, DateTimeOffset? fellAt)
     {
         var (previous, now) = (own[index - 1], own[index]);
-        var recent = Enumerable.Range(1, index).Select(back => own[index - back])
-            .TakeWhile(one => now.TakenAt - one.TakenAt < FallsWithin && !(one.TakenAt < fellAt))
-            .DefaultIfEmpty(previous)
-            .ToList();
-        var peak = recent.Max(backup => backup.Keys);
+        var peak = FindPeak(own, index, now.TakenAt, fellAt);
         var shardFalls = previous.Shards.Join(
             now.Shards, shard => shard.Slots, shard => shard.Slots,
             (old, shard) => old.Keys >= LeastOfShard && IsSharpFall(old.Keys, shard.Keys));
         List<Manifest> fuller = IsSharpFall(previous.Keys, now.Keys) || shardFalls.Contains(true) ? [previous] : [];
-        return IsSharpFall(peak, now.Keys) ? [.. fuller, recent.First(one => one.Keys >= peak * 0.9)] : fuller;
+        return IsSharpFall(peak.Keys, now.Keys) ? [.. fuller, peak] : fuller;
     }
 }

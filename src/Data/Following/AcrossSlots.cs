@@ -10,6 +10,18 @@ sealed class AcrossSlots
 
     public IEnumerable<Hazard> Hazards => _found.Values;
 
+    /// <summary>A follower of commit f3a98a99 only warned of such commands.</summary>
+    public static FollowReport Inherit(FollowReport report)
+    {
+        var warnings = (report.Warnings ?? []).ToLookup(
+            text => text.StartsWith("clients send ", StringComparison.Ordinal));
+        var hazards = warnings[true].Select(text => text.Split(' ')[2])
+            .Select(name => Hazard.AcrossSlots(name, name) with { SeenAt = report.At });
+        return warnings.Contains(true)
+            ? report with { Warnings = [.. warnings[false]], Hazards = [.. hazards] }
+            : report;
+    }
+
     public void AddCommand(string name)
     {
         if (!_found.ContainsKey(name))

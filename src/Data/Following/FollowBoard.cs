@@ -13,7 +13,7 @@ sealed class FollowBoard(SlotRouter target, string sourceName, FollowReport inhe
     readonly Dictionary<Feed, SlotSet> _held = [];
     readonly DateTimeOffset[] _syncedAt = [.. Enumerable.Repeat(inherited.SyncedAt ?? default, SlotSet.SlotCount)];
     readonly DateTimeOffset _startedAt = SteadyClock.Now;
-    FollowReport _report = inherited;
+    FollowReport _report = AcrossSlots.Inherit(inherited);
     DateTimeOffset _askedAt = SteadyClock.Now;
     DateTimeOffset _copiedAt = inherited.Phase == FollowPhase.Copying ? SteadyClock.Now : default;
     DateTimeOffset _recopiedAt;

@@ -15,7 +15,7 @@ sealed class FollowLoop(
 
     readonly CancellationToken _token = stop.Token;
     bool _isReplaced;
-    (DateTimeOffset At, FollowOrders? Orders, bool SeesWrites) _surveyed;
+    (DateTimeOffset At, FollowOrders? Orders) _surveyed;
 
     /// <param name="keepClosed">Gets the report, from the promotion until the operator has seen it.</param>
     /// <returns>Whether a later follower has taken over.</returns>
@@ -98,13 +98,11 @@ sealed class FollowLoop(
     /// <summary>A master that does not answer is reported by its feed.</summary>
     void Survey(SourceShard shard)
     {
-        var seesWrites = board.Feeds.All(feed => feed.Round is null);
-        if (SteadyClock.Now - _surveyed.At > SurveysEvery
-            || board.Orders != _surveyed.Orders || seesWrites != _surveyed.SeesWrites)
+        if (SteadyClock.Now - _surveyed.At > SurveysEvery || board.Orders != _surveyed.Orders)
         {
-            _surveyed = (SteadyClock.Now, board.Orders, seesWrites);
+            _surveyed = (SteadyClock.Now, board.Orders);
             using var master = SourceMaster.Connect(shard, _token);
-            var traits = SourceSurvey.Read(master, seesWrites, _token);
+            var traits = SourceSurvey.Read(master, _token);
             board.Change(report => report with { Traits = traits });
         }
     }

@@ -12,9 +12,14 @@ static class Questions
     {
         var isAnswered = report.Question is not null && approval == report.Question;
         var doubts = DoubtsOf(report).Select(one => one with { IsApproved = one.IsApproved || isAnswered }).ToList();
-        return doubts.Exists(one => one.Subject == doubt.Subject)
-            ? report with { Doubts = doubts }
-            : report with { Doubts = [.. doubts, doubt], Question = $"yes-{Random.Shared.GetHexString(6, true)}" };
+        if (doubts.Exists(one => one.Subject == doubt.Subject))
+        {
+            return report with { Doubts = doubts };
+        }
+
+        // The newest doubt is named first, and a server that restarts again and again is named once.
+        doubts.RemoveAll(one => one.LostSlots is not null && one.LostSlots == doubt.LostSlots);
+        return report with { Doubts = [doubt, .. doubts], Question = $"yes-{Random.Shared.GetHexString(6, true)}" };
     }
 
     public static bool IsApproved(FollowReport report, Doubt doubt) =>

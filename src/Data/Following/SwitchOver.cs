@@ -44,7 +44,8 @@ sealed class SwitchOver(
             var remedy = error.Reason == Failure.SourceRefused && board.Orders.ClosesSource
                 ? ", or stop the writers yourself and set spec.follow.promote to WritersStopped"
                 : "";
-            Problem = new(Failure.SourceNotClosed, $"the switch-over will be tried again, as {error.Message}{remedy}");
+            Problem = new(
+                Failure.SourceNotClosed, $"the last attempt to switch over failed, as {error.Message}{remedy}");
 
             // Each closing costs the source's clients some errors.
             _nextAttempt = SteadyClock.Now.AddSeconds(Math.Min(600, Math.Pow(4, _closings)));

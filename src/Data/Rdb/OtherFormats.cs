@@ -6,8 +6,9 @@ static class OtherFormats
     /// <summary>A tar archive says what it is at byte 257.</summary>
     public const int TellingBytes = 262;
 
-    const string Replay = "run redis-server --appendonly yes --port 7777 --bind 127.0.0.1 in a copy of the server's "
-        + "data directory, then redis-cli -p 7777 --rdb all.rdb, and use all.rdb";
+    const string Replay = "run redis-server --appendonly yes --port 7777 --bind 127.0.0.1 in a copy of the folder that "
+        + "holds appendonlydir or appendonly.aof (other names need --appenddirname and --appendfilename), check "
+        + "redis-cli -p 7777 DBSIZE, and use the file of redis-cli -p 7777 --rdb all.rdb";
 
     public static TransferException AppendOnly(string what) =>
         new(Failure.BadFile, $"{what}. Slotwise cannot replay append-only files: {Replay}");

@@ -32,6 +32,26 @@ public static class AppendOnlyFiles
         }
     }
 
+    /// <summary>Whether this is the dump in a data directory that also has an append-only file.</summary>
+    internal static bool LieBeside(RdbFile file, CancellationToken token)
+    {
+        const string Dump = "dump.rdb";
+        return Path.GetFileName(file.Stored.Name) == Dump
+            && (Exists("appendonly.aof") || Exists("appendonlydir/appendonly.aof.manifest"));
+
+        bool Exists(string name)
+        {
+            try
+            {
+                return file.Store.SizeOf(file.Stored.Name[..^Dump.Length] + name, token) > 0;
+            }
+            catch (TransferException error) when (!error.MayPass)
+            {
+                return false;
+            }
+        }
+    }
+
     static bool HasNoLaterWrites(RdbFile file, CancellationToken token)
     {
         var (store, name) = (file.Store, file.Stored.Name);

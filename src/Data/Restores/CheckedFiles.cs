@@ -4,7 +4,7 @@ namespace Slotwise.Data.Restores;
 sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
 {
     /// <summary>See <see cref="FileChoice.Warnings"/>.</summary>
-    public IReadOnlyList<string> LeftOut { get; init; } = [];
+    public IReadOnlyList<string> OfChoice { get; init; } = [];
 
     public long Keys => Surveys.Sum(survey => survey.Keys);
 
@@ -23,6 +23,6 @@ sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
         .. from survey in Surveys
            where survey.LosesRules
            select $"the compaction rules in {survey.File.Stored.Name} are not restored: run TS.CREATERULE again",
-        .. LeftOut,
+        .. OfChoice,
     ];
 }

@@ -3,39 +3,54 @@ using Slotwise.Data.Rdb;
 
 namespace Slotwise.Data.Restores;
 
-/// <summary>Chooses among the files that a user has named, by what their first bytes say of their origin.</summary>
-/// <param name="Warnings">Name the files that were left out.</param>
-sealed record FileChoice(IReadOnlyList<RdbFile> Files, IReadOnlyList<string> Warnings)
+/// <summary>Chooses among the files that a user has named, by their origins and their keys.</summary>
+sealed class FileChoice
 {
-    /// <summary>Of a master and its replicas only the newest dump counts: others bring deleted keys back.</summary>
-    public static FileChoice Among(IReadOnlyList<RdbFile> files, CancellationToken token)
+    readonly List<RdbOrigin> _origins = [];
+
+    /// <summary>Reads only the first bytes, so that a part of an append-only file is refused at once.</summary>
+    public FileChoice(IEnumerable<RdbFile> files, CancellationToken token)
     {
-        var all = files.Select(file => (File: file, Origin: ReadOrigin(file, token))).ToList();
-        var chosen = new List<RdbFile>();
-        var warnings = new List<string>();
-        foreach (var (file, origin) in all)
+        foreach (var file in files)
         {
-            var newest = origin.History is null
-                ? file
-                : all.Where(one => one.Origin.History == origin.History).MaxBy(one => one.Origin.Offset).File;
-            if (ReferenceEquals(newest, file))
+            _origins.Add(file.IsOfBackup ? default : file.ReadKeys(reader => reader.ReadOrigin(), null, token));
+            AppendOnlyFiles.AssertIsWhole(file, _origins[^1].IsAofBase, token);
+            if (AppendOnlyFiles.LieBeside(file, token))
             {
-                chosen.Add(file);
-            }
-            else
-            {
-                warnings.Add(
-                    $"{file.Stored.Name} was left out, as {newest.Stored.Name} is of the same master and no older");
+                Warnings.Add($"{file.Stored.Name} lies beside an append-only file, which may have later writes");
             }
         }
-
-        return new FileChoice(chosen, warnings);
     }
 
-    static RdbOrigin ReadOrigin(RdbFile file, CancellationToken token)
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>
+    /// Of a master and its replicas only the newest dump counts, as the others would bring deleted keys back. Files
+    /// without common keys all count: they may be parts of one dump, or have only its functions.
+    /// </summary>
+    public Survey[] Choose(Survey[] surveys)
     {
-        var origin = file.IsOfBackup ? default : file.ReadKeys(reader => reader.ReadOrigin(), progress: null, token);
-        AppendOnlyFiles.AssertIsWhole(file, origin.IsAofBase, token);
-        return origin;
+        var chosen = new List<(Survey Survey, string? History)>();
+        foreach (var (survey, origin) in surveys.Zip(_origins).OrderByDescending(one => one.Second.Offset))
+        {
+            var newer = chosen.Where(one => one.History is not null && one.History == origin.History)
+                .Select(one => one.Survey)
+                .ToList();
+            var name = survey.File.Stored.Name;
+            if (newer.Find(one => one.Sketch.Overlaps(survey.Sketch)) is { } better)
+            {
+                Warnings.Add($"{name} was left out, as {better.File.Stored.Name} is of the same master and no older");
+                continue;
+            }
+
+            if (survey.Keys > 0 && newer is [var other, ..])
+            {
+                Warnings.Add($"{name} has keys that {other.File.Stored.Name} of the same master lacks: both were used");
+            }
+
+            chosen.Add((survey, origin.History));
+        }
+
+        return [.. surveys.Intersect(chosen.Select(one => one.Survey))];
     }
 }

@@ -68,13 +68,14 @@ public sealed class Import(ServerList servers)
     internal async Task<CheckedFiles> CheckAsync(
         IReadOnlyList<RdbFile> files, bool isNewCluster, CancellationToken token)
     {
-        (files, var leftOut) = FileChoice.Among(files, token);
+        var choice = new FileChoice(files, token);
         await using var cluster = await ConnectedCluster.OpenAsync(servers, Progress, token);
         var target = await Target.ReadAsync(cluster.Masters, token);
         Progress.Begin("checking", files.Sum(file => file.Stored.Size));
         var checking = Workers.RunAsync(files, Loader is null ? Workers.Readers : 1, Check, token);
         await cluster.KeepAliveAsync(checking, token);
-        var found = new CheckedFiles(target, await checking, isNewCluster) { LeftOut = leftOut };
+        var found =
+            new CheckedFiles(target, choice.Choose(await checking), isNewCluster) { OfChoice = choice.Warnings };
         foreach (var shard in AllowsEviction ? [] : cluster.Shards)
         {
             await MemoryFit.AssertAsync(shard, found, Replaces, token);

@@ -86,11 +86,8 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
     Manifest FindLatest(BackupCatalogue catalogue)
     {
         var latest = catalogue.Find(BackupCatalogue.Latest, Cluster);
-        var others = latest.Keys > 0 ? [] : catalogue.List($"{latest.Cluster}-", onBroken: _ => { });
-        return others.LastOrDefault(one => one.Cluster == latest.Cluster && one.Keys > 0) is { } full
-            ? throw new TransferException(
-                Failure.NoSuchBackup,
-                $"the latest backup {latest.Id} is empty, and {full.Id} has {full.Keys:N0} keys: name one as the id")
+        return latest.Keys == 0 && catalogue.WarnOfFuller(latest) is { } fuller
+            ? throw new TransferException(Failure.NoSuchBackup, $"the latest backup is empty ({fuller}): name an id")
             : latest;
     }
 

@@ -34,9 +34,8 @@ public static class SourceCheck
             Libraries.Read(server, token);
             types.UnionWith(FindTypes(server, warnings, token));
             using var replica = master.FindReplica(shard.Replicas);
-            var hasStream = AllowsStream(server, token);
-            traits ??= SourceSurvey.Read(master, hasStream, token);
-            if (!hasStream)
+            traits ??= SourceSurvey.Read(master, token);
+            if (!AllowsStream(server, token))
             {
                 warnings.Add("it forbids PSYNC, so keys are copied by SCAN and DUMP in rounds, and a switch-over takes "
                     + "a whole round");

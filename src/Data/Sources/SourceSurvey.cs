@@ -5,21 +5,17 @@ static class SourceSurvey
 {
     const int MostUsers = 100;
 
-    /// <summary>No stream has reads, nor the other keys of a blocking pop.</summary>
-    static readonly string[] Reads =
+    /// <summary>No stream has the keys that are only read, also in a script, nor the writes before its start.</summary>
+    static readonly string[] WithSeveralKeys =
     [
-        "mget", "sdiff", "sinter", "sintercard", "sunion", "zdiff", "zinter", "zunion", "blpop", "brpop", "bzpopmin",
-        "bzpopmax", "watch",
+        "eval", "evalsha", "fcall", "eval_ro", "evalsha_ro", "fcall_ro", "watch", "mget", "mset", "msetnx", "rename",
+        "renamenx", "copy", "sdiff", "sinter", "sintercard", "sunion", "smove", "zdiff", "zinter", "zunion", "blpop",
+        "brpop", "bzpopmin", "bzpopmax", "lmpop", "blmpop", "zmpop", "bzmpop", "rpoplpush", "brpoplpush", "lmove",
+        "blmove", "sdiffstore", "sinterstore", "sunionstore", "zdiffstore", "zinterstore", "zunionstore", "zrangestore",
+        "bitop", "pfmerge", "xread", "xreadgroup",
     ];
 
-    static readonly string[] Writes =
-    [
-        "eval", "evalsha", "fcall", "mset", "msetnx", "rename", "renamenx", "copy", "rpoplpush", "brpoplpush", "lmove",
-        "blmove", "smove", "sdiffstore", "sinterstore", "sunionstore", "zdiffstore", "zinterstore", "zunionstore",
-        "zrangestore", "bitop", "pfmerge",
-    ];
-
-    public static SourceTraits Read(SourceMaster master, bool seesWrites, CancellationToken token)
+    public static SourceTraits Read(SourceMaster master, CancellationToken token)
     {
         var (server, info) = (master.Server, master.Info);
         var replies = server.Send(
@@ -31,7 +27,7 @@ static class SourceSurvey
         var (events, users, indexes, calls) = (replies[0], replies[1], replies[2], RedisInfo.Parse($"{replies[3]}"));
         var names = users.Items.ToArray().Select(user => Word($"{user}"))
             .Where(name => name != "default" && !name.StartsWith("slotwise-", StringComparison.Ordinal));
-        var unseen = Reads.Concat(seesWrites ? [] : Writes).Where(name => calls[$"cmdstat_{name}"] is not null)
+        var unseen = WithSeveralKeys.Where(name => calls[$"cmdstat_{name}"] is not null)
             .Select(name => name.ToUpperInvariant());
         return new SourceTraits
         {
@@ -43,7 +39,7 @@ static class SourceSurvey
             SearchIndexes = indexes.IsError && info.Modules.Contains("search") ? null : indexes.Items.Length,
 
             // The source's count of transactions includes those of Slotwise, so it tells nothing.
-            UnseenCommands = master.IsInCluster ? [] : [.. seesWrites ? unseen : unseen.Append("any transactions")],
+            UnseenCommands = master.IsInCluster ? [] : [.. unseen, "any MULTI"],
         };
     }
 

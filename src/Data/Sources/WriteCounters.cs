@@ -1,10 +1,11 @@
 using Slotwise.Data.Backups;
+using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
 
 /// <summary>
 /// Tells by INFO whether clients write to a source, so also without its stream. Servers count changes since their last
-/// save. Keys that expire or are evicted do not count, but expired fields of hashes do.
+/// save. Keys that expire or are evicted do not count. Across a save, the calls of write commands decide.
 /// </summary>
 sealed class WriteCounters(CancellationToken token)
 {
@@ -13,14 +14,14 @@ sealed class WriteCounters(CancellationToken token)
 
     const string Changes = "rdb_changes_since_last_save";
 
-    List<RedisInfo> _last = [];
+    List<Reading> _last = [];
 
     /// <summary>What has happened since the last look. Null if a save or a restart has reset a counter.</summary>
     public SourceWrites? Look(IEnumerable<SourceShard> shards)
     {
         var before = _last;
         _last = [.. shards.Select(Read)];
-        var verdicts = _last.ConvertAll(now => Compare(before.Find(old => old.RunId == now.RunId), now));
+        var verdicts = _last.ConvertAll(now => Compare(before.Find(old => old.Info.RunId == now.Info.RunId), now));
         return verdicts.Contains(SourceWrites.Seen) ? SourceWrites.Seen
             : verdicts.Contains(null) ? null
             : verdicts.Contains(SourceWrites.Unknown) ? SourceWrites.Unknown
@@ -28,29 +29,55 @@ sealed class WriteCounters(CancellationToken token)
     }
 
     /// <summary>Whether the last look has found one of these processes.</summary>
-    public bool HasSeenAny(IEnumerable<string> runIds) => _last.Select(info => info.RunId).Intersect(runIds).Any();
+    public bool HasSeenAny(IEnumerable<string> runIds) => _last.Select(one => one.Info.RunId).Intersect(runIds).Any();
 
-    static SourceWrites? Compare(RedisInfo? before, RedisInfo now)
+    static SourceWrites? Compare(Reading? before, Reading now)
     {
-        if (now[Changes] is null)
+        SourceWrites? byCalls = (now.WriteCalls - before?.WriteCalls) switch
         {
-            return SourceWrites.Unknown;
+            0 => SourceWrites.None,
+            > 0 => SourceWrites.Seen,
+            _ => null,
+        };
+        if (now.Info[Changes] is null)
+        {
+            return byCalls ?? SourceWrites.Unknown;
         }
 
-        if (before is null || Growth("rdb_last_save_time") != 0 || Growth(Changes) < 0)
+        if (before is null || Growth("rdb_last_save_time") != 0 || Growth("rdb_saves") != 0 || Growth(Changes) < 0)
         {
-            return null;
+            return byCalls;
         }
 
-        var expired = Growth("expired_subkeys") + Growth("expired_fields");
-        return Growth(Changes) > expired ? SourceWrites.Seen : SourceWrites.None;
+        // A server may count the expiry of hash fields as changes.
+        var isExpiry = Growth(Changes) <= Growth("expired_subkeys") && byCalls == SourceWrites.None;
+        return Growth(Changes) == 0 || isExpiry ? SourceWrites.None : SourceWrites.Seen;
 
-        long Growth(string field) => CopySources.Bytes(now, field) - CopySources.Bytes(before, field);
+        long Growth(string field) => CopySources.Bytes(now.Info, field) - CopySources.Bytes(before.Info, field);
     }
 
-    RedisInfo Read(SourceShard shard)
+    Reading Read(SourceShard shard)
     {
         using var master = SourceMaster.Connect(shard, token);
-        return master.Info;
+        return new Reading(master.Info, CountWriteCalls(master.Server));
     }
+
+    /// <summary>Null for a source without INFO commandstats or COMMAND.</summary>
+    long? CountWriteCalls(Server server)
+    {
+        const string Prefix = "cmdstat_";
+        var lines = $"{server.Send([ServerCommands.Info("commandstats")], token)[0]}".Split('\n');
+        var calls = lines.Where(line => line.StartsWith(Prefix, StringComparison.Ordinal))
+            .Select(line => line[Prefix.Length..].Split(':', '=', ','))
+            .Select(words => (Name: words[0], Count: long.TryParse(words.ElementAtOrDefault(2), out var n) ? n : 0))
+            .ToList();
+        var question = new RedisCommand(["COMMAND", "INFO", .. calls.Select(call => call.Name)]);
+        var commands = calls is [] ? [] : server.Send([question], token)[0].Items.ToArray();
+        return commands is [] ? null : calls.Zip(commands).Where(one => Writes(one.Second)).Sum(one => one.First.Count);
+
+        static bool Writes(RespValue command) =>
+            command.Items is [_, _, var flags, ..] && flags.Items.ToArray().Any(flag => flag.AsText() == "write");
+    }
+
+    sealed record Reading(RedisInfo Info, long? WriteCalls);
 }

@@ -16,10 +16,12 @@ public static class BackupJob
             IdsOf(seen.Backups.Where(one => one is { Spec.Pinned: not true, Metadata.Generation: > 1 })),
             ReleasedBy(cluster),
             seen.KeysLostAt);
+        var keep = seen.MayBeRead ? null : spec.Keep;
         var task = new JobTask(cluster.Metadata.NamespaceProperty!, cluster.Metadata.Name!, spec.Store)
         {
             ClusterCreatedAt = cluster.Metadata.CreationTimestamp!.Value,
-            Keep = seen.MayBeRead ? null : spec.Keep,
+            Keep = spare.Pinned is [] ? keep : null,
+            KeepBesidePins = spare.Pinned is [] ? null : keep,
             Spare = spare,
             IsPinned = backup.Spec.Pinned == true,
             Remark = seen.MayBeRead ? "spec.backup.keep was suspended, as a new cluster may restore from here" : null,
@@ -27,10 +29,10 @@ public static class BackupJob
         var job = JobObjects.Build(cluster, backup, task, seen.Complete(spec.Job)!, isOpenShift);
         var pod = JsonSerializer.SerializeToNode(job.Spec!.Template!, KubernetesJson.Default.V1PodTemplateSpec)!;
         var notes = new SortedDictionary<string, string> { [ClusterMetadata.MadeFromAnnotation] = ContentHash.Of(pod) };
-        if (task.Keep is not null)
+        if (keep is not null)
         {
             notes[ClusterMetadata.DeletesAnnotation] =
-                ContentHash.Of($"{task.Keep} {spare.LostAt:O} {string.Join(' ', spare.Pinned)}");
+                ContentHash.Of($"{keep} {spare.LostAt:O} {string.Join(' ', spare.Pinned)}");
         }
 
         return job with { Metadata = job.Metadata with { Annotations = notes } };

@@ -19,11 +19,14 @@ public static class ClosedWrites
         Credentials.IsOwn(reported)
         || (Holds(reported) == record.IsReadOnly
             && Has(reported, WriteBar.HandedOverMark) == record.IsHandedOver
-            && Has(reported, ModuleMark) == (record.IsReadOnly && modules != ModuleStages.None));
+            && Has(reported, ModuleMark) == HasModules(record, modules));
 
     /// <summary>Whether the Secret with the credentials closes this user.</summary>
     public static bool Concern(AclUser user, V1Secret? secret) =>
         WriteRecord.Read(secret) is { IsReadOnly: true } && !Credentials.IsOwn(user);
+
+    public static bool ConcernModules(V1Secret? secret) =>
+        WriteRecord.Read(secret) is { } record && HasModules(record, ModuleStages.Read(secret));
 
     /// <summary>
     /// The user as a running server should have it. Many reads of modules demand full access to their keys, so the keys
@@ -43,7 +46,7 @@ public static class ClosedWrites
         var allowed = indexing.Where(user.MayCall).Select(one => $"+{one.Name}");
         return user.Deny(
             string.Join(' ', denied.Prepend("-@write")),
-            ModuleStages.Read(secret) == ModuleStages.None ? marks : [.. allowed, .. marks, $"{ModuleMark})"]);
+            ConcernModules(secret) ? [.. allowed, .. marks, $"{ModuleMark})"] : marks);
     }
 
     /// <summary>
@@ -64,9 +67,12 @@ public static class ClosedWrites
     /// <summary>A file cannot name a module's commands, which need no category. So keys close too.</summary>
     static AclUser Close(AclUser user, WriteRecord record, ModuleStages modules)
     {
-        var words = modules == ModuleStages.None ? user.RuleWords : user.RuleWords.Select(ForReading);
+        var words = HasModules(record, modules) ? user.RuleWords.Select(ForReading) : user.RuleWords;
         return (user with { Rules = string.Join(' ', words) }).Deny("-@write", MarksOf(record));
     }
+
+    static bool HasModules(WriteRecord record, ModuleStages modules) =>
+        record.IsReadOnly && (record.HasVectorSets || modules != ModuleStages.None);
 
     static string[] MarksOf(WriteRecord record) =>
         record.IsHandedOver ? [$"{Mark})", $"{WriteBar.HandedOverMark})"] : [$"{Mark})"];

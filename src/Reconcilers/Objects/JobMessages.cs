@@ -14,6 +14,9 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
 
     public BackupsToKeep? Keep { get; init; }
 
+    /// <summary>Replaces <see cref="Keep"/>, so that an image that knows no pins deletes nothing.</summary>
+    public BackupsToKeep? KeepBesidePins { get; init; }
+
     public BackupsToSpare? Spare { get; init; }
 
     public bool IsPinned { get; init; }

@@ -13,6 +13,9 @@ public sealed record WriteRecord
 
     public bool IsReadOnly { get; init; }
 
+    /// <summary>Whether a closed cluster has this built-in module of Redis 8, whose writes are not in @write.</summary>
+    public bool HasVectorSets { get; init; }
+
     public FollowStage Stage { get; init; }
 
     /// <summary>The last <c>spec.follow</c>, without promote. The follower goes on if the field is removed.</summary>

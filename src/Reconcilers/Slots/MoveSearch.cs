@@ -9,6 +9,9 @@ namespace Slotwise.Reconcilers.Slots;
 /// <param name="Streams">Null where keys move one by one anyway.</param>
 public sealed record MoveSearch(SlotSet Owned, FragileKeys? Series, FragileKeys? Streams)
 {
+    public const string AvoidKeyByKey =
+        "XACK the pending entries of deleted messages in that slot's streams, which make the slot move key by key";
+
     static readonly TimeSpan SearchAgainAfter = TimeSpan.FromSeconds(10);
     static readonly RedisCommand<RedisInfo> Calls = ServerCommands.Info("commandstats");
 
@@ -37,7 +40,8 @@ public sealed record MoveSearch(SlotSet Owned, FragileKeys? Series, FragileKeys?
             return (null, StepOutcome.Skipped(doubt));
         }
 
-        var borrow = BorrowedRights.Borrow($"~* +scan +xinfo|stream{(HasTimeSeries ? " +ts.info" : "")}");
+        var borrow =
+            BorrowedRights.Borrow($"~* +scan +xinfo|stream +xpending +xrange{(HasTimeSeries ? " +ts.info" : "")}");
         var replies = await source.ExecuteAsync([borrow, Calls], StepContext.AnswerTimeout, token);
         replies[0].ThrowIfError();
         var calls = Calls.Read(replies[1]);

@@ -70,7 +70,10 @@ public sealed record MoveSlots(
         if (Search is not null)
         {
             var (harmless, outcome) = await Search.NarrowAsync(this with { Search = null }, context, cancellationToken);
-            return outcome ?? await harmless!.ExecuteAsync(context, cancellationToken);
+            outcome ??= await harmless!.ExecuteAsync(context, cancellationToken);
+            return outcome.Event == "KeyTooLarge" && harmless?.Method != Method
+                ? outcome with { Message = $"{outcome.Message}, or {MoveSearch.AvoidKeyByKey}" }
+                : outcome;
         }
 
         if (await IndexComparison.RefuseAsync(this, context, cancellationToken) is { } refusal)

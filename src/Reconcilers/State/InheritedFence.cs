@@ -33,7 +33,12 @@ public static class InheritedFence
     public static string? NoteFor(WriteRecord record) =>
         record.Stage == FollowStage.Following ? (record with { IsUnchanged = false }).ToJson()
         : record.OwnToken is null ? null
-        : new WriteRecord { OwnToken = record.OwnToken, IsHandedOver = record.IsHandedOver }.ToJson();
+        : new WriteRecord
+        {
+            OwnToken = record.OwnToken,
+            IsHandedOver = record.IsHandedOver,
+            HasVectorSets = record.HasVectorSets,
+        }.ToJson();
 
     /// <summary>The token of a neighbour that has taken over from a cluster of this name, and still names it.</summary>
     public static int? FindSuccessorToken(ClusterCaches caches, NamespacedName key) => (

@@ -5,11 +5,16 @@ namespace Slotwise.Reconcilers.State;
 /// <summary>The <see cref="WriteRecord"/> as it is, and as it has to be next.</summary>
 public sealed class WriteState
 {
+    public const string Arrived = "every write has arrived";
+
     /// <summary>Part of the result where no operator keeps the source closed.</summary>
     public const string Guarded = "while spec.follow stands, its servers are closed again when they restart";
 
     /// <summary>Comes before <see cref="WriteRecord.FoundOpen"/> in the status.</summary>
     public const string WasOpen = "; writes may have gone to the source since: ";
+
+    /// <summary>Comes before what the preflight had remarked on, in the result of a promotion.</summary>
+    public const string LeftToDo = "; left to do at that time: ";
 
     static readonly WriteRecord Open = new();
 
@@ -22,7 +27,13 @@ public sealed class WriteState
         Now = stored ?? Open;
         var next = Advance(NoteHandover(stored ?? InheritedFence.Find(view.Observation) ?? Open));
         var isClosed = view.Spec.ReadOnly == true || next.IsHandedOver || next.Stage == FollowStage.Following;
-        next = next with { IsReadOnly = isClosed, IsUnchanged = next.IsUnchanged && isClosed };
+        next = next with
+        {
+            IsReadOnly = isClosed,
+            IsUnchanged = next.IsUnchanged && isClosed,
+            HasVectorSets = isClosed
+                && (next.HasVectorSets || view.Members.Any(one => one.Server.Info.Modules.Contains("vectorset"))),
+        };
         Next = stored is null && next == Open ? null : next;
     }
 
@@ -142,13 +153,15 @@ public sealed class WriteState
         var until = $"{Report?.SyncedAt:HH:mm:ss} UTC";
         var arrived = Report?.LastWrites switch
         {
-            SourceWrites.None => "every write has arrived, as the source counted none in its last seconds",
+            SourceWrites.None => $"{Arrived}, as the source counted none in its last seconds",
             SourceWrites.Seen => $"the source still took writes, so those after {until} may be lost",
             _ => $"it is unknown whether the writers had stopped, so writes after {until} may be lost",
         };
         var result = isForced ? $"{loss}; {source} was not closed: keep writers away from it"
             : Report!.Token is null ? $"{arrived}; {source} is still open: keep writers away from it"
-            : $"every write has arrived, and {source} refuses writes{(Report.SourceUid is null ? $"; {Guarded}" : "")}";
+            : $"{Arrived}, and {source} refuses writes{(Report.SourceUid is null ? $"; {Guarded}" : "")}";
+        var left = string.Join("; ", Preflight.FindDifferences(Report?.Traits ?? new(), _view.Observation.Cluster));
+        result += left == "" ? "" : LeftToDo + left;
         return record with
         {
             Stage = FollowStage.Cleaning,

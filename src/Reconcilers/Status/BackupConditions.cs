@@ -31,7 +31,8 @@ public static class BackupConditions
         else if (view.Spec.RestoreFrom is not null)
         {
             var reason = restore.Result?.Reason ?? "NotNew";
-            string?[] parts = [restore.Result?.Message, WarnAboutRestore(view)?.Message];
+            string?[] parts =
+                [reason == JobReport.Restored ? restore.Result!.Message : null, WarnAboutRestore(view)?.Message];
             yield return new(Restored, reason == JobReport.Restored, reason, string.Join("; ", parts.OfType<string>()));
         }
     }
@@ -49,15 +50,19 @@ public static class BackupConditions
             ? ""
             : $" && kubectl delete pvc -l {RedisClusterLabels.Cluster}={name} -n {ns}";
         var password = view.Spec.Auth is { Enabled: true, PasswordSecret: null } ? " (its password changes)" : "";
-        var remedy = "To keep the present keys, remove spec.restoreFrom. To delete them and restore instead, run "
-            + $"kubectl delete rediscluster {name} -n {ns}{claims}, and apply the manifest again{password}";
+        var lacksFiles = source.Backup is not null && view.Observation.Jobs is { } jobs
+            && (jobs.Source is null || JobReport.Of(jobs.Source)?.Backup is null);
+        var remedy = "To keep the present keys, remove spec.restoreFrom. " + (lacksFiles
+            ? $"RedisBackup {source.Backup} has no files, so a restore needs a store and an id"
+            : "To delete them and restore instead, check the backup with slotwise backup verify, then run "
+                + $"kubectl delete rediscluster {name} -n {ns}{claims}, and apply the manifest again{password}");
         var why = restore.Result?.Reason == "KeysFound" ? "its claims held keys already" : "it is not new";
         return restore.Result switch
         {
             not { Reason: JobReport.Restored } =>
                 new(SpecWarning, true, "RestoreSkipped", $"the cluster was not restored, as {why}. {remedy}"),
             { Fuller: { } fuller } when source.Id is null or "latest" => new(
-                SpecWarning, true, "FullerBackup", $"{fuller}. {remedy}, naming that backup in spec.restoreFrom.id"),
+                SpecWarning, true, "FullerBackup", $"{fuller}. {remedy}, naming the right backup in spec.restoreFrom"),
             _ => null,
         };
     }

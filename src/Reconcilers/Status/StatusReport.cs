@@ -55,8 +55,10 @@ public static class StatusReport
         var (followed, follows) = (Find(before, Conditions.Following), Find(after, Conditions.Following));
         if (follows is { Reason: "Promoted" or "PromotedByForce" } && followed?.Reason != follows.Reason)
         {
-            yield return (
-                follows.Reason == "Promoted" ? EventType.Normal : EventType.Warning, "SwitchedOver", follows.Message!);
+            var isClean = follows.Reason == "Promoted"
+                && follows.Message!.Contains(WriteState.Arrived, StringComparison.Ordinal)
+                && !follows.Message.Contains(WriteState.LeftToDo, StringComparison.Ordinal);
+            yield return (isClean ? EventType.Normal : EventType.Warning, "SwitchedOver", follows.Message!);
         }
 
         if (follows?.Message?.Split(WriteState.WasOpen) is [_, var found] && followed?.Message != follows.Message)

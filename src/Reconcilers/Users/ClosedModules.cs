@@ -62,8 +62,11 @@ public static class ClosedModules
     public static async Task<IReadOnlyList<CommandInfo>> ListCommandsAsync(
         IRedisSession server, CancellationToken cancellationToken)
     {
+        var borrow = BorrowedRights.Borrow("+module|list +command|list");
+        await server.ExecuteAsync([borrow], StepContext.AnswerTimeout, cancellationToken);
         var modules = await server.AskAsync(ModuleCommands.List, cancellationToken);
         var names = await ListNamesAsync(server, modules.Select(module => module.Name), cancellationToken);
+        await server.ExecuteAsync([BorrowedRights.GiveBack], StepContext.AnswerTimeout, cancellationToken);
         return names is [] ? [] : await server.AskAsync(ModuleCommands.Describe(names), cancellationToken);
     }
 

@@ -130,8 +130,7 @@ public sealed record SetUsers(
         async Task<AclUser?> CloseAsync(ServerReference server, AclUser user, IReadOnlyList<string> files)
         {
             var secret = context.CredentialsSecret;
-            var isReadOnly = ClosedWrites.Concern(user, secret);
-            if ((files.Count == 0 && !isReadOnly) || Credentials.IsOwn(user))
+            if ((files.Count == 0 && !ClosedWrites.Concern(user, secret)) || Credentials.IsOwn(user))
             {
                 return user;
             }
@@ -151,7 +150,7 @@ public sealed record SetUsers(
                     var (_, commands) = files.Count == 0
                         ? ([], [])
                         : await ClosedModules.DescribeAsync(session, files, cancellationToken);
-                    var ofModules = isReadOnly && ModuleStages.Read(secret) != ModuleStages.None
+                    var ofModules = ClosedWrites.ConcernModules(secret)
                         ? await ClosedModules.ListCommandsAsync(session, cancellationToken)
                         : [];
                     return ClosedModules.Close(ClosedWrites.Apply(user, secret, ofModules), files, commands);

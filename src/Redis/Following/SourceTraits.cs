@@ -13,6 +13,6 @@ public sealed record SourceTraits
 
     public int? SearchIndexes { get; init; }
 
-    /// <summary>Commands that clients have sent, that may span slots, and whose keys no follower sees.</summary>
+    /// <summary>Commands of clients that may span slots, and whose keys no stream shows whole.</summary>
     public IReadOnlyList<string>? UnseenCommands { get; init; }
 }

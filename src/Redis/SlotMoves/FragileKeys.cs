@@ -16,25 +16,33 @@ public sealed class FragileKeys
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
 
     readonly string _type;
-    readonly Func<RedisArgument, RedisCommand<bool>> _isFragile;
+    readonly Func<RedisArgument, RedisCommand> _describe;
+    readonly JudgeAsync _isFragile;
     Search? _search;
 
-    FragileKeys(string type, Func<RedisArgument, RedisCommand<bool>> isFragile)
+    FragileKeys(string type, Func<RedisArgument, RedisCommand> describe, JudgeAsync isFragile)
     {
         _type = type;
+        _describe = describe;
         _isFragile = isFragile;
     }
 
+    internal delegate Task<IReadOnlyList<RespValue>> AskAsync(RedisCommand[] commands);
+
+    delegate Task<bool> JudgeAsync(RedisArgument key, RespValue description, AskAsync ask);
+
     /// <summary>No way of moving a time series carries its compaction rules.</summary>
-    public static FragileKeys SeriesWithRules() =>
-        new(ModuleCommands.TimeSeriesType, ModuleCommands.HasCompactionRules);
+    public static FragileKeys SeriesWithRules() => new(
+        ModuleCommands.TimeSeriesType,
+        ModuleCommands.HasCompactionRules,
+        (key, description, _) => Task.FromResult(ModuleCommands.HasCompactionRules(key).Read(description)));
 
     /// <summary>
     /// The servers' own migrations send a stream as commands, and XCLAIM drops a pending entry whose message was
     /// deleted or trimmed. MIGRATE keeps it.
     /// </summary>
     public static FragileKeys StreamsWithDeletedPending() =>
-        new("stream", key => new(MayHaveDeletedPending, "XINFO", "STREAM", key, "FULL", "COUNT", 1));
+        new("stream", DeletedPending.Describe, DeletedPending.AreInAsync);
 
     /// <summary>Those of the slots that have such keys; null while the search goes on.</summary>
     /// <param name="owned">All slots of the master. Those that came after a search began need another.</param>
@@ -66,41 +74,29 @@ public sealed class FragileKeys
         bool IsRecent(Search ended) => time.GetElapsedTime(ended.At) < ended.Took * StandsForSearches;
     }
 
-    static bool MayHaveDeletedPending(RespValue stream)
-    {
-        var (first, deleted) = (IdOf(Field(stream, "recorded-first-entry-id")), Field(stream, "max-deleted-entry-id"));
-        return Field(stream, "groups").Items.ToArray().Any(group =>
-            Field(group, "pending").Items is [{ Items: [var oldest, ..] }, ..]
-            && (Field(stream, "entries").Items.IsEmpty || IdOf(oldest) < first || IdOf(oldest) <= IdOf(deleted)));
-
-        static RespValue Field(RespValue map, string name) => map.TryGetEntry(name, out var value) ? value : default;
-
-        static UInt128 IdOf(RespValue id) =>
-            $"{id}".Split('-') is [var time, var count] && ulong.TryParse(time, out var high)
-            && ulong.TryParse(count, out var low)
-                ? new UInt128(high, low)
-                : UInt128.MaxValue;
-    }
-
     async Task<(string Cursor, SlotSet Found)> ScanAsync(IRedisSession master, string cursor, CancellationToken token)
     {
         var scan = ModuleCommands.Scan(cursor, KeysAtOnce, _type);
-        var (next, keys) = scan.Read((await master.ExecuteAsync([scan], AnswerWithin, token))[0]);
+        var (next, keys) = scan.Read((await SendAsync([scan]))[0]);
         var found = new List<int>();
 
         // Few at a time, as the answer about a stream includes its first message.
         foreach (var some in keys.Chunk(64))
         {
-            var questions = Array.ConvertAll(some, key => _isFragile(key.AsMemory()));
-            var replies = await master.ExecuteAsync(questions, AnswerWithin, token);
-            found.AddRange(
-                from one in some.Zip(questions, replies)
-                let hasGone = one.Third.ErrorCode is "ERR" or "WRONGTYPE" or "MOVED" or "ASK"
-                where !hasGone && one.Second.Read(one.Third)
-                select SlotHash.Of(one.First.Bytes));
+            foreach (var (key, reply) in some.Zip(await SendAsync([.. some.Select(key => _describe(key.AsMemory()))])))
+            {
+                var hasGone = reply.ErrorCode is "ERR" or "WRONGTYPE" or "MOVED" or "ASK";
+                if (!hasGone && await _isFragile(key.AsMemory(), reply.ThrowIfError(), SendAsync))
+                {
+                    found.Add(SlotHash.Of(key.Bytes));
+                }
+            }
         }
 
         return (next, SlotSet.Of([.. found]));
+
+        async Task<IReadOnlyList<RespValue>> SendAsync(RedisCommand[] commands) =>
+            await master.ExecuteAsync(commands, AnswerWithin, token);
     }
 
     /// <param name="Cursor">Null when the search has ended.</param>

@@ -118,7 +118,8 @@ static class JobCommand
         {
             try
             {
-                var retention = new Retention(task.Keep?.Last, task.Keep?.Days) { Orders = orders };
+                var keep = task.Keep ?? task.KeepBesidePins;
+                var retention = new Retention(keep?.Last, keep?.Days) { Orders = orders };
                 return retention.Apply(store, owner, DateTimeOffset.UtcNow, token) is var (since, older, held)
                     ? KeptBackups.Of(KeptBackups.SeriesOf(identity, task.Store), since, older) with
                     {

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Following;

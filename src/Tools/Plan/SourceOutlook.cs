@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Slotwise.Data.Sources;
 using Slotwise.Entities.Validation;
 using Slotwise.Kubernetes.Client;
-using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Tools.Following;
 using Slotwise.Tools.Live;

@@ -1,8 +1,4 @@
 using Slotwise.Data.Backups;
-using Slotwise.Data.Sources;
-using Slotwise.Redis;
-using Slotwise.Redis.Tests;
-using Slotwise.Testing;
 
 namespace Slotwise.Data.Tests.Following;
 
@@ -71,5 +67,13 @@ public sealed class CauseTests
         await standby.CatchUpAsync();
         var whole = await backup.RunAsync(default);
         Assert.Equal((false, await source.CountAsync()), (whole.Consistent, whole.Keys));
+
+        await standby.KillAsync();
+        var afterLoss = new Backup(standby.Cluster.ListAsync, store.Store, "shop", TestStore.Owner)
+        {
+            IsOfStandby = true,
+            Orders = new() { LostAt = SteadyClock.Now },
+        };
+        await TestStore.FailsAsync(Failure.ClusterIncomplete, "only a part", afterLoss.RunAsync(default));
     }
 }

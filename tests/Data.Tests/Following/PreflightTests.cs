@@ -1,7 +1,6 @@
+using Slotwise.Data.Following;
 using Slotwise.Data.Sources;
 using Slotwise.Redis;
-using Slotwise.Redis.Tests;
-using Slotwise.Testing;
 
 namespace Slotwise.Data.Tests.Following;
 
@@ -69,7 +68,7 @@ public sealed class PreflightTests
             KeyspaceEvents = "xE",
             Users = ["billing"],
             SearchIndexes = 0,
-            UnseenCommands = ["MGET"],
+            UnseenCommands = ["EVAL", "MGET", "any MULTI"],
         };
         Assert.Equivalent(expected, report.Traits, strict: true);
     }
@@ -89,6 +88,37 @@ public sealed class PreflightTests
         Assert.Equal(SourceWrites.Seen, promoted.LastWrites);
         standby.Orders = new() { IsOver = true, WatchesSource = true };
         Assert.Contains("new writes", (await standby.AwaitAsync(report => report.FoundOpen is not null)).FoundOpen);
+    }
+
+    [Theory]
+    [InlineData("redis 8.8", true)]
+    [InlineData("valkey 9", false)]
+    public async Task Neither_a_save_nor_expiry_hides_a_write_or_looks_like_one(string server, bool saves)
+    {
+        await using var source = await LocalCluster.StartSingleAsync(server);
+        using var finder = new SourceFinder(() => new(source.Endpoint), default);
+        var counters = new WriteCounters(default);
+        await source.RunAsync("DEBUG", "SET-ACTIVE-EXPIRE", 0);
+        foreach (var expected in new[] { SourceWrites.None, SourceWrites.Seen })
+        {
+            await source.RunAsync("HSETEX", "hash", "PX", 100, "FIELDS", 2, "a", 1, "b", 2);
+            await Task.Run(() => counters.Look(finder.Find()));
+
+            await source.RunAsync("DEBUG", "SET-ACTIVE-EXPIRE", 1);
+            await LocalCluster.UntilAsync(async () => await source.CountAsync() == 0);
+            await source.RunAsync(expected == SourceWrites.Seen ? "INCR" : "GET", "counter");
+            await source.RunOnAsync(0, saves ? "SAVE" : "PING");
+
+            Assert.Equal(expected, await Task.Run(() => counters.Look(finder.Find())));
+        }
+    }
+
+    [Fact]
+    public void What_a_follower_of_f3a98a99_has_warned_of_stays_a_finding()
+    {
+        var report = new FollowReport("run") { Warnings = ["clients send MSET across slots, which a cluster refuses"] };
+
+        Assert.Equal("across-slots-mset", Assert.Single(AcrossSlots.Inherit(report).OpenHazards(null)).Kind);
     }
 
     [Fact]

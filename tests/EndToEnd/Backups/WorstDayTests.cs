@@ -68,9 +68,10 @@ public sealed class WorstDayTests(KubernetesFixture kubernetes) : BackupTest(kub
         var cluster = await StartAsync("interrupted");
         var file = Path.Combine(Kubernetes.Directory, $"{cluster.Namespace}.rdb");
         await cluster.AskAllAsync("EVAL", "for i = 1, 1e6 do redis.call('set', '{a}' .. i, i) end", "1", "a");
-        await cluster.CliAsync(["-h", (await cluster.AddressesAsync())[0], "--rdb", file], seconds: 60);
+        var address = (await cluster.AddressesAsync())[0];
+        await cluster.CliAsync(["-h", address, "--rdb", file], seconds: 60);
         await cluster.AskAllAsync("FLUSHALL");
-        await using var client = await Following.FollowTest.ConnectAsync(cluster);
+        await using var client = await RedisConnection.ConnectAsync(new(address, 6379));
         using var import = Kubernetes.StartSlotwise("import", "orders", file, "-n", cluster.Namespace);
         while (!import.HasEnded && $"{await client.ExecuteAsync(new RedisCommand("DBSIZE"))}" == "0")
         {

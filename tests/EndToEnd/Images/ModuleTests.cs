@@ -204,6 +204,30 @@ public sealed class ModuleTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         Assert.Equal(4, refusals.Count(line => line.Contains("no permissions")));
     }
 
+    [Fact]
+    public async Task Vector_sets_are_read_only_too_without_spec_modules_and_after_a_restart_without_the_operator()
+    {
+        var cluster = await StartAsync(Redis, 1, 0, Storage);
+        await SendAsync(cluster, ["VADD v VALUES 2 1 1 one"]);
+
+        await cluster.ChangeAsync("\"readOnly\": true");
+        await cluster.WaitForConditionAsync("ReadOnly", "Requested");
+        await AssertAsync("VSIM v ELE one", "one");
+
+        await cluster.ChangeAsync("\"paused\": true");
+        await Kubernetes.KubectlAsync("delete", "pod/orders-0-0", "-n", cluster.Namespace);
+        await AssertAsync("EXISTS v", "1");
+        await cluster.ChangeAsync("\"paused\": false");
+        await AssertAsync("VSIM v ELE one", "one");
+
+        async Task AssertAsync(string read, string answer)
+        {
+            await EventuallyAsync($"{read} is served", async () =>
+                await AskEachAsync(cluster, $"{read}\n") is [var said] && said == $"{answer}\n" ? null : "it is not");
+            Assert.StartsWith("NOPERM", Assert.Single(await SendAsync(cluster, ["VREM v one"])));
+        }
+    }
+
     static string Load(string entry) => $"modules: {{load: [{{{entry}}}]}}";
 
     static int CountReplaced(string plan) => plan.Split("replace pod ").Length - 1;

@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Following;
+namespace Slotwise.Reconcilers.State;
 
 /// <summary>
 /// What the user has to know before a switch-over. <c>slotwise plan</c>, <c>slotwise promote</c> and the condition
@@ -29,10 +29,12 @@ public static class Preflight
     public static string? AcceptedBy(RedisCluster cluster) =>
         cluster.Metadata.Annotations?.GetValueOrDefault(Hazard.Annotation);
 
-    /// <summary>What will behave differently, what stays behind, and what is unknown.</summary>
-    public static IEnumerable<string> Remark(SourceTraits? source, RedisCluster cluster)
+    public static IEnumerable<string> Remark(SourceTraits? source, RedisCluster cluster) =>
+        [.. FindDifferences(source ?? new(), cluster), .. FindUnknown(source ?? new())];
+
+    /// <summary>What will behave differently, and what stays behind.</summary>
+    public static IEnumerable<string> FindDifferences(SourceTraits source, RedisCluster cluster)
     {
-        source ??= new SourceTraits();
         var directives = RedisConfig.Directives(cluster, memory: null);
         var policy = directives.GetValueOrDefault("maxmemory-policy", "noeviction").ToLowerInvariant();
         if (source.EvictionPolicy is { } evicts && evicts != policy)
@@ -49,21 +51,24 @@ public static class Preflight
                 + $"master. For spec.config: notify-keyspace-events: \"{sent}\"";
         }
 
-        var known = cluster.Spec.Users.Select(user => user.Name).Append(cluster.Spec.Follow?.User);
+        var known = cluster.Spec.Users.Select(user => user.Name);
         if (source.Users?.Except(known).ToList() is [_, ..] users)
         {
-            yield return $"ACL users stay behind ({string.Join(", ", users)}): add them to spec.users";
+            yield return $"ACL users stay behind ({string.Join(", ", users)}): add those of clients to spec.users";
         }
 
         if (source.SearchIndexes > 0)
         {
             yield return $"search indexes are not copied (the source has {source.SearchIndexes}): run FT.CREATE here";
         }
+    }
 
+    static IEnumerable<string> FindUnknown(SourceTraits source)
+    {
         if (source.UnseenCommands is [_, ..] commands)
         {
-            yield return $"Slotwise cannot see the keys of {string.Join(", ", commands)} that clients send: "
-                + "check that each stays in one slot";
+            yield return "check that these commands of your clients stay in one slot, as Slotwise cannot see all their "
+                + $"keys: {string.Join(", ", commands)}";
         }
 
         (string Name, object? Value)[] traits =

@@ -1,0 +1,53 @@
+namespace Slotwise.Redis.SlotMoves;
+
+/// <summary>Finds out whether a stream has pending entries whose messages were deleted or trimmed.</summary>
+static class DeletedPending
+{
+    /// <summary>A group with more doubtful entries counts as having such a one.</summary>
+    const int MostChecked = 256;
+
+    public static RedisCommand Describe(RedisArgument key) => new("XINFO", "STREAM", key, "FULL", "COUNT", 1);
+
+    /// <param name="stream">The reply to <see cref="Describe"/>.</param>
+    public static async Task<bool> AreInAsync(RedisArgument key, RespValue stream, FragileKeys.AskAsync ask)
+    {
+        var lastDeleted = Field(stream, "max-deleted-entry-id");
+        foreach (var group in Field(stream, "groups").Items.ToArray())
+        {
+            if (Field(group, "pending").Items is not [{ Items: [var oldest, ..] }, ..])
+            {
+                continue;
+            }
+
+            var isTrimmed = Field(stream, "entries").Items.IsEmpty
+                || IdOf(oldest) < IdOf(Field(stream, "recorded-first-entry-id"));
+            if (isTrimmed || (IdOf(oldest) <= IdOf(lastDeleted) && await LacksOneAsync(Field(group, "name"))))
+            {
+                return true;
+            }
+        }
+
+        return false;
+
+        // A queue deletes acknowledged messages out of order, so only each message itself tells. An entry that is
+        // acknowledged meanwhile is pending no more.
+        async Task<bool> LacksOneAsync(RespValue group)
+        {
+            var list = new RedisCommand("XPENDING", key, group.AsMemory(), "-", lastDeleted.AsMemory(), MostChecked);
+            var ids = IdsIn((await ask([list]))[0]);
+            var replies = await ask([.. ids.Select(id => new RedisCommand("XRANGE", key, id, id)), list]);
+            var gone = ids.Where((_, index) => replies[index].Items.IsEmpty);
+            return ids.Length == MostChecked || gone.Intersect(IdsIn(replies[^1])).Any();
+        }
+    }
+
+    static string[] IdsIn(RespValue pending) => [.. pending.Items.ToArray().Select(entry => $"{entry.Items[0]}")];
+
+    static RespValue Field(RespValue map, string name) => map.TryGetEntry(name, out var value) ? value : default;
+
+    static UInt128 IdOf(RespValue id) =>
+        $"{id}".Split('-') is [var time, var count] && ulong.TryParse(time, out var high)
+        && ulong.TryParse(count, out var low)
+            ? new UInt128(high, low)
+            : UInt128.MaxValue;
+}
