@@ -16,6 +16,8 @@ public sealed class AlertTests
 
     static readonly string Manual = Repository.Read("docs/operations.md");
 
+    static readonly string[] Runbooks = Manual.Split("\n## ").Single(part => part.StartsWith("Runbooks\n", StringComparison.Ordinal)).Split("\n### ")[1..];
+
     /// <summary>conda-forge has no promtool, so <c>make test-cluster</c> runs this with Debian's.</summary>
     [Theory(Explicit = true)]
     [InlineData("check", Rules)]
@@ -44,12 +46,20 @@ public sealed class AlertTests
     [Fact]
     public void The_manual_has_a_runbook_for_exactly_the_alerts()
     {
-        var runbooks = Manual.Split("\n## ").Single(part => part.StartsWith("Runbooks\n", StringComparison.Ordinal)).Split("\n### ")[1..];
-
-        Assert.Equal(Alerts.Select(NameOf), runbooks.Select(runbook => runbook.Split('\n')[0]));
-        Assert.All(runbooks, runbook => Assert.Matches(@"(?s)\*\*Meaning\.\*\* .+\*\*Look at\*\* .+\*\*What to do\.\*\*\s.+", runbook));
+        Assert.Equal(Alerts.Select(NameOf), Runbooks.Select(runbook => runbook.Split('\n')[0]));
+        Assert.All(Runbooks, runbook => Assert.Matches(@"(?s)\*\*Meaning\.\*\* .+\*\*Look at\*\* .+\*\*What to do\.\*\*\s.+", runbook));
         Assert.All(Alerts, alert => Assert.Equal($"docs/operations.md#{NameOf(alert)}", (string)alert["annotations"]!["runbook_url"]!, ignoreCase: true));
     }
+
+    /// <summary>A command that only looks at the symptom does not count: the remedy has to hold one.</summary>
+    [Fact]
+    public void Every_runbook_leads_through_a_table_to_a_command() => Assert.All(Runbooks, runbook =>
+    {
+        var remedy = runbook.Split("**What to do.**")[^1];
+
+        Assert.Contains("| Do this |", remedy, StringComparison.Ordinal);
+        Assert.Matches("(?m)(^|`)(kubectl|slotwise|helm) [a-z]+ ", remedy);
+    });
 
     [Fact]
     public void The_manual_lists_the_alerts_with_their_severities_and_delays() => Assert.Equal(
