@@ -6,8 +6,8 @@ namespace Slotwise.Reconcilers.Tests.Manual;
 public sealed class ClientPagesTests
 {
     [Theory]
-    [InlineData("clients.md", "once.lua")]
-    [InlineData("clients.md", "rules.txt")]
+    [InlineData("reference-clients.md", "once.lua")]
+    [InlineData("reference-clients.md", "rules.txt")]
     [InlineData("clients/redis-py.md", "redis-py/connection.py")]
     [InlineData("clients/ioredis.md", "ioredis/connection.js")]
     [InlineData("clients/go-redis.md", "go-redis/connection.go")]
