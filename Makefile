@@ -12,7 +12,7 @@ export TESTINGPLATFORM_TELEMETRY_OPTOUT := 1
 SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/Simulation/bin/$(CONFIGURATION)/net10.0/Slotwise.Simulation
 
 .PHONY: help demo cluster cluster-down setup restore build lint manifests downloads clean unit test test-all smoke \
-	analyzed test-cluster \
+	analyzed test-cluster docs \
 	conformance end-to-end availability secured families clients backups scenarios simulate mutants walks soak \
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
@@ -25,10 +25,10 @@ help:
 ### Try it
 
 demo: ## a running Redis Cluster, until Ctrl-C (ONCE=1, PORT=N)
-	@build/on-cluster.sh --demo build/demo.sh
+	@IMAGES=$${IMAGES-redis:8.8} build/on-cluster.sh --demo build/demo.sh
 
 cluster: ## start a local Kubernetes (NODES=3, NAME=)
-	@build/cluster.sh up
+	@IMAGES=$${IMAGES-redis:7.0 redis:8.8 valkey/valkey:9.1} build/cluster.sh up
 
 cluster-down: ## remove it (NAME=)
 	@build/cluster.sh down
@@ -59,6 +59,9 @@ manifests: ## generate the CRDs, the roles and the reference
 	@build/manifests.sh
 	@build/compile.sh tests/Reconcilers.Tests
 	@UPDATE_GOLDEN=1 tests/Reconcilers.Tests/bin/$(CONFIGURATION)/net10.0/Slotwise.Reconcilers.Tests -noLogo -noColor -reporter quiet -class "*.ReferencePageTests"
+
+docs: ## the manual as a site, into dist/site
+	@build/docs.sh
 
 downloads: ## native programs and the .NET tool, into dist/
 	@build/downloads.sh

@@ -81,7 +81,7 @@ form() {
     run kubectl apply -f $sample || fail "$sample was refused"
     until_ready "$cluster"
     local took=$((SECONDS - began))
-    run kubectl get rediscluster,pods -o wide
+    run kubectl get pods -L slotwise.dev/shard
     start_load
     judge_load
     conclude $took "$verdict"
@@ -106,7 +106,7 @@ survive() {
     begin "3. It survives a killed master"
     start_load
     master=$(first_master) began=$SECONDS
-    echo "A server that exceeds its limit of processor time gets SIGKILL from the kernel, as when memory runs out."
+    echo "A CPU time limit of 0 makes the kernel kill the server, as when memory runs out."
     # The container may end before the command has its exit code.
     run kubectl exec "$master" -c redis -- prlimit --pid 1 --cpu=0
     wait_for 120 "a replica to take over from $master" is_replaced "$master"

@@ -2,7 +2,8 @@
 # shellcheck shell=bash disable=SC2034
 
 # Folders of tests/EndToEnd that make test-all runs as suites of their own, the longest first.
-areas='Mistakes Capacity Availability Following Backups Monitoring Exposure Healing Networks Access Scaling Images'
+areas='Mistakes Manual Capacity Availability Following Backups Monitoring Exposure Healing Networks Access Scaling'
+areas+=' Images'
 
 # usage: tests PROJECT SECONDS [OPTION...]: a suite of xunit. The bound ends one that hangs.
 tests() { project=$1 bound=$2 command=(-preEnumerateTheories "${@:3}"); }

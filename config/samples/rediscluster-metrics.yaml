@@ -6,7 +6,7 @@ metadata:
 spec:
   shards: 3
   replicasPerShard: 1
-  image: redis:7.0
+  image: redis:8.8
   announce: ServiceAddresses
   auth:
     enabled: true

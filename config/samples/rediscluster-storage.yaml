@@ -1,4 +1,4 @@
-# Keys on volumes, an append-only file written every second, pods of a shard on different hosts.
+# Keys on volumes, an append-only file written every second, pods of a shard on different nodes.
 apiVersion: redis.slotwise.dev/v1beta1
 kind: RedisCluster
 metadata:
@@ -6,7 +6,7 @@ metadata:
 spec:
   shards: 3
   replicasPerShard: 1
-  image: redis:7.0
+  image: redis:8.8
   announce: ServiceAddresses
   auth:
     enabled: true

@@ -1,4 +1,4 @@
-# Three masters with one replica each, keys in memory only.
+# The cluster of make demo: small, and in memory only. For real use, copy cache.yaml or production.yaml.
 apiVersion: redis.slotwise.dev/v1beta1
 kind: RedisCluster
 metadata:
@@ -6,7 +6,7 @@ metadata:
 spec:
   shards: 3
   replicasPerShard: 1
-  image: redis:7.0
+  image: redis:8.8
   announce: ServiceAddresses
   auth:
     enabled: true
@@ -16,5 +16,3 @@ spec:
       memory: 128Mi
     limits:
       memory: 128Mi
-  config:
-    maxmemory-policy: allkeys-lru

@@ -13,7 +13,7 @@ public sealed class KubectlTests(KubernetesFixture kubernetes, SampleCluster sam
         var lines = (await sample.Namespace.KubectlAsync("get", "rdc", "orders")).Split('\n').Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToList();
 
         Assert.Equal(["NAME", "STATUS", "STALLED", "SHARDS", "REPLICAS", "READY", "SLOTS", "IMAGE", "AGE"], lines[0]);
-        Assert.Equal(["orders", "Ready", "False", "3", "1", "6/6", "16384/16384", "redis:7.0"], lines[1][..8]);
+        Assert.Equal(["orders", "Ready", "False", "3", "1", "6/6", "16384/16384", "redis:8.8"], lines[1][..8]);
     }
 
     [Fact]

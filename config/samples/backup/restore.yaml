@@ -6,6 +6,6 @@ metadata:
 spec:
   shards: 2
   replicasPerShard: 0
-  image: redis:7.0
+  image: redis:8.8
   restoreFrom:
     backup: before-sale

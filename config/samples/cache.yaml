@@ -1,0 +1,17 @@
+# A cache: keys live in memory only, and the least recently used ones go when a shard is full.
+apiVersion: redis.slotwise.dev/v1beta1
+kind: RedisCluster
+metadata:
+  name: cache
+spec:
+  image: redis:8.8
+  shards: 3
+  replicasPerShard: 1
+  announce: ServiceAddresses
+  auth:
+    enabled: true
+  resources:
+    requests: {cpu: 100m, memory: 1Gi}
+    limits: {memory: 1Gi}
+  config:
+    maxmemory-policy: allkeys-lru

@@ -1,0 +1,33 @@
+# A durable cluster. It needs the Secrets orders-tls and s3-credentials: see docs/production.md.
+apiVersion: redis.slotwise.dev/v1beta1
+kind: RedisCluster
+metadata:
+  name: orders
+spec:
+  image: redis:8.8
+  shards: 3
+  replicasPerShard: 1
+  announce: ServiceAddresses    # addresses that outlast pods
+  resources:
+    requests: {cpu: 250m, memory: 1Gi}
+    limits: {memory: 1Gi}
+  storage:
+    size: 4Gi                   # switches the append-only file on
+    whenDeleted: Retain
+  scheduling:
+    hosts: Required             # a master and its replica share no node
+    zones: Required             # and no zone
+  auth:
+    enabled: true
+  tls:
+    secretName: orders-tls
+  metrics:
+    enabled: true
+  backup:
+    store:
+      s3:
+        bucket: backups
+        region: eu-central-1
+        credentialsSecret: {name: s3-credentials}
+    schedule: "0 * * * *"
+    keep: {last: 24, days: 7}

@@ -1,0 +1,56 @@
+#!/bin/bash
+# Runs the commands of a page, 0.sh and so on, in one shell, and leaves the output of each in 0.out and so on.
+# usage: reader.sh FOLDER EXIT-CODE...
+reader_folder=$1
+mkdir "$reader_folder/work" && cd "$reader_folder/work" || exit
+cp -r "${0%/tests/*}"/{config,charts} .
+ln -s "${0%/tests/*}/samples" .
+kubectl config view --raw --flatten > "$reader_folder/kubeconfig"
+export KUBECONFIG=$reader_folder/kubeconfig HOME=$reader_folder
+chmod 600 "$KUBECONFIG"
+kubectl config set-context --current --namespace "$READER_NAMESPACE" > /dev/null
+trap 'jobs -p | xargs -r kill 2> /dev/null' EXIT
+
+# ---- for what a page takes for granted
+
+# usage: eventually COMMAND
+eventually() {
+    local end=$((SECONDS + 180))
+    until eval "$1"; do
+        [ $SECONDS -lt $end ] || return 1
+        sleep 1
+    done
+}
+
+# A store with the bucket backups, behind the Service minio.
+start_s3() {
+    mkdir -p "$reader_folder/s3/backups"
+    rclone serve s3 "$reader_folder/s3" --addr "$READER_ADDRESS:$READER_PORT" --auth-key example-id,example-secret &
+    kubectl apply -f - <<YAML
+apiVersion: v1
+kind: Service
+metadata: {name: minio}
+spec: {ports: [{port: 9000}]}
+---
+apiVersion: discovery.k8s.io/v1
+kind: EndpointSlice
+metadata: {name: minio, labels: {kubernetes.io/service-name: minio}}
+addressType: IPv4
+ports: [{name: "", port: $READER_PORT}]
+endpoints: [{addresses: [$READER_ADDRESS]}]
+YAML
+    eventually "curl --silent --max-time 2 http://minio.$READER_NAMESPACE.svc:9000"
+}
+
+reader_step=0
+for reader_wanted in "${@:2}"; do
+    # shellcheck source=/dev/null
+    . "$reader_folder/$reader_step.sh" > "$reader_folder/$reader_step.out" 2>&1 < /dev/null
+    reader_code=$?
+    if [ $reader_code -ne "$reader_wanted" ]; then
+        echo "exit code $reader_code of: $(< "$reader_folder/$reader_step.sh")"
+        tail -n 30 "$reader_folder/$reader_step.out"
+        exit 1
+    fi
+    reader_step=$((reader_step + 1))
+done
