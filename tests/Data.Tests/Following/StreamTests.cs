@@ -66,7 +66,7 @@ public sealed class StreamTests
             await Contents.DescribeAsync(source.Masters);
             var report = await standby.Start().AssertEqualsAsync(source);
             Assert.Equal(0, report.Recopies);
-            Assert.Contains(report.Warnings!, warning => warning.Contains("across slots", StringComparison.Ordinal));
+            Assert.Contains(report.Hazards!, hazard => hazard.Text.Contains("across slots", StringComparison.Ordinal));
         }
 
         RedisCommand Fill(string form) => new([.. form.Split(' ').Select(word => word switch

@@ -94,7 +94,8 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
     [Fact]
     public async Task The_manual_lists_exactly_the_metrics_of_clusters()
     {
-        _telemetry.Clusters.Keep(new("shop", "orders"), Following with { LastBackupTime = DateTime.UtcNow });
+        var now = DateTime.UtcNow;
+        _telemetry.Clusters.Keep(new("shop", "orders"), Following with { LastBackupTime = now, KeysLostAt = now });
 
         var listed = Regex.Matches(Repository.Read("docs/metrics.md"), @"^\| `(slotwise_cluster_\w+)` \|", RegexOptions.Multiline).Select(match => match.Groups[1].Value);
 
