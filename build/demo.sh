@@ -60,7 +60,7 @@ judge_load() {
     grep -vE '^ *[0-9.]+ s ' "$ledger"
     verdict="$(sed -n 's/^acknowledged *\([0-9,]* writes\).*/\1/p' "$ledger"): $(tail -n 1 "$ledger")"
     [ $code -ne 0 ] || return 0
-    lost=$(sed -n 's/.* \([0-9]*\) acknowledged writes are lost, 0 values are wrong, 0 could not.*/\1/p' "$ledger")
+    lost=$(sed -n 's/.* \([0-9]*\) acknowledged write.* lost, 0 values are wrong, 0 could not.*/\1/p' "$ledger")
     [[ -n $lost && $lost -le ${1:-0} ]] || fail "the ledger's verdict is bad"
     echo "Replication is asynchronous, so a killed master can lose its last writes: see docs/availability.md"
 }
@@ -71,7 +71,7 @@ begin() {
 }
 # usage: conclude SECONDS RESULT
 conclude() {
-    summary+=("$(printf '%-36s %3d s   %s' "$title" "$1" "$2")")
+    summary+=("$(printf '%-36s %3d s\n   %s' "$title" "$1" "$2")")
     echo "${summary[${#summary[@]} - 1]}"
 }
 

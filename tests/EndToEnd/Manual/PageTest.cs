@@ -12,6 +12,9 @@ public abstract class PageTest(KubernetesFixture kubernetes) : EndToEndTest(kube
     /// <summary>The namespace that the pages name.</summary>
     const string Shop = "shop";
 
+    const string TransferPhases =
+        "waiting for servers to fork|copying|reading back|checking|writing|comparing|connecting";
+
     static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(12);
 
     /// <summary>Every page with a way back is a task. PAGES=a.md,b.md narrows them.</summary>
@@ -46,9 +49,9 @@ public abstract class PageTest(KubernetesFixture kubernetes) : EndToEndTest(kube
         Assert.True(result.ExitCode == 0, $"{result.Output}{result.Errors}");
         var wrong =
             from step in steps.Index()
-            let real = File.ReadAllText($"{folder}/{step.Index}.out").Replace(ns.Name, Shop)
+            let real = AsShown(File.ReadAllText($"{folder}/{step.Index}.out"), ns)
             where step.Item.Shown is { Length: > 0 } shown && !Page.Shows(shown.Value, real)
-            select (step.Item.Command, Shown: step.Item.Shown!, Real: Regex.Replace(real, @"[ \r]+\n", "\n").TrimEnd());
+            select (step.Item.Command, Shown: step.Item.Shown!, Real: real);
         if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") is null)
         {
             Assert.True(!wrong.Any(), string.Concat(wrong.Select(one => $"$ {one.Command}\n{one.Real}\n")));
@@ -62,6 +65,13 @@ public abstract class PageTest(KubernetesFixture kubernetes) : EndToEndTest(kube
 
         await File.WriteAllTextAsync(Path.Combine(Repository.Root, "docs", page), text);
     }
+
+    /// <summary>A terminal shows the progress of a transfer as a bar, which leaves no line behind.</summary>
+    static string AsShown(string output, TestNamespace ns) => Regex
+        .Replace(output, $@"(?m)^({TransferPhases})(: .*)?\n|[ \r]+$", "")
+        .Replace($"{ns.Name}  ", Shop.PadRight(ns.Name.Length + 2))
+        .Replace(ns.Name, Shop)
+        .TrimEnd();
 
     Dictionary<string, string> VariablesFor(TestNamespace ns) => new()
     {
