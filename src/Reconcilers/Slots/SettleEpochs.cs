@@ -25,7 +25,8 @@ public static class SettleEpochs
         }
 
         var mistakes = view.IsFormed ? [] : FindMistakes(view);
-        var master = candidates.FirstOrDefault(master => IsDisbelieved(mistakes, master) || MustGiveWay(view, master));
+        var master = candidates.FirstOrDefault(master =>
+            IsDisbelieved(mistakes, master) || MustGiveWay(view, master) || HasIgnoredReplica(view, master));
         return master is null ? RuleResult.Nothing
             : IsDisbelieved(mistakes.FindAll(node => node.HasNoAddress), master) ? RaiseAboveAll(view, absent, master)
             : Raise(master);
@@ -147,6 +148,19 @@ public static class SettleEpochs
 
         return mistakes;
     }
+
+    /// <summary>
+    /// Whether a server still takes the master's replica for the empty master that the replica once was. Valkey then
+    /// drops the replica's messages as stale while they carry a lower epoch (valkey #2811), and denies it a vote.
+    /// </summary>
+    static bool HasIgnoredReplica(ClusterView view, Member master) =>
+        view is { IsFormed: true, AllAgreeOnRoles: false }
+        && !view.Masters.Any(other => other.Server.IsMovingSlots)
+        && view.Members.Any(replica => replica.Server.Myself.MasterId == master.Id
+            && replica.Server.Info.Uptime > SettledWithin
+            && view.Members.Any(witness => witness.Server.Info.IsValkey
+                && witness.Server.Nodes.Find(replica.Id) is { IsMaster: true, Slots.IsEmpty: true } believed
+                && believed.ConfigEpoch > master.Server.Myself.ConfigEpoch));
 
     /// <summary>Whether another master has the same epoch, and Redis should have raised this one's.</summary>
     static bool MustGiveWay(ClusterView view, Member master) =>

@@ -55,6 +55,21 @@ public sealed class SettleEpochsTests
         },
 
         {
+            "Valkey takes a replica for an empty master with a higher epoch, and ignores its messages",
+            WithReplicaTakenForMaster(epoch: 4),
+            "raise the epoch of orders-0-0"
+        },
+        { "the supposed master's epoch is not higher: gossip corrects that", WithReplicaTakenForMaster(epoch: 1) },
+        {
+            "the supposed master has just started: its news may be on the way",
+            WithReplicaTakenForMaster(epoch: 4).Server("orders-0-1", replica => replica.Info["uptime_in_seconds"] = "9")
+        },
+        {
+            "the ignored replica's master gives a slot away: a higher epoch could take the slot back",
+            WithReplicaTakenForMaster(epoch: 4).Server("orders-0-0", source => source.Migrating = [(5, "orders-1-0")])
+        },
+
+        {
             "two masters have the same epoch: the lower node ID gets another one",
             WithSharedEpoch(),
             "raise the epoch of orders-0-0"
@@ -169,6 +184,13 @@ public sealed class SettleEpochsTests
     public void Says_when_slots_may_leave_a_master(string situation) => Unsettled.Check(situation);
 
     static Given WithSharedEpoch() => Given.Cluster(3).Server("orders-0-0", master => master.Epoch = 2);
+
+    static Given WithReplicaTakenForMaster(long epoch) => Given.Cluster(3).Server("orders-2-0", witness =>
+    {
+        witness.Info["server_name"] = "valkey";
+        witness.Believes["orders-0-1"] =
+            node => node with { Flags = ClusterNodeFlags.Master, MasterId = null, ConfigEpoch = epoch };
+    });
 
     static Action<GivenServer> BelievesSlot5IsOf(string pod) => witness =>
         witness.Believes[pod] = node => node with { Slots = node.Slots.Union(SlotSet.Of(5)) };
