@@ -20,14 +20,14 @@ podDisruptionBudget:
   # How many of them a drain may take at once: a number, or a percentage such as 50%.
   maxUnavailable: 1
 
-# The namespaces whose RedisClusters are looked after, each with a Role of its own. None means all, with a ClusterRole.
+# The namespaces whose RedisClusters are managed, each with a Role of its own. None means all, with a ClusterRole.
 namespaces: []
 
-# Whether the operator may ask if a pod will be admitted before it gives one up. That needs the right to create pods.
+# Whether the operator may ask by a dry run if a new pod will be admitted. That needs the RBAC permission to create pods.
 admissionCheck: true
 
 crds:
-  # Whether a hook upgrades an outdated definition of RedisCluster. If false, apply the definition yourself.
+  # Whether a hook upgrades outdated CRDs. If false, apply the CRDs yourself.
   upgrade: true
 
 metrics:
@@ -42,7 +42,7 @@ logLevel: ""
 # Environment variables of the operator, as in a container.
 env: []
 
-# Processor and memory of each operator pod.
+# CPU and memory of each operator pod.
 resources:
   requests:
     cpu: 50m
@@ -50,16 +50,16 @@ resources:
   limits:
     memory: 256Mi
 
-# Labels that a host must have to run the operator.
+# Labels that a node must have to run the operator.
 nodeSelector: {}
 
 # Taints that the operator's pods tolerate.
 tolerations: []
 
-# Affinity of the operator's pods to hosts and to other pods.
+# Affinity of the operator's pods to nodes and to other pods.
 affinity: {}
 
-# How the operator's pods spread over hosts or zones.
+# How the operator's pods spread over nodes or zones.
 topologySpreadConstraints: []
 
 # The PriorityClass of the operator's pods.

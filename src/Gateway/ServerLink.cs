@@ -86,7 +86,7 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
             await Task.Delay(WatchInterval, cancellationToken);
             var (isSilent, hasHost) = Clients().Length == 0 ? (false, true) : await ProbeAsync(cancellationToken);
             heardAt = isSilent ? heardAt : TimeProvider.System.GetTimestamp();
-            var loss = !hasHost ? "its host does not answer"
+            var loss = !hasHost ? "its node does not answer"
                 : isSilent && finder.Map.Find(pod) is { HasFailed: true } ? "it does not answer, and the cluster has declared it failed"
                 : TimeProvider.System.GetElapsedTime(heardAt) > MaxSilence ? $"it has not answered for {MaxSilence.TotalSeconds} s"
                 : null;

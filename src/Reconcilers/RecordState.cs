@@ -39,7 +39,7 @@ public static class RecordState
 
             if (notes.Count > 0)
             {
-                var purpose = $"note on StatefulSet {set.Metadata.Name} where its nodes run";
+                var purpose = $"record on StatefulSet {set.Metadata.Name} where its servers run";
                 steps.Add(new ChangeStatefulSet(ObjectReference.Of(set), notes, purpose) { Stage = Stages.Last });
             }
         }

@@ -131,7 +131,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, Cancell
 
             if (_masters is [_, ..] masters && !gate.KnowsAny(masters))
             {
-                throw new TransferException(Failure.SourceUnreachable, $"{name} is no node of the source any more");
+                throw new TransferException(Failure.SourceUnreachable, $"{name} is no server of the source any more");
             }
 
             Close(gate, bar);

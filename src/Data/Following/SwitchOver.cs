@@ -125,7 +125,7 @@ sealed class SwitchOver(
             if (gate.Close(rights!, follower) is [_, ..] taken)
             {
                 save(report => report with { ClosedServers = [.. report.ClosedServers!.Except(taken)] });
-                throw Failed("the source was closed by another switch-over just now");
+                throw Failed("the source was made read-only by another switchover just now");
             }
         }
 
@@ -236,7 +236,7 @@ sealed class SwitchOver(
         Safeguards.AssertIsAnother(board, master, token);
         if ((master.IsInCluster && board.Report.Upstream is [_, ..]) || gate.IsClosedByAnother(board.Report))
         {
-            throw Failed("the source is a standby, or was closed by another switch-over: follow what takes the writes");
+            throw Failed("the source is a standby, or was made read-only by another switchover: follow what takes the writes");
         }
     }
 

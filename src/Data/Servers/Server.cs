@@ -58,10 +58,10 @@ sealed class Server(ServerAddress address, RedisConnection connection) : IAsyncD
     {
         var (reason, text) = (address.IsSource, error) switch
         {
-            (false, RedisAuthenticationException) => (Failure.ServerRefused, "refuses the login: check it"),
+            (false, RedisAuthenticationException) => (Failure.ServerRefused, "refuses the credentials: check them"),
             (false, _) =>
                 (Failure.Interrupted, $"does not answer ({error.Message}): try again when the cluster is Ready"),
-            (_, RedisAuthenticationException) => (Failure.SourceRefused, $"refuses the login: {CheckLogin}"),
+            (_, RedisAuthenticationException) => (Failure.SourceRefused, $"refuses the credentials: {CheckLogin}"),
             (_, { InnerException: AuthenticationException or CryptographicException }) => (Failure.SourceRefused,
                 $"fails at TLS ({error.InnerException.Message}): check the Secrets and serverName of spec.follow.tls"),
             _ => (Failure.SourceUnreachable, $"does not answer ({error.Message}): check spec.follow.address, "
@@ -117,8 +117,8 @@ sealed class Server(ServerAddress address, RedisConnection connection) : IAsyncD
             "NOAUTH" when address.IsSource => (Failure.SourceRefused, CheckLogin),
             "NOPERM" when address.IsSource && error.Contains(" key", StringComparison.Ordinal) =>
                 (Failure.SourceRefused, "give spec.follow.user %R~*, and also %R~ for a key with an empty name"),
-            "NOPERM" when address.IsSource => (Failure.SourceRefused, "give spec.follow.user that right"),
-            "NOPERM" or "NOAUTH" => (Failure.ServerRefused, "log in as a user with that right"),
+            "NOPERM" when address.IsSource => (Failure.SourceRefused, "give spec.follow.user that ACL permission"),
+            "NOPERM" or "NOAUTH" => (Failure.ServerRefused, "log in as a user with that ACL permission"),
             _ when error.Contains("Bad data format", StringComparison.Ordinal) => (Failure.UnsupportedData,
                 "the value is damaged, or needs the kind of server that wrote it: rewrite or delete it at its source"),
             _ => (address.IsSource ? Failure.SourceRefused : Failure.ServerRefused, "see that server's log"),

@@ -134,7 +134,7 @@ sealed class ReplicationLink : IDisposable
         }
         catch (Exception error) when (error is TransferException or IOException)
         {
-            Break(Explain(error) ?? Ended($"cannot be buffered ({error.Message}): free the host's disk"));
+            Break(Explain(error) ?? Ended($"cannot be buffered ({error.Message}): free the node's disk"));
         }
     }
 

@@ -37,7 +37,7 @@ public static class SourceCheck
             traits ??= SourceSurvey.Read(master, token);
             if (!AllowsStream(server, token))
             {
-                warnings.Add("it forbids PSYNC, so keys are copied by SCAN and DUMP in rounds, and a switch-over takes "
+                warnings.Add("it forbids PSYNC, so keys are copied by SCAN and DUMP in rounds, and a switchover takes "
                     + "a whole round");
             }
             else if (replica is null)
@@ -48,11 +48,11 @@ public static class SourceCheck
             if (!Allows(server, ServerCommands.ConfigSet(WriteBar.Directive, "0"), token))
             {
                 staysOpen = true;
-                warnings.Add("it forbids CONFIG SET, so you have to stop its writers for the switch-over yourself");
+                warnings.Add("it forbids CONFIG SET, so you have to stop its writers for the switchover yourself");
             }
             else if (!master.IsInCluster && SourceGate.FindRewriteObstacle(server) is { } why)
             {
-                warnings.Add($"a restart would open it again ({why}), so the switch-over needs --writers-stopped");
+                warnings.Add($"a restart would make it writable again ({why}), so the switchover needs --writers-stopped");
             }
         }
 

@@ -77,7 +77,7 @@ sealed class SourceGate : IDisposable
         if (IsSlotwise && !AnyLists(new("CLIENT", "LIST", "TYPE", "normal"), $" name={WriteBar.OperatorName} "))
         {
             throw new TransferException(
-                Failure.SourceRefused, "no operator would keep the source closed: upgrade or start the one there");
+                Failure.SourceRefused, "no operator would keep the source read-only: upgrade or start the one there");
         }
     }
 
@@ -162,7 +162,7 @@ sealed class SourceGate : IDisposable
         Change((server, value, counts) =>
             due.Contains(server)
                 ? Closing(server, value < WriteBar.Tentative ? token + 1 : token, counts, rights) : []);
-        due.ForEach(server => log($"{server} is closed for good"));
+        due.ForEach(server => log($"{server} is permanently read-only"));
 
         // An operator looks at once when it loses a connection. A server may have no file that it can write.
         foreach (var server in IsSlotwise ? due.Take(1) : due.Where(server => FindRewriteObstacle(server) is null))

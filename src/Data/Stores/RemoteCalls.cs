@@ -36,7 +36,7 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
             var remedy = status switch
             {
                 0 => "check the endpoint, its certificate and the network",
-                401 or 403 => "check the credentials, their rights and the quota",
+                401 or 403 => "check the credentials, their permissions and the quota",
                 404 => "correct the name, or create the bucket or container",
                 < 500 => "check the region, the endpoint, the credentials and the quota",
                 _ => "check the store's health and its free space",

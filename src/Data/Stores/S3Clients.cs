@@ -86,7 +86,7 @@ static class S3Clients
 
         public PrivateRoots(string file)
         {
-            const string Remedy = "put the store's root certificate there, as PEM (s3.caSecret, or AWS_CA_BUNDLE)";
+            const string Remedy = "put the store's CA certificate there, as PEM (s3.caSecret, or AWS_CA_BUNDLE)";
             try
             {
                 _policy.CustomTrustStore.ImportFromPemFile(file);

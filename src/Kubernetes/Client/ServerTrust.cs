@@ -77,6 +77,6 @@ static class ServerTrust
             }
         }
 
-        return "the server's certificate is signed by no authority of the CA bundle";
+        return "the server's certificate is signed by no CA certificate of the CA bundle";
     }
 }

@@ -8,7 +8,7 @@ static class KubeconfigUser
     {
         if (user.Body["as"] is not null)
         {
-            throw user.Wrong("as", "(impersonation) is not supported; use a user with the rights needed");
+            throw user.Wrong("as", "(impersonation) is not supported; use a user with the RBAC permissions needed");
         }
 
         var certificate = ReadCertificate(user);

@@ -131,7 +131,7 @@ sealed partial class OperatorLoops(
     }
 
     static string? FindFault(TimeSpan longest) =>
-        longest > Stuck ? $"a pass has been running for {(int)longest.TotalSeconds} s" : null;
+        longest > Stuck ? $"a reconcile has been running for {(int)longest.TotalSeconds} s" : null;
 
     /// <summary>An operator that is installed a moment before its CRD waits for it, instead of ending again and again.</summary>
     async Task<OperatorPlace> WaitForApiAsync(CancellationToken cancellationToken)
@@ -167,6 +167,6 @@ sealed partial class OperatorLoops(
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Reason}; looking again in {Seconds} s")]
     static partial void LogWaiting(ILogger logger, string reason, double seconds);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Passes did not end within {Seconds} s and are abandoned")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Reconciles did not end within {Seconds} s and are abandoned")]
     static partial void LogAbandoned(ILogger logger, double seconds);
 }

@@ -23,7 +23,7 @@ public static class AddressDoubts
 
         var service = $"Service {ExternalServices.NameOf(view.Observation.Key.Name, way)}";
         var balancer = Routes.BalancerOf(Routes.Of(view).FirstOrDefault(route => route.Way.Pod == way.Pod)?.Service);
-        var right = balancer is null ? "the hosts" : $"{balancer} ({service})";
+        var right = balancer is null ? "the nodes" : $"{balancer} ({service})";
         var subject = $"{check.Question.Address}, the address for {Route.TargetOf(way)},";
         var remedy = view.Spec.Access!.Hostname is { } name
             ? $"make the name lead to {right}, or correct spec.access.hostname, which is {name}"

@@ -25,7 +25,7 @@ public static class ExposureProblems
         [
             FindSharedAddresses(view),
             Protection.FindPending(view) is { } pending
-                ? Local(new Wait("AwaitingProtection", $"the cluster stays closed to the outside: {pending}", Slow))
+                ? Local(new Wait("AwaitingProtection", $"the cluster is not exposed yet: {pending}", Slow))
                 : FindStoppedGateway(view),
             .. Routes.Of(view).Select(route => FindMissingAddress(view, route)),
             FindOutdatedGateway(view),
@@ -63,7 +63,7 @@ public static class ExposureProblems
         if (view.Spec.Access!.Type != AccessType.LoadBalancer)
         {
             return route.Way.Host is null
-                ? Local(new Wait("AddressPending", $"{subject} has no ready host to lead through yet", Slow))
+                ? Local(new Wait("AddressPending", $"{subject} has no ready node to forward its traffic yet", Slow))
                 : RuleResult.Nothing;
         }
 

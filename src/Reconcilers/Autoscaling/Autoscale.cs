@@ -40,7 +40,7 @@ public static class Autoscale
         if (note?.Shards != shards || note.Asked != seen.AskedShards)
         {
             var kept = note?.Shards == shards ? note with { Asked = seen.AskedShards } : null;
-            return new(map, kept ?? new(shards, seen.AskedShards, seen.At), "note the number of shards");
+            return new(map, kept ?? new(shards, seen.AskedShards, seen.At), "record the number of shards");
         }
 
         if (FindUnstarted(view, seen.At - note.At) is { } unstarted && unstarted >= demand.Range.MinShards)

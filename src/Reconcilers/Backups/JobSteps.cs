@@ -38,7 +38,7 @@ public sealed record RemoveJob(ObjectReference Job) : IObjectStep, IRepair
 /// <summary>Notes on a RedisBackup how it has ended.</summary>
 public sealed record NoteResult(ObjectReference Backup, JobReport Report) : IObjectStep, IRepair
 {
-    public string Description => $"note on RedisBackup {Backup}: {Report.Reason}";
+    public string Description => $"record on RedisBackup {Backup}: {Report.Reason}";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {

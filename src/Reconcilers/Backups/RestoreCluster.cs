@@ -24,7 +24,7 @@ public static class RestoreCluster
         if (!state.IsClosed)
         {
             // The Job's report is needed until the Secret has it.
-            var opening = state.WasClosed || IsOpening(view) ? Wait("clients are being let in") : RuleResult.Nothing;
+            var opening = state.WasClosed || IsOpening(view) ? Wait("enabling writes for clients") : RuleResult.Nothing;
             return opening with { Steps = Remove(state.WasClosed ? [] : state.Runs) };
         }
 
@@ -32,7 +32,7 @@ public static class RestoreCluster
         {
             var end = view.Observation.RestoreMarks is [var mark, ..]
                 ? Refuse("HalfRestored", $"is missing, and servers hold a part of {mark.Source}: put the field back, "
-                    + "or delete the cluster and its claims")
+                    + "or delete the cluster and its PVCs")
                 : Wait("the restore is being cancelled");
             return end with { Steps = Remove(state.Runs) };
         }
@@ -75,7 +75,7 @@ public static class RestoreCluster
                        ObjectReference.Of(claim),
                        ClusterMetadata.RestoringAnnotation,
                        state.IsClosed ? "true" : null,
-                       $"note the {(state.IsClosed ? "start" : "end")} of the restore on claim {claim.Metadata.Name}"),
+                       $"record the {(state.IsClosed ? "start" : "end")} of the restore on PVC {claim.Metadata.Name}"),
             ])
             : RuleResult.Nothing;
 

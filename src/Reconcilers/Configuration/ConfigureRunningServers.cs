@@ -60,7 +60,7 @@ public static class ConfigureRunningServers
         {
             var notes = RollbackDirectives.Defaults.Aggregate(
                 config.Notes, (noted, entry) => noted.WithDefault(entry.Key, entry.Value));
-            yield return new ChangeDirectiveNotes(map, notes, "note how an earlier operator ends Service addresses");
+            yield return new ChangeDirectiveNotes(map, notes, "record how an earlier operator ends Service addresses");
             yield break;
         }
 

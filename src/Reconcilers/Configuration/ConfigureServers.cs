@@ -36,7 +36,7 @@ public sealed record ConfigureServers(
 
         var notes = AddDefaults(before);
         if (notes != Notes
-            && await NoteAsync(context, notes, "note the defaults of directives", cancellationToken) is { } notNoted)
+            && await NoteAsync(context, notes, "record the defaults of settings", cancellationToken) is { } notNoted)
         {
             return notNoted;
         }
@@ -65,7 +65,7 @@ public sealed record ConfigureServers(
         var readings = changes.Count == 0 ? before : await ReadAsync(context, first, cancellationToken) ?? before;
         notes = AddReadings(notes, changes, readings);
         if (notes.ToString() != Notes.ToString()
-            && await NoteAsync(context, notes, "note how servers take directives", cancellationToken) is { } failure)
+            && await NoteAsync(context, notes, "record how servers take settings", cancellationToken) is { } failure)
         {
             return failure;
         }

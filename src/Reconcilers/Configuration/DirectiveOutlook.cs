@@ -35,7 +35,7 @@ public static class DirectiveOutlook
     {
         var (name, value) = (change.Name, change.Value);
         var reading = server.Server.Config.GetValueOrDefault(name);
-        var problem = reading is null ? "it knows no such directive"
+        var problem = reading is null ? "it knows no such setting"
             : ChoicesOf(name, reading) is { } choices && !choices.Contains(value, StringComparer.OrdinalIgnoreCase)
                 ? $"the value must be one of {string.Join(", ", choices)}"
             : DirectiveText.Amount(reading) is not null && !value.Any(char.IsAsciiDigit) ? "the value must be a number"
@@ -43,7 +43,7 @@ public static class DirectiveOutlook
         return problem is null ? null : new Refusal(
             "BadConfig",
             $"spec.config: {server} would refuse {name} {ConfigSyntax.Write(name, value)}: {problem}; "
-            + "no directive is changed: correct or remove it");
+            + "no setting is changed: correct or remove it");
     }
 
     static string[]? ChoicesOf(string name, string reading) => name switch

@@ -39,7 +39,7 @@ public static class FatalDirectives
         return name switch
         {
             "maxclients" when DirectiveText.Amount(value) is > 0 and var clients && clients < leastClients =>
-                $"the nodes, the probes and the operator need {leastClients} connections to each server: raise it",
+                $"the servers, the probes and the operator need {leastClients} connections to each server: raise it",
             "maxclients" when DirectiveText.Amount(value) > MostClients =>
                 $"a server would stop answering while it prepares for so many: write at most {MostClients}",
             "maxmemory-clients" when DirectiveText.Amount(value) is > 0 and < LeastClientMemory =>

@@ -77,7 +77,7 @@ public static class EncryptServers
 
         if (!NewCertificate.Admits(view, goal) && tls.IsUniform)
         {
-            return Wait([], $"certificate {goal.Certificate} has not passed its trial yet");
+            return Wait([], $"certificate {goal.Certificate} has not passed its canary test yet");
         }
 
         // The hook of a pod asks others before it hands over. It reads in a file of its pod how.

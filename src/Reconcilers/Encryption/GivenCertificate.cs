@@ -25,7 +25,7 @@ public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? P
         const string Missing = "it does not exist: create it";
         if (tls.CaSecret is { } roots && rootsSecret?.Data?.GetValueOrDefault(roots.Key) is not { Length: > 0 })
         {
-            var lack = rootsSecret is null ? Missing : $"it has no key {roots.Key}: put the roots there";
+            var lack = rootsSecret is null ? Missing : $"it has no key {roots.Key}: put the CA certificates there";
             return new(null, Refuse("caSecret", roots.Name, lack));
         }
 

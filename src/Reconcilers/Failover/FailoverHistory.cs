@@ -63,7 +63,7 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverNote> Notes)
             var live = await LiveObjects.FindAsync<V1StatefulSet>(context.Kubernetes, metadata, cancellationToken);
             if (Of(live).Last is { } last && !Notes.Contains(last) && last != Previous)
             {
-                return StepOutcome.Skipped($"another failover was noted on StatefulSet {set} meanwhile");
+                return StepOutcome.Skipped($"another failover was recorded on StatefulSet {set} meanwhile");
             }
 
             var note = new ChangeStatefulSet(set, ClusterMetadata.FailoverAnnotation, text, purpose);

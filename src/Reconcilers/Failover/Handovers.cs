@@ -158,7 +158,7 @@ public sealed record Handover(
             return StepOutcome.Skipped(obstacle);
         }
 
-        var purpose = $"note on StatefulSet {Set} that {Candidate} is to take over from {Master}";
+        var purpose = $"record on StatefulSet {Set} that {Candidate} is to take over from {Master}";
         var noted = await History.NoteAsync(Set, Candidate.Server, purpose, context, cancellationToken);
         if (noted.Result != StepResult.Done)
         {

@@ -236,11 +236,11 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         var host = lost.Trace?.Host ?? view.Observation.Pods.FirstOrDefault(pod => pod.Name == lost.Trace?.Pod)?.Host;
         var age = NodeFate.EndsWithin(view).TotalSeconds;
         var wait = lost.Fate.IsProvenInTime
-            ? $"If its host keeps reporting, it is replaced when its new pod is {age:0} s old. "
+            ? $"If its node keeps reporting, it is replaced when its new pod is {age:0} s old. "
             : "";
         var taint = string.IsNullOrEmpty(host)
             ? ""
-            : $"If host {host} is off for good, delete its Node or run "
+            : $"If node {host} is off for good, delete its Node or run "
                 + $"kubectl taint nodes {host} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute. ";
         return $"{wait}{taint}If you know that {lost.Name} does not run any more, {HowToPromote(replica)}";
     }

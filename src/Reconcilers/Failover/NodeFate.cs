@@ -23,7 +23,7 @@ public sealed record NodeFate(ProcessEnd End, string Description)
     {
         if (NodeTrace.Of(view, id) is not { } trace)
         {
-            return new NodeFate(ProcessEnd.Unknown, $"it is unknown in which pod node {id} ran");
+            return new NodeFate(ProcessEnd.Unknown, $"it is unknown in which pod server {id} ran");
         }
 
         var pod = view.Observation.Pods.FirstOrDefault(pod => pod.Name == trace.Pod);
@@ -66,7 +66,7 @@ public sealed record NodeFate(ProcessEnd End, string Description)
     {
         if (host is { IsOutOfService: true })
         {
-            return new NodeFate(ProcessEnd.Proven, $"its host {pod.Host} is out of service");
+            return new NodeFate(ProcessEnd.Proven, $"its node {pod.Host} is out of service");
         }
 
         var isReporting = host is { IsReady: true };
@@ -83,10 +83,10 @@ public sealed record NodeFate(ProcessEnd End, string Description)
         return (hasEnded || trace.IsAnother(pod), isReporting) switch
         {
             (false, true) => new NodeFate(ProcessEnd.Unknown, "its container runs"),
-            (false, false) => new NodeFate(ProcessEnd.Unknown, $"its host {pod.Host} does not report"),
-            (true, true) => new NodeFate(ProcessEnd.Proven, $"host {pod.Host} reports that its process ended"),
+            (false, false) => new NodeFate(ProcessEnd.Unknown, $"its node {pod.Host} does not report"),
+            (true, true) => new NodeFate(ProcessEnd.Proven, $"node {pod.Host} reports that its process ended"),
             (true, false) => new NodeFate(
-                ProcessEnd.Likely, $"its process ended, and its host {pod.Host} does not report any more"),
+                ProcessEnd.Likely, $"its process ended, and its node {pod.Host} does not report any more"),
         };
     }
 
@@ -95,7 +95,7 @@ public sealed record NodeFate(ProcessEnd End, string Description)
     {
         if (trace.HasEnded)
         {
-            return new NodeFate(ProcessEnd.Proven, $"its pod is gone, and its process on host {trace.Host} had ended");
+            return new NodeFate(ProcessEnd.Proven, $"its pod is gone, and its process on node {trace.Host} had ended");
         }
 
         var what = pod is null ? "its pod is gone" : "its pod was replaced";
@@ -106,12 +106,12 @@ public sealed record NodeFate(ProcessEnd End, string Description)
 
         return find(name) switch
         {
-            null => new NodeFate(ProcessEnd.Proven, $"{what}, and its host {name} does not exist any more"),
+            null => new NodeFate(ProcessEnd.Proven, $"{what}, and its node {name} does not exist any more"),
             { IsOutOfService: true } =>
-                new NodeFate(ProcessEnd.Proven, $"{what}, and its host {name} is out of service"),
+                new NodeFate(ProcessEnd.Proven, $"{what}, and its node {name} is out of service"),
             { ReadySince: { } since } when since < endsBefore && pod?.Pod.Metadata.CreationTimestamp < endsBefore =>
-                new NodeFate(ProcessEnd.Proven, $"{what} long ago, and its host {name} has ended the process since"),
-            var host => new NodeFate(ProcessEnd.Likely, $"{what}, and its host {name} may still run the process")
+                new NodeFate(ProcessEnd.Proven, $"{what} long ago, and its node {name} has ended the process since"),
+            var host => new NodeFate(ProcessEnd.Likely, $"{what}, and its node {name} may still run the process")
             {
                 IsProvenInTime = pod is not null && host.IsReady,
             },

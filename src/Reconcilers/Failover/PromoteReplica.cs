@@ -82,7 +82,7 @@ public sealed record PromoteReplica(
             return StepOutcome.Skipped(obstacle);
         }
 
-        var purpose = $"note on StatefulSet {Set} that {Candidate} is to replace {MasterName}";
+        var purpose = $"record on StatefulSet {Set} that {Candidate} is to replace {MasterName}";
         var noted = await History.NoteAsync(Set, Candidate.Server, purpose, context, cancellationToken);
         if (noted.Result != StepResult.Done)
         {

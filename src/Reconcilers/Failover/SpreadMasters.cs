@@ -39,13 +39,13 @@ public static class SpreadMasters
         var roles = Fingerprint(masters);
         if (ReadSince(note, roles) is not { } since)
         {
-            var purpose = $"masters share hosts or zones: {candidate} will take over from {master} if nothing changes";
+            var purpose = $"masters share nodes or zones: {candidate} will take over from {master} if nothing changes";
             return RuleResult.Of([Note(noted, $"{roles} {view.Observation.At.UtcDateTime:O}", purpose)]);
         }
 
         // A handover that has to wait does not make the cluster unfinished: a later pass looks again.
         return view.Observation.At - since >= Calm && view.StatefulSet(master.Shard) is { } set
-            ? RuleResult.Of(Handovers.Plan(view, set, master, [candidate], "masters share a host or a zone").Steps)
+            ? RuleResult.Of(Handovers.Plan(view, set, master, [candidate], "masters share a node or a zone").Steps)
             : RuleResult.Nothing;
     }
 

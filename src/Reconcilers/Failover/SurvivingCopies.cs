@@ -52,8 +52,8 @@ static class SurvivingCopies
             if (fate.End != ProcessEnd.Proven && !IsBeingEnded(view, id, fate))
             {
                 return NodeTrace.Of(view, id) is { } trace
-                    ? $"{trace.Pod} (node {id}): {fate.Description}"
-                    : $"node {id}: {fate.Description}";
+                    ? $"{trace.Pod} (server {id}): {fate.Description}"
+                    : $"server {id}: {fate.Description}";
             }
         }
 

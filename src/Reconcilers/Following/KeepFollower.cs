@@ -62,7 +62,7 @@ public static class KeepFollower
         WriteState.Of(view) is { Now.Stage: FollowStage.Following, IsReportFresh: true, Report: var report }
         && report is { Problem: null }
             and ({ Phase: FollowPhase.Copying, TotalKeys: > 0 } or { Phase: FollowPhase.Closing })
-            ? new Wait("Copying", "changes wait for the follower's copy or switch-over", TimeSpan.FromSeconds(2))
+            ? new Wait("Copying", "changes wait for the follower's copy or switchover", TimeSpan.FromSeconds(2))
             : null;
 
     static FollowOrders OrdersOf(ClusterView view)

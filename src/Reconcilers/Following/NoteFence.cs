@@ -23,7 +23,7 @@ public static class NoteFence
                    ObjectReference.Of(claim),
                    ClusterMetadata.WritesAnnotation,
                    note,
-                   $"note on claim {claim.Metadata.Name} whether clients may write"),
+                   $"record on PVC {claim.Metadata.Name} whether clients may write"),
         ]);
     }
 }

@@ -45,7 +45,7 @@ public static class ReportFollower
         var record = state.Now;
         if (record.Stage == FollowStage.Following)
         {
-            return state.Next?.Stage == FollowStage.Cleaning ? new("SwitchingOver", "clients are being let in", true)
+            return state.Next?.Stage == FollowStage.Cleaning ? new("SwitchingOver", "enabling writes for clients", true)
                 : state.Next?.Stage == FollowStage.None ? null
                 : FindObstacle(view, state) ?? Describe(view, state, state.Report!);
         }
@@ -59,7 +59,7 @@ public static class ReportFollower
             ? Refuse(
                 "NotFollowing", "the cluster is left as it is; it begins to follow only without spec.follow.promote, "
                 + "and with spec.readOnly: true unless it is new: change that, or remove spec.follow")
-            : state.IsOpening ? new("SwitchingOver", "clients are being let in", true)
+            : state.IsOpening ? new("SwitchingOver", "enabling writes for clients", true)
             : new(record.WasForced ? "PromotedByForce" : "Promoted",
                 record.Result + (record.FoundOpen is null ? "" : WriteState.WasOpen + record.FoundOpen)
                     + (view.Observation.Follower.Trouble is { } why ? $"; the follower fails: {why}" : ""));
@@ -77,7 +77,7 @@ public static class ReportFollower
         if (view.Spec is { Follow.Promote: not null, ReadOnly: true })
         {
             return Refuse(
-                "StillReadOnly", "after the switch-over, neither side would take writes: remove spec.readOnly");
+                "StillReadOnly", "after the switchover, neither side would take writes: remove spec.readOnly");
         }
 
         if (follow.Image is null && seen.Jobs is { OperatorImage: null })
@@ -103,7 +103,7 @@ public static class ReportFollower
             && state.Report is { Phase: < FollowPhase.Closing, Reason: null or "SourceNotClosed" }
             && Preflight.DescribeOpen(state.Report, seen.Cluster) is { } findings)
         {
-            return Refuse(Preflight.FindingsOpen, $"the switch-over is held back, as {findings}");
+            return Refuse(Preflight.FindingsOpen, $"the switchover is held back, as {findings}");
         }
 
         return state.Report is { Reason: { } reason } report
@@ -130,7 +130,7 @@ public static class ReportFollower
             FollowPhase.Scanning => new(
                 "Scanning",
                 $"{source} forbids PSYNC, so its keys are copied in rounds: they are of different moments and up to "
-                + "three rounds old, and a switch-over takes a whole round",
+                + "three rounds old, and a switchover takes a whole round",
                 KeepsUp: true),
             _ => new("Streaming", $"less than {NotableLag.TotalSeconds} s behind {source}", KeepsUp: true),
         };

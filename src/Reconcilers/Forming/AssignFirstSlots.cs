@@ -61,14 +61,14 @@ public static class AssignFirstSlots
             return null;
         }
 
-        var problem = $"{witness} knows node {node.Id} at {node.Ip}:{node.Port}, which belongs to none of the pods: "
+        var problem = $"{witness} knows server {node.Id} at {node.Ip}:{node.Port}, which belongs to none of the pods: "
             + "slots are not assigned while it may hold keys";
         if (!allPodsAnswer)
         {
             return RuleResult.Of(new Wait("UnknownNode", problem, view.GossipInterval));
         }
 
-        var remedy = "bring that node back: restore its claim, or raise spec.shards to what the volumes were made for";
+        var remedy = "bring that server back: restore its PVC, or raise spec.shards to what the volumes were made for";
         return RuleResult.Refuse("UnknownNode", $"{problem}; {remedy}");
     }
 
@@ -228,6 +228,6 @@ public sealed record AssignSlots(ServerReference Master, SlotSet Slots, long? Ep
             return $"some of the slots {Slots} have an owner now";
         }
 
-        return Epoch is not null && nodes.Nodes.Count > 1 ? $"{Master} knows other nodes now" : null;
+        return Epoch is not null && nodes.Nodes.Count > 1 ? $"{Master} knows other servers now" : null;
     }
 }

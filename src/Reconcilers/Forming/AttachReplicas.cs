@@ -70,7 +70,7 @@ public static class AttachReplicas
 
         if (MayHoldLastCopy(view, member, master))
         {
-            var message = $"{member} follows node {member.Server.Myself.MasterId} instead of {master}: "
+            var message = $"{member} follows server {member.Server.Myself.MasterId} instead of {master}: "
                 + "its copy may be the last one, so it is left alone until all pods answer and all slots are served";
             return RuleResult.Of(new Wait("MasterUnknown", message, view.GossipInterval));
         }

@@ -61,16 +61,16 @@ public static class ForgetForeignNodes
     {
         var nodes =
             from intruder in intruders
-            select $"node {intruder.Id} at {intruder.Endpoint} of cluster {intruder.ClusterUid}";
+            select $"server {intruder.Id} at {intruder.Endpoint} of cluster {intruder.ClusterUid}";
         return new Refusal(
             "Intruder",
-            $"{string.Join(", ", nodes)} got into the gossip of this cluster and is forgotten on all nodes; "
+            $"{string.Join(", ", nodes)} got into the gossip of this cluster and is forgotten on all servers; "
                 + "look for what lets clusters reach each other's bus ports, such as a missing NetworkPolicy");
     }
 
     static Refusal ReportCopy(Member follower) => new(
         "Intruder",
-        $"{follower} follows node {follower.Server.Myself.MasterId} of another cluster and has copied its keys: "
+        $"{follower} follows server {follower.Server.Myself.MasterId} of another cluster and has copied its keys: "
             + "delete the pod, and it joins this cluster again as an empty replica");
 }
 
@@ -84,7 +84,7 @@ public sealed record LeaveForeignMaster(ServerReference Server, NodeId Intruder)
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 
-    public string Description => $"have {Server} take its slots back from node {Intruder} of another cluster";
+    public string Description => $"have {Server} take its slots back from server {Intruder} of another cluster";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
@@ -95,7 +95,7 @@ public sealed record LeaveForeignMaster(ServerReference Server, NodeId Intruder)
             cancellationToken);
         return StepOutcome.Of(
             answer,
-            $"{Server} did not leave node {Intruder} of another cluster",
-            StepOutcome.Done("LeftIntruder", $"{Server} took its slots back from node {Intruder} of another cluster"));
+            $"{Server} did not leave server {Intruder} of another cluster",
+            StepOutcome.Done("LeftIntruder", $"{Server} took its slots back from server {Intruder} of another cluster"));
     }
 }

@@ -68,7 +68,7 @@ public static class IntroduceNodes
             ? RuleResult.Of(steps)
             : new RuleResult(
                 steps,
-                [new Wait("Meeting", $"{members.Count} nodes are being introduced to each other", view.GossipInterval)],
+                [new Wait("Meeting", $"{members.Count} servers are being introduced to each other", view.GossipInterval)],
                 []);
     }
 
@@ -124,13 +124,13 @@ public sealed record MeetNodes(ServerReference Sender, IReadOnlyList<Peer> Peers
         var (commands, doubt) = await Greetings.BuildAsync(Peers, context, cancellationToken);
         if (commands.Count == 0)
         {
-            return StepOutcome.Skipped($"{Sender} met no other node: {doubt}");
+            return StepOutcome.Skipped($"{Sender} met no other server: {doubt}");
         }
 
         return StepOutcome.Of(
             await context.ExecuteAsync(Sender, _ => null, commands, cancellationToken),
             $"{Sender} refused to meet others",
-            new StepOutcome(StepResult.Done, $"{Sender} greeted {commands.Count} nodes"));
+            new StepOutcome(StepResult.Done, $"{Sender} greeted {commands.Count} servers"));
     }
 }
 

@@ -30,7 +30,7 @@ public static class WaitForAgreement
 
         if (!view.AllAgreeOnRoles)
         {
-            return RuleResult.Of(Agreeing(view, "not every node knows yet which master each replica follows"));
+            return RuleResult.Of(Agreeing(view, "not every server knows yet which master each replica follows"));
         }
 
         if (view.Members.FirstOrDefault(member => !member.Server.Cluster.IsOk) is { } waiting)

@@ -32,7 +32,7 @@ public static class RemoveModules
 
         if (modules.Search is not { IsDone: false } search)
         {
-            var awaited = modules.AreRulesChanging ? "new rules of users come first" : "the next stage is being noted";
+            var awaited = modules.AreRulesChanging ? "new rules of users come first" : "the next stage is being recorded";
             return modules.Held.Count == 0 ? RuleResult.Nothing : RuleResult.Of(WaitFor(view, awaited));
         }
 
@@ -58,7 +58,7 @@ public static class RemoveModules
     {
         if (!CredentialFiles.HaveArrived(view, pod))
         {
-            return $"{pod.Name} has not got the file that closes the commands";
+            return $"{pod.Name} has not got the file that disables the commands";
         }
 
         if (view.Members.FirstOrDefault(member => member.Pod == pod) is not { Server.Users: { } users } member)

@@ -106,7 +106,7 @@ public sealed record SearchForUse(
         names.Contains(ModuleTypes.Search) && info.SearchIndexes > 0
             ? $"{server} has search indexes: drop them with FT.DROPINDEX"
             : Directives.Where(name => names.Contains(ModuleTypes.ModuleOf(name), StringComparer.OrdinalIgnoreCase))
-                .Select(name => $"no server would start with spec.config.{name}: remove that directive")
+                .Select(name => $"no server would start with spec.config.{name}: remove that setting")
                 .FirstOrDefault();
 
     async Task<string?> FindRuleAsync(Master master, string[] commands)

@@ -55,7 +55,7 @@ sealed class CertificateReader(V1Secret secret, string? moreRoots)
     }
 
     string Require(string key) => Credentials.Read(secret, key) ?? throw new FormatException(
-        $"it has no key {key}: put it there{(key == AuthoritiesKey ? $", or name the root in {MoreRootsField}" : "")}");
+        $"it has no key {key}: put it there{(key == AuthoritiesKey ? $", or name the CA certificate in {MoreRootsField}" : "")}");
 
     List<PemCertificate> ReadCertificates(string name, string? text)
     {
@@ -128,16 +128,16 @@ sealed class CertificateReader(V1Secret secret, string? moreRoots)
         var issuer = PemCertificate.Quote(last.Issuer);
         var remedy = $"add it to {AuthoritiesKey}, or name a Secret with it in {MoreRootsField}";
         return faults.Count > 0
-                ? $"no root in {place} signed it ({string.Join(", ", faults)}): store the root of its issuer"
+                ? $"no CA certificate in {place} signed it ({string.Join(", ", faults)}): store the CA certificate of its issuer"
             : _overlooked ?? (trusted.Contains(last)
                 ? $"{place} has only the intermediate {last}, and servers need its root {issuer}: {remedy}"
-                : $"no root in {place} signed it, as its issuer {issuer} is not there: {remedy}");
+                : $"no CA certificate in {place} signed it, as its issuer {issuer} is not there: {remedy}");
     }
 
     static void RefuseLacking(List<string> names) => Refuse(names.Count == 0
         ? null
         : $"it is not valid for {names[0]}{(names.Count > 1 ? $" and {names.Count - 1} more names" : "")}: "
-            + "have one issued with the names of the pods and the Service (docs/security.md)");
+            + "have one issued with the names of the pods and the Service (docs/tls.md)");
 
     /// <summary>
     /// With the intermediates that stood among the roots: clients that trust only the root need them.
@@ -161,8 +161,8 @@ sealed class CertificateReader(V1Secret secret, string? moreRoots)
         trusted.Insert(trusted.FindIndex(root.IsIssuedBy), root);
         var text = PemCertificate.Join(trusted);
         Refuse(text.Length > TlsFiles.LongestRoots && asksClients
-            ? $"its roots have {text.Length >> 10} KiB, over the limit of {TlsFiles.LongestRoots >> 10} with "
-                + "spec.tls.clientCertificates: keep only the roots of the servers and of their clients"
+            ? $"its CA certificates have {text.Length >> 10} KiB, over the limit of {TlsFiles.LongestRoots >> 10} with "
+                + "spec.tls.clientCertificates: keep only the CA certificates of the servers and of their clients"
             : null);
         return text.Length > TlsFiles.LongestRoots ? root.Text : text;
     }

@@ -42,7 +42,7 @@ static class ChainRules
             EllipticCurve when !Curves.Contains(curve) =>
                 $"its key is on no named curve with which TLS 1.3 signs: have one issued for {Kinds}",
             _ when (usage & Signing) == 0 =>
-                "its key may not sign, which Redis nodes do as clients of each other: "
+                "its key may not sign, which servers do as clients of each other: "
                 + "have one issued with the usage \"digital signature\"",
             _ => FindProblem(leaf, "it"),
         };
@@ -68,7 +68,7 @@ static class ChainRules
         var uses = read.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
         return uses is null || (uses[ServerUse] is not null && uses[ClientUse] is not null)
             ? null
-            : $"{which} may not be used by servers and by clients, and Redis nodes are both to each other: "
+            : $"{which} may not be used by servers and by clients, and servers are both to each other: "
                 + "have one issued with the usages \"server auth\" and \"client auth\"";
     }
 

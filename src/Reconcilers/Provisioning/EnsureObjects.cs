@@ -191,7 +191,7 @@ public static class EnsureObjects
         {
             return new Wait(
                 "EarlierVolumes",
-                $"claim {going.Metadata.Name} of an earlier cluster or pod of this name is still being deleted",
+                $"PVC {going.Metadata.Name} of an earlier cluster or pod of this name is still being deleted",
                 Slow);
         }
 

@@ -73,7 +73,7 @@ public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffs
         set,
         ClusterMetadata.PodRefusedAnnotation,
         since?.ToString("O", CultureInfo.InvariantCulture),
-        $"note on StatefulSet {set} that its pods are {(since is null ? "admitted" : "refused")}")
+        $"record on StatefulSet {set} that its pods are {(since is null ? "admitted" : "refused")}")
     {
         Stage = Stages.Last,
     };

@@ -96,7 +96,7 @@ public static class WaitForPods
     /// <summary>Kubernetes does not replace a pod before its host confirms that it ended.</summary>
     static string HintOnLostHost(ClusterView view, PodObservation pod) =>
         view.Observation.Host(pod.Host) is { IsReady: false, IsOutOfService: false } host
-            ? $", but its host {host.Name} does not report: if it is off for good, delete its Node or taint it with "
+            ? $", but its node {host.Name} does not report: if it is off for good, delete its Node or taint it with "
             + "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute, so that the pod is replaced"
             : "";
 
@@ -111,13 +111,13 @@ public static class WaitForPods
 
         var name = claim.Metadata.Name;
         return claim.Spec?.StorageClassName is { } storageClass
-            ? $" Claim {name} has no volume; its class (spec.storage.storageClassName) is {storageClass}: "
+            ? $" PVC {name} has no volume; its class (spec.storage.storageClassName) is {storageClass}: "
             + $"kubectl describe pvc {name} -n {claim.Metadata.NamespaceProperty} says why. "
             + "A class cannot be changed: make that one work, or create another RedisCluster with another class"
-            : $" Claim {name} has no volume, as spec.storage.storageClassName is not set "
+            : $" PVC {name} has no volume, as spec.storage.storageClassName is not set "
             + "and the Kubernetes cluster has no default class: "
             + "kubectl annotate storageclass NAME storageclass.kubernetes.io/is-default-class=true "
-            + "makes one the default, which the claim then takes";
+            + "makes one the default, which the PVC then takes";
     }
 
     /// <summary>A volume belongs to a zone or a host, and its pod waits for that for ever.</summary>
@@ -127,11 +127,11 @@ public static class WaitForPods
         var isKept = IsUnschedulableFor(pod, "volume node affinity conflict")
             || IsUnschedulableFor(pod, "didn't match PersistentVolume's node affinity");
         return isKept && view.Observation.ClaimOf(pod.Name)?.Metadata is { Name: var claim, NamespaceProperty: var ns }
-            ? " Its volume can only be used in the zone or on the host where it was made. "
+            ? " Its volume can only be used in the zone or on the node where it was made. "
             + (view.MasterOf(pod.Shard) is { } master
                 ? $"{master} has the keys of the shard. If that place is gone for good, and the volume with it: "
                     + $"kubectl delete pvc {claim} -n {ns} --wait=false, then kubectl delete pod {pod.Name} -n {ns}"
-                : $"Bring that back, as claim {claim} may hold the last copy of the shard's keys")
+                : $"Bring that back, as PVC {claim} may hold the last copy of the shard's keys")
             : "";
     }
 
@@ -145,7 +145,7 @@ public static class WaitForPods
         };
         return field is not null && IsUnschedulableFor(pod, "anti-affinity")
             ? $" spec.scheduling.{field} is Required, so no two pods of a shard share one: "
-            + $"add {field}, or have fewer replicas"
+            + $"add {(field == "hosts" ? "nodes" : field)}, or have fewer replicas"
             : "";
     }
 

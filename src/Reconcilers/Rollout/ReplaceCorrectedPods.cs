@@ -58,7 +58,7 @@ public static class ReplaceCorrectedPods
             || (notedRestarts != restarts && (notedRestarts != $"{pod.Restarts - 1}" || files == HashOfFiles(view)))
             || (files != HashOfFiles(view) && AreFilesAboutToChange(view)))
         {
-            var what = $"note the files of {pod.Name}, which does not answer";
+            var what = $"record the files of {pod.Name}, which does not answer";
             var (name, value) = (ClusterMetadata.FailedWithAnnotation, $"{restarts} {HashOfFiles(view)}");
             return [new AnnotatePod(ObjectReference.Of(pod.Pod), name, value, what, new(StepResult.Done, what))];
         }

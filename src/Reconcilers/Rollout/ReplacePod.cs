@@ -107,7 +107,7 @@ public sealed record ReplacePod(
 
         if (myself.Id != Server!.Id)
         {
-            return $"{Name} is another node by now";
+            return $"{Name} is another server by now";
         }
 
         if (!myself.IsMaster)

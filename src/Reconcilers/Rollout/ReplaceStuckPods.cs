@@ -175,7 +175,7 @@ public static class ReplaceStuckPods
     static string AdviseOnAffinity(ClusterView view, ShardRoll shard, PodObservation pod) =>
         pod.StartProblem!.Message.Contains("existing pods anti-affinity", StringComparison.Ordinal)
         && shard.Outdated.FirstOrDefault(old => old.Server is { IsMaster: false }) is { } replica
-            ? $"If only the old anti-affinity of {replica.Name} keeps it off a host, "
+            ? $"If only the old anti-affinity of {replica.Name} keeps it off a node, "
                 + $"run kubectl delete pod {replica.Name} -n {view.Observation.Key.Namespace}. Otherwise: "
             : "";
 

@@ -72,7 +72,7 @@ public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceR
 /// <summary>Gives a resized pod its new stamp, or notes why it could not be resized.</summary>
 public sealed record EndResize(ObjectReference Pod, ResizeNote Note) : IObjectStep
 {
-    public string Description => $"note how the resize of {Pod} ended";
+    public string Description => $"record how the resize of {Pod} ended";
 
     KeyValuePair<string, string?>[] Notes => Note.Failure is null
         ? [new(ResizeNote.Annotation, Note.Basis), new(ClusterMetadata.TemplateAnnotation, Note.Wanted)]

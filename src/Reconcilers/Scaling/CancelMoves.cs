@@ -26,7 +26,7 @@ public sealed record CancelMoves(NodeReference Server, IReadOnlyList<SlotMoveJob
 
         var answer = await context.ExecuteAsync(
             Server.Server,
-            nodes => nodes.Myself?.Id == Server.Id ? null : $"{Server} is another node by now",
+            nodes => nodes.Myself?.Id == Server.Id ? null : $"{Server} is another server by now",
             commands,
             cancellationToken);
         return StepOutcome.Of(

@@ -76,5 +76,5 @@ public sealed record CopyFunctions(NodeReference From, NodeReference To) : IStep
     static string? Precondition(ClusterNodesTable nodes, NodeReference server) =>
         nodes.Myself is { } myself && myself.Id == server.Id && (myself.IsMaster || !server.IsMaster)
             ? null
-            : $"{server} is another node or no longer a master";
+            : $"{server} is another server or no longer a master";
 }

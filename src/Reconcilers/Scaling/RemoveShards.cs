@@ -134,7 +134,7 @@ public static class RemoveShards
         var ids = note.Split(',').Where(id => NodeId.TryParse(id, out _)).Select(NodeId.Parse).ToList();
         if (view.Members.FirstOrDefault(member => ids.Exists(id => Knows(member, id))) is { } witness)
         {
-            var message = $"{witness} has not forgotten the nodes of shard {shard} yet";
+            var message = $"{witness} has not forgotten the servers of shard {shard} yet";
             return RuleResult.Of(new Wait("ScalingIn", message, view.GossipInterval));
         }
 

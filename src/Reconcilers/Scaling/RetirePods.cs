@@ -55,7 +55,7 @@ public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<NodeRefe
         { IsMaster: true } and ({ Importing.Count: > 0 } or { Migrating.Count: > 0 }) =>
             $"{server} has open slots by now",
         { IsMaster: true } when !server.IsMaster => $"{server} is a master by now",
-        var myself => myself.Id == server.Id ? null : $"{server} is another node by now",
+        var myself => myself.Id == server.Id ? null : $"{server} is another server by now",
     };
 }
 

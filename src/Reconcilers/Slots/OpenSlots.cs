@@ -141,7 +141,7 @@ public static class OpenSlots
         // keys for missing and write new ones.
         if (migrating is not null && MayHoldKeys(view, migrating.Peer, target))
         {
-            return new Decision(owner) { Silent = $"node {migrating.Peer}" };
+            return new Decision(owner) { Silent = $"server {migrating.Peer}" };
         }
 
         var masters = marks.Select(mark => mark.Master).Distinct().ToList();

@@ -42,7 +42,7 @@ public sealed record RecoverSlots(ServerReference Master, SlotSet Slots, SlotSet
 
     StepOutcome ReportLoss()
     {
-        var message = $"{Master} was given slots {Slots} empty: all nodes that had their keys are gone";
+        var message = $"{Master} was given slots {Slots} empty: all servers that had their keys are gone";
         return StepOutcome.Done("SlotsReassigned", message) with { IsWarning = true };
     }
 

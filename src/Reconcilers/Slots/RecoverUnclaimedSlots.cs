@@ -108,7 +108,7 @@ public static class RecoverUnclaimedSlots
     {
         if (view.Members.FirstOrDefault(member => member.Server.Myself.MasterId == owner) is { } replica)
         {
-            return Decision.Wait($"their owner, node {owner}, does not answer, and {replica} has not replaced it yet");
+            return Decision.Wait($"their owner, server {owner}, does not answer, and {replica} has not replaced it yet");
         }
 
         if (!view.Spec.ServesLostSlots)
@@ -116,7 +116,7 @@ public static class RecoverUnclaimedSlots
             var pod = NodeTrace.Of(view, owner) is { } trace ? $" ({trace.Pod})" : "";
             return Decision.Refuse(
                 "SlotsLost",
-                $"belong to node {owner}{pod}, which is gone with all its replicas: their keys are lost unless it "
+                $"belong to server {owner}{pod}, which is gone with all its replicas: their keys are lost unless it "
                 + "comes back with its volume. If an earlier cluster of this name had more shards and its volumes were "
                 + "kept, raise spec.shards to that number. To give up the keys and serve the slots empty, set "
                 + "spec.recovery.lostSlots to Reassign");

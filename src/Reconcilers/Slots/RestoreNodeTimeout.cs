@@ -36,7 +36,7 @@ public sealed record RestoreNodeTimeout(
         var live = await LiveObjects.FindAsync<V1StatefulSet>(context.Kubernetes, metadata, cancellationToken);
         return live?.Metadata.Uid == Set.Uid && NodeTimeouts.ReadNote(live) is var (value, raisedAt)
             ? await RestoreAsync(context, value, raisedAt, cancellationToken)
-            : StepOutcome.Skipped($"StatefulSet {Set} has no note of a raised cluster-node-timeout any more");
+            : StepOutcome.Skipped($"StatefulSet {Set} has no annotation of a raised cluster-node-timeout any more");
     }
 
     async Task<StepOutcome> RestoreAsync(
@@ -49,7 +49,7 @@ public sealed record RestoreNodeTimeout(
         if (AreAll)
         {
             var refusal = await timeouts.RestoreAsync(Nodes, value, cancellationToken);
-            var done = $"cluster-node-timeout is {value.TotalMilliseconds} again on all nodes";
+            var done = $"cluster-node-timeout is {value.TotalMilliseconds} again on all servers";
             return refusal is null
                 ? StepOutcome.Done("TimeoutRestored", done)
                 : StepOutcome.Failed($"could not {Description}: {refusal}");
@@ -64,6 +64,6 @@ public sealed record RestoreNodeTimeout(
 
         var doubt = await timeouts.SetAsync(Nodes, value, cancellationToken);
         return StepOutcome.Skipped(
-            doubt ?? "cluster-node-timeout is restored on the nodes that answer, and on the others when they do");
+            doubt ?? "cluster-node-timeout is restored on the servers that answer, and on the others when they do");
     }
 }

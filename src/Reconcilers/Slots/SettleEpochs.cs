@@ -186,7 +186,7 @@ public sealed record RaiseEpoch(ServerReference Master, long Epoch, SlotSet Slot
                 StepOutcome.Skipped($"{Master} has the highest epoch already, {Epoch}"),
             _ => StepOutcome.Done(
                 "EpochRaised",
-                $"raised the epoch of {Master}, which was {Epoch}, so that all nodes agree who owns its slots"),
+                $"raised the epoch of {Master}, which was {Epoch}, so that all servers agree who owns its slots"),
         };
     }
 

@@ -56,7 +56,7 @@ public static class BackupConditions
             ? $"RedisBackup {source.Backup} has no files, so a restore needs a store and an id"
             : "To delete them and restore instead, check the backup with slotwise backup verify, then run "
                 + $"kubectl delete rediscluster {name} -n {ns}{claims}, and apply the manifest again{password}");
-        var why = restore.Result?.Reason == "KeysFound" ? "its claims held keys already" : "it is not new";
+        var why = restore.Result?.Reason == "KeysFound" ? "its PVCs held keys already" : "it is not new";
         return restore.Result switch
         {
             not { Reason: JobReport.Restored } =>

@@ -96,7 +96,7 @@ static class CapacityConditions
         var lacks = demand.Need > shards * (Says(view, "AtMaxShards") ? 0.9 : 1);
         return isRetrying || (lacks && shards < range.MaxShards && Autoscale.NoteOf(view)?.RetryAfter > 0)
                 ? new(Autoscaled, false, "NoRoomForPods", "the pods of a new shard did not start: raise the quota, add "
-                    + $"hosts, or lower spec.autoscaling.maxShards; it is tried every {Autoscale.RetrySeconds} s")
+                    + $"nodes, or lower spec.autoscaling.maxShards; it is tried every {Autoscale.RetrySeconds} s")
             : lacks && shards == range.MaxShards
                 ? new(Autoscaled, false, "AtMaxShards", $"more than {shards} shards are needed: raise "
                     + "spec.autoscaling.maxShards or spec.resources.limits")

@@ -100,11 +100,11 @@ public static class Conditions
                 return new(Ready, false, awaited.Reason, $"all slots are served; {awaited.Message}");
             }
 
-            var all = $"all {wantedNodes} nodes are ready and all {SlotSet.SlotCount} slots are served";
+            var all = $"all {wantedNodes} servers are ready and all {SlotSet.SlotCount} slots are served";
             return new(Ready, true, "Ready", all);
         }
 
-        var counts = $"{readyNodes} of {wantedNodes} nodes are ready, "
+        var counts = $"{readyNodes} of {wantedNodes} servers are ready, "
             + $"{view.ServedSlots.Count} of {SlotSet.SlotCount} slots are served";
         if (view.Spec.Paused)
         {
@@ -173,12 +173,12 @@ public static class Conditions
     {
         if (view.IsFormed)
         {
-            return new(SlotsCovered, true, "Covered", "every slot has an owner and all nodes agree on it");
+            return new(SlotsCovered, true, "Covered", "every slot has an owner and all servers agree on it");
         }
 
         var missing = view.ServedSlots.Complement();
         return missing.IsEmpty
-            ? new(SlotsCovered, false, "Disagreement", "every slot has an owner, but not all nodes agree on it yet")
+            ? new(SlotsCovered, false, "Disagreement", "every slot has an owner, but not all servers agree on it yet")
             : new(SlotsCovered, false, "Uncovered", $"no reachable master serves slots {missing}");
     }
 
@@ -250,7 +250,7 @@ public static class Conditions
         var masters = view.Masters.Where(master => !master.Server.Slots.IsEmpty).ToList();
         if (FindMajority(masters, master => master.Pod.Host) is { } host)
         {
-            return new(QuorumSafe, false, "OneHost", Describe("host", host));
+            return new(QuorumSafe, false, "OneHost", Describe("node", host));
         }
 
         // With a single zone there is nothing to spread over.
@@ -263,7 +263,7 @@ public static class Conditions
         var count = $"{masters.Count} masters";
         return masters.Count < 3
             ? new(QuorumSafe, false, "TooFewMasters", $"{count} serve slots, too few to elect a replica when one fails")
-            : new(QuorumSafe, true, "Spread", $"{count}, no host or zone runs a majority of them");
+            : new(QuorumSafe, true, "Spread", $"{count}, no node or zone runs a majority of them");
 
         string Describe(string kind, IGrouping<string, Member> place) =>
             $"{kind} {place.Key} runs {place.Count()} of {masters.Count} masters: "
@@ -355,7 +355,7 @@ public static class Conditions
             : spec.Mode == TlsMode.Optional
                 ? new(Encrypted, true, "Optional", $"clients may use TLS, on port {ClusterPorts.Tls}")
             : clear > 0
-                ? new(Encrypted, false, "Pending", $"{clear} servers still have a port in the clear")
+                ? new(Encrypted, false, "Pending", $"{clear} servers still have a plain-text port")
                 : new(Encrypted, true, "Required", $"clients have to use TLS, on port {ClusterPorts.Tls}");
         if (tls.Certificate is not { } certificate)
         {

@@ -20,23 +20,23 @@ public static class StartReport
 
         foreach (var pod in young)
         {
-            var lost = $"{pod.Name} (node {pod.Server!.Id}) lost what it had in memory and started";
+            var lost = $"{pod.Name} (server {pod.Server!.Id}) lost what it had in memory and started";
             switch (pod.Server.Start)
             {
                 case StartDecision.Replaced:
                     yield return (
                         EventType.Normal,
                         "ReturnedAsReplica",
-                        $"{pod.Name} ended without a handover and came back after another node had taken its slots");
+                        $"{pod.Name} ended without a handover and came back after another server had taken its slots");
                     break;
                 case StartDecision.Emptied:
-                    yield return (EventType.Warning, "KeysLost", $"{lost} empty: no other node had its keys");
+                    yield return (EventType.Warning, "KeysLost", $"{lost} empty: no other server had its keys");
                     break;
                 case StartDecision.Restored:
                     yield return (
                         EventType.Warning,
                         "RestoredFromDump",
-                        $"{lost} from the older dump on its volume: no other node had anything newer");
+                        $"{lost} from the older dump on its volume: no other server had anything newer");
                     break;
                 case StartDecision.Resigned:
                     yield return (

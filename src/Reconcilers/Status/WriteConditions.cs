@@ -24,7 +24,7 @@ static class WriteConditions
         {
             yield return new(
                 ReadOnly, true, "SwitchingOver",
-                $"a follower has closed {barred} for its switch-over; if that follower is gone for good, run CONFIG "
+                $"a follower has blocked writes on {barred} for its switchover; if that follower is gone for good, run CONFIG "
                 + $"SET {WriteBar.Directive} 0 on every server");
         }
         else if (state.Next is { IsReadOnly: true } record)
@@ -50,7 +50,7 @@ static class WriteConditions
         var pending = state.Report switch
         {
             _ when state.Next?.Stage != FollowStage.Following => "the cluster is being opened",
-            { Phase: >= FollowPhase.Closing } => "a switch-over has begun, and the source may refuse writes",
+            { Phase: >= FollowPhase.Closing } => "a switchover has begun, and the source may refuse writes",
             { Generation: 0, SyncedAt: not null } when cluster.Spec.Follow?.Image is not null =>
                 "the follower is of an earlier release, which has no preflight: remove or update spec.follow.image",
             _ when !state.IsReportFresh || state.Report!.Generation != cluster.Metadata.Generation =>
@@ -65,9 +65,9 @@ static class WriteConditions
         var open = Preflight.DescribeOpen(state.Report, cluster);
         string?[] lines =
         [
-            open ?? "no finding stops a switch-over so far",
+            open ?? "no finding stops a switchover so far",
             state.Report!.ClosedServers is [_, ..]
-                ? $"a failed switch-over could not open every server of the source: check {WriteBar.Directive} there"
+                ? $"a failed switchover could not make every server of the source writable: check {WriteBar.Directive} there"
                 : null,
             .. Preflight.Remark(state.Report.Traits, cluster),
         ];

@@ -54,7 +54,7 @@ public sealed record ChangeStatefulSet(
             var changed = await Set.PatchAsync<V1StatefulSet>(api, metadata, spec, cancellationToken);
             return changed.Metadata.DeletionTimestamp is null
                 ? new StepOutcome(StepResult.Done, Description, Event)
-                : StepOutcome.Skipped($"StatefulSet {Set} is being deleted, and its notes with it");
+                : StepOutcome.Skipped($"StatefulSet {Set} is being deleted, and its annotations with it");
         }
         catch (KubernetesApiException e)
         {

@@ -181,7 +181,7 @@ public sealed class StepContext(
             await using var session = await redis.OpenAsync(endpoint, _credentials, FindTimeout, cancellationToken);
             var reply = (await session.ExecuteAsync([ClusterCommands.MyId], FindTimeout, cancellationToken))[0];
             return reply.IsError ? $"a server at {endpoint} answers {reply.ErrorText}"
-                : ClusterCommands.MyId.Read(reply) == node ? $"{endpoint} answers as node {node} again"
+                : ClusterCommands.MyId.Read(reply) == node ? $"{endpoint} answers as server {node} again"
                 : null;
         }
         catch (RedisException)

@@ -57,7 +57,7 @@ public static class GrowVolumes
             else if (VolumeClaims.CapacityOf(claim) < wanted)
             {
                 var size = $"{VolumeClaims.CapacityOf(claim)} of {wanted}";
-                var why = $"claim {claim.Metadata.Name} has {size}{Progress(claim)}";
+                var why = $"PVC {claim.Metadata.Name} has {size}{Progress(claim)}";
                 waits.Add(new Wait("GrowingVolumes", why, Slow) { IsLocal = true });
             }
         }
@@ -115,8 +115,8 @@ public static class GrowVolumes
         var others = (claim.Metadata.OwnerReferences ?? []).Where(owner => owner.Uid != cluster.Metadata.Uid);
         var name = claim.Metadata.Name;
         return shouldBeOwned
-            ? new(claim.Metadata, [.. others, ClusterMetadata.Owner(cluster)], $"delete claim {name} with the cluster")
-            : new(claim.Metadata, [.. others], $"keep claim {name} when the cluster is deleted");
+            ? new(claim.Metadata, [.. others, ClusterMetadata.Owner(cluster)], $"delete PVC {name} with the cluster")
+            : new(claim.Metadata, [.. others], $"keep PVC {name} when the cluster is deleted");
     }
 
     /// <summary>The first release put a label on claims by which other tools would delete them.</summary>
@@ -128,7 +128,7 @@ public static class GrowVolumes
         }
 
         var label = RedisClusterLabels.Instance;
-        var purpose = $"remove the label {label} from claim {claim.Metadata.Name}, as other tools delete by it";
+        var purpose = $"remove the label {label} from PVC {claim.Metadata.Name}, as other tools delete by it";
         var notes = new SortedDictionary<string, string?>();
         return new ChangeClaim(ObjectReference.Of(claim), notes, purpose) { Unlabel = [label] };
     }
@@ -159,8 +159,8 @@ public sealed record GrowClaims(
     public bool IsAutomatic { get; init; }
 
     public string Description => Claims.Count == 1
-        ? $"grow claim {Claims[0]} to {Size}"
-        : $"grow {Claims.Count} claims to {Size}";
+        ? $"grow PVC {Claims[0]} to {Size}"
+        : $"grow {Claims.Count} PVCs to {Size}";
 
     string Field => IsAutomatic ? "spec.storage.maxSize" : "spec.storage.size";
 
@@ -208,9 +208,9 @@ public sealed record GrowClaims(
     {
         var wayBack = IsAutomatic ? ", or remove that field" : largest < Size
             ? $", or set spec.storage.size back to {largest}"
-            : $"; the size cannot be set back, as other claims ask for {largest} already";
+            : $"; the size cannot be set back, as other PVCs ask for {largest} already";
         return $"{Field} {(IsAutomatic ? "allows " : "")}{Size}: "
-            + $"claim {claim} stays at {Before}: {refusal}. The cluster keeps running. "
+            + $"PVC {claim} stays at {Before}: {refusal}. The cluster keeps running. "
             + "Allow it in the StorageClass (allowVolumeExpansion: true) and in the namespace (ResourceQuota)"
             + wayBack;
     }

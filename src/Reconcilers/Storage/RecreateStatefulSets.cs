@@ -111,7 +111,7 @@ public static class RecreateStatefulSets
 
                 case var live when FindMissingNotes(saved, live) is { Count: > 0 } notes:
                     waits.Add(wait);
-                    var purpose = $"restore the notes of StatefulSet {live.Metadata.Name}";
+                    var purpose = $"restore the annotations of StatefulSet {live.Metadata.Name}";
                     steps.Add(new ChangeStatefulSet(ObjectReference.Of(live), notes, purpose));
                     break;
 
@@ -138,7 +138,7 @@ public static class RecreateStatefulSets
     internal static ChangeClaim RemoveCopy(ObjectReference claim) => new(
         claim,
         new SortedDictionary<string, string?>(StringComparer.Ordinal) { [SavedStatefulSet.Annotation] = null },
-        $"remove the saved StatefulSet from claim {claim}");
+        $"remove the saved StatefulSet from PVC {claim}");
 
     static string Describe(V1StatefulSet set, Quantity? size) =>
         $"StatefulSet {set.Metadata.Name} is recreated with volumes of {size}, while its pods keep running";

@@ -38,7 +38,7 @@ public sealed record ReplaceStatefulSet(
         var save = new ChangeClaim(
             Claim,
             new SortedDictionary<string, string?>(StringComparer.Ordinal) { [SavedStatefulSet.Annotation] = Saved },
-            $"save StatefulSet {Set} on claim {Claim}");
+            $"save StatefulSet {Set} on PVC {Claim}");
         foreach (var step in (IEnumerable<IObjectStep>)[.. Pods, save])
         {
             var outcome = await step.ExecuteAsync(api, cancellationToken);
@@ -69,7 +69,7 @@ public sealed record ReplaceStatefulSet(
     public void Project(ProjectedCluster cluster) => cluster.Objects.Apply(Successor);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Changes<V1StatefulSet>(Set.Name, "the claim template", Purpose)];
+        [this.Changes<V1StatefulSet>(Set.Name, "the PVC template", Purpose)];
 
     /// <summary>
     /// Asks by a dry run whether the API server would take the successor. A policy that is younger than the set may
@@ -100,7 +100,7 @@ public sealed record ReplaceStatefulSet(
 /// <param name="Set">The StatefulSet that must still exist.</param>
 public sealed record ForgetSavedSet(ObjectReference Claim, ObjectReference Set) : IObjectStep, IQuietRepair
 {
-    public string Description => $"remove the saved StatefulSet {Set} from claim {Claim}";
+    public string Description => $"remove the saved StatefulSet {Set} from PVC {Claim}";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {

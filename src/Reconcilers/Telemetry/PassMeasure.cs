@@ -15,7 +15,7 @@ sealed class PassMeasure(NamespacedName cluster, TimeProvider time) : IDisposabl
     static readonly Histogram<double> Durations = new Meter("Slotwise.Passes").CreateHistogram(
         "slotwise.pass.duration",
         "s",
-        "Time of a pass over a RedisCluster.",
+        "Time of a reconcile of a RedisCluster.",
         advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.005, 0.025, 0.1, 0.5, 1, 2, 5, 15, 60] });
 
     readonly long _started = time.GetTimestamp();

@@ -26,7 +26,7 @@ public sealed record GiveValue(NoteTrials Note, NodeReference Server, IStep Give
     Trial Trial => Note.After.Running!;
 
     public static GiveValue Of(ClusterView view, TrialNotes notes, NewValue value, Member first) => new(
-        NoteTrials.Of(view, notes, $"note that {first} tries {value.Field}"),
+        NoteTrials.Of(view, notes, $"record that {first} tries {value.Field}"),
         first.Node,
         value.GiveTo(first),
         view.Observation.Cluster.Metadata.Generation);

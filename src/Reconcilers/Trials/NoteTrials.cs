@@ -31,7 +31,7 @@ public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNot
         var live = await api.GetAsync<V1ConfigMap>(Map.Namespace, Map.Name, cancellationToken);
         if (TrialNotes.Of(live).Text != Before.Text)
         {
-            return StepOutcome.Skipped($"the trials on ConfigMap {Map} have changed meanwhile");
+            return StepOutcome.Skipped($"the canary tests on ConfigMap {Map} have changed meanwhile");
         }
 
         if (ForgetsValue

@@ -59,7 +59,7 @@ sealed class TrialJudge(ClusterView view, NewValue value)
         if (view.Observation.Host(pod.Host)?.ReadySince != Run.HostReadySince
             || end?.Reason is "Unknown" or "ContainerStatusUnknown")
         {
-            return Interrupt($"the host of {Run.Pod} was lost");
+            return Interrupt($"the node of {Run.Pod} was lost");
         }
 
         if (end is not null)
@@ -128,7 +128,7 @@ sealed class TrialJudge(ClusterView view, NewValue value)
         if (Age.Duration() > LongestGiving)
         {
             var untaken = _trial with { Run = null, UntakenSince = _trial.UntakenSince ?? Run.Since };
-            return With(NoteTrials.Of(view, Notes(untaken), $"note that {Run.Pod} has not taken {value.Field}"));
+            return With(NoteTrials.Of(view, Notes(untaken), $"record that {Run.Pod} has not taken {value.Field}"));
         }
 
         return With(GiveValue.Of(view, Notes(_trial with { Run = Run with { IsUnanswered = false } }), value, member));
@@ -144,8 +144,8 @@ sealed class TrialJudge(ClusterView view, NewValue value)
         return With(new PassTrial(
             member.Reference,
             Run.Process,
-            NoteTrials.Of(view, Notes(passed), $"note that {Run.Pod} works with {value.Field}"),
-            NoteTrials.Of(view, Notes(lapsed), $"note that {Run.Pod} takes no new connection")));
+            NoteTrials.Of(view, Notes(passed), $"record that {Run.Pod} works with {value.Field}"),
+            NoteTrials.Of(view, Notes(lapsed), $"record that {Run.Pod} takes no new connection")));
     }
 
     RuleResult Fail(string harm, string evidence)
@@ -157,15 +157,15 @@ sealed class TrialJudge(ClusterView view, NewValue value)
             + "Correct the value or take it back. If the value was not the cause, try it again with "
             + $"kubectl annotate configmap {map} -n {ns} {ClusterMetadata.TrialsAnnotation}-");
         var notes = Notes(_trial with { Run = null, Failure = failure });
-        return With(NoteTrials.Of(view, notes, $"note that {value.Field} has harmed {Run.Pod}"));
+        return With(NoteTrials.Of(view, notes, $"record that {value.Field} has harmed {Run.Pod}"));
     }
 
     RuleResult Interrupt(string why) =>
-        With(NoteTrials.Of(view, Notes(_trial with { Run = null }), $"repeat the trial of {value.Field}: {why}"));
+        With(NoteTrials.Of(view, Notes(_trial with { Run = null }), $"repeat the canary test of {value.Field}: {why}"));
 
     RuleResult GoOn(TrialRun? run = null) => run is null || run == Run
         ? RuleResult.Of(TryNewValues.WaitFor(view, value, Run))
-        : With(NoteTrials.Of(view, Notes(_trial with { Run = run }), $"note how {Run.Pod} bears {value.Field}"));
+        : With(NoteTrials.Of(view, Notes(_trial with { Run = run }), $"record how {Run.Pod} runs with {value.Field}"));
 
     RuleResult With(IStep step) => new([step], [TryNewValues.WaitFor(view, value, Run)], []);
 

@@ -76,7 +76,7 @@ public static class TryNewValues
         }
 
         return new RuleResult(
-            kept.Text == notes.Text ? [] : [NoteTrials.Of(view, kept, "forget the trials that are over")],
+            kept.Text == notes.Text ? [] : [NoteTrials.Of(view, kept, "forget the canary tests that are over")],
             [.. due.Take(1).Select(WaitForServer)],
             []);
     }

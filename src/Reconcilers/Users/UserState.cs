@@ -238,7 +238,7 @@ public sealed class UserState
         {
             var problem = secret is null ? $"there is no Secret {source.Name} in this namespace"
                 : password is null ? $"Secret {source.Name} has no key {source.Key}"
-                : isTooLong ? $"key {source.Key} of Secret {source.Name} has over 16 KiB, more than a login may have"
+                : isTooLong ? $"key {source.Key} of Secret {source.Name} has over 16 KiB, more than a password may have"
                 : $"key {source.Key} of Secret {source.Name} is empty";
             _problems.Add(new Refusal(
                 "PasswordMissing",

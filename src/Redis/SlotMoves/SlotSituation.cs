@@ -51,7 +51,7 @@ sealed class SlotSituation
 
     public IReadOnlyList<SlotMoveObstacle> Obstacles => Array.FindAll<SlotMoveObstacle>(
         [
-            new(SlotMoveObstacleKind.NotReady, Elsewhere, $"slots {Elsewhere} are being moved to another node"),
+            new(SlotMoveObstacleKind.NotReady, Elsewhere, $"slots {Elsewhere} are being moved to another server"),
             new(SlotMoveObstacleKind.NotReady, Strange, $"slots {Strange} are owned by neither"),
         ],
         obstacle => !obstacle.Slots.IsEmpty);
@@ -80,7 +80,7 @@ sealed class SlotSituation
     {
         if (view.Nodes.Myself is not { } myself || myself.Id != id)
         {
-            return $"the server is not node {id}";
+            return $"the server is not server {id}";
         }
 
         if (!myself.IsMaster)

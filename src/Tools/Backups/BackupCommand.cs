@@ -44,7 +44,7 @@ static class BackupCommand
     static Command List()
     {
         var (place, options) = (StoreArgument(), new TransferOptions());
-        var command = new Command("list", "Lists the whole backups in a store, the oldest first") { place };
+        var command = new Command("list", "Lists the complete backups in a store, the oldest first") { place };
         options.AddTo(command).SetAction((result, token) =>
         {
             using var store = options.Open(result, result.GetRequiredValue(place));

@@ -30,7 +30,7 @@ sealed class TransferOptions
 
     readonly Option<string> _output = new Option<string>("--output", "-o")
     {
-        Description = "For people or for programs",
+        Description = "Output format",
         DefaultValueFactory = _ => "text",
     }.AcceptOnlyFromAmong("text", "json");
 

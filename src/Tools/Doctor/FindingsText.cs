@@ -49,7 +49,7 @@ static class FindingsText
 
         if (seen.Hosts.Count == 0 && seen.Pods.Any(pod => pod.Host.Length > 0))
         {
-            yield return "zones and the health of hosts, as no Node could be read";
+            yield return "zones and the health of nodes, as no Node could be read";
         }
     }
 }

@@ -13,8 +13,8 @@ static class CompareCommand
     {
         var name = new Argument<string>("NAME") { Description = "A RedisCluster with spec.follow" };
         var sample =
-            new Option<int?>("--sample") { Description = "Only so many random keys of each side", HelpName = "N" };
-        var output = new Option<string>("--output", "-o") { Description = "For people or for programs" };
+            new Option<int?>("--sample") { Description = "Compare only N random keys of each side", HelpName = "N" };
+        var output = new Option<string>("--output", "-o") { Description = "Output format" };
         var where = new LiveOptions();
         var command =
             new Command("compare", "Compares a cluster with its source. Exit code 0: equal; 2: not; 1: failed")

@@ -12,7 +12,7 @@ static class PromoteCommand
         var name = new Argument<string>("NAME") { Description = "A RedisCluster with spec.follow" };
         var stopped = new Option<bool>("--writers-stopped")
         {
-            Description = "Your word that nobody writes to the source, for one that cannot be closed for good",
+            Description = "Confirm that nobody writes to the source, for one that cannot be kept read-only",
         };
         var force =
             new Option<bool>("--force") { Description = "For a source that is gone: what has not arrived is lost" };
@@ -22,7 +22,7 @@ static class PromoteCommand
             HelpName = "ID,...",
         };
         var where = new LiveOptions();
-        var command = new Command("promote", "Closes the source, waits for its last write, and opens the cluster")
+        var command = new Command("promote", "Makes the source read-only, then makes the cluster writable")
         {
             name, stopped, force, accept,
         };

@@ -152,7 +152,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster before, TextWrit
                 cluster = await api.GetAsync<RedisCluster>(_key.Namespace, _key.Name, limit.Token);
             }
 
-            await SayAsync("The switch-over had come too far to be taken back.");
+            await SayAsync("The switchover had come too far to be taken back.");
             await ApplyAsync(order, limit.Token);
         }
         catch (Exception error)

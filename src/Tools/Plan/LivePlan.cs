@@ -166,7 +166,7 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
             if (LacksRight(refused.Message))
             {
                 _remarks.Add(step is GrowClaims
-                    ? "You may not patch claims, so it was not checked whether their StorageClass lets them grow."
+                    ? "You may not patch PVCs, so it was not checked whether their StorageClass lets them grow."
                     : "You may not patch StatefulSets, so it was not checked whether the API server takes the pod template.");
             }
             else

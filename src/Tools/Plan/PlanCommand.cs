@@ -15,11 +15,11 @@ static class PlanCommand
     {
         var name = new Argument<string?>("NAME") { Description = "The name of the RedisCluster", Arity = ArgumentArity.ZeroOrOne };
         var file = new Option<string?>("--filename", "-f") { Description = "Instead of NAME: a file with the changed RedisCluster; - for standard input", HelpName = "FILE" };
-        var shards = new Option<int?>("--shards") { Description = "With so many shards", HelpName = "N", CustomParser = ParseCount };
-        var replicas = new Option<int?>("--replicas") { Description = "With so many replicas of each master", HelpName = "N", CustomParser = ParseCount };
+        var shards = new Option<int?>("--shards") { Description = "Number of shards", HelpName = "N", CustomParser = ParseCount };
+        var replicas = new Option<int?>("--replicas") { Description = "Number of replicas of each master", HelpName = "N", CustomParser = ParseCount };
         var image = new Option<string?>("--image") { Description = "With this image", HelpName = "IMAGE" };
-        var set = new Option<string[]>("--set") { Description = "With this directive in spec.config; DIRECTIVE- removes one. May be given several times", HelpName = "DIRECTIVE=VALUE" };
-        var output = new Option<string>("--output", "-o") { Description = "For people or for programs", DefaultValueFactory = _ => "text" };
+        var set = new Option<string[]>("--set") { Description = "With this setting in spec.config; SETTING- removes one. May be given several times", HelpName = "SETTING=VALUE" };
+        var output = new Option<string>("--output", "-o") { Description = "Output format", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
         var where = new LiveOptions();
 

@@ -44,7 +44,7 @@ static class SourceOutlook
         string?[] lines =
         [
             isRefused ? null : open,
-            facts is { HasWriters: true } && !isRefused ? $"{Hazard.Writers.Text} before the switch-over" : null,
+            facts is { HasWriters: true } && !isRefused ? $"{Hazard.Writers.Text} before the switchover" : null,
             report is null ? "writes across slots are found while the cluster follows: see Promotable then" : null,
             .. Preflight.Remark(facts?.Traits ?? report?.Traits, wanted),
         ];

@@ -118,7 +118,7 @@ static class ClusterText
     }
 
     /// <summary>Why some cells are empty.</summary>
-    public const string NotReachable = "No Redis node answers from here, so this is the operator's last report; keys, memory and links are unknown.";
+    public const string NotReachable = "No server answers from here, so this is the operator's last report; keys, memory and links are unknown.";
 
     static string Words(V1Condition condition) => string.IsNullOrEmpty(condition.Message) ? condition.Reason ?? "" : condition.Message;
 

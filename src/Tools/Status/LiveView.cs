@@ -31,7 +31,7 @@ static class LiveView
         AddBar(grid, "pods ready", picture.ReadyPods, picture.WantedPods);
         if (!picture.IsRedisHidden)
         {
-            AddBar(grid, "nodes met", picture.NodesThatKnowAll, picture.WantedPods);
+            AddBar(grid, "servers joined", picture.NodesThatKnowAll, picture.WantedPods);
         }
 
         AddBar(grid, "slots", picture.Slots, SlotSet.SlotCount);

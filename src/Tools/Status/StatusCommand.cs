@@ -16,7 +16,7 @@ static class StatusCommand
             DefaultValueFactory = _ => 300,
         }.Within(1, int.MaxValue, "at least 1 second");
 
-        var command = new Command("status", "Shows what a RedisCluster is and what is being done about it. Without NAME: lists them") { all, watch, untilReady, timeout };
+        var command = new Command("status", "Shows the state and progress of a RedisCluster. Without NAME: lists them") { all, watch, untilReady, timeout };
         cluster.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {

@@ -45,7 +45,7 @@ public sealed class TlsTests(KubernetesFixture kubernetes) : EndToEndTest(kubern
             Assert.Equal("PONG", await connection.ExecuteAsync(ServerCommands.Ping));
 
             await RefuseAsync(second.Issue(cluster.Names, daysAgo: 9, daysLeft: -1), "it ended on");
-            await RefuseAsync(first.Issue(cluster.Names), "no root in ca.crt signed it");
+            await RefuseAsync(first.Issue(cluster.Names), "no CA certificate in ca.crt signed it");
             await RefuseAsync(second.Issue(cluster.Names) with { Key = renewed.Key }, "tls.key is not the key");
             await RefuseAsync(second.Issue([cluster.Host]), "it is not valid for vault-0-0");
             await ns.KubectlAsync("delete", "secret", cluster.TlsSecret);

@@ -63,7 +63,7 @@ public sealed class ControllerTests
         Assert.Equal(31, world.Passes.Count);
         Assert.Equal(0, world.Controller.Queue.Failures(new NamespacedName("shop", "a")));
         Assert.Equal(30, world.Lines.Count(line => line.StartsWith("Error", StringComparison.Ordinal)));
-        Assert.Equal("Error shop/a: the pass failed (2 in a row): broken", world.Lines[1]);
+        Assert.Equal("Error shop/a: the reconcile failed (2 in a row): broken", world.Lines[1]);
     });
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class ControllerTests
         await Task.Delay(TimeSpan.FromMinutes(5), time);
 
         Assert.Equal(["a@0", "a@20.2"], world.Passes);
-        Assert.Equal(["Warning shop/a: the pass took longer than 20 s and was cancelled"], world.Lines);
+        Assert.Equal(["Warning shop/a: the reconcile took longer than 20 s and was cancelled"], world.Lines);
     });
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class PlanCommandTests
     [Theory]
     [InlineData("", "plan needs a cluster")]
     [InlineData("orders -f new.yaml", "-f says all about the change")]
-    [InlineData("orders --set maxmemory", "--set maxmemory: must be DIRECTIVE=VALUE")]
+    [InlineData("orders --set maxmemory", "--set maxmemory: must be SETTING=VALUE")]
     [InlineData("-f /nonexistent/new.yaml", "-f /nonexistent/new.yaml: cannot be read")]
     [InlineData("other", "there is no RedisCluster other in namespace default")]
     public async Task What_is_asked_wrongly_takes_one_line(string arguments, string words)

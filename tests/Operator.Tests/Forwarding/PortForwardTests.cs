@@ -134,7 +134,7 @@ public sealed class PortForwardTests
         api.Certificate = X509Certificate2.CreateFromPem(certificate, key);
         string[] own = ["--cert-file", Written("crt", certificate), "--key-file", Written("key", key)];
 
-        await AssertRefusedAsync(Start(api), "sample has TLS, and key ca.crt of Secret certificate cannot be read: give the roots with --ca-file FILE");
+        await AssertRefusedAsync(Start(api), "sample has TLS, and key ca.crt of Secret certificate cannot be read: give the CA certificates with --ca-file FILE");
         await AssertRefusedAsync(Start(api, ["--ca-file", Written("stranger", stranger.Root), .. own]), "TLS with pod sample-0-0 fails (");
         using var forward = await StartAsync(api, ["--ca-file", Written("root", authority.Root), .. own]);
 

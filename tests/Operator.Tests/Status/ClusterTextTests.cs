@@ -10,7 +10,7 @@ public sealed class ClusterTextTests
         default/sample: 3 shards with 1 replica each, redis:7.0
         pods ready 6/6, met 6/6, slots 16384/16384, replicas in sync 2/3: ready
 
-          Ready        yes  6 of 6 nodes are ready and all 16384 slots are served
+          Ready        yes  6 of 6 servers are ready and all 16384 slots are served
           Reconciling  no   Forming
           QuorumSafe   yes  MajoritySpread
 
@@ -46,7 +46,7 @@ public sealed class ClusterTextTests
         default/sample: 3 shards with 1 replica each, redis:7.0
         pods ready 6/6, slots 16384/16384: ready
 
-          Ready        yes  6 of 6 nodes are ready and all 16384 slots are served
+          Ready        yes  6 of 6 servers are ready and all 16384 slots are served
           Reconciling  no   Forming
           QuorumSafe   yes  MajoritySpread
 
@@ -54,7 +54,7 @@ public sealed class ClusterTextTests
         0      sample-0-0  sample-0-1  0-5460       -     -
         1      sample-1-0  sample-1-1  5461-10922   -     -
         2      sample-2-0  sample-2-1  10923-16383  -     -
-        No Redis node answers from here, so this is the operator's last report; keys, memory and links are unknown.
+        No server answers from here, so this is the operator's last report; keys, memory and links are unknown.
 
         """,
         ClusterText.Full(Pictures.FromAfar));

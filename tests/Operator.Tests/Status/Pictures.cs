@@ -26,7 +26,7 @@ static class Pictures
         ]);
 
     public static ClusterPicture Ready { get; } = new(
-        Resource(Status(ready: true, "6 of 6 nodes are ready and all 16384 slots are served")),
+        Resource(Status(ready: true, "6 of 6 servers are ready and all 16384 slots are served")),
         [
             Pod(0, 0, Master(0, Thirds[0])), Pod(0, 1, Replica(3, 0, "up")),
             Pod(1, 0, Replica(4, 1, "up")), Pod(1, 1, Master(1, Thirds[1])),

@@ -54,10 +54,10 @@ public sealed class BackupPlanTests
     [Theory]
     [InlineData("runs", 600, "")]
     [InlineData("waits", 9, "")]
-    [InlineData("waits", 11, "note on RedisBackup open: JobFailed")]
+    [InlineData("waits", 11, "record on RedisBackup open: JobFailed")]
     [InlineData("killed", 1, "")]
-    [InlineData("killed", 11, "note on RedisBackup open: JobFailed")]
-    [InlineData("reports", 1, "note on RedisBackup open: WrongKey")]
+    [InlineData("killed", 11, "record on RedisBackup open: JobFailed")]
+    [InlineData("reports", 1, "record on RedisBackup open: WrongKey")]
     public void A_Job_ends_well_badly_or_never(string what, int minutes, string steps)
     {
         var job = JobObjects.Build(Cluster, Open, new("shop", "orders", Nightly.Store), new(), isOpenShift: false);

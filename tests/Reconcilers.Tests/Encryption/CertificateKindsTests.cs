@@ -81,12 +81,12 @@ public sealed class CertificateKindsTests
             "ca.crt has only the intermediate \"CN=lower\", and servers need its root \"CN=upper\""),
         ["a missing intermediate"] = (Deep, "its issuer \"CN=lower\" is not there"),
         ["another root of the same name"] =
-            ("ids=$no_ids; " + Plain + "key ca; authority ca", "no root in ca.crt signed it"),
+            ("ids=$no_ids; " + Plain + "key ca; authority ca", "no CA certificate in ca.crt signed it"),
         ["a root that is rejected"] = (
             Plain + "authority b; openssl x509 -in ca.crt -addreject serverAuth >> b.crt; mv b.crt ca.crt",
-            "no root in ca.crt signed it"),
+            "no CA certificate in ca.crt signed it"),
         ["an issuer that is no authority"] =
-            ("authority ca; leaf b ca; leaf tls b; cat b.crt >> tls.crt", "no root in ca.crt signed it"),
+            ("authority ca; leaf b ca; leaf tls b; cat b.crt >> tls.crt", "no CA certificate in ca.crt signed it"),
         ["RSA of 1024 bits"] =
             ("key tls RSA -pkeyopt rsa_keygen_bits:1024; " + Plain, "it has an RSA key of 1024 bits"),
         ["a root of 1024 bits"] =

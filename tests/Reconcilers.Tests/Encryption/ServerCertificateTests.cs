@@ -48,7 +48,7 @@ public sealed class ServerCertificateTests
         AssertRefused("no key ca.crt", Secret(certificate, key, ""));
         AssertRefused("tls.key is not the key of tls.crt", Secret(certificate, anotherKey, Authority.Root));
         AssertRefused("cannot be read as PEM", Secret("nonsense", key, Authority.Root));
-        AssertRefused("no root in ca.crt signed it", Secret(certificate, key, other.Root));
+        AssertRefused("no CA certificate in ca.crt signed it", Secret(certificate, key, other.Root));
         AssertRefused("usages \"server auth\" and \"client auth\"", NewSecret(Authority, Needed, onlyServers: true));
         AssertRefused("not valid for orders.default.svc", NewSecret(Authority, [Needed[0]]));
         AssertRefused("passphrase", Secret(certificate, key.Replace("PRIVATE", "ENCRYPTED PRIVATE", StringComparison.Ordinal), Authority.Root));

@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Tests.Failover;
 
 public sealed class SpreadMastersTests
 {
-    const string Noted = "masters share hosts or zones: orders-0-1 will take over from orders-0-0 if nothing changes";
+    const string Noted = "masters share nodes or zones: orders-0-1 will take over from orders-0-0 if nothing changes";
     const string HandedOver = "have orders-0-1 take over from orders-0-0";
 
     static readonly RuleTable Table = new(SpreadMasters.Plan)

@@ -28,7 +28,7 @@ public sealed class ForgetForeignNodesTests
             Following("orders-1-0", "orders-1-1")
                 .Server("orders-1-1", server => server.Info["master_repl_offset"] = "2000"),
             $"have orders-0-0 forget {Foreign}",
-            $"have orders-1-1 take its slots back from node {Foreign} of another cluster",
+            $"have orders-1-1 take its slots back from server {Foreign} of another cluster",
             "refuses: Intruder"
         },
         {

@@ -158,7 +158,7 @@ public sealed class EnsureObjectsTests
             "larger volumes are wanted",
             Given.Cluster(1, storage: "1Gi")
                 .Wants(spec => spec with { Storage = new RedisClusterStorage { Size = "2Gi" } }),
-            "grow 2 claims to 2Gi"
+            "grow 2 PVCs to 2Gi"
         },
     };
 

@@ -53,7 +53,7 @@ public sealed class UnreadyPodsTests
         {
             "the host does not report",
             Unready(null).Host("host-2", host => host with { ReadySince = null }),
-            "its host host-2 does not report"
+            "its node host-2 does not report"
         },
         {
             "the server's own probe fails",

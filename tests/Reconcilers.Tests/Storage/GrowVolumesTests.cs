@@ -16,63 +16,63 @@ public sealed class GrowVolumesTests
         { "all volumes have the wanted size", Stored },
 
         // Size
-        { "the spec wants larger volumes", Larger, "grow 2 claims to 2Gi" },
-        { "one claim has grown already", Larger.Claim(Pod, Has("2Gi", "2Gi")), "grow claim data-orders-0-0 to 2Gi" },
+        { "the spec wants larger volumes", Larger, "grow 2 PVCs to 2Gi" },
+        { "one claim has grown already", Larger.Claim(Pod, Has("2Gi", "2Gi")), "grow PVC data-orders-0-0 to 2Gi" },
         { "a volume is still growing", Stored.Claim(Pod, Has("1Gi", "500Mi")), "waits: GrowingVolumes" },
         { "a volume is larger than wanted", Stored.Claim(Pod, Has("3Gi", "3Gi")) },
         {
             "a claim is not bound yet",
             Larger.Claim(Pod, claim => claim with { Status = new() { Phase = "Pending" } }),
-            "grow claim data-orders-0-0 to 2Gi"
+            "grow PVC data-orders-0-0 to 2Gi"
         },
         {
             "a claim is being deleted",
             Larger.Claim(Pod, claim => claim with { Metadata = claim.Metadata with { DeletionTimestamp = Given.Now } }),
-            "grow claim data-orders-0-0 to 2Gi"
+            "grow PVC data-orders-0-0 to 2Gi"
         },
-        { "a claim belongs to no pod", Larger.Claim(Pod, IsUnused), "grow claim data-orders-0-0 to 2Gi" },
+        { "a claim belongs to no pod", Larger.Claim(Pod, IsUnused), "grow PVC data-orders-0-0 to 2Gi" },
         {
             "a claim belongs to a pod that is to be removed",
             Larger.Wants(spec => spec with { ReplicasPerShard = 0 }),
-            "grow claim data-orders-0-0 to 2Gi"
+            "grow PVC data-orders-0-0 to 2Gi"
         },
         {
             "claims belong to a shard that is to be removed",
             Given.Cluster(2, storage: "1Gi")
                 .Wants(spec => spec with { Shards = 1, Storage = new() { Size = new("2Gi") } }),
-            "grow 2 claims to 2Gi"
+            "grow 2 PVCs to 2Gi"
         },
 
         // What becomes of them when the cluster is deleted
         {
             "volumes are to be deleted with the cluster",
             Deleted,
-            "delete claim data-orders-0-0 with the cluster", "delete claim data-orders-0-1 with the cluster"
+            "delete PVC data-orders-0-0 with the cluster", "delete PVC data-orders-0-1 with the cluster"
         },
         {
             "a claim that the cluster never used is kept",
             Deleted.Claim(Pod, IsUnused),
-            "delete claim data-orders-0-0 with the cluster"
+            "delete PVC data-orders-0-0 with the cluster"
         },
         {
             "a claim is about to be deleted with an earlier cluster",
             Deleted.Claim(Pod, BelongsTo("earlier-uid")),
-            "delete claim data-orders-0-0 with the cluster"
+            "delete PVC data-orders-0-0 with the cluster"
         },
         {
             "a claim is deleted with the cluster already",
             Deleted.Claim(Pod, BelongsTo(GivenObjects.ClusterUid)),
-            "delete claim data-orders-0-0 with the cluster"
+            "delete PVC data-orders-0-0 with the cluster"
         },
         {
             "volumes are to be kept again",
             Stored.Claim(Pod, BelongsTo(GivenObjects.ClusterUid)),
-            "keep claim data-orders-0-1 when the cluster is deleted"
+            "keep PVC data-orders-0-1 when the cluster is deleted"
         },
         {
             "the first release labelled a claim",
             Stored.Claim(Pod, IsLabelled("orders")),
-            "remove the label app.kubernetes.io/instance from claim data-orders-0-1, as other tools delete by it"
+            "remove the label app.kubernetes.io/instance from PVC data-orders-0-1, as other tools delete by it"
         },
         { "another tool labelled a claim", Stored.Claim(Pod, IsLabelled("other")) },
     };

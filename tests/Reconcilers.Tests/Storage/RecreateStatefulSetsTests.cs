@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Tests.Storage;
 public sealed class RecreateStatefulSetsTests
 {
     const string Waits = "waits: ReplacingStatefulSet";
-    const string RemovesCopy = "remove the saved StatefulSet from claim data-orders-0-0";
+    const string RemovesCopy = "remove the saved StatefulSet from PVC data-orders-0-0";
 
     static readonly RuleTable Beginning = new(RecreateStatefulSets.Plan)
     {
@@ -36,14 +36,14 @@ public sealed class RecreateStatefulSetsTests
         {
             "the StatefulSet was saved and not deleted",
             Saved,
-            "remove the saved StatefulSet orders-0 from claim data-orders-0-0"
+            "remove the saved StatefulSet orders-0 from PVC data-orders-0-0"
         },
         { "the StatefulSet is being deleted", Saved.StatefulSet(0, IsBeingDeleted), Waits },
         { "the StatefulSet is gone", Saved.StatefulSet(0, _ => null), "apply StatefulSet orders-0", Waits },
         {
             "the new StatefulSet has no notes yet",
             Saved.StatefulSet(0, IsNew).StatefulSet(0, HasNoNotes),
-            "restore the notes of StatefulSet orders-0", Waits
+            "restore the annotations of StatefulSet orders-0", Waits
         },
         { "the new StatefulSet has its notes", Saved.StatefulSet(0, IsNew), RemovesCopy },
         { "what is saved cannot be read", Stored.Claim("orders-0-0", claim => Save(claim, "{")), RemovesCopy },

@@ -25,7 +25,7 @@ public sealed record BackupStore
 /// <summary>A volume for backups.</summary>
 public sealed record BackupVolume
 {
-    /// <summary>A claim in the cluster's namespace.</summary>
+    /// <summary>A PVC in the cluster's namespace.</summary>
     [StringLength(253, MinimumLength = 1)]
     public required string ClaimName { get; init; }
 }
@@ -54,7 +54,7 @@ public sealed record BackupBucket
     /// </summary>
     public SecretReference? CredentialsSecret { get; init; }
 
-    /// <summary>A Secret with the key ca.crt: the roots to trust instead of the public ones.</summary>
+    /// <summary>A Secret with the key ca.crt: the CA certificates to trust instead of the public ones.</summary>
     public SecretReference? CaSecret { get; init; }
 }
 

@@ -41,7 +41,7 @@ public sealed record RedisClusterAccess
     /// <summary>Set it to false where load balancers lead straight to pods. By default each Service also gets a node port, to which source ranges do not apply.</summary>
     public bool? AllocateLoadBalancerNodePorts { get; init; }
 
-    /// <summary>Cluster, the default, lets every host pass connections on. With Local only the hosts of the gateway's pods do, which saves a hop.</summary>
+    /// <summary>Cluster, the default, lets every node pass connections on. With Local only the nodes of the gateway's pods do, which saves a hop.</summary>
     public TrafficPolicy? ExternalTrafficPolicy { get; init; }
 
     /// <summary>
@@ -53,7 +53,7 @@ public sealed record RedisClusterAccess
 
     /// <summary>
     /// Gives each load balancer a port of its own, counted as with firstNodePort. k3s and k3d need that, as their load
-    /// balancers share the addresses of the hosts. By default all have port 6379.
+    /// balancers share the addresses of the nodes. By default all have port 6379.
     /// </summary>
     [Range(1, 62535)]
     public int? FirstLoadBalancerPort { get; init; }
@@ -73,7 +73,7 @@ public sealed record RedisClusterGateway
     [StringLength(1024, MinimumLength = 1)]
     public string? Image { get; init; }
 
-    /// <summary>Processor and memory of each. By default it requests 100m and 64Mi, and is limited to 512Mi.</summary>
+    /// <summary>CPU and memory of each. By default it requests 100m and 64Mi, and is limited to 512Mi.</summary>
     public V1ResourceRequirements? Resources { get; init; }
 
     /// <summary>Further labels of the pods, as a policy or a service mesh may need them.</summary>
@@ -93,7 +93,7 @@ public enum AccessType
     LoadBalancer,
 }
 
-/// <summary>Which hosts pass connections from outside on.</summary>
+/// <summary>Which nodes pass connections from outside on.</summary>
 public enum TrafficPolicy
 {
     Cluster,

@@ -49,7 +49,7 @@ public sealed record JobSettings
     [StringLength(1024, MinimumLength = 1)]
     public string? Image { get; init; }
 
-    /// <summary>The service account whose identity reaches the store. It needs no rights in Kubernetes.</summary>
+    /// <summary>The service account whose identity reaches the store. It needs no RBAC permissions.</summary>
     [StringLength(253, MinimumLength = 1)]
     public string? ServiceAccountName { get; init; }
 

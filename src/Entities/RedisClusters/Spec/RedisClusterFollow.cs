@@ -7,12 +7,12 @@ namespace Slotwise.Entities;
 public sealed record RedisClusterFollow
 {
     /// <summary>
-    /// HOST:PORT of one server, of a Sentinel, or of any node of a cluster. The default port is 6379.
+    /// HOST:PORT of one server, of a Sentinel, or of any server of a cluster. The default port is 6379.
     /// </summary>
     [StringLength(300, MinimumLength = 1)]
     public string? Address { get; init; }
 
-    /// <summary>A RedisCluster in this namespace. Its address, password and roots are found by themselves.</summary>
+    /// <summary>A RedisCluster in this namespace. Its address, password and CA certificates are found automatically.</summary>
     [StringLength(40, MinimumLength = 1)]
     public string? Cluster { get; init; }
 
@@ -23,7 +23,7 @@ public sealed record RedisClusterFollow
     /// <summary>That user's password.</summary>
     public SecretKeyReference? PasswordSecret { get; init; }
 
-    /// <summary>Switches TLS on. With {}, public roots are trusted.</summary>
+    /// <summary>Switches TLS on. With {}, public CA certificates are trusted.</summary>
     public FollowTls? Tls { get; init; }
 
     /// <summary>For a Sentinel that watches several masters, or has a password of its own.</summary>
@@ -31,7 +31,7 @@ public sealed record RedisClusterFollow
 
     /// <summary>
     /// Switches over, which cannot be taken back. CloseSource makes the source refuse writes, and loses none.
-    /// WritersStopped is your word that nobody writes to a source that cannot be closed for good; it is closed as far
+    /// WritersStopped confirms that nobody writes to a source that cannot be kept read-only; writes are blocked as far
     /// as it allows. Force opens the cluster at once, and leaves the source alone: what has not arrived is lost.
     /// </summary>
     public Promotion? Promote { get; init; }
@@ -69,7 +69,7 @@ public sealed record RedisClusterFollow
 /// <summary>How a follower encrypts its connections to the source.</summary>
 public sealed record FollowTls
 {
-    /// <summary>The roots of the source's certificates.</summary>
+    /// <summary>The CA certificates of the source's certificates.</summary>
     public RootsReference? CaSecret { get; init; }
 
     /// <summary>A Secret with tls.crt and tls.key, for a source that asks clients for a certificate.</summary>

@@ -5,7 +5,7 @@ public sealed record RedisClusterTls
 {
     /// <summary>
     /// A Secret of type kubernetes.io/tls with tls.crt, tls.key and ca.crt; its renewal is taken up live. The certificate has the names *.NAME-nodes.NAMESPACE.svc and
-    /// NAME.NAMESPACE.svc, and may be used by servers and by clients, as the Redis nodes are both to each other.
+    /// NAME.NAMESPACE.svc, and may be used by servers and by clients, as the servers are both to each other.
     /// </summary>
     [StringLength(253, MinimumLength = 1)]
     public string? SecretName { get; init; }
@@ -14,7 +14,7 @@ public sealed record RedisClusterTls
     public CertManagerIssuer? CertManager { get; init; }
 
     /// <summary>
-    /// Roots that are trusted beside those of ca.crt. Name them where the issuer leaves ca.crt out, or puts only an
+    /// CA certificates that are trusted beside those of ca.crt. Name them where the issuer leaves ca.crt out, or puts only an
     /// intermediate there, as with an offline root.
     /// </summary>
     public RootsReference? CaSecret { get; init; }
@@ -42,7 +42,7 @@ public sealed record CertManagerIssuer
     public string? Group { get; init; }
 }
 
-/// <summary>Names root certificates, as PEM, in a Secret of the same namespace.</summary>
+/// <summary>Names CA certificates, as PEM, in a Secret of the same namespace.</summary>
 public sealed record RootsReference
 {
     /// <summary>The Secret's name.</summary>

@@ -1,6 +1,6 @@
 namespace Slotwise.Entities;
 
-/// <summary>A change of the cluster that takes several passes.</summary>
+/// <summary>A change of the cluster that takes several reconciles.</summary>
 public sealed record RedisClusterOperation
 {
     /// <summary>What it is, in one word, such as Forming, ScalingOut, ScalingIn, Rebalancing, Updating.</summary>

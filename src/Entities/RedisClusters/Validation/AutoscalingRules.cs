@@ -28,7 +28,7 @@ static class AutoscalingRules
             yield return new(
                 "spec.autoscaling.maxShards",
                 $"{range.MaxShards}",
-                $"makes more than {RedisClusterRules.MaxNodes} nodes: ask for fewer shards or replicas");
+                $"makes more than {RedisClusterRules.MaxNodes} servers: ask for fewer shards or replicas");
         }
 
         if (range.TargetMemoryPercent >= spec.EffectiveMaxMemoryPercent)

@@ -21,7 +21,7 @@ static class FollowRules
             yield return new(
                 "spec.follow.address",
                 address.Split('@')[^1].Split(',', '?')[0],
-                "must be HOST:PORT alone, as in old-redis:6379: put a login into user and passwordSecret");
+                "must be HOST:PORT alone, as in old-redis:6379: put credentials into user and passwordSecret");
         }
         else if (follow.Cluster == cluster.Metadata.Name)
         {

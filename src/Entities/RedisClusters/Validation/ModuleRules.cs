@@ -31,7 +31,7 @@ static class ModuleRules
                 $"{field}.args[{index}]",
                 "set",
                 "must be one word of ASCII, without spaces, line breaks, quotes, backslashes and $: "
-                + "give each word an entry of its own, or set the module's directive in spec.config");
+                + "give each word an entry of its own, or set the module's setting in spec.config");
         }
 
         if (module.Args.Sum(argument => argument.Length) is > LongestArguments and var length)
@@ -39,7 +39,7 @@ static class ModuleRules
             yield return new(
                 $"{field}.args",
                 $"{length} characters",
-                $"may have {LongestArguments}: set the module's directives in spec.config");
+                $"may have {LongestArguments}: set the module's settings in spec.config");
         }
     }
 

@@ -22,7 +22,7 @@ static class CredentialCheck
                 Urgency.Critical,
                 Name,
                 "the certificate of the servers has expired: new connections of clients and servers fail",
-                $"{renew}; read \"When the certificate has expired\" in docs/security.md before you delete a pod");
+                $"{renew}; read BadCertificate in docs/conditions.md before you delete a pod");
         }
         else if (exam.Condition(Conditions.CertificateExpiring) is { Reason: "Expiring" }
             && tls.Certificate is { } used)

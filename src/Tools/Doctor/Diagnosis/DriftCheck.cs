@@ -97,7 +97,7 @@ static class DriftCheck
                 "objects or users are missing, or differ from what the spec asks for",
                 exam.OperatorWill(
                     Names(steps.Select(step => step.Description)),
-                    "see what it refuses, and check that it has the version of this program"));
+                    "see what it refuses, and check that it has the version of this CLI"));
         }
     }
 

@@ -16,7 +16,7 @@ static class GhostCheck
         select new Finding(
             exam.IsChanging && node.Slots.IsEmpty ? Urgency.Note : Urgency.Warning,
             "ghosts",
-            $"node {node.Id} ({address}{slots}) runs in none of the pods, but is known to "
+            $"server {node.Id} ({address}{slots}) runs in none of the pods, but is known to "
             + $"{Names(ghost.Select(known => known.Witness))}: clients may try to reach it",
             exam.OperatorWill(
                 "have it forgotten, once all pods answer and no slot or replica depends on it",

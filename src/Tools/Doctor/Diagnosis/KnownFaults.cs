@@ -30,7 +30,7 @@ public static class KnownFaults
         Redis("7.0.0", ["7.0.5"], "a replica can crash in a manual failover", "redis #11263"),
         Redis("7.0.0", ["7.0.5"], "a server can crash when a key expires while its slot moves", "redis #11176"),
         Redis("7.0.0", ["7.0.13"], "a slot that was moved can go back at the next failover", "redis #12344"),
-        Redis("7.2.0", ["7.2.3"], "a server can crash after a node was removed", "redis #12702"),
+        Redis("7.2.0", ["7.2.3"], "a server can crash after a server was removed", "redis #12702"),
         Redis("7.2.0", ["7.2.4"], "cluster commands can crash a server beside Redis 7.0", "redis #12805"),
         Redis("7.2.0", ["7.2.6"], "a server can crash in cluster mode", "redis #13315"),
         Redis(

@@ -19,7 +19,7 @@ static class PlacementCheck
         {
             if (shard.Select(pod => pod.Host).Distinct().ToList() is [var host])
             {
-                yield return Together(shard, "host", host, scheduling.Hosts);
+                yield return Together(shard, "node", host, scheduling.Hosts);
             }
             else if (hasZones && shard.Select(pod => seen.ZoneOf(pod.Host)).Distinct().ToList() is [{ } zone])
             {
@@ -32,8 +32,8 @@ static class PlacementCheck
             Name,
             $"all pods of shard {shard.Key} share {kind} {place}: if it fails, no replica is left to take over",
             $"make room in another {kind}, then delete the pod of a replica"
-            + (exam.View.Spec.Storage is null ? "" : $", with its claim if the volume is bound to the {kind}")
-            + $"; spec.scheduling.{kind}s: Required keeps them apart");
+            + (exam.View.Spec.Storage is null ? "" : $", with its PVC if the volume is bound to the {kind}")
+            + $"; spec.scheduling.{(kind == "zone" ? "zones" : "hosts")}: Required keeps them apart");
     }
 
     /// <summary>Masters that are too few or too close together, and shards with more than their share.</summary>
@@ -52,7 +52,7 @@ static class PlacementCheck
                 break;
             case { Reason: ("OneHost" or "OneZone") and var reason, Message: { } message }:
                 var isHost = reason == "OneHost";
-                var spread = $"add {(isHost ? "hosts" : "zones")} and restart the cluster (docs/using.md)";
+                var spread = $"add {(isHost ? "nodes" : "zones")} and restart the cluster (docs/using.md)";
                 yield return new(
                     UrgencyOf(isHost ? view.Spec.Scheduling.Hosts : view.Spec.Scheduling.Zones),
                     Name,

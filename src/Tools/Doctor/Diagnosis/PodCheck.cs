@@ -29,7 +29,7 @@ static class PodCheck
                 yield return new(
                     Urgency.Warning,
                     Name,
-                    $"host {pods.Key} does not report, so Kubernetes cannot restart or replace "
+                    $"node {pods.Key} does not report, so Kubernetes cannot restart or replace "
                     + Names(pods.Select(pod => pod.Name)),
                     "bring it back; if it is off for good, delete its Node");
             }

@@ -47,8 +47,8 @@ static class VolumeCheck
                 yield return new(
                     Urgency.Critical,
                     Name,
-                    $"claim {claim.Metadata.Name} has lost its volume",
-                    "restore the PersistentVolume; or, if another pod of the shard is in sync, delete claim and pod");
+                    $"PVC {claim.Metadata.Name} has lost its volume",
+                    "restore the PersistentVolume; or, if another pod of the shard is in sync, delete PVC and pod");
             }
             else if (claim is { Metadata.DeletionTimestamp: not null }
                 && !pod.IsTerminating
@@ -58,9 +58,9 @@ static class VolumeCheck
                 yield return new(
                     Urgency.Warning,
                     Name,
-                    $"claim {claim.Metadata.Name} was deleted: its data goes as soon as {pod.Name} does",
+                    $"PVC {claim.Metadata.Name} was deleted: its data goes as soon as {pod.Name} does",
                     "set persistentVolumeReclaimPolicy: Retain on its PersistentVolume to keep the data; "
-                    + "the next pod of this name gets an empty claim, and copies its master");
+                    + "the next pod of this name gets an empty PVC, and copies its master");
             }
         }
 

@@ -181,7 +181,7 @@ public sealed class FollowingTests
     [Theory]
     [InlineData(FollowPhase.Promoted, "had come too far", Promotion.CloseSource)]
     [InlineData(FollowPhase.Streaming, "is not promoted, and goes on following", null)]
-    [InlineData(FollowPhase.Closing, "unknown whether orders will be promoted, as a switch-over has begun", null)]
+    [InlineData(FollowPhase.Closing, "unknown whether orders will be promoted, as a switchover has begun", null)]
     [InlineData(null, "unknown whether orders will be promoted, as the follower has not confirmed", null)]
     public void An_interrupted_promote_says_what_has_happened(FollowPhase? outcome, string words, Promotion? left)
     {

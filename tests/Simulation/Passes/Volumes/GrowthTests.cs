@@ -211,7 +211,7 @@ public sealed class GrowthTests
         world.Run(10);
 
         Assert.Contains("claim data-orders-1-0 stays at 1Gi", world.Condition("Stalled").Message, StringComparison.Ordinal);
-        Assert.Contains("the size cannot be set back, as other claims ask for 2Gi already", world.Condition("Stalled").Message, StringComparison.Ordinal);
+        Assert.Contains("the size cannot be set back, as other PVCs ask for 2Gi already", world.Condition("Stalled").Message, StringComparison.Ordinal);
         Assert.Equal("2Gi", world.Status.VolumeSize);
         Assert.Throws<KubernetesApiException>(() => Grow(world, "1Gi"));
 
