@@ -86,7 +86,7 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
 
             return named is []
                 ? null
-                : string.Join(", and ", named.Take(3).Prepend($"{backup.Id} has only {backup.Keys:N0} keys"));
+                : string.Join(", and ", named.Take(3).Prepend($"{backup.Id} has only {Plural.Grouped(backup.Keys, "key")}"));
         }
         catch (TransferException error) when (error.Reason == Failure.StoreRefused)
         {

@@ -55,7 +55,7 @@ public sealed class Import(ServerList servers)
         {
             await using var cluster = await ConnectedCluster.OpenAsync(servers, new TransferProgress(), limit.Token);
             var now = cluster.Masters.Sum(master => master.Info.KeyCount);
-            return $"the import is incomplete: the cluster had {before:N0} keys, and has {now:N0} now"
+            return $"the import is incomplete: the cluster had {Plural.Grouped(before, "key")}, and has {now:N0} now"
                 + $"{(Replaces ? ", some maybe overwritten" : "")}. {Remedy}";
         }
         catch (Exception error) when (error is not OutOfMemoryException)

@@ -88,7 +88,7 @@ sealed class ConnectedCluster : IAsyncDisposable, IDisposable
                select new Shard(master.Server, master.Node, [.. replicas]),
         ];
         var missing = Shards.Aggregate(SlotSet.Full, (slots, shard) => slots.Except(shard.Node.Slots));
-        return !missing.IsEmpty ? $"no master answers for {missing.Count} slots"
+        return !missing.IsEmpty ? $"no master answers for {Plural.Of(missing.Count, "slot")}"
             : Shards.Sum(shard => shard.Node.Slots.Count) > SlotSet.SlotCount ? "two masters claim a slot"
             : nodes.Exists(one => one.Node.IsMaster && Shard.HasOpenSlots(one.Node)) ? "slots are moving"
             : null;

@@ -57,7 +57,7 @@ public static class SourceCheck
         }
 
         return new SourceFacts(
-            $"{address.Endpoint} is {product} ({finder.Mode}, masters: {shards.Count}), with {keys:N0} keys in "
+            $"{address.Endpoint} is {product} ({finder.Mode}, masters: {shards.Count}), with {Plural.Grouped(keys, "key")} in "
             + $"{ByteText.Of(bytes)}{(types.Count > 0 ? $"; a sample has {string.Join(", ", types)}" : "")}",
             bytes,
             [.. warnings.Distinct()])

@@ -82,7 +82,7 @@ public static class RestoreCluster
     /// <summary>Keys, bytes and the time left; null before the first key.</summary>
     public static string? DescribeProgress(ClusterView view) =>
         view.Observation.RestoreMarks?.MaxBy(mark => mark.Bytes) is { } mark
-            ? $"{mark.Keys:N0} of {mark.TotalKeys:N0} keys and {ByteText.Of(mark.Bytes)} of "
+            ? $"{mark.Keys:N0} of {Plural.Grouped(mark.TotalKeys, "key")} and {ByteText.Of(mark.Bytes)} of "
                 + $"{ByteText.Of(mark.TotalBytes)} are restored{(mark.Bytes > 0 ? $", {mark.SecondsLeft} s left" : "")}"
             : null;
 

@@ -14,7 +14,7 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
 
     public IReadOnlyList<ServerReference> Servers => [.. Nodes.Select(node => node.Server)];
 
-    public string Description => $"have the links of {Servers.Count} servers be {To}";
+    public string Description => $"have the links of {Plural.Of(Servers.Count, "server")} be {To}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
@@ -36,7 +36,7 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
 
         return problems.Count > 0
             ? StepOutcome.Failed(problems[0].Message)
-            : StepOutcome.Done("LinksChanged", $"the links of {Servers.Count} servers are {To}");
+            : StepOutcome.Done("LinksChanged", $"the links of {Plural.Of(Servers.Count, "server")} are {To}");
     }
 
     public void Project(ProjectedCluster cluster) => cluster.Configure(Servers, To.Directives);

@@ -110,7 +110,7 @@ public static class Handovers
         var votes = voters.Count(voter => Elections.CanVote(voter, candidate, master.Id));
         return Elections.CanVote(master, candidate, master.Id) && votes * 2 > voters.Count
             ? null
-            : $"only {votes} of {voters.Count} masters know {candidate} as its replica";
+            : $"only {votes} of {Plural.Of(voters.Count, "master knows", "masters know")} {candidate} as its replica";
     }
 
     static string Seconds(TimeSpan rest) => $"{Math.Ceiling(rest.TotalSeconds):0} s";

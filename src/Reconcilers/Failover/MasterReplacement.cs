@@ -116,7 +116,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         var votes = Elections.CountVotes(view, replica, lost.Id);
         if (votes * 2 <= size)
         {
-            return $"only {votes} of {size} masters know {replica} as its replica";
+            return $"only {votes} of {Plural.Of(size, "master knows", "masters know")} {replica} as its replica";
         }
 
         if (lost.Returned is null && Elections.StandsUnasked(view, replica, lost.Id))

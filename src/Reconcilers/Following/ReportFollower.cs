@@ -122,7 +122,7 @@ public static class ReportFollower
         {
             FollowPhase.Checking => new("FollowerStarting", $"{source} is being checked"),
             FollowPhase.Copying when report.TotalKeys > 0 =>
-                new("Copying", $"{report.CopiedKeys:N0} of {report.TotalKeys:N0} keys of {source} are copied"),
+                new("Copying", $"{report.CopiedKeys:N0} of {Plural.Grouped(report.TotalKeys, "key")} copied from {source}"),
             FollowPhase.Copying => new("Copying", $"catching up after a copy, {behind}"),
             FollowPhase.Streaming when state.Lag > NotableLag => new("Lagging", behind),
             _ when report.Phase >= FollowPhase.Closing || view.Spec.Follow!.Promote is not null =>

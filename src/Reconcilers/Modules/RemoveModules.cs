@@ -42,7 +42,7 @@ public static class RemoveModules
             return new RuleResult([.. refresh], [WaitFor(view, reason) with { IsLocal = search.HasFound }], []);
         }
 
-        var progress = $"{search.Master} of {view.Masters.Count} masters have been searched for keys";
+        var progress = $"{search.Master} of {Plural.Of(view.Masters.Count, "master has", "masters have")} been searched for keys";
         return new RuleResult([NewSearch(view, search)], search.HasFound ? [] : [WaitFor(view, progress)], []);
     }
 

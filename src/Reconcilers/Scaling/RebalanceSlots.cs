@@ -33,7 +33,7 @@ public static class RebalanceSlots
 
             // Servers do not announce the end of a job.
             var soon = view.IntervalAfter(TimeSpan.FromSeconds(2));
-            waits.Add(new Wait(kind.ToString(), $"the servers are moving {moving} slots", soon));
+            waits.Add(new Wait(kind.ToString(), $"the servers are moving {Plural.Of(moving, "slot")}", soon));
         }
 
         if (ScalingGates.FirstClosed(view, plan) is { } closed)

@@ -65,7 +65,7 @@ public static class RecordOperation
 
     static string Announce(ClusterView view, SlotPlan plan, OperationKind kind)
     {
-        var moves = $"{plan.Remaining} slots are to move";
+        var moves = $"{Plural.Of(plan.Remaining, "slot is", "slots are")} to move";
         var surplus = $"{(view.SurplusShards.Count == 1 ? "shard" : "shards")} {string.Join(", ", view.SurplusShards)}";
         return kind switch
         {
@@ -91,5 +91,5 @@ public static class RecordOperation
             + $"{WantedShards(view)} with {each} slots each";
     }
 
-    static string WantedShards(ClusterView view) => view.Spec.Shards == 1 ? "1 shard" : $"{view.Spec.Shards} shards";
+    static string WantedShards(ClusterView view) => Plural.Of(view.Spec.Shards, "shard");
 }

@@ -88,7 +88,7 @@ public static class RemoveReplicas
             notes[ClusterMetadata.RetiredClaimsAnnotation] = nodes.ToString(CultureInfo.InvariantCulture);
         }
 
-        var purpose = $"StatefulSet {set.Metadata.Name} runs {nodes} pods instead of {set.Spec!.Replicas}";
+        var purpose = $"StatefulSet {set.Metadata.Name} runs {Plural.Of(nodes, "pod")} instead of {set.Spec!.Replicas}";
         var change = new ChangeStatefulSet(ObjectReference.Of(set), notes, purpose)
         {
             Replicas = nodes,

@@ -30,7 +30,7 @@ public static class ScalingGates
         var wayOut = plan.Kind == OperationKind.Rebalancing || view.Spec.Autoscaling is not null
             ? ""
             : "; if this cannot be fixed, set spec.shards back to its previous value";
-        return new Wait($"{plan.Kind}", $"{plan.Remaining} slots are waiting to move: {reason}{wayOut}", lookAgain);
+        return new Wait($"{plan.Kind}", $"{Plural.Of(plan.Remaining, "slot is", "slots are")} waiting to move: {reason}{wayOut}", lookAgain);
     }
 
     /// <summary>A master without its replica would receive slots that then have a single copy.</summary>

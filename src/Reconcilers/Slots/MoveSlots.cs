@@ -63,7 +63,7 @@ public sealed record MoveSlots(
 
     public bool MovesSlots => true;
 
-    public string Description => $"move {Slots.Count} slots from {Source} to {Target}";
+    public string Description => $"move {Plural.Of(Slots.Count, "slot")} from {Source} to {Target}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
@@ -272,13 +272,13 @@ public sealed record MoveSlots(
     {
         if (!result.Started.IsEmpty)
         {
-            var started = $"{Source} and {Target} started to move {result.Started.Count} slots";
+            var started = $"{Source} and {Target} started to move {Plural.Of(result.Started.Count, "slot")}";
             return new StepOutcome(StepResult.Done, started);
         }
 
         if (HasMoved(result) || result.Obstacles.Count == 0)
         {
-            var moved = $"moved {result.Moved.Count} slots with {result.Keys} keys from {Source} to {Target}";
+            var moved = $"moved {Plural.Of(result.Moved.Count, "slot")} with {Plural.Of(result.Keys, "key")} from {Source} to {Target}";
             return new StepOutcome(StepResult.Done, moved) { Moved = new(result.Moved, result.Keys, result.Bytes) };
         }
 

@@ -50,7 +50,7 @@ static class CapacityConditions
         if (spec.Autoscaling is null && spec.Shards != seen.AskedShards)
         {
             yield return new(SpecWarning, true, "ShardsKept", $"spec.shards is {seen.AskedShards}, but the "
-                + $"{spec.Shards} shards of autoscaling stay until you change that field: set it to {spec.Shards}");
+                + $"{Plural.Of(spec.Shards, "shard")} of autoscaling will stay until you change that field: set it to {spec.Shards}");
         }
     }
 
@@ -89,7 +89,7 @@ static class CapacityConditions
         }
 
         var (shards, range) = (view.Spec.Shards, demand.Range);
-        var within = $"{shards} shards of {range.MinShards} to {range.MaxShards}";
+        var within = $"{Plural.Of(shards, "shard")} of {range.MinShards} to {range.MaxShards}";
         var isRetrying = Says(view, "NoRoomForPods") && view.MasterOf(shards - 1) is null;
 
         // A need at the very edge must not come and go in the status.
@@ -98,7 +98,7 @@ static class CapacityConditions
                 ? new(Autoscaled, false, "NoRoomForPods", "the pods of a new shard did not start: raise the quota, add "
                     + $"nodes, or lower spec.autoscaling.maxShards; it is tried every {Autoscale.RetrySeconds} s")
             : lacks && shards == range.MaxShards
-                ? new(Autoscaled, false, "AtMaxShards", $"more than {shards} shards are needed: raise "
+                ? new(Autoscaled, false, "AtMaxShards", $"more than {Plural.Of(shards, "shard is", "shards are")} needed: raise "
                     + "spec.autoscaling.maxShards or spec.resources.limits")
             : lacks && demand.WouldEvict
                 ? new(Autoscaled, false, "CacheFull", "more shards are needed, and moves in a full cache evict keys: "

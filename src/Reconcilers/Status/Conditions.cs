@@ -100,11 +100,12 @@ public static class Conditions
                 return new(Ready, false, awaited.Reason, $"all slots are served; {awaited.Message}");
             }
 
-            var all = $"all {wantedNodes} servers are ready and all {SlotSet.SlotCount} slots are served";
+            var servers = wantedNodes == 1 ? "the server is" : $"all {Plural.Of(wantedNodes, "server is", "servers are")}";
+            var all = $"{servers} ready and all {SlotSet.SlotCount} slots are served";
             return new(Ready, true, "Ready", all);
         }
 
-        var counts = $"{readyNodes} of {wantedNodes} servers are ready, "
+        var counts = $"{readyNodes} of {Plural.Of(wantedNodes, "server is", "servers are")} ready, "
             + $"{view.ServedSlots.Count} of {SlotSet.SlotCount} slots are served";
         if (view.Spec.Paused)
         {
@@ -161,7 +162,7 @@ public static class Conditions
                 Reconciling,
                 false,
                 "UpdatePaused",
-                $"{roll.PodsLeft} pods are to be replaced ({due}) when spec.update.paused is false")
+                $"{Plural.Of(roll.PodsLeft, "pod is", "pods are")} to be replaced ({due}) when spec.update.paused is false")
             : new(Reconciling, false, "Settled", "nothing is left to do");
     }
 
@@ -190,7 +191,7 @@ public static class Conditions
             && member.Ordinal < view.Spec.NodesPerShard
             && !member.Server.IsMaster
             && NodeHealth.IsInSyncWithItsShard(view, member));
-        var counts = $"{inSync} of {wanted} replicas are in sync";
+        var counts = $"{inSync} of {Plural.Of(wanted, "replica is", "replicas are")} in sync";
         return inSync < wanted
             ? new(ReplicasInSync, false, "OutOfSync", counts)
             : new(ReplicasInSync, true, wanted == 0 ? "NoReplicas" : "InSync", counts);
@@ -205,7 +206,7 @@ public static class Conditions
                 from transfer in proposal.Transfers
                 let source = plan.Holders[transfer.From].Shard
                 let target = plan.Holders[transfer.To].Shard
-                select $"{transfer.Slots.Count} slots from shard {source} to {target}";
+                select $"{Plural.Of(transfer.Slots.Count, "slot")} from shard {source} to {target}";
             moves = view.Spec.Rebalance.Measure == RebalanceMeasure.Slots ? moves : ["what slotwise plan shows"];
             return new(
                 Balanced,
@@ -228,7 +229,7 @@ public static class Conditions
             var slots = view.MasterOf(shard)?.Server.Slots.Count ?? 0;
             if (!SlotBalancer.IsNearShare(slots, share, view.Spec.Rebalance.TolerancePercent))
             {
-                return new(Balanced, false, "Unbalanced", $"shard {shard} owns {slots} slots, the mean is {share:0}");
+                return new(Balanced, false, "Unbalanced", $"shard {shard} owns {Plural.Of(slots, "slot")}, the mean is {share:0}");
             }
         }
 
@@ -260,13 +261,13 @@ public static class Conditions
             return new(QuorumSafe, false, "OneZone", Describe("zone", zone));
         }
 
-        var count = $"{masters.Count} masters";
+        var count = Plural.Of(masters.Count, "master");
         return masters.Count < 3
-            ? new(QuorumSafe, false, "TooFewMasters", $"{count} serve slots, too few to elect a replica when one fails")
+            ? new(QuorumSafe, false, "TooFewMasters", $"slots are served by {count}, too few to elect a replica")
             : new(QuorumSafe, true, "Spread", $"{count}, no node or zone runs a majority of them");
 
         string Describe(string kind, IGrouping<string, Member> place) =>
-            $"{kind} {place.Key} runs {place.Count()} of {masters.Count} masters: "
+            $"{kind} {place.Key} runs {place.Count()} of {Plural.Of(masters.Count, "master")}: "
             + "if it fails, no majority is left to elect replicas";
     }
 
@@ -351,11 +352,11 @@ public static class Conditions
         yield return view.Members.Count == 0
                 ? new(Encrypted, false, "Pending", "no server answers")
             : plain > 0
-                ? new(Encrypted, false, "Pending", $"{plain} servers do not encrypt yet")
+                ? new(Encrypted, false, "Pending", $"{Plural.Of(plain, "server does", "servers do")} not encrypt yet")
             : spec.Mode == TlsMode.Optional
                 ? new(Encrypted, true, "Optional", $"clients may use TLS, on port {ClusterPorts.Tls}")
             : clear > 0
-                ? new(Encrypted, false, "Pending", $"{clear} servers still have a plain-text port")
+                ? new(Encrypted, false, "Pending", $"{Plural.Of(clear, "server still has", "servers still have")} a plain-text port")
                 : new(Encrypted, true, "Required", $"clients have to use TLS, on port {ClusterPorts.Tls}");
         if (tls.Certificate is not { } certificate)
         {

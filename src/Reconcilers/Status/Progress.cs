@@ -27,7 +27,7 @@ public sealed record Progress(string Reason, string Message)
 
         if (view.Observation.Pods.Any(pod => pod.Shard < view.Spec.Shards && pod.Ordinal >= view.Spec.NodesPerShard))
         {
-            var replicas = Count(view.Spec.ReplicasPerShard, "replica", "replicas");
+            var replicas = Plural.Of(view.Spec.ReplicasPerShard, "replica", "replicas");
             return new Progress("FewerReplicas", $"scaling to {replicas} of each master");
         }
 
@@ -38,9 +38,9 @@ public sealed record Progress(string Reason, string Message)
 
     static string DescribeMoves(ClusterView view, SlotPlan plan, OperationKind kind)
     {
-        var shards = Count(view.Spec.Shards, "shard", "shards");
-        var left = $"{Count(plan.Remaining, "slot is", "slots are")} still to be moved";
-        var emptied = Count(view.SurplusShards.Count, "emptied shard is", "emptied shards are");
+        var shards = Plural.Of(view.Spec.Shards, "shard", "shards");
+        var left = $"{Plural.Of(plan.Remaining, "slot is", "slots are")} still to be moved";
+        var emptied = Plural.Of(view.SurplusShards.Count, "emptied shard is", "emptied shards are");
         return kind switch
         {
             OperationKind.ScalingIn when plan.Remaining == 0 =>
@@ -53,12 +53,10 @@ public sealed record Progress(string Reason, string Message)
 
     static string DescribeRoll(ClusterView view, RollState roll, string reason)
     {
-        var left = Count(roll.PodsLeft, "pod is", "pods are");
+        var left = Plural.Of(roll.PodsLeft, "pod is", "pods are");
         var now = roll.Shards.Where(shard => shard.IsRolling).Select(shard => $"shard {shard.Shard}").ToList();
         return $"updating ({reason}): {left} still to be {(ResizePods.AreUnderWay(view) ? "resized" : "replaced")}"
             + (now.Count == 0 ? "" : $", now of {string.Join(", ", now)}")
             + (ResizePods.ExplainFallback(view) is { } why ? $"; {why}" : "");
     }
-
-    static string Count(int count, string one, string many) => $"{count} {(count == 1 ? one : many)}";
 }

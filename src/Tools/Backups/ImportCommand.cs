@@ -41,7 +41,7 @@ static class ImportCommand
             };
             var done = await TransferView.ShowAsync(
                 import.Progress, () => import.RunAsync(files, token), import.DescribeRemainsAsync);
-            options.Print(result, done, ImportJson.Default.ImportResult, TransferOptions.Describe);
+            options.Print(result, done, ImportJson.Default.ImportResult, done => TransferOptions.Describe(done, "imported"));
         });
         return command;
     }

@@ -47,14 +47,15 @@ sealed class TransferOptions
     };
 
     public static string Describe(Manifest backup) =>
-        $"{backup.Id} has {backup.Keys:N0} keys in {ByteText.Of(backup.Bytes)}, "
+        $"{backup.Id} has {Plural.Grouped(backup.Keys, "key")} in {ByteText.Of(backup.Bytes)}, "
         + (backup.Verified == Verification.Records ? "and every record was read back" : "verified by checksums only")
         + (backup.Consistent ? "" : $"; its shards are of different moments, as {backup.WhyInconsistent}");
 
-    public static string Describe(ImportResult result) => string.Join("; ", result.Warnings.Prepend(
-        $"{result.Written:N0} keys were written from {ByteText.Of(result.Bytes)}"
-        + (result.Kept > 0 ? $", {result.Kept:N0} were there already and kept" : "")
-        + (result.Expired > 0 ? $", {result.Expired:N0} had expired" : "")));
+    public static string Describe(ImportResult result, string verb) =>
+        string.Join("; ", result.Warnings.Prepend(
+            $"{verb} {Plural.Grouped(result.Written, "key")} ({ByteText.Of(result.Bytes)})"
+            + (result.Kept > 0 ? $", {Plural.Grouped(result.Kept, "was", "were")} there already and kept" : "")
+            + (result.Expired > 0 ? $", {result.Expired:N0} had expired" : "")));
 
     public Command AddTo(Command command)
     {

@@ -63,5 +63,5 @@ static class TransferView
     static string Describe(TransferProgress progress) => progress.Phase
         + (progress.Bytes > 0 ? $": {ByteText.Of(progress.Bytes)}" : "")
         + (progress.TimeLeft is { } left ? $" of {ByteText.Of(progress.TotalBytes)}, {left.TotalSeconds:0} s left" : "")
-        + (progress.TotalKeys > 0 ? $", {progress.Keys:N0} of {progress.TotalKeys:N0} keys" : "");
+        + (progress.TotalKeys > 0 ? $", {progress.Keys:N0} of {Plural.Grouped(progress.TotalKeys, "key")}" : "");
 }

@@ -29,8 +29,8 @@ static class FindingsText
     static string Count(Urgency urgency, int count) => urgency switch
     {
         Urgency.Critical => $"{count} critical",
-        Urgency.Warning => count == 1 ? "1 warning" : $"{count} warnings",
-        _ => count == 1 ? "1 note" : $"{count} notes",
+        Urgency.Warning => Plural.Of(count, "warning"),
+        _ => Plural.Of(count, "note"),
     };
 
     static IEnumerable<string> FindGaps(Examination exam)

@@ -49,7 +49,7 @@ static class CompareCommand
     [
         .. found.Differences.Select(one => $"{one.Key}: {one.What}"),
         .. found.Unproven.Select(key => $"{key}: not proven, as it changed at every look"),
-        $"{found.Keys:N0} keys of the source were compared: " + (found is { Differences: [], Unproven: [] }
+        $"{Plural.Grouped(found.Keys, "key of the source was", "keys of the source were")} compared: " + (found is { Differences: [], Unproven: [] }
             ? "both sides have the same keys, values and TTLs"
                 + (isSample ? " in this sample. Other keys were not compared." : ".")
             : $"{found.Differences.Count:N0} differ, and {found.Unproven.Count:N0} are not proven"

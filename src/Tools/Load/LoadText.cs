@@ -7,7 +7,7 @@ static class LoadText
     public static string Line(LoadProgress progress)
     {
         var report = progress.Report;
-        return $"{report.Seconds,7:0.0} s  {progress.Doing}: {report.Acknowledged:N0} acknowledged, {report.Lost:N0} lost, {report.Wrong:N0} wrong, {report.ErrorCount:N0} errors, {report.Redirects:N0} redirects, p99 {report.P99Milliseconds:0.0} ms, longest gap {LongestGap(report)}";
+        return $"{report.Seconds,7:0.0} s  {progress.Doing}: {report.Acknowledged:N0} acknowledged, {report.Lost:N0} lost, {report.Wrong:N0} wrong, {Plural.Grouped(report.ErrorCount, "error")}, gap {LongestGap(report)}";
     }
 
     /// <summary>Everything, as names and values.</summary>
@@ -15,7 +15,7 @@ static class LoadText
     {
         List<(string, string)> rows =
         [
-            ("acknowledged", $"{report.Acknowledged:N0} writes in {report.Seconds:0.0} s ({report.Acknowledged / Math.Max(report.Seconds, 0.001):N0}/s), {report.Checked:N0} values read back"),
+            ("acknowledged", $"{Plural.Grouped(report.Acknowledged, "write")} in {report.Seconds:0.0} s ({report.Acknowledged / Math.Max(report.Seconds, 0.001):N0}/s), {Plural.Grouped(report.Checked, "value")} read back"),
             ("lost", Number(report.Lost)),
             ("wrong", Number(report.Wrong)),
             ("errors", report.ErrorCount == 0 ? "0" : string.Join(", ", report.Errors.Select(error => $"{Number(error.Value)} {error.Key}"))),
@@ -25,22 +25,23 @@ static class LoadText
                 ? "-"
                 : string.Join(", ", report.LongestGapMilliseconds.OrderBy(gap => gap.Key.Length).Select(gap => $"shard {gap.Key} {Seconds(gap.Value)}"))),
         ];
-        Add("uncertain", report.Uncertain, "writes got no answer");
-        Add("late", report.Late, "writes without an answer took effect after later ones");
-        Add("stale", report.Stale, "values were not yet on the replica that was asked");
-        Add("unchecked", report.Unchecked, "values could not be read back");
+        Add("uncertain", report.Uncertain, "write", "got no answer");
+        Add("late", report.Late, "write", "without an answer took effect after later ones");
+        Add("stale", report.Stale, "value", "had not arrived on the replica that was asked");
+        Add("unchecked", report.Unchecked, "value", "could not be read back");
         if (report.PubSub is { } messages)
         {
-            rows.Add(("messages", $"{messages.Published:N0} published, {messages.Delivered:N0} delivered, {messages.Received:N0} received, {messages.Missed:N0} missed, {messages.Interruptions:N0} subscriptions renewed"));
+            rows.Add(("messages", $"{messages.Published:N0} published, {messages.Delivered:N0} delivered, {messages.Received:N0} received, {messages.Missed:N0} missed"));
+            Add("renewed", messages.Interruptions, "subscription", "after an interruption");
         }
 
         return rows;
 
-        void Add(string name, long count, string what)
+        void Add(string name, long count, string noun, string what)
         {
             if (count > 0)
             {
-                rows.Add((name, $"{Number(count)} {what}"));
+                rows.Add((name, $"{Plural.Grouped(count, noun)} {what}"));
             }
         }
     }
@@ -54,12 +55,12 @@ static class LoadText
     /// <summary>Whether all is well, in one line.</summary>
     public static string Verdict(LedgerReport report) => report.IsClean
         ? "every acknowledged write is there"
-        : $"{report.Lost:N0} acknowledged writes are lost, {report.Wrong:N0} values are wrong, {report.Unchecked:N0} could not be read back";
+        : $"{Plural.Grouped(report.Lost, "acknowledged write is", "acknowledged writes are")} lost, {Plural.Grouped(report.Wrong, "value is", "values are")} wrong, {report.Unchecked:N0} could not be read back";
 
     static string LongestGap(LedgerReport report)
     {
         var longest = report.LongestGapMilliseconds.OrderByDescending(gap => gap.Value).FirstOrDefault();
-        return longest.Key is null ? "-" : $"{Seconds(longest.Value)} (shard {longest.Key})";
+        return longest.Key is null ? "-" : Seconds(longest.Value);
     }
 
     static string Seconds(double milliseconds) => $"{milliseconds / 1000:0.00} s";

@@ -14,7 +14,7 @@ static class PlanText
             Section($"For {cluster} the operator would:", forecast.Actions.Select((action, index) => $"{$"{index + 1}".PadLeft(width)}. {Describe(action)}")),
             Section("It would then wait:", forecast.WaitsLast.Select(wait => $"{wait.Reason}: {wait.Message}")),
             Section($"Refused for {cluster}:", forecast.Refusals.Select(refusal => $"{refusal.Reason}: {refusal.Message}")),
-            Section("So these slots stay:", forecast.RefusedMoves.Select(move => $"{Count(move.Size.Slots, "slot")} from shard {move.From} to shard {move.To}: {Describe(move)}")),
+            Section("So these slots stay:", forecast.RefusedMoves.Select(move => $"{Plural.Grouped(move.Size.Slots, "slot")} from shard {move.From} to shard {move.To}: {Describe(move)}")),
             forecast.Actions.Count > 0 ? [Summarize(forecast), DescribeDuration(forecast)] : [],
             forecast is { HasWork: false, Refusals.Count: 0 } ? [$"Nothing to do for {cluster}."] : [],
             [.. forecast.Remarks],
@@ -34,21 +34,21 @@ static class PlanText
         _ => $"does not fit into {ByteText.Of(move.Room.Value)}",
     };
 
-    static string Describe(MoveSize size) => size.Bytes == 0 ? "no keys" : $"about {Count(size.Keys, "key")} and {ByteText.Of(size.Bytes)}";
+    static string Describe(MoveSize size) => size.Bytes == 0 ? "no keys" : $"about {Plural.Grouped(size.Keys, "key")} and {ByteText.Of(size.Bytes)}";
 
     static string Summarize(Forecast forecast)
     {
         var totals = PlanTotals.Of(forecast);
         (long Number, string Text)[] parts =
         [
-            (totals.Objects, $"{Count(totals.Objects, "object")} written"),
-            (totals.PodsAdded, $"{Count(totals.PodsAdded, "pod")} added"),
-            (totals.PodsReplaced, $"{Count(totals.PodsReplaced, "pod")} replaced"),
-            (totals.PodsRemoved, $"{Count(totals.PodsRemoved, "pod")} removed"),
-            (totals.Handovers, Count(totals.Handovers, "handover")),
-            (totals.Moved.Slots, $"{Count(totals.Moved.Slots, "slot")} moved with {Describe(totals.Moved)}"),
+            (totals.Objects, $"{Plural.Grouped(totals.Objects, "object")} written"),
+            (totals.PodsAdded, $"{Plural.Grouped(totals.PodsAdded, "pod")} added"),
+            (totals.PodsReplaced, $"{Plural.Grouped(totals.PodsReplaced, "pod")} replaced"),
+            (totals.PodsRemoved, $"{Plural.Grouped(totals.PodsRemoved, "pod")} removed"),
+            (totals.Handovers, Plural.Grouped(totals.Handovers, "handover")),
+            (totals.Moved.Slots, $"{Plural.Grouped(totals.Moved.Slots, "slot")} moved with {Describe(totals.Moved)}"),
         ];
-        return $"In all: {string.Join(", ", parts.Where(part => part.Number > 0).Select(part => part.Text).DefaultIfEmpty(Count(forecast.Actions.Count, "step")))}.";
+        return $"In all: {string.Join(", ", parts.Where(part => part.Number > 0).Select(part => part.Text).DefaultIfEmpty(Plural.Grouped(forecast.Actions.Count, "step")))}.";
     }
 
     static string DescribeDuration(Forecast forecast)
@@ -62,7 +62,7 @@ static class PlanText
         if (forecast.Actions.Any(action => action.Move is not null))
         {
             paces.Add(forecast.MovePace is { } moves
-                ? $"{Count(moves.Size.Slots, "slot")} with {Describe(moves.Size)} took {Describe(moves.Took)}"
+                ? $"{Plural.Grouped(moves.Size.Slots, "slot")} with {Describe(moves.Size)} took {Describe(moves.Took)}"
                 : "no move of slots was timed in this cluster yet");
         }
 
@@ -77,6 +77,4 @@ static class PlanText
         < 7200 => $"{(int)Math.Round(time.TotalMinutes)} min",
         _ => $"{(long)Math.Round(time.TotalHours)} h",
     };
-
-    static string Count(long number, string thing) => string.Create(CultureInfo.InvariantCulture, $"{number:N0} {thing}{(number == 1 ? "" : "s")}");
 }

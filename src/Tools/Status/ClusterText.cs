@@ -134,5 +134,5 @@ static class ClusterText
     static string Of(string what, int have, int want) => $"{what} {have}/{want}";
 
     static string Count(int count, string what) =>
-        count == 0 ? $"no {what}s" : count == 1 ? $"1 {what}" : $"{count} {what}s";
+        count == 0 ? $"no {what}s" : Plural.Of(count, what);
 }

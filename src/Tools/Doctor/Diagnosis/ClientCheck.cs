@@ -85,7 +85,8 @@ static class ClientCheck
             ];
 
             string Describe(List<(Member Member, long Errors)> counts) =>
-                $"{counts.Sum(count => count.Errors)} {code} errors on {Names(counts.Select(count => count.Member))}";
+                $"{counts.Sum(count => count.Errors)} {code} "
+        + $"{Plural.Word(counts.Sum(count => count.Errors), "error")} on {Names(counts.Select(count => count.Member))}";
         }
     }
 

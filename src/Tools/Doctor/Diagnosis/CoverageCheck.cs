@@ -24,7 +24,7 @@ static class CoverageCheck
                 : new(
                     Urgency.Critical,
                     Name,
-                    $"the cluster is not formed yet: {missing.Count} slots have no master",
+                    $"the cluster is not formed yet: {Plural.Of(missing.Count, "slot has", "slots have")} no master",
                     exam.OperatorWill("assign them when the pods run", "see the findings about pods"));
         }
 

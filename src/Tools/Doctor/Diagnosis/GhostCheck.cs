@@ -12,7 +12,7 @@ static class GhostCheck
         orderby ghost.Key
         let node = ghost.MaxBy(known => known.Node.Slots.Count).Node
         let address = node.Ip.Length > 0 ? node.Ip : "no address"
-        let slots = node.Slots.IsEmpty ? "" : $", with {node.Slots.Count} slots"
+        let slots = node.Slots.IsEmpty ? "" : $", with {Plural.Of(node.Slots.Count, "slot")}"
         select new Finding(
             exam.IsChanging && node.Slots.IsEmpty ? Urgency.Note : Urgency.Warning,
             "ghosts",

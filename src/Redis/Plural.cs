@@ -1,0 +1,14 @@
+namespace Slotwise.Redis;
+
+/// <summary>Counts for people, such as <c>1 key</c> and <c>2 slots are</c>. The default plural adds an s.</summary>
+public static class Plural
+{
+    public static string Of(long count, string one, string? many = null) =>
+        string.Create(CultureInfo.InvariantCulture, $"{count} {Word(count, one, many)}");
+
+    /// <summary>With separators of thousands.</summary>
+    public static string Grouped(long count, string one, string? many = null) =>
+        string.Create(CultureInfo.InvariantCulture, $"{count:N0} {Word(count, one, many)}");
+
+    public static string Word(long count, string one, string? many = null) => count == 1 ? one : many ?? one + "s";
+}
