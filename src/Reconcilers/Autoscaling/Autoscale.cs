@@ -61,7 +61,10 @@ public static class Autoscale
         return isSettled && demand.HasBeenCalm() && demand.FitsFewer() ? To(shards - 1, demand.Figures) : null;
 
         NoteShards To(int next, string why, int? retryAfter = null) =>
-            new(map, new(next, seen.AskedShards, seen.At, retryAfter), $"scale from {shards} to {Plural.Of(next, "shard")}")
+            new(
+                map,
+                new(next, seen.AskedShards, seen.At, retryAfter),
+                $"scale from {shards} to {Plural.Of(next, "shard")}")
             {
                 Reason = why,
             };

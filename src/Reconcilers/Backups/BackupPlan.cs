@@ -104,8 +104,8 @@ public sealed class BackupPlan
     {
         IsRunning = run.IsRunning || run.Report is not null;
         Message = run.Report is { MayPass: true } failed ? $"the Job tries again, after: {failed.Message}"
-            : IsRunning ? $"Job {run.Job.Metadata.Name} runs, and its log tells how far it is"
-            : run.Trouble;
+            : IsRunning ? $"Job {run.Job.Metadata.Name} is running; its log shows the progress"
+            : run.DescribeWait("backup", _now);
         var hasFailed = _now - run.EndedAt > ReportsWithin || (!run.IsRunning && _now - run.ChangedAt > StartsWithin);
         if (Current is null)
         {

@@ -121,7 +121,7 @@ public static class RestoreCluster
             { IsRunning: true } => Wait(DescribeProgress(view) ?? "the files are being checked"),
             { Report: { } report } when !isOutdated => Refuse(report.Reason, report.Message),
             _ when seen.At - run.ChangedAt > StartsWithin && !isOutdated => Refuse("JobFailed", run.Trouble),
-            _ => Wait(run.Trouble),
+            _ => Wait(run.DescribeWait("restore", seen.At)),
         };
         var isOver = isOutdated || seen.At - (run.EndedAt ?? (run.IsRunning ? null : run.ChangedAt)) > TriesAgainAfter;
         return answer with { Steps = [.. answer.Steps, .. Remove(runs.Skip(isOver ? 0 : 1))] };

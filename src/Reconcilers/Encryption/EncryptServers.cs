@@ -72,7 +72,9 @@ public static class EncryptServers
                         where tls.Stored.RootsOf(goal.Authorities) is not null
                         where NewCertificate.Admits(view, tls.Wanted(member))
                         select SetTls.Offer(tls, member);
-            return Wait([.. steps], $"{Plural.Of(lacking.Count, "server is", "servers are")} given certificate {goal.Certificate}");
+            return Wait(
+                [.. steps],
+                $"{Plural.Of(lacking.Count, "server is", "servers are")} given certificate {goal.Certificate}");
         }
 
         if (!NewCertificate.Admits(view, goal) && tls.IsUniform)

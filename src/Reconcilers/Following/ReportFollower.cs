@@ -94,8 +94,10 @@ public static class ReportFollower
         {
             var why = seen.Follower.Trouble ?? $"see kubectl logs deployment/{FollowerObjects.NameOf(seen.Key.Name)}";
             var since = seen.Follower.Deployment?.Metadata.CreationTimestamp ?? seen.At;
+            var isUsual = seen.Follower.Trouble is null && UsualStart.Covers(seen.At - since);
+            var starting = isUsual ? "starting the follower" : $"the follower has not reported yet: {why}";
             return state.Report is null && seen.At - since < StartsWithin
-                ? new("FollowerStarting", $"the follower has not reported yet: {why}")
+                ? new("FollowerStarting", starting)
                 : Refuse("FollowerSilent", $"the follower does not report{Since(state.Report)}: {why}");
         }
 
@@ -122,7 +124,9 @@ public static class ReportFollower
         {
             FollowPhase.Checking => new("FollowerStarting", $"{source} is being checked"),
             FollowPhase.Copying when report.TotalKeys > 0 =>
-                new("Copying", $"{report.CopiedKeys:N0} of {Plural.Grouped(report.TotalKeys, "key")} copied from {source}"),
+                new(
+                    "Copying",
+                    $"{report.CopiedKeys:N0} of {Plural.Grouped(report.TotalKeys, "key")} copied from {source}"),
             FollowPhase.Copying => new("Copying", $"catching up after a copy, {behind}"),
             FollowPhase.Streaming when state.Lag > NotableLag => new("Lagging", behind),
             _ when report.Phase >= FollowPhase.Closing || view.Spec.Follow!.Promote is not null =>

@@ -80,23 +80,25 @@ public static class AssignFirstSlots
         if (silent is not null)
         {
             var message = $"waiting for {silent.Name}, whose volume or memory may hold keys: {silent.WhyNoAnswer}";
-            return RuleResult.Of(new Wait("WaitingForPods", message, RetryAfter(view, silent)));
+            return RuleResult.Of(
+                new Wait("WaitingForPods", message, RetryAfter(view, silent)) { Pod = (silent.Shard, silent.Ordinal) });
         }
 
-        if (view.Spec.Storage is not null && FindMissingPods(view).FirstOrDefault() is { } missing)
+        if (view.Spec.Storage is not null && FindMissingPods(view).ToList() is [var place, ..])
         {
+            var missing = ClusterNames.Pod(view.Observation.Key.Name, place.Shard, place.Ordinal);
             var message = $"waiting for {missing}: it does not exist yet, and its volume may have been used";
-            return RuleResult.Of(new Wait("WaitingForPods", message, WatchFallback));
+            return RuleResult.Of(new Wait("WaitingForPods", message, WatchFallback) { Pod = place });
         }
 
         return null;
     }
 
-    static IEnumerable<string> FindMissingPods(ClusterView view) =>
+    static IEnumerable<(int Shard, int Ordinal)> FindMissingPods(ClusterView view) =>
         from shard in Enumerable.Range(0, view.Spec.Shards)
         from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
         where view.Observation.Pod(shard, ordinal) is null
-        select ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal);
+        select (shard, ordinal);
 
     /// <summary>
     /// Whether no server ever wrote to the pod's volume: the volume was created for this cluster, and the pod right

@@ -37,7 +37,11 @@ public static class AttachReplicas
         var message = replica.Server.Info.IsMasterSyncInProgress
             ? $"{replica} is copying the keys of {master}"
             : $"{replica} is not connected to its master {master}";
-        var wait = new Wait("Synchronizing", message, view.GossipInterval) { IsLocal = isSurplus };
+        var wait = new Wait("Synchronizing", message, view.GossipInterval)
+        {
+            IsLocal = isSurplus,
+            Pod = (replica.Shard, replica.Ordinal),
+        };
         var isAtOldAddress = FollowsOldAddress(replica, master) && (isCutOff || !replica.Server.Info.IsMasterLinkUp);
         return new RuleResult(isAtOldAddress ? [Follow(view, replica, master) with { IsAnew = true }] : [], [wait], []);
     }

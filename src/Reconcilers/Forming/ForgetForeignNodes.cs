@@ -96,6 +96,7 @@ public sealed record LeaveForeignMaster(ServerReference Server, NodeId Intruder)
         return StepOutcome.Of(
             answer,
             $"{Server} did not leave server {Intruder} of another cluster",
-            StepOutcome.Done("LeftIntruder", $"{Server} took its slots back from server {Intruder} of another cluster"));
+            StepOutcome.Done(
+                "LeftIntruder", $"{Server} took its slots back from server {Intruder} of another cluster"));
     }
 }

@@ -68,7 +68,7 @@ public static class IntroduceNodes
             ? RuleResult.Of(steps)
             : new RuleResult(
                 steps,
-                [new Wait("Meeting", $"{members.Count} servers are being introduced to each other", view.GossipInterval)],
+                [new Wait("Meeting", $"{members.Count} servers are meeting each other", view.GossipInterval)],
                 []);
     }
 

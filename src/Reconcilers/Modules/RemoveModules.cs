@@ -32,7 +32,8 @@ public static class RemoveModules
 
         if (modules.Search is not { IsDone: false } search)
         {
-            var awaited = modules.AreRulesChanging ? "new rules of users come first" : "the next stage is being recorded";
+            var awaited =
+                modules.AreRulesChanging ? "new rules of users come first" : "the next stage is being recorded";
             return modules.Held.Count == 0 ? RuleResult.Nothing : RuleResult.Of(WaitFor(view, awaited));
         }
 
@@ -42,7 +43,8 @@ public static class RemoveModules
             return new RuleResult([.. refresh], [WaitFor(view, reason) with { IsLocal = search.HasFound }], []);
         }
 
-        var progress = $"{search.Master} of {Plural.Of(view.Masters.Count, "master has", "masters have")} been searched for keys";
+        var progress =
+            $"{search.Master} of {Plural.Of(view.Masters.Count, "master has", "masters have")} been searched for keys";
         return new RuleResult([NewSearch(view, search)], search.HasFound ? [] : [WaitFor(view, progress)], []);
     }
 

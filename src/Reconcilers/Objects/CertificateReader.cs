@@ -55,7 +55,8 @@ sealed class CertificateReader(V1Secret secret, string? moreRoots)
     }
 
     string Require(string key) => Credentials.Read(secret, key) ?? throw new FormatException(
-        $"it has no key {key}: put it there{(key == AuthoritiesKey ? $", or name the CA certificate in {MoreRootsField}" : "")}");
+        $"it has no key {key}: "
+        + $"put it there{(key == AuthoritiesKey ? $", or name the CA certificate in {MoreRootsField}" : "")}");
 
     List<PemCertificate> ReadCertificates(string name, string? text)
     {
@@ -128,7 +129,8 @@ sealed class CertificateReader(V1Secret secret, string? moreRoots)
         var issuer = PemCertificate.Quote(last.Issuer);
         var remedy = $"add it to {AuthoritiesKey}, or name a Secret with it in {MoreRootsField}";
         return faults.Count > 0
-                ? $"no CA certificate in {place} signed it ({string.Join(", ", faults)}): store the CA certificate of its issuer"
+                ? $"no CA certificate in {place} signed it ({string.Join(", ", faults)}): "
+                    + "store the CA certificate of its issuer"
             : _overlooked ?? (trusted.Contains(last)
                 ? $"{place} has only the intermediate {last}, and servers need its root {issuer}: {remedy}"
                 : $"no CA certificate in {place} signed it, as its issuer {issuer} is not there: {remedy}");

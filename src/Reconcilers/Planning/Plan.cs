@@ -28,6 +28,12 @@ public sealed record Wait(string Reason, string Message, TimeSpan LookAgain)
 
     /// <summary>Whether the cluster is not Ready meanwhile: it serves, but not as the spec says.</summary>
     public bool HoldsReady { get; init; }
+
+    /// <summary>The pod whose start ends the wait. While that start is usual, the status shows only a phase.</summary>
+    public (int Shard, int Ordinal)? Pod { get; init; }
+
+    /// <summary>The wait whose message this one quotes.</summary>
+    public Wait? Cause { get; init; }
 }
 
 /// <summary>Something that only the user can decide or repair.</summary>

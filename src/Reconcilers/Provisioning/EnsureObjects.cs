@@ -241,7 +241,8 @@ public static class EnsureObjects
 
     static ChangeStatefulSet Resize(V1StatefulSet live, int nodes, SortedDictionary<string, string?> notes)
     {
-        var message = $"StatefulSet {live.Metadata.Name} runs {Plural.Of(nodes, "pod")} instead of {live.Spec?.Replicas}";
+        var message =
+            $"StatefulSet {live.Metadata.Name} runs {Plural.Of(nodes, "pod")} instead of {live.Spec?.Replicas}";
         return new ChangeStatefulSet(ObjectReference.Of(live), notes, message)
         {
             Replicas = nodes,

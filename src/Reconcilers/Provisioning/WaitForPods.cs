@@ -23,7 +23,7 @@ public static class WaitForPods
         from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
         let wait = WaitFor(view, shard, ordinal)
         where wait is not null
-        select wait;
+        select wait with { Pod = (shard, ordinal) };
 
     static Wait? WaitFor(ClusterView view, int shard, int ordinal)
     {
@@ -33,9 +33,8 @@ public static class WaitForPods
         {
             null => new Wait(
                 WaitingForPods,
-                $"{name} does not exist yet; if that lasts, "
-                + $"kubectl describe statefulset {ClusterNames.Shard(cluster, shard)} -n {ns} "
-                + "says who refuses it (a quota, Pod Security, another policy)",
+                $"{name} does not exist yet "
+                + $"(see kubectl describe statefulset {ClusterNames.Shard(cluster, shard)} -n {ns})",
                 Slow),
             { IsTerminating: true } pod => new Wait(
                 WaitingForPods,

@@ -22,7 +22,7 @@ public static class ScalingGates
     /// <summary>Reports slots that cannot move because of what holds all changes of the cluster.</summary>
     public static RuleResult Explain(ClusterView view, Wait hold) =>
         SlotPlan.Of(view) is { Remaining: > 0, Kind: not null } plan
-            ? RuleResult.Of(Explain(view, plan, hold.Message, hold.LookAgain))
+            ? RuleResult.Of(Explain(view, plan, hold.Message, hold.LookAgain) with { Cause = hold })
             : RuleResult.Nothing;
 
     static Wait Explain(ClusterView view, SlotPlan plan, string reason, TimeSpan lookAgain)
@@ -30,7 +30,8 @@ public static class ScalingGates
         var wayOut = plan.Kind == OperationKind.Rebalancing || view.Spec.Autoscaling is not null
             ? ""
             : "; if this cannot be fixed, set spec.shards back to its previous value";
-        return new Wait($"{plan.Kind}", $"{Plural.Of(plan.Remaining, "slot is", "slots are")} waiting to move: {reason}{wayOut}", lookAgain);
+        var slots = Plural.Of(plan.Remaining, "slot is", "slots are");
+        return new Wait($"{plan.Kind}", $"{slots} waiting to move: {reason}{wayOut}", lookAgain);
     }
 
     /// <summary>A master without its replica would receive slots that then have a single copy.</summary>

@@ -278,7 +278,8 @@ public sealed record MoveSlots(
 
         if (HasMoved(result) || result.Obstacles.Count == 0)
         {
-            var moved = $"moved {Plural.Of(result.Moved.Count, "slot")} with {Plural.Of(result.Keys, "key")} from {Source} to {Target}";
+            var moved = $"moved {Plural.Of(result.Moved.Count, "slot")} with {Plural.Of(result.Keys, "key")} from "
+                + $"{Source} to {Target}";
             return new StepOutcome(StepResult.Done, moved) { Moved = new(result.Moved, result.Keys, result.Bytes) };
         }
 

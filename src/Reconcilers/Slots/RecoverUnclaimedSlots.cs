@@ -108,7 +108,8 @@ public static class RecoverUnclaimedSlots
     {
         if (view.Members.FirstOrDefault(member => member.Server.Myself.MasterId == owner) is { } replica)
         {
-            return Decision.Wait($"their owner, server {owner}, does not answer, and {replica} has not replaced it yet");
+            return Decision.Wait(
+                $"their owner, server {owner}, does not answer, and {replica} has not replaced it yet");
         }
 
         if (!view.Spec.ServesLostSlots)

@@ -61,11 +61,17 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
     {
         { Terminated.Reason: "OOMKilled" } => "its pod ran out of memory: raise job.resources.limits.memory",
         { Terminated: { } end } => $"its pod ended with exit code {end.ExitCode} {end.Message?.Split('\n')[0]}".Trim(),
-        { Waiting: { } wait } => wait.Message ?? "its pod is being created; its events tell of volumes",
+        { Waiting: { } wait } => wait.Message ?? "its pod is still being created: check the pod's events and volumes",
         _ => End?.Message
             ?? Pods.SelectMany(pod => pod.Status?.Conditions ?? []).LastOrDefault(one => one.Status == "False")?.Message
-            ?? "it has no pod yet; its events tell of quotas and service accounts",
+            ?? "it has no pod yet: check the Job's events for a quota or a missing service account",
     };
+
+    /// <summary>A phase while the pod is on its way as usual, and else the <see cref="Trouble"/>.</summary>
+    public string DescribeWait(string kind, DateTimeOffset now) =>
+        UsualStart.Covers(now - Job.Metadata.CreationTimestamp) && End is null && Pods.All(UsualStart.IsUneventful)
+            ? $"waiting for the {kind} Job's pod"
+            : Trouble;
 
     V1Condition? End =>
         Job.Status?.Conditions?.FirstOrDefault(one => one is { Type: "Failed" or "Complete", Status: "True" });

@@ -84,7 +84,8 @@ public static class BackupConditions
             true,
             "KeysFell",
             "keys were lost or fell sharply, so spec.backup.keep spares "
-            + $"{string.Join(", ", held.Select(one => $"{one.Id} ({Plural.Grouped(one.Keys, "key")})"))}. To release them, run "
+            + $"{string.Join(", ", held.Select(one => $"{one.Id} ({Plural.Grouped(one.Keys, "key")})"))}. "
+            + "To release them, run "
             + $"kubectl annotate rediscluster {name} -n {ns} --overwrite "
             + $"{RedisClusterAnnotations.ReleaseBackups}={string.Join(',', all.Select(one => one.Id))}");
     }

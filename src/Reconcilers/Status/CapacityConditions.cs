@@ -50,7 +50,8 @@ static class CapacityConditions
         if (spec.Autoscaling is null && spec.Shards != seen.AskedShards)
         {
             yield return new(SpecWarning, true, "ShardsKept", $"spec.shards is {seen.AskedShards}, but the "
-                + $"{Plural.Of(spec.Shards, "shard")} of autoscaling will stay until you change that field: set it to {spec.Shards}");
+                + $"{Plural.Of(spec.Shards, "shard")} of autoscaling will stay until you change that field: "
+                + $"set it to {spec.Shards}");
         }
     }
 
@@ -98,7 +99,11 @@ static class CapacityConditions
                 ? new(Autoscaled, false, "NoRoomForPods", "the pods of a new shard did not start: raise the quota, add "
                     + $"nodes, or lower spec.autoscaling.maxShards; it is tried every {Autoscale.RetrySeconds} s")
             : lacks && shards == range.MaxShards
-                ? new(Autoscaled, false, "AtMaxShards", $"more than {Plural.Of(shards, "shard is", "shards are")} needed: raise "
+                ? new(
+                    Autoscaled,
+                    false,
+                    "AtMaxShards",
+                    $"more than {Plural.Of(shards, "shard is", "shards are")} needed: raise "
                     + "spec.autoscaling.maxShards or spec.resources.limits")
             : lacks && demand.WouldEvict
                 ? new(Autoscaled, false, "CacheFull", "more shards are needed, and moves in a full cache evict keys: "

@@ -100,7 +100,7 @@ public static class Conditions
                 return new(Ready, false, awaited.Reason, $"all slots are served; {awaited.Message}");
             }
 
-            var servers = wantedNodes == 1 ? "the server is" : $"all {Plural.Of(wantedNodes, "server is", "servers are")}";
+            var servers = wantedNodes == 1 ? "the server is" : $"all {wantedNodes} servers are";
             var all = $"{servers} ready and all {SlotSet.SlotCount} slots are served";
             return new(Ready, true, "Ready", all);
         }
@@ -124,7 +124,7 @@ public static class Conditions
         }
 
         return waits.Count > 0
-            ? new(Ready, false, waits[0].Reason, $"{counts}; {Join(waits.Select(wait => wait.Message))}")
+            ? new(Ready, false, waits[0].Reason, $"{counts}; {Join(StartPhase.Of(view, waits).Messages)}")
             : new(Ready, false, view.Observation.WasFormed ? "NotReady" : "Forming", counts);
     }
 
@@ -140,11 +140,13 @@ public static class Conditions
 
         var progress = Progress.Describe(view);
         var failures = outcomes.Where(outcome => outcome.Outcome.Result == StepResult.Failed);
+        var start = StartPhase.Of(view, plan.Waits);
+        var steps = start is { Phase: not null, Causes: [] } ? [] : plan.Steps;
         List<string> work =
         [
             .. failures.Select(failure => failure.Outcome.Message),
-            .. plan.Waits.Select(wait => wait.Message),
-            .. plan.Steps.Select(step => step.Description),
+            .. plan is { Waits: [], Steps: [] } ? [] : start.Messages,
+            .. steps.Select(step => step.Description),
         ];
         if (progress is not null)
         {
@@ -162,7 +164,8 @@ public static class Conditions
                 Reconciling,
                 false,
                 "UpdatePaused",
-                $"{Plural.Of(roll.PodsLeft, "pod is", "pods are")} to be replaced ({due}) when spec.update.paused is false")
+                $"{Plural.Of(roll.PodsLeft, "pod is", "pods are")} to be replaced ({due}) "
+                + "when spec.update.paused is false")
             : new(Reconciling, false, "Settled", "nothing is left to do");
     }
 
@@ -229,7 +232,11 @@ public static class Conditions
             var slots = view.MasterOf(shard)?.Server.Slots.Count ?? 0;
             if (!SlotBalancer.IsNearShare(slots, share, view.Spec.Rebalance.TolerancePercent))
             {
-                return new(Balanced, false, "Unbalanced", $"shard {shard} owns {Plural.Of(slots, "slot")}, the mean is {share:0}");
+                return new(
+                    Balanced,
+                    false,
+                    "Unbalanced",
+                    $"shard {shard} owns {Plural.Of(slots, "slot")}, the mean is {share:0}");
             }
         }
 
@@ -356,7 +363,11 @@ public static class Conditions
             : spec.Mode == TlsMode.Optional
                 ? new(Encrypted, true, "Optional", $"clients may use TLS, on port {ClusterPorts.Tls}")
             : clear > 0
-                ? new(Encrypted, false, "Pending", $"{Plural.Of(clear, "server still has", "servers still have")} a plain-text port")
+                ? new(
+                    Encrypted,
+                    false,
+                    "Pending",
+                    $"{Plural.Of(clear, "server still has", "servers still have")} a plain-text port")
                 : new(Encrypted, true, "Required", $"clients have to use TLS, on port {ClusterPorts.Tls}");
         if (tls.Certificate is not { } certificate)
         {

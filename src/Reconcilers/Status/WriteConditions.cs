@@ -24,7 +24,8 @@ static class WriteConditions
         {
             yield return new(
                 ReadOnly, true, "SwitchingOver",
-                $"a follower has blocked writes on {barred} for its switchover; if that follower is gone for good, run CONFIG "
+                $"a follower has blocked writes on {barred} for its switchover; if that follower is gone for good, "
+                + "run CONFIG "
                 + $"SET {WriteBar.Directive} 0 on every server");
         }
         else if (state.Next is { IsReadOnly: true } record)
@@ -67,7 +68,8 @@ static class WriteConditions
         [
             open ?? "no finding stops a switchover so far",
             state.Report!.ClosedServers is [_, ..]
-                ? $"a failed switchover could not make every server of the source writable: check {WriteBar.Directive} there"
+                ? "a failed switchover could not make every server of the source writable: "
+                    + $"check {WriteBar.Directive} there"
                 : null,
             .. Preflight.Remark(state.Report.Traits, cluster),
         ];

@@ -9,7 +9,7 @@ namespace Slotwise.Simulation.Mutants;
 static class TrialMutants
 {
     public static readonly Mutant PassesSilence =
-        new("take silence for a reconcile", "a value whose server does not answer any more is noted as proven")
+        new("take silence for a pass", "a value whose server does not answer any more is noted as proven")
         {
             Plan = plan => view => Change(plan(view), step =>
                 step is NoteTrials { After.Running: { Run.IsUnanswered: true } trial } note

@@ -114,7 +114,8 @@ public sealed class QuorumLossTests
 
         world.Run(60);
         Assert.Empty(world.Failovers);
-        Assert.Contains($"its node {host.Name} does not report", world.Condition("Reconciling").Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"its node {host.Name} does not report", world.Condition("Reconciling").Message, StringComparison.Ordinal);
         Assert.Contains($"kubectl taint nodes {host.Name} node.kubernetes.io/out-of-service", world.Condition("Reconciling").Message, StringComparison.Ordinal);
         world.Vouch(host);
         world.Pass();

@@ -186,7 +186,9 @@ public sealed class GrowthTests
         Refuse(world, _ => true);
         Grow(world, "3Gi");
         world.Run(10);
-        Assert.Contains("spec.storage.size 3Gi: claim data-orders-0-0 stays at 1Gi", world.Condition("Stalled").Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "spec.storage.size 3Gi: PVC data-orders-0-0 stays at 1Gi",
+            world.Condition("Stalled").Message, StringComparison.Ordinal);
         Assert.Contains("or set spec.storage.size back to 1Gi", world.Condition("Stalled").Message, StringComparison.Ordinal);
 
         Assert.Contains("spec.storage.size", Assert.Throws<KubernetesApiException>(() => Grow(world, "1000Mi")).Message, StringComparison.Ordinal);
@@ -210,8 +212,11 @@ public sealed class GrowthTests
         Grow(world, "2Gi");
         world.Run(10);
 
-        Assert.Contains("claim data-orders-1-0 stays at 1Gi", world.Condition("Stalled").Message, StringComparison.Ordinal);
-        Assert.Contains("the size cannot be set back, as other PVCs ask for 2Gi already", world.Condition("Stalled").Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "PVC data-orders-1-0 stays at 1Gi", world.Condition("Stalled").Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "the size cannot be set back, as other PVCs ask for 2Gi already",
+            world.Condition("Stalled").Message, StringComparison.Ordinal);
         Assert.Equal("2Gi", world.Status.VolumeSize);
         Assert.Throws<KubernetesApiException>(() => Grow(world, "1Gi"));
 
@@ -246,7 +251,8 @@ public sealed class GrowthTests
         world.Run(10);
 
         Assert.Equal("GrowingVolumes", world.Condition("Reconciling").Reason);
-        Assert.Contains("claim data-orders-0-0 has 1Gi of 2Gi", world.Condition("Reconciling").Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "PVC data-orders-0-0 has 1Gi of 2Gi", world.Condition("Reconciling").Message, StringComparison.Ordinal);
         Assert.Equal("True", world.Condition("Ready").Status);
         Assert.Equal("1Gi", VolumeClaims.SizeOf(world.Set("orders-0")).ToString());
 

@@ -1,0 +1,59 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Provisioning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Status;
+
+/// <summary>
+/// Sums up the waits of a healthy start as one phase. Every new pod refuses connections and fails its probe for some
+/// seconds, so such causes are named only once a wait is unusual. This chooses words, and decides nothing.
+/// </summary>
+/// <param name="Causes">The messages of the waits that the phase does not stand for.</param>
+/// <param name="Phase">Null if nothing is starting as usual.</param>
+public sealed record StartPhase(IReadOnlyList<string> Causes, string? Phase)
+{
+    public IEnumerable<string> Messages => Phase is null ? Causes : Causes.Append(Phase);
+
+    public static StartPhase Of(ClusterView view, IReadOnlyList<Wait> waits)
+    {
+        var seen = view.Observation;
+        var isNew = !seen.WasFormed && UsualStart.Covers(seen.At - seen.Cluster.Metadata.CreationTimestamp);
+        var isJoining = isNew || seen.Pods.Any(pod => StartsAsUsual(view, pod));
+        var byUsual = waits.ToLookup(wait => IsUsual(wait.Cause ?? wait));
+        var phase = isNew && seen.Pods.Count == 0 && !waits.Any(wait => wait.Pod is not null)
+            ? "creating objects"
+            : Name(view, [.. byUsual[true].Select(wait => wait.Cause ?? wait)]);
+        return new([.. byUsual[false].Select(wait => wait.Message)], phase);
+
+        bool IsUsual(Wait wait) => wait.Pod is { } pod
+            ? StartsAsUsual(view, pod.Shard, pod.Ordinal)
+            : isJoining && wait.Reason is "Meeting" or "Agreeing" or "Starting" or "AwaitingService";
+    }
+
+    static string? Name(ClusterView view, List<Wait> usual)
+    {
+        var silent = usual.Select(wait => wait.Pod).Distinct().Count(place =>
+            place is { } pod && view.Observation.Pod(pod.Shard, pod.Ordinal)?.Server is null);
+        return silent > 0 ? $"starting {Plural.Of(silent, "pod")}"
+            : usual.Exists(wait => wait.Pod is null) ? "joining the cluster"
+            : usual.Exists(wait => wait.Reason == "Synchronizing") ? "copying to replicas"
+            : usual.Count > 0 ? "checking readiness"
+            : null;
+    }
+
+    static bool StartsAsUsual(ClusterView view, int shard, int ordinal) =>
+        view.Observation.Pod(shard, ordinal) is { } pod
+            ? StartsAsUsual(view, pod)
+            : UsualStart.Covers(view.Observation.At
+                - (view.StatefulSet(shard)?.Metadata ?? view.Observation.Cluster.Metadata).CreationTimestamp);
+
+    static bool StartsAsUsual(ClusterView view, PodObservation pod) =>
+        UsualStart.Covers(view.Observation.At - pod.Pod.Metadata.CreationTimestamp)
+        && pod is { IsTerminating: false, HasRestarted: false, HasEnded: false, StartProblem: null }
+        && view.Observation.Host(pod.Host) is not { IsReady: false }
+        && !UnreadyPods.FaultsOf(pod).Any()
+        && (pod.Server is not null || (pod.IsStarting && !HasServed(view, pod)));
+
+    static bool HasServed(ClusterView view, PodObservation pod) =>
+        pod.IsReady || view.Notes.Any(note => note.PodUid == pod.Uid);
+}
