@@ -19,10 +19,10 @@ static class CrdCommand
         var kubernetes = new KubernetesOptions();
         var apply = new Option<bool>("--apply")
         {
-            Description = "Install or upgrade it in the cluster instead, unless that has a later version. Or by SLOTWISE_CRD_APPLY=true",
+            Description = "Apply them instead, unless newer ones are installed. Or by SLOTWISE_CRD_APPLY=true",
             DefaultValueFactory = _ => Environment.GetEnvironmentVariable("SLOTWISE_CRD_APPLY") == "true",
         };
-        var command = new Command("crd", "Prints the CustomResourceDefinition of RedisCluster") { apply };
+        var command = new Command("crd", "Prints the CRDs") { apply };
         kubernetes.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {

@@ -50,7 +50,7 @@ static class SlotwiseCommand
         }
         catch (Exception error) when (ErrorText.TryDescribe(error) is { } line)
         {
-            await Console.Error.WriteLineAsync($"slotwise: {line}");
+            await Console.Error.WriteLineAsync(TextLayout.Wrap($"slotwise: {line}", TextLayout.ErrorWidth));
             return 1;
         }
     }

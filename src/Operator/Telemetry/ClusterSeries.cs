@@ -49,7 +49,8 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         ByShard("replication_lag", "What the slowest replica of a shard lacks.", shard => shard.Lag),
         ByShard("memory_used", "Memory that the master of a shard uses.", shard => shard.UsedMemory),
         ByShard("memory_limit", "Memory that the master of a shard may use.", shard => shard.MemoryLimit),
-        new("slotwise.cluster.not_whole", "s", "Time since all slots were served and all servers were ready; 0 while they are.", (cluster, now) =>
+        new("slotwise.cluster.not_whole", "s",
+            "Time since all slots were served and all servers were ready; 0 while they are.", (cluster, now) =>
             [(null, cluster.NotWholeSince is { } since ? Math.Max(1, (long)(now - since).TotalSeconds) : 0)]),
         new("slotwise.cluster.backup_age", "s", "Time since the last good backup was taken.", (cluster, now) =>
             cluster.LastBackupTime is { } taken ? [(null, (long)(now - taken).TotalSeconds)] : []),

@@ -32,7 +32,11 @@ sealed class OperatorTelemetry : IDisposable
         _meter.CreateObservableGauge("slotwise.build.info", () => new Measurement<int>(1, new KeyValuePair<string, object?>("version", ProgramVersion.Text)), null, "Always 1.");
         _meter.CreateObservableGauge("slotwise.leader", () => Queue is null ? 0 : 1, null, "1 while this process looks after the clusters.");
         _meter.CreateObservableGauge("slotwise.workqueue.depth", () => Queue?.Depth ?? 0, null, "Clusters that wait for a worker.");
-        _meter.CreateObservableGauge("slotwise.workqueue.longest_running", () => Queue?.LongestRunning.TotalSeconds ?? 0, "s", "Age of the oldest reconcile that still runs.");
+        _meter.CreateObservableGauge(
+            "slotwise.workqueue.longest_running",
+            () => Queue?.LongestRunning.TotalSeconds ?? 0,
+            "s",
+            "Age of the oldest reconcile that still runs.");
         _meter.CreateObservableGauge("process.resident_memory", () => Environment.WorkingSet, "By", "Resident memory.");
         _meter.CreateObservableCounter("process.cpu", () => Environment.CpuUsage.TotalTime.TotalSeconds, "s", "Processor time, user and system.");
 

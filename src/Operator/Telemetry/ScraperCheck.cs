@@ -57,7 +57,8 @@ sealed class ScraperCheck(IKubernetesApi kubernetes, TimeProvider time) : IDispo
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {
-            return (HttpStatusCode.ServiceUnavailable, "the operator may not create tokenreviews and subjectaccessreviews: grant it these RBAC permissions, as the chart does");
+            return (HttpStatusCode.ServiceUnavailable, "the operator may not create tokenreviews and "
+                + "subjectaccessreviews: grant it these RBAC permissions, as the chart does");
         }
         catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
         {

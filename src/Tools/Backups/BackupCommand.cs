@@ -85,15 +85,22 @@ static class BackupCommand
     {
         string[][] rows =
         [
-            ["ID", "NAMESPACE", "SHARDS", "KEYS", "SIZE", "CONSISTENT", "VERIFIED", "ENCRYPTED"],
-            .. backups.Select(one => new[]
-            {
-                one.Id, one.Namespace, $"{one.Shards.Count}", $"{one.Keys}", ByteText.Of(one.Bytes),
-                $"{one.Consistent}", $"{one.Verified}", $"{one.Encrypted}",
-            }),
+            ["ID", "NAMESPACE", "KEYS", "SIZE", "NOTES"],
+            .. backups.Select(one => new[] { one.Id, one.Namespace, $"{one.Keys}", ByteText.Of(one.Bytes), Note(one) }),
         ];
-        var widths = rows[0].Select((_, column) => rows.Max(row => row[column].Length) + 3).ToList();
-        var lines = rows.Select(row => string.Concat(row.Zip(widths, (cell, width) => cell.PadRight(width))).TrimEnd());
-        return backups.Length == 0 ? "There are no backups there." : string.Join('\n', lines);
+        return backups.Length == 0
+            ? "There are no backups there."
+            : TextLayout.Table(rows, TextLayout.TerminalWidth).TrimEnd();
+    }
+
+    static string Note(Manifest backup)
+    {
+        string?[] notes =
+        [
+            backup.Consistent ? null : "inconsistent",
+            backup.Verified == Verification.Records ? null : "checksums only",
+            backup.Encrypted ? "encrypted" : null,
+        ];
+        return string.Join(", ", notes.OfType<string>().DefaultIfEmpty("-"));
     }
 }

@@ -41,7 +41,8 @@ static class ImportCommand
             };
             var done = await TransferView.ShowAsync(
                 import.Progress, () => import.RunAsync(files, token), import.DescribeRemainsAsync);
-            options.Print(result, done, ImportJson.Default.ImportResult, done => TransferOptions.Describe(done, "imported"));
+            options.Print(
+                result, done, ImportJson.Default.ImportResult, one => TransferOptions.Describe(one, "imported"));
         });
         return command;
     }

@@ -148,7 +148,9 @@ static class JobCommand
 
         // The operator starts no Job on keys without a mark, and no client can write. So an earlier pod wrote those.
         return await TransferView.ShowAsync(import.Progress, () => restore.RunAsync(token)) is { } result
-            ? new(JobReport.Restored, $"{restore.Found?.Id ?? "the files"}: {TransferOptions.Describe(result)}")
+            ? new(
+                JobReport.Restored,
+                $"{restore.Found?.Id ?? "the files"}: {TransferOptions.Describe(result, "restored")}")
             {
                 Fuller = restore.Fuller,
             }

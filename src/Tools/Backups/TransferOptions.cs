@@ -90,7 +90,7 @@ sealed class TransferOptions
 
     public void Print<T>(ParseResult result, T value, JsonTypeInfo<T> json, Func<T, string> text) =>
         result.InvocationConfiguration.Output.WriteLine(
-            result.GetValue(_output) == "json" ? JsonSerializer.Serialize(value, json) : text(value));
+            result.GetValue(_output) == "json" ? JsonSerializer.Serialize(value, json) : TextLayout.Fit(text(value)));
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]

@@ -49,7 +49,8 @@ static class CheckCommand
         await using var client = await RedisClusterClient.ConnectAsync(seeds, credentials, options, cancellationToken);
         var returned = await new KeyCheck(client, $"slotwise-check:{Guid.NewGuid():N}:").RunAsync(keys, cancellationToken);
         var seconds = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
-        var line = $"{returned:N0} of {Plural.Grouped(keys, "key")} came back as {Plural.Word(keys, "it was", "they were")} written, in {seconds:0.0} s";
+        var line = $"{returned:N0} of {Plural.Grouped(keys, "key")} came back as "
+            + $"{Plural.Word(keys, "it was", "they were")} written, in {seconds:0.0} s";
         if (returned < keys)
         {
             throw new UserErrorException(line);

@@ -16,7 +16,8 @@ sealed class LoginOptions
 
     readonly Option<string?> _rootsFile = new("--ca-file")
     {
-        Description = "A file with the CA certificates to trust, for a cluster with TLS. Default: those in the cluster's Secret, if you may read it",
+        Description = "A file with the CA certificates to trust, for a cluster with TLS. Default: "
+            + "those in the cluster's Secret, if you may read it",
         HelpName = "FILE",
     };
 

@@ -23,7 +23,7 @@ static class DoctorCommand
 
             // Whoever is on call needs the findings most when something keeps them from being complete.
             var (output, errors) = (result.InvocationConfiguration.Output, result.InvocationConfiguration.Error);
-            await output.WriteAsync(text);
+            await output.WriteAsync(TextLayout.Fit(text));
             if (visit.Obstacle is { } obstacle)
             {
                 await errors.WriteLineAsync($"slotwise: {obstacle}");

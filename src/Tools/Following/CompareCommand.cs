@@ -39,7 +39,7 @@ static class CompareCommand
             var found = answer.Comparison ?? throw new UserErrorException(answer.Failure!.Message);
             await result.InvocationConfiguration.Output.WriteLineAsync(result.GetValue(output) == "json"
                 ? JsonSerializer.Serialize(found, AnswerJson.Default.ComparisonResult)
-                : Describe(found, isSample: result.GetValue(sample) is not null));
+                : TextLayout.Fit(Describe(found, isSample: result.GetValue(sample) is not null)));
             return found is { Differences: [], Unproven: [] } ? 0 : Differs;
         });
         return command;
@@ -49,7 +49,8 @@ static class CompareCommand
     [
         .. found.Differences.Select(one => $"{one.Key}: {one.What}"),
         .. found.Unproven.Select(key => $"{key}: not proven, as it changed at every look"),
-        $"{Plural.Grouped(found.Keys, "key of the source was", "keys of the source were")} compared: " + (found is { Differences: [], Unproven: [] }
+        $"{Plural.Grouped(found.Keys, "key of the source was", "keys of the source were")} compared: "
+        + (found is { Differences: [], Unproven: [] }
             ? "both sides have the same keys, values and TTLs"
                 + (isSample ? " in this sample. Other keys were not compared." : ".")
             : $"{found.Differences.Count:N0} differ, and {found.Unproven.Count:N0} are not proven"

@@ -100,7 +100,8 @@ static class FollowerCommand
 
     static string SystemRoots => field ??= File.Exists(PublicRoots)
         ? File.ReadAllText(PublicRoots)
-        : throw new TransferException(Failure.SourceRefused, "this image has no public CA certificates: set tls.caSecret");
+        : throw new TransferException(
+            Failure.SourceRefused, "this image has no public CA certificates: set tls.caSecret");
 
     static string? Password(string path, string field, SecretKeyReference? secret) =>
         secret is null ? null : Read(path, field, secret.Name, secret.Key).TrimEnd('\r', '\n');

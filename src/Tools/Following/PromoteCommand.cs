@@ -40,9 +40,13 @@ static class PromoteCommand
             await using var live = where.Open(result, result.GetRequiredValue(name));
             var cluster = await live.ReadResourceAsync(token);
             using var api = live.Api.OpenForWriting();
-            var run = new PromoteRun(api, cluster, result.InvocationConfiguration.Error, TimeProvider.System);
+            var run = new PromoteRun(api, cluster, result.InvocationConfiguration.Error, TimeProvider.System)
+            {
+                Width = TextLayout.ErrorWidth,
+            };
             var end = await run.RunAsync(way, result.GetValue(accept) ?? [], token);
-            await result.InvocationConfiguration.Output.WriteLineAsync($"{live.Name.Name} was {end.Message}.");
+            await result.InvocationConfiguration.Output.WriteLineAsync(
+                TextLayout.Fit($"{live.Name.Name} was {end.Message}."));
         });
         return command;
     }

@@ -178,5 +178,10 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster before, TextWrit
         }
     }
 
-    Task SayAsync(string? line) => line is not null && _said.Add(line) ? log.WriteLineAsync(line) : Task.CompletedTask;
+    /// <summary>Where lines are wrapped; null for nowhere.</summary>
+    public int? Width { get; init; }
+
+    Task SayAsync(string? line) => line is not null && _said.Add(line)
+        ? log.WriteLineAsync(TextLayout.Wrap(line, Width))
+        : Task.CompletedTask;
 }

@@ -28,7 +28,9 @@ sealed class ClusterSecrets(KubernetesClient kubernetes, RedisCluster resource, 
     /// <exception cref="UserErrorException">The cluster has TLS, and its roots are not to be had.</exception>
     public async Task<ServerDoors> GetDoorsAsync(CancellationToken cancellationToken) =>
         await FindDoorsAsync(await TryReadCredentialsAsync(cancellationToken), cancellationToken)
-        ?? throw new UserErrorException($"{_name.Name} has TLS, and key ca.crt of Secret {ClusterNames.TlsSecret(resource)} cannot be read: give the CA certificates with --ca-file FILE");
+        ?? throw new UserErrorException(
+            $"{_name.Name} has TLS, and key ca.crt of Secret {ClusterNames.TlsSecret(resource)} cannot be read: "
+            + "give the CA certificates with --ca-file FILE");
 
     /// <summary>Null for a cluster with TLS whose roots are not to be had: no password goes to it in the clear.</summary>
     public async Task<ServerDoors?> FindDoorsAsync(V1Secret? credentials, CancellationToken cancellationToken)

@@ -24,13 +24,17 @@ static class LoadCommand
         var replicaReads = new Option<bool>("--replica-reads") { Description = "Read samples back from replicas" };
         var map = new Option<string[]>("--map")
         {
-            Description = "Where a server is reached from here, as behind a port-forward: ADDRESS:PORT=ADDRESS:PORT, announced and reached; may be given several times",
+            Description = "Where a server is reached from here, as behind a port-forward: ADDRESS:PORT=ADDRESS:PORT, "
+                + "announced and reached; may be given several times",
             HelpName = "FROM=TO",
             DefaultValueFactory = _ => [],
         };
         var json = new Option<bool>("--json") { Description = "Print the final report as JSON, and nothing else" };
 
-        var command = new Command("load", "Writes numbered values to a RedisCluster for a while, and checks that every acknowledged one is there; exits with 1 if not")
+        var command = new Command(
+            "load",
+            "Writes numbered values to a RedisCluster for a while, and checks that every acknowledged one is there; "
+            + "exits with 1 if not")
         {
             seconds, rate, connections, keys, replicaReads, map, json,
         };
@@ -87,7 +91,7 @@ static class LoadCommand
                 report = await run.RunAsync(progress => screen.UpdateTarget(LoadView.Build(progress)), cancellationToken));
         }
 
-        await output.WriteAsync(LoadText.Full(report!));
+        await output.WriteAsync(TextLayout.Fit(LoadText.Full(report!)));
         if (report!.IsClean)
         {
             await output.WriteLineAsync(LoadText.Verdict(report));

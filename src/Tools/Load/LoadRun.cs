@@ -88,7 +88,9 @@ sealed class LoadRun(
         catch (RedisException error)
         {
             throw new UserErrorException(
-                $"no server of {ClusterText.Headline(picture)} answers from here ({error.Message}): run this where the pods' addresses can be reached, ask for a role that allows get and create on pods/portforward, or forward ports and say so with --map",
+                $"no server of {ClusterText.Headline(picture)} answers from here ({error.Message}): run this where "
+                + "the pods' addresses can be reached, ask for a role that allows get and create on pods/portforward, "
+                + "or forward ports and say so with --map",
                 error);
         }
     }

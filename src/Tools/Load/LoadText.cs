@@ -7,7 +7,8 @@ static class LoadText
     public static string Line(LoadProgress progress)
     {
         var report = progress.Report;
-        return $"{report.Seconds,7:0.0} s  {progress.Doing}: {report.Acknowledged:N0} acknowledged, {report.Lost:N0} lost, {report.Wrong:N0} wrong, {Plural.Grouped(report.ErrorCount, "error")}, gap {LongestGap(report)}";
+        return $"{report.Seconds,7:0.0} s  {progress.Doing}: {report.Acknowledged:N0} acknowledged, {report.Lost:N0} "
+            + $"lost, {report.Wrong:N0} wrong, {Plural.Grouped(report.ErrorCount, "error")}, gap {LongestGap(report)}";
     }
 
     /// <summary>Everything, as names and values.</summary>
@@ -15,7 +16,9 @@ static class LoadText
     {
         List<(string, string)> rows =
         [
-            ("acknowledged", $"{Plural.Grouped(report.Acknowledged, "write")} in {report.Seconds:0.0} s ({report.Acknowledged / Math.Max(report.Seconds, 0.001):N0}/s), {Plural.Grouped(report.Checked, "value")} read back"),
+            ("acknowledged", $"{Plural.Grouped(report.Acknowledged, "write")} in {report.Seconds:0.0} s "
+                + $"({report.Acknowledged / Math.Max(report.Seconds, 0.001):N0}/s), "
+                + $"{Plural.Grouped(report.Checked, "value")} read back"),
             ("lost", Number(report.Lost)),
             ("wrong", Number(report.Wrong)),
             ("errors", report.ErrorCount == 0 ? "0" : string.Join(", ", report.Errors.Select(error => $"{Number(error.Value)} {error.Key}"))),
@@ -31,7 +34,9 @@ static class LoadText
         Add("unchecked", report.Unchecked, "value", "could not be read back");
         if (report.PubSub is { } messages)
         {
-            rows.Add(("messages", $"{messages.Published:N0} published, {messages.Delivered:N0} delivered, {messages.Received:N0} received, {messages.Missed:N0} missed"));
+            rows.Add(
+                ("messages", $"{messages.Published:N0} published, {messages.Delivered:N0} delivered, "
+                    + $"{messages.Received:N0} received, {messages.Missed:N0} missed"));
             Add("renewed", messages.Interruptions, "subscription", "after an interruption");
         }
 
@@ -48,14 +53,17 @@ static class LoadText
 
     /// <summary>Everything in plain text, findings included.</summary>
     public static string Full(LedgerReport report) =>
-        string.Concat(Rows(report).Select(row => $"{row.Name,-13}{row.Value}\n")
+        string.Concat(Rows(report)
+            .Select(row => TextLayout.Wrap($"{row.Name,-13}{row.Value}\n", TextLayout.Standard))
             .Concat(report.FirstErrors.Select(error => $"  {error.Key} {error.Value}\n"))
             .Concat(report.Findings.Select(finding => $"  {finding}\n")));
 
     /// <summary>Whether all is well, in one line.</summary>
     public static string Verdict(LedgerReport report) => report.IsClean
         ? "every acknowledged write is there"
-        : $"{Plural.Grouped(report.Lost, "acknowledged write is", "acknowledged writes are")} lost, {Plural.Grouped(report.Wrong, "value is", "values are")} wrong, {report.Unchecked:N0} could not be read back";
+        : $"{Plural.Grouped(report.Lost, "acknowledged write is", "acknowledged writes are")} lost, "
+            + $"{Plural.Grouped(report.Wrong, "value is", "values are")} wrong, "
+            + $"{report.Unchecked:N0} could not be read back";
 
     static string LongestGap(LedgerReport report)
     {

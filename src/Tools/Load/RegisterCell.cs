@@ -62,7 +62,10 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         {
             if (!LedgerValue.TryRead(_place, reply.Bytes, size, out var number))
             {
-                return Settle(Verdict.Wrong, null, $"{Plural.Of(reply.Bytes.Length, "byte that was", "bytes that were")} never written there");
+                return Settle(
+                    Verdict.Wrong,
+                    null,
+                    $"{Plural.Of(reply.Bytes.Length, "byte that was", "bytes that were")} never written there");
             }
 
             seen = number;

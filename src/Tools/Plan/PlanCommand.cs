@@ -15,11 +15,29 @@ static class PlanCommand
     {
         var name = new Argument<string?>("NAME") { Description = "The name of the RedisCluster", Arity = ArgumentArity.ZeroOrOne };
         var file = new Option<string?>("--filename", "-f") { Description = "Instead of NAME: a file with the changed RedisCluster; - for standard input", HelpName = "FILE" };
-        var shards = new Option<int?>("--shards") { Description = "Number of shards", HelpName = "N", CustomParser = ParseCount };
-        var replicas = new Option<int?>("--replicas") { Description = "Number of replicas of each master", HelpName = "N", CustomParser = ParseCount };
+        var shards = new Option<int?>("--shards")
+        {
+            Description = "Number of shards",
+            HelpName = "N",
+            CustomParser = ParseCount,
+        };
+        var replicas = new Option<int?>("--replicas")
+        {
+            Description = "Number of replicas of each master",
+            HelpName = "N",
+            CustomParser = ParseCount,
+        };
         var image = new Option<string?>("--image") { Description = "With this image", HelpName = "IMAGE" };
-        var set = new Option<string[]>("--set") { Description = "With this setting in spec.config; SETTING- removes one. May be given several times", HelpName = "SETTING=VALUE" };
-        var output = new Option<string>("--output", "-o") { Description = "Output format", DefaultValueFactory = _ => "text" };
+        var set = new Option<string[]>("--set")
+        {
+            Description = "With this setting in spec.config; SETTING- removes one. May be given several times",
+            HelpName = "SETTING=VALUE",
+        };
+        var output = new Option<string>("--output", "-o")
+        {
+            Description = "Output format",
+            DefaultValueFactory = _ => "text",
+        };
         output.AcceptOnlyFromAmong("text", "json");
         var where = new LiveOptions();
 
@@ -41,7 +59,9 @@ static class PlanCommand
 
             await using var live = where.Open(result, read?.Name ?? result.GetValue(name)!, read?.Namespace);
             var (forecast, cluster) = (await ForecastAsync(live, read, changes, cancellationToken), live.Name);
-            await result.InvocationConfiguration.Output.WriteAsync(result.GetValue(output) == "json" ? PlanJson.Of(cluster, forecast) : PlanText.Of(cluster, forecast));
+            await result.InvocationConfiguration.Output.WriteAsync(result.GetValue(output) == "json"
+                ? PlanJson.Of(cluster, forecast)
+                : TextLayout.Fit(PlanText.Of(cluster, forecast)));
             return forecast.Refusals.Count > 0 ? Refused : forecast.HasWork ? SomethingToDo : NothingToDo;
         });
         return command;

@@ -14,7 +14,11 @@ static class PlanText
             Section($"For {cluster} the operator would:", forecast.Actions.Select((action, index) => $"{$"{index + 1}".PadLeft(width)}. {Describe(action)}")),
             Section("It would then wait:", forecast.WaitsLast.Select(wait => $"{wait.Reason}: {wait.Message}")),
             Section($"Refused for {cluster}:", forecast.Refusals.Select(refusal => $"{refusal.Reason}: {refusal.Message}")),
-            Section("So these slots stay:", forecast.RefusedMoves.Select(move => $"{Plural.Grouped(move.Size.Slots, "slot")} from shard {move.From} to shard {move.To}: {Describe(move)}")),
+            Section(
+                "So these slots stay:",
+                forecast.RefusedMoves.Select(
+                    move => $"{Plural.Grouped(move.Size.Slots, "slot")} from shard {move.From} to shard {move.To}: "
+                        + $"{Describe(move)}")),
             forecast.Actions.Count > 0 ? [Summarize(forecast), DescribeDuration(forecast)] : [],
             forecast is { HasWork: false, Refusals.Count: 0 } ? [$"Nothing to do for {cluster}."] : [],
             [.. forecast.Remarks],
@@ -34,7 +38,8 @@ static class PlanText
         _ => $"does not fit into {ByteText.Of(move.Room.Value)}",
     };
 
-    static string Describe(MoveSize size) => size.Bytes == 0 ? "no keys" : $"about {Plural.Grouped(size.Keys, "key")} and {ByteText.Of(size.Bytes)}";
+    static string Describe(MoveSize size) =>
+        size.Bytes == 0 ? "no keys" : $"about {Plural.Grouped(size.Keys, "key")} and {ByteText.Of(size.Bytes)}";
 
     static string Summarize(Forecast forecast)
     {
@@ -48,7 +53,8 @@ static class PlanText
             (totals.Handovers, Plural.Grouped(totals.Handovers, "handover")),
             (totals.Moved.Slots, $"{Plural.Grouped(totals.Moved.Slots, "slot")} moved with {Describe(totals.Moved)}"),
         ];
-        return $"In all: {string.Join(", ", parts.Where(part => part.Number > 0).Select(part => part.Text).DefaultIfEmpty(Plural.Grouped(forecast.Actions.Count, "step")))}.";
+        var texts = parts.Where(part => part.Number > 0).Select(part => part.Text);
+        return $"In all: {string.Join(", ", texts.DefaultIfEmpty(Plural.Grouped(forecast.Actions.Count, "step")))}.";
     }
 
     static string DescribeDuration(Forecast forecast)

@@ -42,7 +42,8 @@ static class Remarks
 
         if (spec.Update.Paused && RollState.Of(last) is { Reason: { } reason, PodsLeft: var pods })
         {
-            yield return $"spec.update.paused is true: {Plural.Of(pods, "pod is", "pods are")} replaced only when it is false ({reason}).";
+            yield return "spec.update.paused is true: "
+                + $"{Plural.Of(pods, "pod is", "pods are")} replaced only when it is false ({reason}).";
         }
 
         if (SlotPlan.Of(last)?.Proposal is { } proposal)
@@ -108,7 +109,8 @@ static class Remarks
             && access.OldLoginOf(AclUser.Default) is { } old)
         {
             var minutes = Math.Ceiling((access.EndOf(old) - old.Since).TotalMinutes);
-            yield return $"Clients can log in as before for {Plural.Of((long)Math.Round(minutes), "more minute")} (spec.auth.gracePeriod).";
+            yield return $"Clients can log in as before for {Plural.Of((long)Math.Round(minutes), "more minute")} "
+                + "(spec.auth.gracePeriod).";
         }
 
         if (first.Observation.Hosts.Count == 0 && first.Unreachable.Count > 0)
@@ -125,9 +127,11 @@ static class Remarks
         select $"The plan assumes that the operator's present stall ends ({stalled.Reason}: {stalled.Message}).";
 
     static string DescribeNext(Demand demand, int shards) =>
-        demand.Needed > shards ? $"{Plural.Of(demand.Needed, "shard is", "shards are")} needed: see the condition Autoscaled"
+        demand.Needed > shards
+            ? $"{Plural.Of(demand.Needed, "shard is", "shards are")} needed: see the condition Autoscaled"
         : demand.FitsFewer()
-            ? $"Next: {Plural.Of(shards - 1, "shard")}, after {demand.Range.ShrinkAfterSeconds} s of low load without evictions"
+            ? $"Next: {Plural.Of(shards - 1, "shard")}, "
+                + $"after {demand.Range.ShrinkAfterSeconds} s of low load without evictions"
         : $"Next: {Plural.Of(shards, "shard stays", "shards stay")}, unless the keys or the load outgrow the targets";
 
     static bool Runs(ClusterView view, string image) => view.Members.Any(member =>

@@ -18,7 +18,9 @@ static class ResourcePatch
             {
                 [{ Length: > 0 } directive, var text] => (directive, text),
                 [[_, .., '-'] directive] => (directive[..^1], (string?)null),
-                _ => throw new UserErrorException($"--set {setting}: must be SETTING=VALUE, such as maxmemory-policy=allkeys-lru, or SETTING- to remove one"),
+                _ => throw new UserErrorException(
+                    $"--set {setting}: must be SETTING=VALUE, such as maxmemory-policy=allkeys-lru, "
+                    + "or SETTING- to remove one"),
             };
             config[name] = value;
         }

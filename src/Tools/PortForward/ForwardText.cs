@@ -14,7 +14,8 @@ sealed class ForwardText(NamespacedName cluster, TextWriter output, TextWriter e
 
     public void WriteInstructions(RedisEndpoint first, SecretKeyReference? password)
     {
-        output.WriteLine($"Forwarding {first} to {cluster}, until Ctrl-C. Connect with any cluster client, without TLS:");
+        output.WriteLine($"Forwarding {first} to {cluster}, until Ctrl-C.");
+        output.WriteLine("Connect with any cluster client, without TLS:");
         if (password is not null)
         {
             var key = password.Key.Replace(".", @"\.", StringComparison.Ordinal);

@@ -44,7 +44,9 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
         catch (RedisConnectionException error) when (IsAboutTls(error))
         {
             var cause = error.GetBaseException().Message.TrimEnd('.');
-            throw new UserErrorException($"TLS with pod {pod} fails ({cause}): give the cluster's CA certificates with --ca-file, and --cert-file and --key-file if it asks for a certificate", error);
+            throw new UserErrorException(
+                $"TLS with pod {pod} fails ({cause}): give the cluster's CA certificates with --ca-file, "
+                + "and --cert-file and --key-file if it asks for a certificate", error);
         }
         catch (RedisConnectionException error)
         {

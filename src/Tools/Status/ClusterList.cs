@@ -14,7 +14,8 @@ static class ClusterList
         {
             var clusters = (await kubernetes.ListAsync<RedisCluster>(ns, new ListOptions { Limit = null }, cancellationToken)).Items;
             IEnumerable<string[]> lines = [["NAMESPACE", "NAME", "SHARDS", "READY", "SLOTS", "STATE"], .. clusters.Select(Line)];
-            return clusters.Count > 0 ? ClusterText.Columns([.. lines.Select(line => ns is null ? line : line[1..])])
+            var rows = lines.Select(line => ns is null ? line : line[1..]);
+            return clusters.Count > 0 ? TextLayout.Table([.. rows], TextLayout.TerminalWidth)
                 : ns is null ? "There is no RedisCluster in any namespace.\n"
                 : $"There is no RedisCluster in namespace {ns}; -A lists those of all namespaces.\n";
         }
@@ -26,7 +27,8 @@ static class ClusterList
 
     static string[] Line(RedisCluster cluster)
     {
-        var picture = new ClusterPicture(cluster, []);
+        var age = TimeProvider.System.GetUtcNow() - cluster.Metadata.CreationTimestamp;
+        var picture = new ClusterPicture(cluster, []) { Age = age };
         var state = picture.IsDeleting ? "being deleted" : (cluster.Spec.Paused ? "paused; " : "") + ClusterText.State(picture).ReplaceLineEndings(" ");
         return [cluster.Metadata.NamespaceProperty!, cluster.Metadata.Name!, $"{cluster.Status?.DesiredShards ?? cluster.Spec.Shards}", cluster.Status?.Ready ?? "-", cluster.Status?.Slots ?? "-", state];
     }

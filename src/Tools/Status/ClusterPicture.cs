@@ -8,6 +8,9 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
     /// <summary>How fast slots move, where they do and somebody watches.</summary>
     public MoveProgress? Moves { get; init; }
 
+    /// <summary>How long ago the resource was created.</summary>
+    public TimeSpan? Age { get; init; }
+
     public RedisClusterSpec Spec =>
         Resource.Status?.DesiredShards is { } shards ? Resource.Spec with { Shards = shards } : Resource.Spec;
 

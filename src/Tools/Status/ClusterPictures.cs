@@ -32,7 +32,10 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
         return await live.AskAsync(pods.Items, async () =>
         {
             var read = await Task.WhenAll(pods.Items.Select(pod => ReadPodAsync(pod, doors, login, cancellationToken)));
-            var picture = new ClusterPicture(resource, [.. read.OrderBy(pod => (pod.Shard, pod.Ordinal))]);
+            var picture = new ClusterPicture(resource, [.. read.OrderBy(pod => (pod.Shard, pod.Ordinal))])
+            {
+                Age = TimeProvider.System.GetUtcNow() - resource.Metadata.CreationTimestamp,
+            };
             bool? hasAnswered = picture.IsRedisReachable || _wasRefused ? true : picture.IsRedisHidden ? false : null;
             return (picture with { Forward = hasAnswered == true ? live.Forward : known }, hasAnswered);
         });

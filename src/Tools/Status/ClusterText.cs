@@ -20,16 +20,17 @@ static class ClusterText
     /// <summary>How far it is, in one line: what changes from line to line while a cluster forms.</summary>
     public static string Progress(ClusterPicture picture)
     {
-        var parts = new List<string> { Of("pods ready", picture.ReadyPods, picture.WantedPods) };
-        if (!picture.IsRedisHidden)
+        if (picture.Moves?.TimeLeft is not null && picture.Condition("Stalled") is not { Status: "True" })
         {
-            parts.Add(Of("met", picture.NodesThatKnowAll, picture.WantedPods));
+            // While slots move, the rest of the operator's message repeats these figures.
+            return $"slots moved {Moves(picture)}: {State(picture).Split(": ")[0]}";
         }
 
-        parts.Add(Of("slots", picture.Slots, SlotSet.SlotCount));
+        List<string> parts =
+            [Of("pods ready", picture.ReadyPods, picture.WantedPods), Of("slots", picture.Slots, SlotSet.SlotCount)];
         if (!picture.IsRedisHidden && picture.WantedReplicas > 0)
         {
-            parts.Add(Of("replicas in sync", picture.ReplicasInSync, picture.WantedReplicas));
+            parts.Add(Of("in sync", picture.ReplicasInSync, picture.WantedReplicas));
         }
 
         if (Moves(picture) is { } moves)
@@ -59,12 +60,14 @@ static class ClusterText
 
         if (picture.Resource.Status is null or { ObservedGeneration: < 0 })
         {
-            return "not looked at by the operator yet (is it running?)";
+            return UsualStart.Covers(picture.Age)
+                ? "waiting for the operator"
+                : "not looked at by the operator yet (is it running?)";
         }
 
         if (picture.Resource.Status.ObservedGeneration != picture.Resource.Metadata.Generation)
         {
-            return "the operator has not looked at the last change yet";
+            return "awaiting the operator";
         }
 
         foreach (var type in TellingConditions)
@@ -100,25 +103,21 @@ static class ClusterText
     ];
 
     /// <summary>The table of shards.</summary>
-    public static string Table(ClusterPicture picture) => Columns([ShardRow.Headings, .. ShardRow.BuildAll(picture).Select(row => row.Cells)]);
-
-    /// <summary>Lines with the same number of cells, aligned.</summary>
-    public static string Columns(IReadOnlyList<IReadOnlyList<string>> lines)
-    {
-        var widths = Enumerable.Range(0, lines[0].Count).Select(column => lines.Max(line => line[column].Length)).ToList();
-        return string.Concat(lines.Select(line => string.Join("  ", line.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd() + "\n"));
-    }
+    public static string Table(ClusterPicture picture, int width) =>
+        TextLayout.Table([ShardRow.Headings, .. ShardRow.BuildAll(picture).Select(row => row.Cells)], width);
 
     /// <summary>Everything at once.</summary>
-    public static string Full(ClusterPicture picture)
+    public static string Full(ClusterPicture picture, int? width = null)
     {
         var details = Conditions(picture).Select(condition => condition.Line).Concat(Troubles(picture)).Select(line => $"  {line}\n");
         var note = picture.IsRedisHidden ? $"{NotReachable}\n" : "";
-        return $"{Headline(picture)}\n{Progress(picture)}\n\n{string.Concat(details)}\n{Table(picture)}{note}";
+        return TextLayout.Wrap($"{Headline(picture)}\n{Progress(picture)}\n\n{string.Concat(details)}\n", width)
+            + Table(picture, width ?? TextLayout.Standard)
+            + TextLayout.Wrap(note, width);
     }
 
     /// <summary>Why some cells are empty.</summary>
-    public const string NotReachable = "No server answers from here, so this is the operator's last report; keys, memory and links are unknown.";
+    public const string NotReachable = "No server answers from here, so this is the operator's last report.";
 
     static string Words(V1Condition condition) => string.IsNullOrEmpty(condition.Message) ? condition.Reason ?? "" : condition.Message;
 

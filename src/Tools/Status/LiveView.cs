@@ -21,13 +21,14 @@ static class LiveView
 
         // What Reconciling says stands above already.
         rows.Add(Text.Empty);
-        rows.AddRange(ClusterText.Conditions(picture).Where(item => item.Condition.Type != "Reconciling").Select(item => new Markup($"[{Color(item.Condition)}]{Markup.Escape(item.Line)}[/]")));
+        rows.AddRange(ClusterText.Conditions(picture).Where(item => item.Condition.Type != "Reconciling")
+            .Select(item => new Markup($"[{Color(item.Condition)}]{Markup.Escape(TextLayout.Fit(item.Line))}[/]")));
         return new Rows(rows);
     }
 
     static Grid Progress(ClusterPicture picture)
     {
-        var grid = new Grid().AddColumn(new GridColumn().NoWrap()).AddColumn(new GridColumn().NoWrap()).AddColumn(new GridColumn().NoWrap());
+        var grid = new Grid().AddColumn(new GridColumn().NoWrap()).AddColumn(new GridColumn().NoWrap()).AddColumn();
         AddBar(grid, "pods ready", picture.ReadyPods, picture.WantedPods);
         if (!picture.IsRedisHidden)
         {

@@ -47,7 +47,7 @@ sealed record ShardRow(string Index, string Master, string Replicas, string Slot
     static string Describe(PodPicture pod, PodPicture? master) => pod.Node switch
     {
         null => pod.IsReady ? "(no answer)" : "(not ready)",
-        { Myself.IsMaster: true } => "(master of nothing yet)",
+        { Myself.IsMaster: true } => "(joining)",
         { Info.IsMasterLinkUp: false } => "(link down)",
         var node when node.Myself.MasterId != master?.Node?.Myself.Id => "(follows another shard)",
         _ => "(in sync)",

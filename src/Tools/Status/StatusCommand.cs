@@ -16,7 +16,10 @@ static class StatusCommand
             DefaultValueFactory = _ => 300,
         }.Within(1, int.MaxValue, "at least 1 second");
 
-        var command = new Command("status", "Shows the state and progress of a RedisCluster. Without NAME: lists them") { all, watch, untilReady, timeout };
+        var command = new Command("status", "Shows the state and progress of a RedisCluster. Without NAME: lists them")
+        {
+            all, watch, untilReady, timeout,
+        };
         cluster.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -38,7 +41,8 @@ static class StatusCommand
             await using var reader = await cluster.OpenAsync(result, cancellationToken);
             if (isOnce)
             {
-                await output.WriteAsync(ClusterText.Full(await reader.ReadAsync(cancellationToken)));
+                var picture = await reader.ReadAsync(cancellationToken);
+                await output.WriteAsync(ClusterText.Full(picture, TextLayout.TerminalWidth));
                 return 0;
             }
 

@@ -34,7 +34,8 @@ public sealed class PortForwardTests
         Assert.Equal(("", 0, 1003), (result.Errors, result.ExitCode, lines.Length));
         Assert.Equal(
             [
-                $"Forwarding 127.0.0.1:{_port} to default/sample, until Ctrl-C. Connect with any cluster client, without TLS:",
+                $"Forwarding 127.0.0.1:{_port} to default/sample, until Ctrl-C.",
+                "Connect with any cluster client, without TLS:",
                 $$"""  export REDISCLI_AUTH="$(kubectl --kubeconfig {{api.Server.Kubeconfig}} get secret mine -n default -o 'jsonpath={.data.redis\.password}' | base64 -d)" """.TrimEnd(),
                 $"  redis-cli -c -p {_port}",
             ],
@@ -134,7 +135,10 @@ public sealed class PortForwardTests
         api.Certificate = X509Certificate2.CreateFromPem(certificate, key);
         string[] own = ["--cert-file", Written("crt", certificate), "--key-file", Written("key", key)];
 
-        await AssertRefusedAsync(Start(api), "sample has TLS, and key ca.crt of Secret certificate cannot be read: give the CA certificates with --ca-file FILE");
+        await AssertRefusedAsync(
+            Start(api),
+            "sample has TLS, and key ca.crt of Secret certificate cannot be read: "
+            + "give the CA certificates with --ca-file FILE");
         await AssertRefusedAsync(Start(api, ["--ca-file", Written("stranger", stranger.Root), .. own]), "TLS with pod sample-0-0 fails (");
         using var forward = await StartAsync(api, ["--ca-file", Written("root", authority.Root), .. own]);
 

@@ -29,7 +29,8 @@ public sealed class LostServerTests
         Assert.Null(await stranded.AskAsync("PING"));
         await cluster[1].ThawAsync();
         Assert.Equal("+PONG", await answer);
-        Assert.Contains(gateway.Warnings, line => line.Contains($"pod orders-2-0 at {lost.Ip}: its node does not answer", StringComparison.Ordinal));
+        Assert.Contains(gateway.Warnings, line =>
+            line.Contains($"pod orders-2-0 at {lost.Ip}: its node does not answer", StringComparison.Ordinal));
     }
 }
 

@@ -46,7 +46,8 @@ public sealed class LoadTextTests
         redirects    42
         latency      p50 0.25 ms, p99 3.0 ms, max 51.5 ms
         longest gap  shard 0 0.05 s, shard 1 1.20 s, shard 10 0.07 s
-        messages     100 published, 99 delivered, 98 received, 1 missed, 3 subscriptions renewed
+        messages     100 published, 99 delivered, 98 received, 1 missed
+        renewed      3 subscriptions after an interruption
 
         """,
         LoadText.Full(Clean));
@@ -65,7 +66,7 @@ public sealed class LoadTextTests
 
     [Fact]
     public void The_line_of_a_log_names_the_longest_gap() => Assert.Equal(
-        "   10.0 s  writing: 12,345 acknowledged, 2 lost, 0 wrong, 5 errors, 42 redirects, p99 3.0 ms, longest gap 1.20 s (shard 1)",
+        "   10.0 s  writing: 12,345 acknowledged, 2 lost, 0 wrong, 5 errors, gap 1.20 s",
         LoadText.Line(new LoadProgress("writing", Hurt)));
 
     [Fact]

@@ -8,7 +8,7 @@ public sealed class ClusterTextTests
     public void A_ready_cluster_is_shown_whole() => Assert.Equal(
         """
         default/sample: 3 shards with 1 replica each, redis:7.0
-        pods ready 6/6, met 6/6, slots 16384/16384, replicas in sync 2/3: ready
+        pods ready 6/6, slots 16384/16384, in sync 2/3: ready
 
           Ready        yes  6 of 6 servers are ready and all 16384 slots are served
           Reconciling  no   Forming
@@ -26,16 +26,16 @@ public sealed class ClusterTextTests
     public void A_forming_cluster_says_what_it_waits_for() => Assert.Equal(
         """
         default/sample: 3 shards with 1 replica each, redis:7.0
-        pods ready 3/6, met 2/6, slots 0/16384, replicas in sync 0/3: waiting for 5 nodes to meet
+        pods ready 3/6, slots 0/16384, in sync 0/3: waiting for 5 nodes to meet
 
           Ready        no   waiting for 5 nodes to meet
           Reconciling  yes  waiting for 5 nodes to meet
           QuorumSafe   yes  MajoritySpread
 
-        SHARD  MASTER      REPLICAS                            SLOTS  KEYS       MEMORY
-        0      sample-0-0  sample-0-1 (master of nothing yet)  -      0          1.5 MiB
-        1      sample-1-0  sample-1-1 (not ready)              -      1,234,567  3.0 MiB
-        2      -           -                                   -      -          -
+        SHARD  MASTER      REPLICAS                SLOTS  KEYS       MEMORY
+        0      sample-0-0  sample-0-1 (joining)    -      0          1.5 MiB
+        1      sample-1-0  sample-1-1 (not ready)  -      1,234,567  3.0 MiB
+        2      -           -                       -      -          -
 
         """,
         ClusterText.Full(Pictures.Forming));
@@ -54,7 +54,7 @@ public sealed class ClusterTextTests
         0      sample-0-0  sample-0-1  0-5460       -     -
         1      sample-1-0  sample-1-1  5461-10922   -     -
         2      sample-2-0  sample-2-1  10923-16383  -     -
-        No server answers from here, so this is the operator's last report; keys, memory and links are unknown.
+        No server answers from here, so this is the operator's last report.
 
         """,
         ClusterText.Full(Pictures.FromAfar));
@@ -65,8 +65,22 @@ public sealed class ClusterTextTests
 
     [Fact]
     public void A_cluster_that_no_operator_has_seen_says_so() => Assert.Equal(
-        "pods ready 0/6, met 0/6, slots 0/16384, replicas in sync 0/3: not looked at by the operator yet (is it running?)",
+        "pods ready 0/6, slots 0/16384, in sync 0/3: not looked at by the operator yet (is it running?)",
         ClusterText.Progress(Pictures.JustApplied));
+
+    [Theory]
+    [InlineData(1, "waiting for the operator")]
+    [InlineData(31, "not looked at by the operator yet (is it running?)")]
+    public void The_operator_is_doubted_only_after_a_while(int seconds, string state) =>
+        Assert.Equal(state, ClusterText.State(Pictures.JustApplied with { Age = TimeSpan.FromSeconds(seconds) }));
+
+    [Theory]
+    [InlineData(60)]
+    [InlineData(80)]
+    public void Every_moment_fits_the_terminal(int width) => Assert.All(
+        new[] { Pictures.JustApplied, Pictures.ImageMissing, Pictures.Forming, Pictures.FromAfar }
+            .SelectMany(picture => ClusterText.Full(picture, width).Split('\n')),
+        line => Assert.True(line.Length <= width, line));
 
     [Fact]
     public void A_report_about_an_older_spec_is_no_readiness()
@@ -77,6 +91,6 @@ public sealed class ClusterTextTests
         };
 
         Assert.False(changed.IsReady);
-        Assert.EndsWith(": the operator has not looked at the last change yet", ClusterText.Progress(changed));
+        Assert.EndsWith(": awaiting the operator", ClusterText.Progress(changed));
     }
 }

@@ -11,7 +11,7 @@ public sealed class LiveViewTests
         default/sample: 3 shards with 1 replica each, redis:7.0
 
         pods ready        ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━  6/6
-        servers met         ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━  6/6
+        servers joined    ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━  6/6
         slots             ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━  16384/16384
         replicas in sync  ━━━━━━━━━━━━━━━━━━━━━───────────  2/3
 

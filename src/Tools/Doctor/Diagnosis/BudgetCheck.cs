@@ -31,7 +31,8 @@ static class BudgetCheck
                 yield return new(
                     isOurs && exam.IsChanging ? Urgency.Note : Urgency.Warning,
                     Name,
-                    $"budget {name} allows no eviction, with {status.CurrentHealthy} of {Plural.Of(status.ExpectedPods, "pod")} "
+                    $"budget {name} allows no eviction, "
+                    + $"with {status.CurrentHealthy} of {Plural.Of(status.ExpectedPods, "pod")} "
                     + $"ready: a drain of {Names(pods.Select(pod => pod.Host).Where(host => host.Length > 0))} hangs",
                     isForGood
                         ? $"let it allow one pod to be unavailable, or {narrow}"

@@ -83,7 +83,8 @@ static class OperatorCheck
             yield return new(
                 Urgency.Note,
                 Name,
-                $"{Plural.Of(roll.PodsLeft, "pod is", "pods are")} due for replacement ({due}), and spec.update.paused is true",
+                $"{Plural.Of(roll.PodsLeft, "pod is", "pods are")} due for replacement ({due}), "
+                + "and spec.update.paused is true",
                 "set spec.update.paused to false to go on");
         }
     }

@@ -1,0 +1,77 @@
+using System.Text.RegularExpressions;
+
+namespace Slotwise.Tools.CommandLine;
+
+/// <summary>Fits tables and prose into a width. Names, ids and commands to copy are never broken.</summary>
+static partial class TextLayout
+{
+    public const int Standard = 80;
+
+    const string Gap = "  ";
+
+    /// <summary>Null for a pipe or a file, where scripts expect one line for each message or object.</summary>
+    public static int? TerminalWidth => Console.IsOutputRedirected ? null : WindowWidth;
+
+    public static int? ErrorWidth => Console.IsErrorRedirected ? null : WindowWidth;
+
+    static int WindowWidth => Console.WindowWidth is > 0 and var width ? width : Standard;
+
+    public static string Fit(string text) => Wrap(text, TerminalWidth);
+
+    /// <summary>A long line goes on below its text, behind any label or number that it begins with.</summary>
+    public static string Wrap(string text, int? width) => width is { } most
+        ? string.Join('\n', text.Split('\n').Select(line => line.Length > most ? WrapLine(line, most) : line))
+        : text;
+
+    /// <summary>Aligns rows of equally many cells. The cells that gain most by it go on in further lines.</summary>
+    public static string Table(IReadOnlyList<IReadOnlyList<string>> rows, int? width)
+    {
+        var columns = Enumerable.Range(0, rows[0].Count).ToList();
+        var widths = columns.ConvertAll(column => rows.Max(row => row[column].Length));
+        var least = columns.ConvertAll(column => rows.SelectMany(row => Lines(row[column], 0)).Max(one => one.Length));
+        while (widths.Sum() + (Gap.Length * (columns.Count - 1)) > width && !widths.SequenceEqual(least))
+        {
+            widths[columns.MaxBy(column => widths[column] - least[column])]--;
+        }
+
+        var broken = rows.Select(row => columns.ConvertAll(column => Lines(row[column], widths[column]))).ToList();
+        var used = columns.ConvertAll(column => broken.SelectMany(row => row[column]).Max(line => line.Length));
+        return string.Concat(
+            from row in broken
+            from line in Enumerable.Range(0, row.Max(cell => cell.Count))
+            let cells = row.Select((cell, column) => (cell.ElementAtOrDefault(line) ?? "").PadRight(used[column]))
+            select string.Join(Gap, cells).TrimEnd() + "\n");
+    }
+
+    static string WrapLine(string line, int width)
+    {
+        var indent = Label().Match(line).Length;
+        return line[..indent] + string.Join("\n" + new string(' ', indent), Lines(line[indent..], width - indent));
+    }
+
+    static List<string> Lines(string text, int width)
+    {
+        List<string> lines = [""];
+        foreach (var piece in Piece().Matches(text).Select(match => match.Value))
+        {
+            if (lines[^1].Length > 0 && lines[^1].Length + piece.Length > width)
+            {
+                lines.Add(piece.TrimStart());
+            }
+            else
+            {
+                lines[^1] += piece;
+            }
+        }
+
+        return lines;
+    }
+
+    [GeneratedRegex(@"^( *\d+\. |CRITICAL |.{0,28}  +)")]
+    private static partial Regex Label();
+
+    /// <summary>A command up to the end of its clause, a range of slots, an amount of memory, or a word.</summary>
+    [GeneratedRegex(
+        @"\s*(\(?(kubectl|slotwise|redis-cli|helm) .*?([,;.)](?= )|$)|[\d-]+,(?=\S*-)|\S+( [KMGT]iB\S*)?)")]
+    private static partial Regex Piece();
+}
