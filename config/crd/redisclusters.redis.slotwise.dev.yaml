@@ -151,7 +151,7 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               resources:
-                description: 'Processor and memory of each server. Set a memory limit: maxmemory is derived from it, and without one a server may grow until its host ends it. A change resizes the running pods where Kubernetes can do that, and else replaces them.'
+                description: 'CPU and memory of each server. Set a memory limit: maxmemory is derived from it, and without one a server may grow until it is OOM-killed. A change resizes the running pods where Kubernetes can do that, and else replaces them.'
                 type: object
                 properties:
                   limits:
@@ -241,18 +241,18 @@ spec:
                 - size
                 x-kubernetes-validations:
                 - rule: has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
-                  message: "storage.storageClassName cannot be changed, because a claim's class is fixed: restore it, or make a new RedisCluster and move the data by its spec.follow.cluster"
+                  message: "storage.storageClassName cannot be changed, because a PVC's class is fixed: restore it, or make a new RedisCluster and move the data by its spec.follow.cluster"
                   fieldPath: .storageClassName
               config:
-                description: "Directives of redis.conf, such as maxmemory-policy: allkeys-lru. What the server can change while it runs is changed live on every node and read back, the rest by replacing pods. Directives that the operator owns are refused: addresses and ports, the cluster's own files, users, TLS, replication, modules. Values are written as in redis.conf; true is yes and false is no, and quotes within the quotes of YAML do not belong to a value."
+                description: "Settings of redis.conf, such as maxmemory-policy: allkeys-lru. What the server can change while it runs is changed live on every server and read back, the rest by replacing pods. Settings that the operator owns are refused: addresses and ports, the cluster's own files, users, TLS, replication, modules. Values are written as in redis.conf; true is yes and false is no, and quotes within the quotes of YAML do not belong to a value."
                 type: object
                 x-kubernetes-validations:
                 - rule: '!(has(self.aclfile) || has(self.appenddirname) || has(self.appendfilename) || has(self.bind) || has(self.cluster__dash__allow__dash__replica__dash__migration) || has(self.cluster__dash__config__dash__file) || has(self.cluster__dash__databases) || has(self.cluster__dash__enabled) || has(self.cluster__dash__port) || has(self.cluster__dash__replica__dash__no__dash__failover) || has(self.daemonize) || has(self.dbfilename) || has(self.dir) || has(self.include) || has(self.loadmodule) || has(self.logfile) || has(self.masterauth) || has(self.masteruser) || has(self.pidfile) || has(self.port) || has(self.primaryauth) || has(self.primaryuser) || has(self.proc__dash__title__dash__template) || has(self.protected__dash__mode) || has(self.rename__dash__command) || has(self.replicaof) || has(self.requirepass) || has(self.supervised) || has(self.unixsocket) || has(self.unixsocketperm) || has(self.user) || has(self.cluster__dash__announce__dash__bus__dash__port) || has(self.cluster__dash__announce__dash__client__dash__ipv4) || has(self.cluster__dash__announce__dash__client__dash__ipv6) || has(self.cluster__dash__announce__dash__client__dash__port) || has(self.cluster__dash__announce__dash__client__dash__tls__dash__port) || has(self.cluster__dash__announce__dash__hostname) || has(self.cluster__dash__announce__dash__human__dash__nodename) || has(self.cluster__dash__announce__dash__ip) || has(self.cluster__dash__announce__dash__port) || has(self.cluster__dash__announce__dash__tls__dash__port) || has(self.replica__dash__announce__dash__ip) || has(self.replica__dash__announce__dash__port) || has(self.tls__dash__auth__dash__clients) || has(self.tls__dash__auth__dash__clients__dash__user) || has(self.tls__dash__auto__dash__reload__dash__interval) || has(self.tls__dash__ca__dash__cert__dash__dir) || has(self.tls__dash__ca__dash__cert__dash__file) || has(self.tls__dash__cert__dash__file) || has(self.tls__dash__ciphers) || has(self.tls__dash__ciphersuites) || has(self.tls__dash__client__dash__cert__dash__file) || has(self.tls__dash__client__dash__key__dash__file) || has(self.tls__dash__client__dash__key__dash__file__dash__pass) || has(self.tls__dash__cluster) || has(self.tls__dash__dh__dash__params__dash__file) || has(self.tls__dash__key__dash__file) || has(self.tls__dash__key__dash__file__dash__pass) || has(self.tls__dash__port) || has(self.tls__dash__prefer__dash__server__dash__ciphers) || has(self.tls__dash__protocols) || has(self.tls__dash__replication) || has(self.tls__dash__session__dash__cache__dash__size) || has(self.tls__dash__session__dash__cache__dash__timeout) || has(self.tls__dash__session__dash__caching))'
                   message: 'config must not hold what the operator sets itself, which is aclfile, appenddirname, appendfilename, bind, cluster-allow-replica-migration, cluster-config-file, cluster-databases, cluster-enabled, cluster-port, cluster-replica-no-failover, daemonize, dbfilename, dir, include, loadmodule, logfile, masterauth, masteruser, pidfile, port, primaryauth, primaryuser, proc-title-template, protected-mode, rename-command, replicaof, requirepass, supervised, unixsocket, unixsocketperm, user, tls-*, cluster-announce-*, replica-announce-*: remove it'
                 - rule: '!(has(self.cluster__dash__slave__dash__no__dash__failover) || has(self.cluster__dash__slave__dash__validity__dash__factor) || has(self.lua__dash__time__dash__limit) || has(self.min__dash__slaves__dash__max__dash__lag) || has(self.min__dash__slaves__dash__to__dash__write) || has(self.repl__dash__ping__dash__slave__dash__period) || has(self.slave__dash__announce__dash__ip) || has(self.slave__dash__announce__dash__port) || has(self.slave__dash__ignore__dash__maxmemory) || has(self.slave__dash__lazy__dash__flush) || has(self.slave__dash__priority) || has(self.slave__dash__read__dash__only) || has(self.slave__dash__serve__dash__stale__dash__data) || has(self.slaveof))'
-                  message: 'config takes one name for each directive, so that none is set twice: write replica where the old name says slave, and busy-reply-threshold for lua-time-limit'
+                  message: 'config takes one name for each setting, so that none is set twice: write replica where the old name says slave, and busy-reply-threshold for lua-time-limit'
                 - rule: "!has(self.cluster__dash__node__dash__timeout) || string(self.cluster__dash__node__dash__timeout).matches('^([2-9][0-9]{3}|[1-5][0-9]{4}|60000)$')"
-                  message: 'config.cluster-node-timeout must be 2000 to 60000 milliseconds: below, a pause of the host is taken for a failure, above, a failure goes unnoticed; write a value in the range'
+                  message: 'config.cluster-node-timeout must be 2000 to 60000 milliseconds: below, a pause of the node is taken for a failure, above, a failure goes unnoticed; write a value in the range'
                 - rule: "!has(self.cluster__dash__replica__dash__validity__dash__factor) || string(self.cluster__dash__replica__dash__validity__dash__factor).matches('^[1-9][0-9]{0,4}$')"
                   message: 'config.cluster-replica-validity-factor must be 1 to 99999: with 0 a replica of any age would be elected and newer writes lost; write at least 1'
                 - rule: "!has(self.busy__dash__reply__dash__threshold) || string(self.busy__dash__reply__dash__threshold).matches('^([1-9][0-9]{0,3}|[12][0-9]{4}|30000)$')"
@@ -980,13 +980,13 @@ spec:
                 type: object
                 properties:
                   nodeSelector:
-                    description: Labels that a host must carry.
+                    description: Labels that a node must carry.
                     type: object
                     additionalProperties:
                       type: string
                     maxProperties: 64
                   tolerations:
-                    description: Taints of hosts that the pods tolerate.
+                    description: Taints of nodes that the pods tolerate.
                     type: array
                     items:
                       description: A taint of hosts that a pod tolerates.
@@ -1010,7 +1010,7 @@ spec:
                           format: int64
                     maxItems: 64
                   affinity:
-                    description: Attraction to and repulsion from hosts and pods, beside what hosts and zones ask for.
+                    description: Affinity and anti-affinity to nodes and pods, beside what the fields hosts and zones ask for.
                     type: object
                     properties:
                       nodeAffinity:
@@ -1469,7 +1469,7 @@ spec:
                               - weight
                               - podAffinityTerm
                   topologySpreadConstraints:
-                    description: Rules of spreading, beside what hosts and zones ask for.
+                    description: Topology spread constraints, beside what the fields hosts and zones ask for.
                     type: array
                     items:
                       description: How evenly pods are spread over places.
@@ -1541,7 +1541,7 @@ spec:
                     minLength: 0
                     maxLength: 253
                   hosts:
-                    description: 'Whether pods of one shard are kept on different hosts: if possible, always (a pod waits until a host is free), or not.'
+                    description: 'Whether pods of one shard are kept on different nodes: if possible, always (a pod waits until a node is free), or not.'
                     type: string
                     enum:
                     - Preferred
@@ -1557,11 +1557,11 @@ spec:
                     - None
                     default: Preferred
                   respread:
-                    description: Whether masters that failovers brought together on one host or in one zone are spread again, by handing over when nothing else is to be done.
+                    description: Whether masters that failovers brought together on one node or in one zone are spread again, by handing over when nothing else is to be done.
                     type: boolean
                     default: true
               podTemplate:
-                description: 'Merged into the template of every pod, lists by name: labels, annotations, sidecar containers, volumes. The container redis may add env and volumeMounts only. hostNetwork, hostPID, hostIPC, privileged containers and the like are refused. A change replaces the pods. The NetworkPolicy of the cluster closes the ports of sidecars: one of your own that selects the label slotwise.dev/cluster opens them.'
+                description: 'Merged into the template of every pod, lists by name: labels, annotations, sidecar containers, volumes. The container redis may add env and volumeMounts only. hostNetwork, hostPID, hostIPC, privileged containers and the like are refused. A change replaces the pods. The NetworkPolicy of the cluster blocks the ports of sidecars: one of your own that selects the label slotwise.dev/cluster opens them.'
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               rebalance:
@@ -1662,7 +1662,7 @@ spec:
                     pattern: ^([0-9]{1,3}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                     default: 1h
               users:
-                description: Further ACL users. They are set on running servers, and put right where somebody changes them there. A user that is taken out of the list is deleted, and its connections end.
+                description: Further ACL users. They are set on running servers, and corrected when somebody changes them there. A user that is taken out of the list is deleted, and its connections end.
                 type: array
                 items:
                   description: An ACL user of the servers.
@@ -1717,7 +1717,7 @@ spec:
                 type: object
                 properties:
                   secretName:
-                    description: A Secret of type kubernetes.io/tls with tls.crt, tls.key and ca.crt; its renewal is taken up live. The certificate has the names *.NAME-nodes.NAMESPACE.svc and NAME.NAMESPACE.svc, and may be used by servers and by clients, as the Redis nodes are both to each other.
+                    description: A Secret of type kubernetes.io/tls with tls.crt, tls.key and ca.crt; its renewal is taken up live. The certificate has the names *.NAME-nodes.NAMESPACE.svc and NAME.NAMESPACE.svc, and may be used by servers and by clients, as the servers are both to each other.
                     type: string
                     minLength: 1
                     maxLength: 253
@@ -1744,7 +1744,7 @@ spec:
                     required:
                     - name
                   caSecret:
-                    description: Roots that are trusted beside those of ca.crt. Name them where the issuer leaves ca.crt out, or puts only an intermediate there, as with an offline root.
+                    description: CA certificates that are trusted beside those of ca.crt. Name them where the issuer leaves ca.crt out, or puts only an intermediate there, as with an offline root.
                     type: object
                     properties:
                       name:
@@ -1796,7 +1796,7 @@ spec:
                     maximum: 65535
                     default: 9121
                   resources:
-                    description: Processor and memory of each exporter. By default it requests 10m and 32Mi, and is limited to 128Mi. Where spec.resources limits the processor, both its requests and its limits are 100m and 128Mi, so that a Guaranteed pod stays one.
+                    description: CPU and memory of each exporter. By default it requests 10m and 32Mi, and is limited to 128Mi. Where spec.resources limits the processor, both its requests and its limits are 100m and 128Mi, so that a Guaranteed pod stays one.
                     type: object
                     properties:
                       limits:
@@ -1884,7 +1884,7 @@ spec:
                     description: Set it to false where load balancers lead straight to pods. By default each Service also gets a node port, to which source ranges do not apply.
                     type: boolean
                   externalTrafficPolicy:
-                    description: Cluster, the default, lets every host pass connections on. With Local only the hosts of the gateway's pods do, which saves a hop.
+                    description: Cluster, the default, lets every node pass connections on. With Local only the nodes of the gateway's pods do, which saves a hop.
                     type: string
                     enum:
                     - Cluster
@@ -1896,7 +1896,7 @@ spec:
                     minimum: 1
                     maximum: 62535
                   firstLoadBalancerPort:
-                    description: Gives each load balancer a port of its own, counted as with firstNodePort. k3s and k3d need that, as their load balancers share the addresses of the hosts. By default all have port 6379.
+                    description: Gives each load balancer a port of its own, counted as with firstNodePort. k3s and k3d need that, as their load balancers share the addresses of the nodes. By default all have port 6379.
                     type: integer
                     format: int32
                     minimum: 1
@@ -1918,7 +1918,7 @@ spec:
                         minLength: 1
                         maxLength: 1024
                       resources:
-                        description: Processor and memory of each. By default it requests 100m and 64Mi, and is limited to 512Mi.
+                        description: CPU and memory of each. By default it requests 100m and 64Mi, and is limited to 512Mi.
                         type: object
                         properties:
                           limits:
@@ -2150,7 +2150,7 @@ spec:
                         type: object
                         properties:
                           claimName:
-                            description: A claim in the cluster's namespace.
+                            description: A PVC in the cluster's namespace.
                             type: string
                             minLength: 1
                             maxLength: 253
@@ -2190,7 +2190,7 @@ spec:
                             required:
                             - name
                           caSecret:
-                            description: 'A Secret with the key ca.crt: the roots to trust instead of the public ones.'
+                            description: 'A Secret with the key ca.crt: the CA certificates to trust instead of the public ones.'
                             type: object
                             properties:
                               name:
@@ -2283,7 +2283,7 @@ spec:
                         minLength: 1
                         maxLength: 1024
                       serviceAccountName:
-                        description: The service account whose identity reaches the store. It needs no rights in Kubernetes.
+                        description: The service account whose identity reaches the store. It needs no RBAC permissions.
                         type: string
                         minLength: 1
                         maxLength: 253
@@ -2345,7 +2345,7 @@ spec:
                         type: object
                         properties:
                           claimName:
-                            description: A claim in the cluster's namespace.
+                            description: A PVC in the cluster's namespace.
                             type: string
                             minLength: 1
                             maxLength: 253
@@ -2385,7 +2385,7 @@ spec:
                             required:
                             - name
                           caSecret:
-                            description: 'A Secret with the key ca.crt: the roots to trust instead of the public ones.'
+                            description: 'A Secret with the key ca.crt: the CA certificates to trust instead of the public ones.'
                             type: object
                             properties:
                               name:
@@ -2469,7 +2469,7 @@ spec:
                         minLength: 1
                         maxLength: 1024
                       serviceAccountName:
-                        description: The service account whose identity reaches the store. It needs no rights in Kubernetes.
+                        description: The service account whose identity reaches the store. It needs no RBAC permissions.
                         type: string
                         minLength: 1
                         maxLength: 253
@@ -2516,12 +2516,12 @@ spec:
                 type: object
                 properties:
                   address:
-                    description: HOST:PORT of one server, of a Sentinel, or of any node of a cluster. The default port is 6379.
+                    description: HOST:PORT of one server, of a Sentinel, or of any server of a cluster. The default port is 6379.
                     type: string
                     minLength: 1
                     maxLength: 300
                   cluster:
-                    description: A RedisCluster in this namespace. Its address, password and roots are found by themselves.
+                    description: A RedisCluster in this namespace. Its address, password and CA certificates are found automatically.
                     type: string
                     minLength: 1
                     maxLength: 40
@@ -2548,11 +2548,11 @@ spec:
                     required:
                     - name
                   tls:
-                    description: Switches TLS on. With {}, public roots are trusted.
+                    description: Switches TLS on. With {}, public CA certificates are trusted.
                     type: object
                     properties:
                       caSecret:
-                        description: The roots of the source's certificates.
+                        description: The CA certificates of the source's certificates.
                         type: object
                         properties:
                           name:
@@ -2611,7 +2611,7 @@ spec:
                         required:
                         - name
                   promote:
-                    description: 'Switches over, which cannot be taken back. CloseSource makes the source refuse writes, and loses none. WritersStopped is your word that nobody writes to a source that cannot be closed for good; it is closed as far as it allows. Force opens the cluster at once, and leaves the source alone: what has not arrived is lost.'
+                    description: 'Switches over, which cannot be taken back. CloseSource makes the source refuse writes, and loses none. WritersStopped confirms that nobody writes to a source that cannot be kept read-only; writes are blocked as far as it allows. Force opens the cluster at once, and leaves the source alone: what has not arrived is lost.'
                     type: string
                     enum:
                     - CloseSource
@@ -2683,7 +2683,7 @@ spec:
               message: 'config.min-replicas-to-write must be 0 or less than replicasPerShard, else a shard that loses one replica refuses every write: lower it or add replicas'
               fieldPath: .config
             - rule: has(self.storage) == has(oldSelf.storage)
-              message: "storage can be neither added nor removed, because a StatefulSet's claims are fixed: make a new RedisCluster and move the data by its spec.follow.cluster"
+              message: "storage can be neither added nor removed, because a StatefulSet's PVCs are fixed: make a new RedisCluster and move the data by its spec.follow.cluster"
               fieldPath: .storage
             - rule: "!has(self.users) || self.users.all(user, user.name != 'default' && !user.name.startsWith('slotwise-'))"
               message: "users must not name default, whose password is that of spec.auth, nor a user that begins with slotwise-, as the operator's own do: choose another name"
@@ -2718,7 +2718,7 @@ spec:
                 type: integer
                 format: int64
               conditions:
-                description: "Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one host or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed. With backup also BackupOverdue and BackupHeld, and with restoreFrom also Restored. With follow also Following and Promotable, and while writes are refused also ReadOnly. With autoscaling also Autoscaled, and while the shards carry unequal parts also Skewed."
+                description: "Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one node or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed. With backup also BackupOverdue and BackupHeld, and with restoreFrom also Restored. With follow also Following and Promotable, and while writes are refused also ReadOnly. With autoscaling also Autoscaled, and while the shards carry unequal parts also Skewed."
                 type: array
                 items:
                   description: A condition as kstatus and kubectl wait read it.
@@ -2812,7 +2812,7 @@ spec:
                 description: Where clients outside connect first, as HOST:PORT; absent without spec.access, and while its Service has no address.
                 type: string
               binding:
-                description: The Secret that connects an application, in the keys of the Service Binding specification; absent until a server accepts its login.
+                description: The Secret that connects an application, in the keys of the Service Binding specification; absent until a server accepts its credentials.
                 type: object
                 properties:
                   name:

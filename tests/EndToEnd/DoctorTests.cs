@@ -109,7 +109,7 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
             "WARNING  agreement: servers do not know each other",
             $"WARNING  open slots: a move has left slot {open} open on {PodOf(owner)}",
             $"WARNING  lag: {PodOf(replica)} has had no link to {PodOf(owner)}",
-            $"WARNING  ghosts: node {ghost.Id}",
+            $"WARNING  ghosts: server {ghost.Id}",
             "WARNING  budgets: budget theirs selects pods that have another budget",
             $"WARNING  configuration: appendfsync should be everysec, but is no on {PodOf(other)}",
             "WARNING  configuration: hz was set by hand",

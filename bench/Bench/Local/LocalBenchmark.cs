@@ -27,7 +27,7 @@ static class LocalBenchmark
                 // until it is up
             }
 
-            Report.Alone("localkube up until its node is Ready", Stopwatch.GetElapsedTime(start).TotalSeconds, "s");
+            Report.Alone("localkube up until its host is Ready", Stopwatch.GetElapsedTime(start).TotalSeconds, "s");
             using var client = new KubernetesClient(KubernetesConfiguration.Load(kubeconfig, null, TimeProvider.System), TimeProvider.System);
             start = Stopwatch.GetTimestamp();
             await client.CreateAsync(Set(), cancellationToken);

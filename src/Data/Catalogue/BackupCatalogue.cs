@@ -86,7 +86,8 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
 
             return named is []
                 ? null
-                : string.Join(", and ", named.Take(3).Prepend($"{backup.Id} has only {Plural.Grouped(backup.Keys, "key")}"));
+                : string.Join(
+                    ", and ", named.Take(3).Prepend($"{backup.Id} has only {Plural.Grouped(backup.Keys, "key")}"));
         }
         catch (TransferException error) when (error.Reason == Failure.StoreRefused)
         {

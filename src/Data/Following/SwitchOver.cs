@@ -236,7 +236,8 @@ sealed class SwitchOver(
         Safeguards.AssertIsAnother(board, master, token);
         if ((master.IsInCluster && board.Report.Upstream is [_, ..]) || gate.IsClosedByAnother(board.Report))
         {
-            throw Failed("the source is a standby, or was made read-only by another switchover: follow what takes the writes");
+            throw Failed(
+                "the source is a standby, or was made read-only by another switchover: follow what takes the writes");
         }
     }
 

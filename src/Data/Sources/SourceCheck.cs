@@ -52,12 +52,14 @@ public static class SourceCheck
             }
             else if (!master.IsInCluster && SourceGate.FindRewriteObstacle(server) is { } why)
             {
-                warnings.Add($"a restart would make it writable again ({why}), so the switchover needs --writers-stopped");
+                warnings.Add(
+                    $"a restart would make it writable again ({why}), so the switchover needs --writers-stopped");
             }
         }
 
         return new SourceFacts(
-            $"{address.Endpoint} is {product} ({finder.Mode}, masters: {shards.Count}), with {Plural.Grouped(keys, "key")} in "
+            $"{address.Endpoint} is {product} ({finder.Mode}, masters: {shards.Count}), "
+            + $"with {Plural.Grouped(keys, "key")} in "
             + $"{ByteText.Of(bytes)}{(types.Count > 0 ? $"; a sample has {string.Join(", ", types)}" : "")}",
             bytes,
             [.. warnings.Distinct()])

@@ -125,7 +125,8 @@ sealed class SourceFinder(Func<SourceAddress> read, CancellationToken token) : I
             ? shards
             : throw new TransferException(
                 Failure.SourceUnreachable,
-                $"{server} knows no master for {Plural.Of(table.CoveredSlots.Complement().Count, "slot")}: repair the source");
+                $"{server} knows no master for {Plural.Of(table.CoveredSlots.Complement().Count, "slot")}: "
+                + "repair the source");
 
         ServerAddress Reach(ClusterNode node) =>
             node is { IsMyself: true, Ip: "" } ? server.Address

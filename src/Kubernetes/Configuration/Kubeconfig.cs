@@ -38,7 +38,8 @@ sealed class Kubeconfig
         var skipVerify = cluster.Flag("insecure-skip-tls-verify");
         if (skipVerify && authorities is not null)
         {
-            throw cluster.Wrong("insecure-skip-tls-verify", "is true although a CA certificate is given; remove one of them");
+            throw cluster.Wrong(
+                "insecure-skip-tls-verify", "is true although a CA certificate is given; remove one of them");
         }
 
         var server = Server(cluster);

@@ -175,7 +175,8 @@ public sealed partial class Controller<T>(
     [LoggerMessage(Level = LogLevel.Debug, Message = "{Key}: the reconcile was abandoned, as this process ends")]
     static partial void LogAbandoned(ILogger logger, NamespacedName key);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Key}: the reconcile took longer than {Seconds} s and was cancelled")]
+    [LoggerMessage(
+        Level = LogLevel.Warning, Message = "{Key}: the reconcile took longer than {Seconds} s and was cancelled")]
     static partial void LogTooSlow(ILogger logger, NamespacedName key, double seconds);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Key}: the reconcile failed ({Failures} in a row): {Reason}")]

@@ -7,9 +7,11 @@ static class QueueMetrics
 {
     static readonly Meter Meter = new("Slotwise.Kubernetes.Queues");
 
-    public static Counter<long> Adds { get; } = Meter.CreateCounter<long>("slotwise.workqueue.adds", "{key}", "Times that a cluster was queued for a reconcile.");
+    public static Counter<long> Adds { get; } = Meter.CreateCounter<long>(
+        "slotwise.workqueue.adds", "{key}", "Times that a cluster was queued for a reconcile.");
 
-    public static Counter<long> Retries { get; } = Meter.CreateCounter<long>("slotwise.workqueue.retries", "{key}", "Reconciles that were put off after a failure.");
+    public static Counter<long> Retries { get; } = Meter.CreateCounter<long>(
+        "slotwise.workqueue.retries", "{key}", "Reconciles that were put off after a failure.");
 
     public static Histogram<double> Waits { get; } = Meter.CreateHistogram(
         "slotwise.workqueue.wait",

@@ -235,7 +235,14 @@ sealed class SetSlotRun
         if (error.Length > 0)
         {
             var kind = error.StartsWith("NOPERM", StringComparison.Ordinal) ? SlotMoveObstacleKind.NoPermission : SlotMoveObstacleKind.Refused;
-            _obstacles.Block(new SlotMoveObstacle(kind, slots, string.Create(CultureInfo.InvariantCulture, $"{end.Session.Endpoint} refused to set the state of {Plural.Of(slots.Count, "slot")} from {slots.NextSlot(0)} on: {error}")));
+            _obstacles.Block(
+                new SlotMoveObstacle(
+                    kind,
+                    slots,
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"{end.Session.Endpoint} refused to set the state of {Plural.Of(slots.Count, "slot")} from "
+                        + $"{slots.NextSlot(0)} on: {error}")));
         }
 
         return slots;

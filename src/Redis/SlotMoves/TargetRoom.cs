@@ -25,7 +25,11 @@ sealed class TargetRoom(SlotMove move, SlotMoveObstacles obstacles)
         obstacles.Stop(new SlotMoveObstacle(
             SlotMoveObstacleKind.NoMemory,
             slots,
-            string.Create(CultureInfo.InvariantCulture, $"{Plural.Of(slots.Count, "slot")} from {slots.NextSlot(0)} on would need {ByteText.Of(needed)} at {move.Target.Session.Endpoint}, which uses {ByteText.Of(info.UsedMemory)} of its maxmemory {ByteText.Of(info.MaxMemory)}, of which a tenth is kept free")));
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{Plural.Of(slots.Count, "slot")} from {slots.NextSlot(0)} on would need {ByteText.Of(needed)} at "
+                + $"{move.Target.Session.Endpoint}, which uses {ByteText.Of(info.UsedMemory)} of its maxmemory "
+                + $"{ByteText.Of(info.MaxMemory)}, of which a tenth is kept free")));
         return false;
     }
 }

@@ -46,7 +46,7 @@ public sealed class SwitchOverTests
 
         await using var second = await Standby.MakeAsync(source.Endpoint, shards: 1);
         second.Start().Orders = new() { Promotes = true, ClosesSource = true };
-        Assert.Contains("another switch-over", (await second.AwaitAsync(Failure.SourceNotClosed)).Problem);
+        Assert.Contains("another switchover", (await second.AwaitAsync(Failure.SourceNotClosed)).Problem);
     }
 
     [Fact]
@@ -156,7 +156,7 @@ public sealed class SwitchOverTests
         first.Orders = second.Orders = new() { Promotes = true, ClosesSource = true };
 
         var ends = await Task.WhenAll(new[] { first, second }.Select(one => one.AwaitAsync(report =>
-            report.Phase == FollowPhase.Promoted || $"{report.Problem}".Contains("another switch-over"))));
+            report.Phase == FollowPhase.Promoted || $"{report.Problem}".Contains("another switchover"))));
         Assert.Single(ends, report => report.Phase == FollowPhase.Promoted);
         Assert.InRange(await BarAsync(source), WriteBar.Tentative, int.MaxValue);
     }

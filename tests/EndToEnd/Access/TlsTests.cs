@@ -80,7 +80,7 @@ public sealed class TlsTests(KubernetesFixture kubernetes) : EndToEndTest(kubern
         await secured.WaitForConditionAsync("Reconciling", "Encrypting", "kubelets tell all pods");
         await using (var load = await FullLoad.StartAsync(secured, keys: 2000, rate: 300))
         {
-            await secured.WaitForConditionAsync("Encrypted", "Pending", "3 servers still have a port in the clear");
+            await secured.WaitForConditionAsync("Encrypted", "Pending", "3 servers still have a plain-text port");
             await secured.WaitForConditionAsync("Encrypted", "Required");
             await secured.WaitUntilShapedAsync(2, 1, Patience);
             await AssertNobodyFailedAsync(secured);

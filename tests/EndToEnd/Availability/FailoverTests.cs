@@ -83,7 +83,7 @@ public sealed partial class FailoverTests(KubernetesFixture kubernetes) : EndToE
     [Fact]
     public async Task A_drain_of_the_host_of_most_masters_is_survived()
     {
-        const string What = "drain of the node of two of three masters, without volumes";
+        const string What = "drain of the host of two of three masters, without volumes";
         using var failing = await CreateAsync(3);
         var host = await GatherAsync(failing, masters: 2);
 

@@ -85,7 +85,7 @@ public sealed class BackupTests(KubernetesFixture kubernetes) : BackupTest(kuber
         Assert.Contains(id, await SlotwiseAsync("backup", "list", folder));
         Assert.Contains("100 keys", await SlotwiseAsync("backup", "verify", folder));
         Assert.Contains(
-            "100 keys were written", await SlotwiseAsync("import", "orders", $"{folder}/{id}", "-n", ns.Name));
+            "imported 100 keys", await SlotwiseAsync("import", "orders", $"{folder}/{id}", "-n", ns.Name));
         Assert.Equal(100, await cluster.CountKeysAsync());
     }
 }

@@ -15,7 +15,7 @@ public sealed class FirstSlotTests(KubernetesFixture kubernetes) : EndToEndTest(
         await cluster.ApplyAsync(1, 1, storage);
         await cluster.WaitUntilReadyAsync();
         await cluster.ApplyAsync(2, 1, storage, "rebalance: {mode: Manual}");
-        await cluster.WaitForConditionAsync("Ready", "Ready", "all 4 nodes");
+        await cluster.WaitForConditionAsync("Ready", "Ready", "all 4 servers");
         await cluster.ChangeAsync("\"paused\": true");
         await Task.Delay(TimeSpan.FromSeconds(2));
         var table = await cluster.AskAsync((await cluster.AddressesAsync())[0], "CLUSTER", "NODES");

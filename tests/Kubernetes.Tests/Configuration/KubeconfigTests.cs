@@ -105,7 +105,9 @@ public sealed class KubeconfigTests : IDisposable
         { Config("{auth-provider: {name: oidc}}"), "kubeconfig {0}: users[me].user.auth-provider.config is not set" },
         { Config("{auth-provider: {name: oidc, config: {idp-issuer-url: accounts}}}"), "kubeconfig {0}: users[me].user.auth-provider.config.idp-issuer-url \"accounts\" is not an address such as https://accounts.example.com" },
         { Config("{auth-provider: {name: oidc, config: {idp-issuer-url: 'https://a'}}}"), "kubeconfig {0}: users[me].user.auth-provider.config.client-id is not set" },
-        { Config("{as: admin}"), "kubeconfig {0}: users[me].user.as (impersonation) is not supported; use a user with the RBAC permissions needed" },
+        { Config("{as: admin}"),
+        "kubeconfig {0}: users[me].user.as (impersonation) is not supported; "
+        + "use a user with the RBAC permissions needed" },
         { Config("{exec: {command: x}}"), "kubeconfig {0}: users[me].user.exec.apiVersion is not set" },
         { Config("{exec: {command: x, apiVersion: client.authentication.k8s.io/v1alpha1}}"), "kubeconfig {0}: users[me].user.exec.apiVersion \"client.authentication.k8s.io/v1alpha1\" is not supported; client.authentication.k8s.io/v1 and v1beta1 are" },
         { Config("{exec: {apiVersion: client.authentication.k8s.io/v1}}"), "kubeconfig {0}: users[me].user.exec.command is not set" },

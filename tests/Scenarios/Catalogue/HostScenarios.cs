@@ -11,15 +11,15 @@ static class HostScenarios
 
     public static readonly IReadOnlyList<Scenario> List =
     [
-        new("the node of a master is lost and comes back", Promise.OnlyUnreplicated, run => LoseAsync(run, isMaster: true, comesBack: true))
+        new("the host of a master is lost and comes back", Promise.OnlyUnreplicated, run => LoseAsync(run, isMaster: true, comesBack: true))
         {
             Storage = [Storage.Memory, Storage.Volume],
         },
-        new("the node of a master is lost for good", Promise.OnlyUnreplicated, run => LoseAsync(run, isMaster: true, comesBack: false))
+        new("the host of a master is lost for good", Promise.OnlyUnreplicated, run => LoseAsync(run, isMaster: true, comesBack: false))
         {
             Storage = [Storage.Memory, Storage.Volume],
         },
-        new("the node of a replica is lost and comes back", Promise.OnlyUnreplicated, run => LoseAsync(run, isMaster: false, comesBack: true)),
+        new("the host of a replica is lost and comes back", Promise.OnlyUnreplicated, run => LoseAsync(run, isMaster: false, comesBack: true)),
         new("a master's pod is deleted without grace while its process lives on a host that is cut off", Promise.OnlyUnreplicated, DeleteOnCutHostAsync)
         {
             AlwaysIn = Shape.Three,

@@ -41,7 +41,10 @@ public sealed record RedisClusterAccess
     /// <summary>Set it to false where load balancers lead straight to pods. By default each Service also gets a node port, to which source ranges do not apply.</summary>
     public bool? AllocateLoadBalancerNodePorts { get; init; }
 
-    /// <summary>Cluster, the default, lets every node pass connections on. With Local only the nodes of the gateway's pods do, which saves a hop.</summary>
+    /// <summary>
+    /// Cluster, the default, lets every node pass connections on. With Local only the nodes of the gateway's pods do,
+    /// which saves a hop.
+    /// </summary>
     public TrafficPolicy? ExternalTrafficPolicy { get; init; }
 
     /// <summary>

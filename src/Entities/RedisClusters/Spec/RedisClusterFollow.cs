@@ -12,7 +12,9 @@ public sealed record RedisClusterFollow
     [StringLength(300, MinimumLength = 1)]
     public string? Address { get; init; }
 
-    /// <summary>A RedisCluster in this namespace. Its address, password and CA certificates are found automatically.</summary>
+    /// <summary>
+    /// A RedisCluster in this namespace. Its address, password and CA certificates are found automatically.
+    /// </summary>
     [StringLength(40, MinimumLength = 1)]
     public string? Cluster { get; init; }
 

@@ -27,8 +27,9 @@ public sealed record RedisClusterMetrics
     public int Port { get; set; } = 9121;
 
     /// <summary>
-    /// CPU and memory of each exporter. By default it requests 10m and 32Mi, and is limited to 128Mi. Where spec.resources limits the processor, both its
-    /// requests and its limits are 100m and 128Mi, so that a Guaranteed pod stays one.
+    /// CPU and memory of each exporter. By default it requests 10m and 32Mi, and is limited to 128Mi. Where
+    /// spec.resources limits the processor, both its requests and its limits are 100m and 128Mi, so that a Guaranteed
+    /// pod stays one.
     /// </summary>
     public V1ResourceRequirements? Resources { get; init; }
 }

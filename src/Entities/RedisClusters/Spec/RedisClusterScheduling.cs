@@ -22,13 +22,19 @@ public sealed record RedisClusterScheduling
     [StringLength(253)]
     public string? PriorityClassName { get; init; }
 
-    /// <summary>Whether pods of one shard are kept on different nodes: if possible, always (a pod waits until a node is free), or not.</summary>
+    /// <summary>
+    /// Whether pods of one shard are kept on different nodes: if possible, always (a pod waits until a node is free),
+    /// or not.
+    /// </summary>
     public Spread Hosts { get; init; }
 
     /// <summary>Whether pods of one shard are kept in different zones: if possible, always (a pod waits until a zone is free), or not.</summary>
     public Spread Zones { get; init; }
 
-    /// <summary>Whether masters that failovers brought together on one node or in one zone are spread again, by handing over when nothing else is to be done.</summary>
+    /// <summary>
+    /// Whether masters that failovers brought together on one node or in one zone are spread again, by handing over
+    /// when nothing else is to be done.
+    /// </summary>
     public bool Respread { get; set; } = true;
 }
 

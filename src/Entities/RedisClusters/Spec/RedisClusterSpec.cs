@@ -48,8 +48,9 @@ public sealed record RedisClusterSpec
     public IReadOnlyList<SecretReference> ImagePullSecrets { get; init => field = value ?? []; } = [];
 
     /// <summary>
-    /// CPU and memory of each server. Set a memory limit: maxmemory is derived from it, and without one a server may grow until its node ends it.
-    /// A change resizes the running pods where Kubernetes can do that, and else replaces them.
+    /// CPU and memory of each server. Set a memory limit: maxmemory is derived from it, and without one a server may
+    /// grow until it is OOM-killed. A change resizes the running pods where Kubernetes can do that, and else replaces
+    /// them.
     /// </summary>
     public V1ResourceRequirements Resources { get; init => field = value ?? new(); } = new();
 
@@ -63,9 +64,10 @@ public sealed record RedisClusterSpec
     public RedisClusterStorage? Storage { get; init; }
 
     /// <summary>
-    /// Settings of redis.conf, such as maxmemory-policy: allkeys-lru. What the server can change while it runs is changed live on every server and read back,
-    /// the rest by replacing pods. Settings that the operator owns are refused: addresses and ports, the cluster's own files, users, TLS, replication, modules.
-    /// Values are written as in redis.conf; true is yes and false is no, and quotes within the quotes of YAML do not belong to a value.
+    /// Settings of redis.conf, such as maxmemory-policy: allkeys-lru. What the server can change while it runs is
+    /// changed live on every server and read back, the rest by replacing pods. Settings that the operator owns are
+    /// refused: addresses and ports, the cluster's own files, users, TLS, replication, modules. Values are written as
+    /// in redis.conf; true is yes and false is no, and quotes within the quotes of YAML do not belong to a value.
     /// </summary>
     [MaxEntries(128)]
     [MapValues(1024, "^[^\\r\\n\\x00]*$")]
@@ -95,9 +97,10 @@ public sealed record RedisClusterSpec
     public RedisClusterScheduling Scheduling { get; init => field = value ?? new(); } = new();
 
     /// <summary>
-    /// Merged into the template of every pod, lists by name: labels, annotations, sidecar containers, volumes. The container redis may add env and volumeMounts only.
-    /// hostNetwork, hostPID, hostIPC, privileged containers and the like are refused. A change replaces the pods. The NetworkPolicy of the cluster blocks the ports of sidecars:
-    /// one of your own that selects the label slotwise.dev/cluster opens them.
+    /// Merged into the template of every pod, lists by name: labels, annotations, sidecar containers, volumes. The
+    /// container redis may add env and volumeMounts only. hostNetwork, hostPID, hostIPC, privileged containers and the
+    /// like are refused. A change replaces the pods. The NetworkPolicy of the cluster blocks the ports of sidecars: one
+    /// of your own that selects the label slotwise.dev/cluster opens them.
     /// </summary>
     [PreserveUnknownFields]
     public JsonElement? PodTemplate { get; init; }
@@ -117,7 +120,8 @@ public sealed record RedisClusterSpec
     public RedisClusterAuth? Auth { get; init; }
 
     /// <summary>
-    /// Further ACL users. They are set on running servers, and corrected when somebody changes them there. A user that is taken out of the list is deleted, and its connections end.
+    /// Further ACL users. They are set on running servers, and corrected when somebody changes them there. A user that
+    /// is taken out of the list is deleted, and its connections end.
     /// </summary>
     [MaxEntries(64)]
     [ListMap("name")]

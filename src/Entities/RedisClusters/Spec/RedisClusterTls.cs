@@ -4,8 +4,9 @@ namespace Slotwise.Entities;
 public sealed record RedisClusterTls
 {
     /// <summary>
-    /// A Secret of type kubernetes.io/tls with tls.crt, tls.key and ca.crt; its renewal is taken up live. The certificate has the names *.NAME-nodes.NAMESPACE.svc and
-    /// NAME.NAMESPACE.svc, and may be used by servers and by clients, as the servers are both to each other.
+    /// A Secret of type kubernetes.io/tls with tls.crt, tls.key and ca.crt; its renewal is taken up live. The
+    /// certificate has the names *.NAME-nodes.NAMESPACE.svc and NAME.NAMESPACE.svc, and may be used by servers and by
+    /// clients, as the servers are both to each other.
     /// </summary>
     [StringLength(253, MinimumLength = 1)]
     public string? SecretName { get; init; }
@@ -14,8 +15,8 @@ public sealed record RedisClusterTls
     public CertManagerIssuer? CertManager { get; init; }
 
     /// <summary>
-    /// CA certificates that are trusted beside those of ca.crt. Name them where the issuer leaves ca.crt out, or puts only an
-    /// intermediate there, as with an offline root.
+    /// CA certificates that are trusted beside those of ca.crt. Name them where the issuer leaves ca.crt out, or puts
+    /// only an intermediate there, as with an offline root.
     /// </summary>
     public RootsReference? CaSecret { get; init; }
 

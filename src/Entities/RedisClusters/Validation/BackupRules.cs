@@ -86,7 +86,8 @@ static class BackupRules
         {
             // Without what may be a credential.
             var shown = endpoint.Split('@')[^1].Split('?')[0];
-            yield return new($"{field}.s3.endpoint", shown, "must be a URL without credentials, such as https://HOST:9000");
+            yield return new(
+                $"{field}.s3.endpoint", shown, "must be a URL without credentials, such as https://HOST:9000");
         }
     }
 

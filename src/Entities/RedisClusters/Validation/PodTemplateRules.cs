@@ -133,7 +133,8 @@ static class PodTemplateRules
     static IEnumerable<FieldError> CheckPod(JsonElement spec) =>
     [
         .. from field in Properties(spec)
-           let remedy = HostFields.Contains(field.Name) && field.Value.ValueKind != JsonValueKind.False ? "a server must not share what belongs to its node: remove it"
+           let remedy = HostFields.Contains(field.Name) && field.Value.ValueKind != JsonValueKind.False
+               ? "a server must not share what belongs to its node: remove it"
                : OwnedPodFields.Contains(field.Name) ? "the operator sets it, or its field of the same meaning in spec does: remove it"
                : null
            where remedy is not null
@@ -155,7 +156,10 @@ static class PodTemplateRules
 
         if (Member(volume, "hostPath") is { } hostPath)
         {
-            yield return new FieldError($"{path}.hostPath", Shown(hostPath), "a server must not reach into its node: use another kind of volume");
+            yield return new FieldError(
+                $"{path}.hostPath",
+                Shown(hostPath),
+                "a server must not reach into its node: use another kind of volume");
         }
     }
 
@@ -168,7 +172,8 @@ static class PodTemplateRules
             .. from port in Items(container, "ports", path)
                let hostPort = Member(port.Value, "hostPort")
                where hostPort is not null
-               select new FieldError($"{port.Path}.hostPort", Shown(hostPort.Value), "a pod must not take a port of its node: remove it"),
+               select new FieldError(
+                   $"{port.Path}.hostPort", Shown(hostPort.Value), "a pod must not take a port of its node: remove it"),
             .. CheckSecurity(container, path),
         ],
     };

@@ -51,14 +51,16 @@ public static partial class RedisClusterRules
             Id = "directive-alias",
             Path = "spec.config",
             Cel = $"!({Has(Aliases)})",
-            Message = "config takes one name for each setting, so that none is set twice: write replica where the old name says slave, and busy-reply-threshold for lua-time-limit",
+            Message = "config takes one name for each setting, so that none is set twice: "
+                + "write replica where the old name says slave, and busy-reply-threshold for lua-time-limit",
             Check = cluster => Keys(cluster, key => key.Contains("slave", StringComparison.Ordinal) || key == "lua-time-limit"),
         },
         NumberInRange(
             "node-timeout",
             "cluster-node-timeout",
             "^([2-9][0-9]{3}|[1-5][0-9]{4}|60000)$",
-            "must be 2000 to 60000 milliseconds: below, a pause of the node is taken for a failure, above, a failure goes unnoticed; write a value in the range"),
+            "must be 2000 to 60000 milliseconds: below, a pause of the node is taken for a failure, above, "
+            + "a failure goes unnoticed; write a value in the range"),
         NumberInRange(
             "validity-factor",
             "cluster-replica-validity-factor",

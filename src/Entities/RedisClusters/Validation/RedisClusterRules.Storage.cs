@@ -17,7 +17,8 @@ public static partial class RedisClusterRules
             Id = "storage-presence",
             Path = "spec",
             Cel = "has(self.storage) == has(oldSelf.storage)",
-            Message = "storage can be neither added nor removed, because a StatefulSet's PVCs are fixed: make a new RedisCluster and move the data by its spec.follow.cluster",
+            Message = "storage can be neither added nor removed, because a StatefulSet's PVCs are fixed: "
+                + "make a new RedisCluster and move the data by its spec.follow.cluster",
             FieldPath = ".storage",
             CheckChange = (spec, live) => When((spec.Storage is null) != (live.Size is null), "spec.storage", spec.Storage is null ? "absent" : spec.Storage.Size.ToString()),
         },
@@ -26,7 +27,8 @@ public static partial class RedisClusterRules
             Id = "storage-class",
             Path = "spec.storage",
             Cel = "has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",
-            Message = "storage.storageClassName cannot be changed, because a PVC's class is fixed: restore it, or make a new RedisCluster and move the data by its spec.follow.cluster",
+            Message = "storage.storageClassName cannot be changed, because a PVC's class is fixed: restore it, "
+                + "or make a new RedisCluster and move the data by its spec.follow.cluster",
             FieldPath = ".storageClassName",
             CheckChange = (spec, live) => When(
                 spec.Storage is not null && live.Size is not null && spec.Storage.StorageClassName != live.StorageClassName,
