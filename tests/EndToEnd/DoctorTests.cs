@@ -114,7 +114,7 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
             $"WARNING  configuration: appendfsync should be everysec, but is no on {PodOf(other)}",
             "WARNING  configuration: hz was set by hand",
             $"MOVED errors on {PodOf(other)}",
-            $"1 CROSSSLOT errors on {PodOf(other)}",
+            $"1 CROSSSLOT error on {PodOf(other)}",
         ];
         await EventuallyAsync("the doctor names every fault", async () =>
         {

@@ -41,7 +41,7 @@ static class Safeguards
 
         if (!isProven && SlotCopy.CountKeys(cluster, SlotSet.Full, token) is > 0 and var keys)
         {
-            var situation = $"the cluster has {keys:N0} keys, which the source may lack";
+            var situation = $"the cluster has {Plural.Grouped(keys, "key")}, which the source may lack";
             board.Require(Failure.TargetHasKeys, new Doubt(board.SourceName, situation));
         }
     }
@@ -98,7 +98,7 @@ static class Safeguards
             || there < here * LeastShare || MayHaveLostWrites(master.Info, report.SyncedAt)))
         {
             var situation = $"{master.Server} may lack keys, as it has restarted or is another server "
-                + $"(it had {there:N0} keys where the cluster has {here:N0})";
+                + $"(it had {Plural.Grouped(there, "key")} where the cluster has {here:N0})";
             var subject = $"{master.Server} {master.Info.RunId}";
             board.Require(Failure.SourceLostKeys, new Doubt(subject, situation, $"{unrelated}"));
         }

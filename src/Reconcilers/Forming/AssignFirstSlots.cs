@@ -80,18 +80,24 @@ public static class AssignFirstSlots
         if (silent is not null)
         {
             var message = $"waiting for {silent.Name}, whose volume or memory may hold keys: {silent.WhyNoAnswer}";
-            return RuleResult.Of(
-                new Wait("WaitingForPods", message, RetryAfter(view, silent)) { Pod = (silent.Shard, silent.Ordinal) });
+            return Await((silent.Shard, silent.Ordinal), message, RetryAfter(view, silent));
         }
 
         if (view.Spec.Storage is not null && FindMissingPods(view).ToList() is [var place, ..])
         {
             var missing = ClusterNames.Pod(view.Observation.Key.Name, place.Shard, place.Ordinal);
             var message = $"waiting for {missing}: it does not exist yet, and its volume may have been used";
-            return RuleResult.Of(new Wait("WaitingForPods", message, WatchFallback) { Pod = place });
+            return Await(place, message, WatchFallback);
         }
 
         return null;
+
+        // An older cluster without slots is unusual, however new the pod is.
+        RuleResult Await((int, int) pod, string message, TimeSpan lookAgain)
+        {
+            var isNew = UsualStart.Covers(view.Observation.At - view.Observation.Cluster.Metadata.CreationTimestamp);
+            return RuleResult.Of(new Wait("WaitingForPods", message, lookAgain) { Pod = isNew ? pod : null });
+        }
     }
 
     static IEnumerable<(int Shard, int Ordinal)> FindMissingPods(ClusterView view) =>

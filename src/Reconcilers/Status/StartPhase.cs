@@ -18,7 +18,8 @@ public sealed record StartPhase(IReadOnlyList<string> Causes, string? Phase)
     {
         var seen = view.Observation;
         var isNew = !seen.WasFormed && UsualStart.Covers(seen.At - seen.Cluster.Metadata.CreationTimestamp);
-        var isJoining = isNew || seen.Pods.Any(pod => StartsAsUsual(view, pod));
+        var isJoining = (isNew || seen.Pods.Any(pod => StartsAsUsual(view, pod)))
+            && seen.Pods.All(pod => pod.Server is { Cluster.IsOk: true } || StartsAsUsual(view, pod));
         var byUsual = waits.ToLookup(wait => IsUsual(wait.Cause ?? wait));
         var phase = isNew && seen.Pods.Count == 0 && !waits.Any(wait => wait.Pod is not null)
             ? "creating objects"

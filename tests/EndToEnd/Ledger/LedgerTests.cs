@@ -31,8 +31,8 @@ public sealed class LedgerTests(KubernetesFixture kubernetes, SampleCluster samp
     }
 
     [Theory]
-    [InlineData("DEL", "1 acknowledged writes are lost")]
-    [InlineData("SET", "1 values are wrong")]
+    [InlineData("DEL", "1 acknowledged write is lost")]
+    [InlineData("SET", "1 value is wrong")]
     public async Task A_write_that_is_undone_behind_its_back_is_reported_and_the_exit_code_is_1(string how, string expected)
     {
         var load = Kubernetes.StartSlotwise("load", sample.Cluster.Name, "--namespace", sample.Namespace.Name, "--connections", "4", "--keys", "160", "--rate", "20");

@@ -31,7 +31,7 @@ public sealed class PortForwardTests
         using var idle = new TcpClient(IPAddress.Loopback.ToString(), second);
         var result = await forward.TerminateAsync();
         var lines = result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        Assert.Equal(("", 0, 1003), (result.Errors, result.ExitCode, lines.Length));
+        Assert.Equal(("", 0, 1004), (result.Errors, result.ExitCode, lines.Length));
         Assert.Equal(
             [
                 $"Forwarding 127.0.0.1:{_port} to default/sample, until Ctrl-C.",
@@ -39,7 +39,7 @@ public sealed class PortForwardTests
                 $$"""  export REDISCLI_AUTH="$(kubectl --kubeconfig {{api.Server.Kubeconfig}} get secret mine -n default -o 'jsonpath={.data.redis\.password}' | base64 -d)" """.TrimEnd(),
                 $"  redis-cli -c -p {_port}",
             ],
-            lines[..3]);
+            lines[..4]);
         Assert.Contains($"Pod sample-999-0 is at 127.0.0.1:{last}", lines);
     }
 

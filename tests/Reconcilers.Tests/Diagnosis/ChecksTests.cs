@@ -66,7 +66,7 @@ public sealed class ChecksTests
         ["a replica does not answer"] = (Healthy().Is(given => given.Silent("orders-1-1")), ["Warning pods: orders-1-1: no answer", NoSecondCopy]),
         ["a host does not report"] = (
             Healthy().Is(given => given.Host("host-1", host => host with { ReadySince = null })),
-            ["Warning pods: host host-1 does not report"]),
+            ["Warning pods: node host-1 does not report"]),
         ["a server crashed an hour ago"] = (Healthy().Restarted("Error", hoursAgo: 1), ["Note pods: --previous"]),
         ["a server ran out of memory an hour ago"] = (Healthy().Restarted("OOMKilled", hoursAgo: 1), ["Warning memory: the kernel killed the server of orders-1-1"]),
         ["a server ran out of memory last week"] = (Healthy().Restarted("OOMKilled", hoursAgo: 170), []),
@@ -102,7 +102,9 @@ public sealed class ChecksTests
             ["Warning ghosts: (10.9.9.9) runs in none of the pods, but is known to orders-0-0"]),
 
         // ---- placement
-        ["a shard is on one host"] = (Healthy().Server("orders-1-1", replica => replica.Host = "host-1"), ["Warning placement: all pods of shard 1 share host host-1"]),
+        ["a shard is on one host"] = (
+            Healthy().Server("orders-1-1", replica => replica.Host = "host-1"),
+            ["Warning placement: all pods of shard 1 share node host-1"]),
         ["a shard is on one host, as the spec allows"] = (
             Healthy().Spec(spec => spec with { Scheduling = new() { Hosts = Spread.None } }).Server("orders-1-1", replica => replica.Host = "host-1"),
             ["Note placement: all pods of shard 1"]),
@@ -163,7 +165,7 @@ public sealed class ChecksTests
         ["the next rewrite fits"] = (Healthy().AppendsTo(300_000_000), []),
         ["a claim in use was deleted"] = (
             Healthy().Is(given => given.Claim("orders-1-0", claim => claim with { Metadata = claim.Metadata with { DeletionTimestamp = Given.Now } })),
-            ["Warning volumes: claim data-orders-1-0 was deleted"]),
+            ["Warning volumes: PVC data-orders-1-0 was deleted"]),
         ["a claim has lost its volume"] = (
             Healthy().Is(given => given.Claim("orders-1-0", claim => claim with { Status = new() { Phase = "Lost" } })),
             ["Critical volumes: has lost its volume"]),

@@ -37,7 +37,7 @@ public sealed class EncryptServersTests
         {
             "a server started from the file without TLS",
             Encrypted().Directives([new("tls-cluster", "no")], onlyOn: "orders-0-1"),
-            "have the links of 1 servers be half encrypted",
+            "have the links of 1 server be half encrypted",
             Encrypting
         },
         {

@@ -48,7 +48,8 @@ public sealed class ReportExportersTests
 
     /// <summary>What all rules together do, besides writing notes and labels.</summary>
     static readonly RuleTable Passes = new(view =>
-        Rules.Plan(view).Steps.Where(step => step is not MarkServingPod).Select(step => step.Description).Where(step => !step.StartsWith("note ", StringComparison.Ordinal)))
+        Rules.Plan(view).Steps.Where(step => step is not MarkServingPod).Select(step => step.Description)
+            .Where(step => !step.StartsWith("record ", StringComparison.Ordinal)))
     {
         { "all run", Exporting() },
         { "that of a master does not run: nobody takes over, and nothing is replaced", Exporting().ExporterIs(NoImage, "orders-1-0") },

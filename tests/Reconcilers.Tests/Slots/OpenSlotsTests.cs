@@ -152,7 +152,7 @@ public sealed class OpenSlotsTests
         {
             "both sides agree that the slot moves",
             Migrating("orders-1-0").Server("orders-1-0", Imports("orders-0-0")),
-            "move 1 slots from orders-0-0 to orders-1-0"
+            "move 1 slot from orders-0-0 to orders-1-0"
         },
         { "only the owner calls the slot open, and no master holds keys", Migrating("orders-1-0") },
         {

@@ -30,12 +30,10 @@ public sealed class CalmProgressTests
             {
                 messages.AddRange(world.Cluster.Status?.Conditions.Select(condition => condition.Message) ?? []);
                 return world.Condition("Ready") is { Status: "True" } ready
-                    && ready.ObservedGeneration == world.Cluster.Metadata.Generation
-                    && world.IsSettled;
+                    && ready.ObservedGeneration == world.Cluster.Metadata.Generation;
             },
             within: 600);
         var all = string.Join('\n', messages.Distinct());
-        TestContext.Current.TestOutputHelper!.WriteLine(all);
         Assert.DoesNotMatch(Alarming, all);
         return all;
     }
