@@ -40,7 +40,7 @@ public static class Autoscale
         if (note?.Shards != shards || note.Asked != seen.AskedShards)
         {
             var kept = note?.Shards == shards ? note with { Asked = seen.AskedShards } : null;
-            return new(map, kept ?? new(shards, seen.AskedShards, seen.At), "note the number of shards");
+            return new(map, kept ?? new(shards, seen.AskedShards, seen.At), "record the number of shards");
         }
 
         if (FindUnstarted(view, seen.At - note.At) is { } unstarted && unstarted >= demand.Range.MinShards)
@@ -61,7 +61,10 @@ public static class Autoscale
         return isSettled && demand.HasBeenCalm() && demand.FitsFewer() ? To(shards - 1, demand.Figures) : null;
 
         NoteShards To(int next, string why, int? retryAfter = null) =>
-            new(map, new(next, seen.AskedShards, seen.At, retryAfter), $"scale from {shards} to {next} shards")
+            new(
+                map,
+                new(next, seen.AskedShards, seen.At, retryAfter),
+                $"scale from {shards} to {Plural.Of(next, "shard")}")
             {
                 Reason = why,
             };

@@ -24,7 +24,7 @@ public static class RestoreCluster
         if (!state.IsClosed)
         {
             // The Job's report is needed until the Secret has it.
-            var opening = state.WasClosed || IsOpening(view) ? Wait("clients are being let in") : RuleResult.Nothing;
+            var opening = state.WasClosed || IsOpening(view) ? Wait("enabling writes for clients") : RuleResult.Nothing;
             return opening with { Steps = Remove(state.WasClosed ? [] : state.Runs) };
         }
 
@@ -32,7 +32,7 @@ public static class RestoreCluster
         {
             var end = view.Observation.RestoreMarks is [var mark, ..]
                 ? Refuse("HalfRestored", $"is missing, and servers hold a part of {mark.Source}: put the field back, "
-                    + "or delete the cluster and its claims")
+                    + "or delete the cluster and its PVCs")
                 : Wait("the restore is being cancelled");
             return end with { Steps = Remove(state.Runs) };
         }
@@ -75,14 +75,14 @@ public static class RestoreCluster
                        ObjectReference.Of(claim),
                        ClusterMetadata.RestoringAnnotation,
                        state.IsClosed ? "true" : null,
-                       $"note the {(state.IsClosed ? "start" : "end")} of the restore on claim {claim.Metadata.Name}"),
+                       $"record the {(state.IsClosed ? "start" : "end")} of the restore on PVC {claim.Metadata.Name}"),
             ])
             : RuleResult.Nothing;
 
     /// <summary>Keys, bytes and the time left; null before the first key.</summary>
     public static string? DescribeProgress(ClusterView view) =>
         view.Observation.RestoreMarks?.MaxBy(mark => mark.Bytes) is { } mark
-            ? $"{mark.Keys:N0} of {mark.TotalKeys:N0} keys and {ByteText.Of(mark.Bytes)} of "
+            ? $"{mark.Keys:N0} of {Plural.Grouped(mark.TotalKeys, "key")} and {ByteText.Of(mark.Bytes)} of "
                 + $"{ByteText.Of(mark.TotalBytes)} are restored{(mark.Bytes > 0 ? $", {mark.SecondsLeft} s left" : "")}"
             : null;
 
@@ -121,7 +121,7 @@ public static class RestoreCluster
             { IsRunning: true } => Wait(DescribeProgress(view) ?? "the files are being checked"),
             { Report: { } report } when !isOutdated => Refuse(report.Reason, report.Message),
             _ when seen.At - run.ChangedAt > StartsWithin && !isOutdated => Refuse("JobFailed", run.Trouble),
-            _ => Wait(run.Trouble),
+            _ => Wait(run.DescribeWait("restore", seen.At)),
         };
         var isOver = isOutdated || seen.At - (run.EndedAt ?? (run.IsRunning ? null : run.ChangedAt)) > TriesAgainAfter;
         return answer with { Steps = [.. answer.Steps, .. Remove(runs.Skip(isOver ? 0 : 1))] };

@@ -72,12 +72,14 @@ public static class EncryptServers
                         where tls.Stored.RootsOf(goal.Authorities) is not null
                         where NewCertificate.Admits(view, tls.Wanted(member))
                         select SetTls.Offer(tls, member);
-            return Wait([.. steps], $"{lacking.Count} servers are given certificate {goal.Certificate}");
+            return Wait(
+                [.. steps],
+                $"{Plural.Of(lacking.Count, "server is", "servers are")} given certificate {goal.Certificate}");
         }
 
         if (!NewCertificate.Admits(view, goal) && tls.IsUniform)
         {
-            return Wait([], $"certificate {goal.Certificate} has not passed its trial yet");
+            return Wait([], $"certificate {goal.Certificate} has not passed its canary test yet");
         }
 
         // The hook of a pod asks others before it hands over. It reads in a file of its pod how.

@@ -110,7 +110,7 @@ public static class Handovers
         var votes = voters.Count(voter => Elections.CanVote(voter, candidate, master.Id));
         return Elections.CanVote(master, candidate, master.Id) && votes * 2 > voters.Count
             ? null
-            : $"only {votes} of {voters.Count} masters know {candidate} as its replica";
+            : $"only {votes} of {Plural.Of(voters.Count, "master knows", "masters know")} {candidate} as its replica";
     }
 
     static string Seconds(TimeSpan rest) => $"{Math.Ceiling(rest.TotalSeconds):0} s";
@@ -158,7 +158,7 @@ public sealed record Handover(
             return StepOutcome.Skipped(obstacle);
         }
 
-        var purpose = $"note on StatefulSet {Set} that {Candidate} is to take over from {Master}";
+        var purpose = $"record on StatefulSet {Set} that {Candidate} is to take over from {Master}";
         var noted = await History.NoteAsync(Set, Candidate.Server, purpose, context, cancellationToken);
         if (noted.Result != StepResult.Done)
         {

@@ -45,7 +45,7 @@ public static class ReportFollower
         var record = state.Now;
         if (record.Stage == FollowStage.Following)
         {
-            return state.Next?.Stage == FollowStage.Cleaning ? new("SwitchingOver", "clients are being let in", true)
+            return state.Next?.Stage == FollowStage.Cleaning ? new("SwitchingOver", "enabling writes for clients", true)
                 : state.Next?.Stage == FollowStage.None ? null
                 : FindObstacle(view, state) ?? Describe(view, state, state.Report!);
         }
@@ -59,7 +59,7 @@ public static class ReportFollower
             ? Refuse(
                 "NotFollowing", "the cluster is left as it is; it begins to follow only without spec.follow.promote, "
                 + "and with spec.readOnly: true unless it is new: change that, or remove spec.follow")
-            : state.IsOpening ? new("SwitchingOver", "clients are being let in", true)
+            : state.IsOpening ? new("SwitchingOver", "enabling writes for clients", true)
             : new(record.WasForced ? "PromotedByForce" : "Promoted",
                 record.Result + (record.FoundOpen is null ? "" : WriteState.WasOpen + record.FoundOpen)
                     + (view.Observation.Follower.Trouble is { } why ? $"; the follower fails: {why}" : ""));
@@ -77,7 +77,7 @@ public static class ReportFollower
         if (view.Spec is { Follow.Promote: not null, ReadOnly: true })
         {
             return Refuse(
-                "StillReadOnly", "after the switch-over, neither side would take writes: remove spec.readOnly");
+                "StillReadOnly", "after the switchover, neither side would take writes: remove spec.readOnly");
         }
 
         if (follow.Image is null && seen.Jobs is { OperatorImage: null })
@@ -94,8 +94,10 @@ public static class ReportFollower
         {
             var why = seen.Follower.Trouble ?? $"see kubectl logs deployment/{FollowerObjects.NameOf(seen.Key.Name)}";
             var since = seen.Follower.Deployment?.Metadata.CreationTimestamp ?? seen.At;
+            var isUsual = seen.Follower.Trouble is null && UsualStart.Covers(seen.At - since);
+            var starting = isUsual ? "starting the follower" : $"the follower has not reported yet: {why}";
             return state.Report is null && seen.At - since < StartsWithin
-                ? new("FollowerStarting", $"the follower has not reported yet: {why}")
+                ? new("FollowerStarting", starting)
                 : Refuse("FollowerSilent", $"the follower does not report{Since(state.Report)}: {why}");
         }
 
@@ -103,7 +105,7 @@ public static class ReportFollower
             && state.Report is { Phase: < FollowPhase.Closing, Reason: null or "SourceNotClosed" }
             && Preflight.DescribeOpen(state.Report, seen.Cluster) is { } findings)
         {
-            return Refuse(Preflight.FindingsOpen, $"the switch-over is held back, as {findings}");
+            return Refuse(Preflight.FindingsOpen, $"the switchover is held back, as {findings}");
         }
 
         return state.Report is { Reason: { } reason } report
@@ -122,7 +124,9 @@ public static class ReportFollower
         {
             FollowPhase.Checking => new("FollowerStarting", $"{source} is being checked"),
             FollowPhase.Copying when report.TotalKeys > 0 =>
-                new("Copying", $"{report.CopiedKeys:N0} of {report.TotalKeys:N0} keys of {source} are copied"),
+                new(
+                    "Copying",
+                    $"{report.CopiedKeys:N0} of {Plural.Grouped(report.TotalKeys, "key")} copied from {source}"),
             FollowPhase.Copying => new("Copying", $"catching up after a copy, {behind}"),
             FollowPhase.Streaming when state.Lag > NotableLag => new("Lagging", behind),
             _ when report.Phase >= FollowPhase.Closing || view.Spec.Follow!.Promote is not null =>
@@ -130,7 +134,7 @@ public static class ReportFollower
             FollowPhase.Scanning => new(
                 "Scanning",
                 $"{source} forbids PSYNC, so its keys are copied in rounds: they are of different moments and up to "
-                + "three rounds old, and a switch-over takes a whole round",
+                + "three rounds old, and a switchover takes a whole round",
                 KeepsUp: true),
             _ => new("Streaming", $"less than {NotableLag.TotalSeconds} s behind {source}", KeepsUp: true),
         };

@@ -61,14 +61,14 @@ public static class AssignFirstSlots
             return null;
         }
 
-        var problem = $"{witness} knows node {node.Id} at {node.Ip}:{node.Port}, which belongs to none of the pods: "
+        var problem = $"{witness} knows server {node.Id} at {node.Ip}:{node.Port}, which belongs to none of the pods: "
             + "slots are not assigned while it may hold keys";
         if (!allPodsAnswer)
         {
             return RuleResult.Of(new Wait("UnknownNode", problem, view.GossipInterval));
         }
 
-        var remedy = "bring that node back: restore its claim, or raise spec.shards to what the volumes were made for";
+        var remedy = "bring that server back: restore its PVC, or raise spec.shards to what the volumes were made for";
         return RuleResult.Refuse("UnknownNode", $"{problem}; {remedy}");
     }
 
@@ -80,23 +80,31 @@ public static class AssignFirstSlots
         if (silent is not null)
         {
             var message = $"waiting for {silent.Name}, whose volume or memory may hold keys: {silent.WhyNoAnswer}";
-            return RuleResult.Of(new Wait("WaitingForPods", message, RetryAfter(view, silent)));
+            return Await((silent.Shard, silent.Ordinal), message, RetryAfter(view, silent));
         }
 
-        if (view.Spec.Storage is not null && FindMissingPods(view).FirstOrDefault() is { } missing)
+        if (view.Spec.Storage is not null && FindMissingPods(view).ToList() is [var place, ..])
         {
+            var missing = ClusterNames.Pod(view.Observation.Key.Name, place.Shard, place.Ordinal);
             var message = $"waiting for {missing}: it does not exist yet, and its volume may have been used";
-            return RuleResult.Of(new Wait("WaitingForPods", message, WatchFallback));
+            return Await(place, message, WatchFallback);
         }
 
         return null;
+
+        // An older cluster without slots is unusual, however new the pod is.
+        RuleResult Await((int, int) pod, string message, TimeSpan lookAgain)
+        {
+            var isNew = UsualStart.Covers(view.Observation.At - view.Observation.Cluster.Metadata.CreationTimestamp);
+            return RuleResult.Of(new Wait("WaitingForPods", message, lookAgain) { Pod = isNew ? pod : null });
+        }
     }
 
-    static IEnumerable<string> FindMissingPods(ClusterView view) =>
+    static IEnumerable<(int Shard, int Ordinal)> FindMissingPods(ClusterView view) =>
         from shard in Enumerable.Range(0, view.Spec.Shards)
         from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
         where view.Observation.Pod(shard, ordinal) is null
-        select ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal);
+        select (shard, ordinal);
 
     /// <summary>
     /// Whether no server ever wrote to the pod's volume: the volume was created for this cluster, and the pod right
@@ -228,6 +236,6 @@ public sealed record AssignSlots(ServerReference Master, SlotSet Slots, long? Ep
             return $"some of the slots {Slots} have an owner now";
         }
 
-        return Epoch is not null && nodes.Nodes.Count > 1 ? $"{Master} knows other nodes now" : null;
+        return Epoch is not null && nodes.Nodes.Count > 1 ? $"{Master} knows other servers now" : null;
     }
 }

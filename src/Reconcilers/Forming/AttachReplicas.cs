@@ -37,7 +37,11 @@ public static class AttachReplicas
         var message = replica.Server.Info.IsMasterSyncInProgress
             ? $"{replica} is copying the keys of {master}"
             : $"{replica} is not connected to its master {master}";
-        var wait = new Wait("Synchronizing", message, view.GossipInterval) { IsLocal = isSurplus };
+        var wait = new Wait("Synchronizing", message, view.GossipInterval)
+        {
+            IsLocal = isSurplus,
+            Pod = (replica.Shard, replica.Ordinal),
+        };
         var isAtOldAddress = FollowsOldAddress(replica, master) && (isCutOff || !replica.Server.Info.IsMasterLinkUp);
         return new RuleResult(isAtOldAddress ? [Follow(view, replica, master) with { IsAnew = true }] : [], [wait], []);
     }
@@ -70,7 +74,7 @@ public static class AttachReplicas
 
         if (MayHoldLastCopy(view, member, master))
         {
-            var message = $"{member} follows node {member.Server.Myself.MasterId} instead of {master}: "
+            var message = $"{member} follows server {member.Server.Myself.MasterId} instead of {master}: "
                 + "its copy may be the last one, so it is left alone until all pods answer and all slots are served";
             return RuleResult.Of(new Wait("MasterUnknown", message, view.GossipInterval));
         }

@@ -191,7 +191,7 @@ public static class EnsureObjects
         {
             return new Wait(
                 "EarlierVolumes",
-                $"claim {going.Metadata.Name} of an earlier cluster or pod of this name is still being deleted",
+                $"PVC {going.Metadata.Name} of an earlier cluster or pod of this name is still being deleted",
                 Slow);
         }
 
@@ -241,7 +241,8 @@ public static class EnsureObjects
 
     static ChangeStatefulSet Resize(V1StatefulSet live, int nodes, SortedDictionary<string, string?> notes)
     {
-        var message = $"StatefulSet {live.Metadata.Name} runs {nodes} pods instead of {live.Spec?.Replicas}";
+        var message =
+            $"StatefulSet {live.Metadata.Name} runs {Plural.Of(nodes, "pod")} instead of {live.Spec?.Replicas}";
         return new ChangeStatefulSet(ObjectReference.Of(live), notes, message)
         {
             Replicas = nodes,

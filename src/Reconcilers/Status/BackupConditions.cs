@@ -56,7 +56,7 @@ public static class BackupConditions
             ? $"RedisBackup {source.Backup} has no files, so a restore needs a store and an id"
             : "To delete them and restore instead, check the backup with slotwise backup verify, then run "
                 + $"kubectl delete rediscluster {name} -n {ns}{claims}, and apply the manifest again{password}");
-        var why = restore.Result?.Reason == "KeysFound" ? "its claims held keys already" : "it is not new";
+        var why = restore.Result?.Reason == "KeysFound" ? "its PVCs held keys already" : "it is not new";
         return restore.Result switch
         {
             not { Reason: JobReport.Restored } =>
@@ -84,7 +84,8 @@ public static class BackupConditions
             true,
             "KeysFell",
             "keys were lost or fell sharply, so spec.backup.keep spares "
-            + $"{string.Join(", ", held.Select(one => $"{one.Id} ({one.Keys:N0} keys)"))}. To release them, run "
+            + $"{string.Join(", ", held.Select(one => $"{one.Id} ({Plural.Grouped(one.Keys, "key")})"))}. "
+            + "To release them, run "
             + $"kubectl annotate rediscluster {name} -n {ns} --overwrite "
             + $"{RedisClusterAnnotations.ReleaseBackups}={string.Join(',', all.Select(one => one.Id))}");
     }

@@ -29,8 +29,8 @@ static class FindingsText
     static string Count(Urgency urgency, int count) => urgency switch
     {
         Urgency.Critical => $"{count} critical",
-        Urgency.Warning => count == 1 ? "1 warning" : $"{count} warnings",
-        _ => count == 1 ? "1 note" : $"{count} notes",
+        Urgency.Warning => Plural.Of(count, "warning"),
+        _ => Plural.Of(count, "note"),
     };
 
     static IEnumerable<string> FindGaps(Examination exam)
@@ -49,7 +49,7 @@ static class FindingsText
 
         if (seen.Hosts.Count == 0 && seen.Pods.Any(pod => pod.Host.Length > 0))
         {
-            yield return "zones and the health of hosts, as no Node could be read";
+            yield return "zones and the health of nodes, as no Node could be read";
         }
     }
 }

@@ -45,7 +45,7 @@ public sealed class TlsTests(KubernetesFixture kubernetes) : EndToEndTest(kubern
             Assert.Equal("PONG", await connection.ExecuteAsync(ServerCommands.Ping));
 
             await RefuseAsync(second.Issue(cluster.Names, daysAgo: 9, daysLeft: -1), "it ended on");
-            await RefuseAsync(first.Issue(cluster.Names), "no root in ca.crt signed it");
+            await RefuseAsync(first.Issue(cluster.Names), "no CA certificate in ca.crt signed it");
             await RefuseAsync(second.Issue(cluster.Names) with { Key = renewed.Key }, "tls.key is not the key");
             await RefuseAsync(second.Issue([cluster.Host]), "it is not valid for vault-0-0");
             await ns.KubectlAsync("delete", "secret", cluster.TlsSecret);
@@ -80,7 +80,7 @@ public sealed class TlsTests(KubernetesFixture kubernetes) : EndToEndTest(kubern
         await secured.WaitForConditionAsync("Reconciling", "Encrypting", "kubelets tell all pods");
         await using (var load = await FullLoad.StartAsync(secured, keys: 2000, rate: 300))
         {
-            await secured.WaitForConditionAsync("Encrypted", "Pending", "3 servers still have a port in the clear");
+            await secured.WaitForConditionAsync("Encrypted", "Pending", "3 servers still have a plain-text port");
             await secured.WaitForConditionAsync("Encrypted", "Required");
             await secured.WaitUntilShapedAsync(2, 1, Patience);
             await AssertNobodyFailedAsync(secured);

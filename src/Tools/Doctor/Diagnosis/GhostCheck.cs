@@ -12,11 +12,11 @@ static class GhostCheck
         orderby ghost.Key
         let node = ghost.MaxBy(known => known.Node.Slots.Count).Node
         let address = node.Ip.Length > 0 ? node.Ip : "no address"
-        let slots = node.Slots.IsEmpty ? "" : $", with {node.Slots.Count} slots"
+        let slots = node.Slots.IsEmpty ? "" : $", with {Plural.Of(node.Slots.Count, "slot")}"
         select new Finding(
             exam.IsChanging && node.Slots.IsEmpty ? Urgency.Note : Urgency.Warning,
             "ghosts",
-            $"node {node.Id} ({address}{slots}) runs in none of the pods, but is known to "
+            $"server {node.Id} ({address}{slots}) runs in none of the pods, but is known to "
             + $"{Names(ghost.Select(known => known.Witness))}: clients may try to reach it",
             exam.OperatorWill(
                 "have it forgotten, once all pods answer and no slot or replica depends on it",
