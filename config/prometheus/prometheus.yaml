@@ -1,4 +1,4 @@
-# What a Prometheus in the same Kubernetes needs without prometheus-operator: see docs/operations.md.
+# What a Prometheus in the same Kubernetes needs without prometheus-operator: see docs/monitoring.md.
 # The chart's ServiceMonitor and PodMonitor say the same.
 rule_files:
   - rules.yaml # a copy of charts/slotwise/monitoring/rules.yaml

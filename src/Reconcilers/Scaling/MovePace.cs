@@ -47,7 +47,7 @@ public sealed record MovePace(MoveSize Size, TimeSpan Took)
         TimeSpan.FromSeconds(Math.Min(Took.TotalSeconds * Work(size) / Work(Size), int.MaxValue));
 
     /// <summary>
-    /// An empty slot costs about as much as four small keys (docs/scaling-cost.md). A kibibyte counts as one more key.
+    /// An empty slot costs about as much as four small keys (docs/benchmarks.md). A kibibyte counts as one more key.
     /// </summary>
     static double Work(MoveSize size) => (4.0 * size.Slots) + size.Keys + (size.Bytes / 1024.0);
 

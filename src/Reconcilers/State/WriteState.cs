@@ -147,8 +147,8 @@ public sealed class WriteState
         {
             null => "the follower has left no report, so any key may be missing",
             { SyncedAt: null } => "the first copy was not complete, so any key may be missing",
-            _ => $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost, and at least "
-                + $"{ByteText.Of(Report.LagBytes)} were still on their way",
+            _ => $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost"
+                + (Report.LagBytes > 0 ? $", and at least {ByteText.Of(Report.LagBytes)} had not arrived" : ""),
         };
         var until = $"{Report?.SyncedAt:HH:mm:ss} UTC";
         var arrived = Report?.LastWrites switch
@@ -157,7 +157,7 @@ public sealed class WriteState
             SourceWrites.Seen => $"the source still took writes, so those after {until} may be lost",
             _ => $"it is unknown whether the writers had stopped, so writes after {until} may be lost",
         };
-        var result = isForced ? $"{loss}; {source} was not closed: keep writers away from it"
+        var result = isForced ? $"{loss}; {source} was not made read-only: keep writers away from it"
             : Report!.Token is null ? $"{arrived}; {source} is still open: keep writers away from it"
             : $"{Arrived}, and {source} refuses writes{(Report.SourceUid is null ? $"; {Guarded}" : "")}";
         var left = string.Join("; ", Preflight.FindDifferences(Report?.Traits ?? new(), _view.Observation.Cluster));

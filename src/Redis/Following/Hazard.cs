@@ -16,7 +16,7 @@ public sealed record Hazard(string Kind, string Text)
 
     public static Hazard CompactionRules { get; } = new(
         "compaction-rules",
-        "time series were copied by DUMP, which drops compaction rules: run TS.CREATERULE after the switch-over");
+        "time series were copied by DUMP, which drops compaction rules: run TS.CREATERULE after the switchover");
 
     public DateTimeOffset SeenAt { get; init; }
 
