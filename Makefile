@@ -28,7 +28,8 @@ demo: ## a running Redis Cluster, until Ctrl-C (ONCE=1, PORT=N)
 	@IMAGES=$${IMAGES-redis:8.8} build/on-cluster.sh --demo build/demo.sh
 
 cluster: ## start a local Kubernetes (NODES=3, NAME=)
-	@IMAGES=$${IMAGES-redis:7.0 redis:8.8 valkey/valkey:9.1} build/cluster.sh up
+	@IMAGES=$${IMAGES-redis:7.0 redis:8.8 valkey/valkey:9.1 quay.io/oliver006/redis_exporter:v1.88.0} \
+		build/cluster.sh up
 
 cluster-down: ## remove it (NAME=)
 	@build/cluster.sh down

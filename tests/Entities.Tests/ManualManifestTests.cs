@@ -93,8 +93,10 @@ public sealed class ManualManifestTests
                where !fields.ContainsKey($"{name}")
                select $"{value.GetPath()}.{name} is missing",
             .. from one in fields
-               where one.Value is not null && (schema["properties"] ?? schema["additionalProperties"]) is not null
-               from mistake in Check(one.Value!, schema["properties"]?[one.Key] ?? schema["additionalProperties"])
+               let field = schema["properties"]?[one.Key] ?? schema["additionalProperties"]
+               let isOpen = schema["properties"] is null || schema["x-kubernetes-preserve-unknown-fields"] is not null
+               where one.Value is not null && (field is not null || !isOpen)
+               from mistake in Check(one.Value!, field)
                select mistake,
         ],
         ("array", JsonArray items) => items.SelectMany(item => Check(item!, schema["items"])),
