@@ -84,13 +84,12 @@ static class RedisDialer
 
     static async Task<Stream> OpenStreamAsync(Socket socket, SslClientAuthenticationOptions? tls, CancellationToken cancellationToken)
     {
-        var plain = new NetworkStream(socket, ownsSocket: true);
         if (tls is null)
         {
-            return plain;
+            return new NetworkStream(socket, ownsSocket: true);
         }
 
-        var encrypted = new SslStream(plain);
+        var encrypted = new SslStream(new TlsRecordStream(socket));
         await encrypted.AuthenticateAsClientAsync(tls, cancellationToken);
         return encrypted;
     }
