@@ -91,7 +91,7 @@ public sealed class CatalogueTests : IDisposable
         Manifest[] halves =
             [await _store.BackUpAsync(cluster), await _store.NewBackup(cluster, TestStore.Namesake).RunAsync(default)];
         Array.ForEach(halves, half => File.Delete(Path.Combine(_store.Root, half.Id, Manifest.FileName)));
-        await TestStore.FailsAsync(Failure.NoSuchBackup, "no backup latest", _store.RestoreAsync(cluster));
+        await TestStore.FailsAsync(Failure.NoSuchBackup, "has no backup", _store.RestoreAsync(cluster));
 
         await _store.BackUpAsync(cluster);
 

@@ -43,7 +43,8 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
         {
             throw new TransferException(
                 Failure.NoSuchBackup,
-                $"{store.Place} has no backup {id}{(cluster is null ? "" : $" of {cluster}")}: "
+                $"{store.Place} has no backup{(id == Latest ? "" : $" {id}")}"
+                + $"{(cluster is null ? "" : $" of {cluster}")}: "
                 + "check the prefix, and see slotwise backup list");
         }
 

@@ -20,7 +20,7 @@ static class GatewayCommand
         };
         var seeds = new Option<string[]>("--seed")
         {
-            Description = "A name or address at which to look for servers; may be given several times. Default: the cluster's Services",
+            Description = "A name or address at which to look for servers; may be given several times [default: the cluster's Services]",
             HelpName = "HOST",
             DefaultValueFactory = _ => [],
         };

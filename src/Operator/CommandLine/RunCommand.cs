@@ -21,14 +21,14 @@ static class RunCommand
         var kubernetes = new KubernetesOptions();
         var namespaces = new Option<string[]>("--namespace", "-n")
         {
-            Description = "Look after the clusters of this namespace only; may be given several times. Default: all namespaces",
+            Description = "Look after the clusters of this namespace only; may be given several times [default: all namespaces]",
             HelpName = "NAMESPACE",
             DefaultValueFactory = _ => [],
         };
         var leaderElect = new Option<bool>("--leader-elect") { Description = "Work only while holding a lease, so that several may run" };
         var leaseNamespace = new Option<string?>("--leader-election-namespace")
         {
-            Description = "Where the lease is. Default: the namespace of the pod, or of the kubeconfig's context",
+            Description = "Where the lease is [default: the namespace of the pod, or of the kubeconfig's context]",
             HelpName = "NAMESPACE",
         };
         var healthPort = new Option<int>("--health-port")

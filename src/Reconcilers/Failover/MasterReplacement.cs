@@ -241,7 +241,8 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         var taint = string.IsNullOrEmpty(host)
             ? ""
             : $"If node {host} is off for good, delete its Node or run "
-                + $"kubectl taint nodes {host} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute. ";
+                + $"kubectl taint nodes {host} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute "
+                + "(either is proof). ";
         return $"{wait}{taint}If you know that {lost.Name} does not run any more, {HowToPromote(replica)}";
     }
 

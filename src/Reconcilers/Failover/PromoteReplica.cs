@@ -102,7 +102,7 @@ public sealed record PromoteReplica(
 
     StepOutcome Report()
     {
-        var mode = Mode == FailoverMode.Takeover ? " without votes, as none can be had" : "";
+        var mode = Mode == FailoverMode.Takeover ? " without votes, as no election is possible" : "";
         var asked = $"asked {Candidate} to replace {MasterName}{mode}: {Fate}";
         var loss = Despite is null ? "" : $". Its last writes may be lost, as no replica has more: {Despite}";
         return StepOutcome.Done("Promoted", asked + loss) with { IsWarning = Despite is not null };

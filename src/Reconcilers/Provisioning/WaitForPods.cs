@@ -110,10 +110,10 @@ public static class WaitForPods
 
         var name = claim.Metadata.Name;
         return claim.Spec?.StorageClassName is { } storageClass
-            ? $" PVC {name} has no volume; its class (spec.storage.storageClassName) is {storageClass}: "
-            + $"kubectl describe pvc {name} -n {claim.Metadata.NamespaceProperty} says why. "
+            ? $". PVC {name} has no volume; its class (spec.storage.storageClassName) is {storageClass}: "
+            + $"see kubectl describe pvc {name} -n {claim.Metadata.NamespaceProperty}. "
             + "A class cannot be changed: make that one work, or create another RedisCluster with another class"
-            : $" PVC {name} has no volume, as spec.storage.storageClassName is not set "
+            : $". PVC {name} has no volume, as spec.storage.storageClassName is not set "
             + "and the Kubernetes cluster has no default class: "
             + "kubectl annotate storageclass NAME storageclass.kubernetes.io/is-default-class=true "
             + "makes one the default, which the PVC then takes";

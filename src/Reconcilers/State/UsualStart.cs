@@ -8,9 +8,15 @@ public static class UsualStart
     /// <summary>An age that is unknown, or far below zero because of a wrong clock, hides no cause.</summary>
     public static bool Covers(TimeSpan? age) => age?.Duration() < Length;
 
+    /// <summary>The scheduler turns a pod down while its volume is being provisioned.</summary>
+    public static bool AwaitsVolume(PodObservation pod) =>
+        pod.StartProblem?.Message.Contains("unbound immediate PersistentVolumeClaims", StringComparison.Ordinal)
+        ?? false;
+
     /// <summary>Whether Kubernetes reports nothing against the pod, and none of its containers has ended.</summary>
     public static bool IsUneventful(V1Pod pod) =>
         new PodObservation(pod, Shard: 0, Ordinal: 0, Server: null, WhyNoAnswer: null)
-            is { StartProblem: null, HasRestarted: false }
+            is { HasRestarted: false } seen
+        && (seen.StartProblem is null || AwaitsVolume(seen))
         && (pod.Status?.ContainerStatuses ?? []).All(container => container.State?.Terminated is null);
 }

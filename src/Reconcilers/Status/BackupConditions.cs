@@ -95,7 +95,9 @@ public static class BackupConditions
     {
         var (seen, last) = (view.Observation, LastTime(view));
         var since = last ?? (Secret(view)?.Metadata ?? seen.Cluster.Metadata).CreationTimestamp ?? seen.At;
-        var age = last is null ? "there is no good backup" : $"the last good backup is of {last:yyyy-MM-dd HH:mm} UTC";
+        var age = last is null
+            ? "no backup has completed yet"
+            : $"the last good backup is of {last:yyyy-MM-dd HH:mm} UTC";
         if (backup.Schedule is not null && backup.NextAfter(since) is null)
         {
             return new(BackupOverdue, true, "InvalidSchedule", $"{age}, and the schedule makes none: see Stalled");

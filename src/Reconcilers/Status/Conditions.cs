@@ -100,7 +100,9 @@ public static class Conditions
                 return new(Ready, false, awaited.Reason, $"all slots are served; {awaited.Message}");
             }
 
-            var servers = wantedNodes == 1 ? "the server is" : $"all {wantedNodes} servers are";
+            var servers = wantedNodes == 1 ? "the server is"
+                : wantedNodes == 2 ? "both servers are"
+                : $"all {wantedNodes} servers are";
             var all = $"{servers} ready and all {SlotSet.SlotCount} slots are served";
             return new(Ready, true, "Ready", all);
         }
@@ -170,7 +172,7 @@ public static class Conditions
     }
 
     static Condition JudgeStalled(List<Refusal> refusals) => refusals.Count == 0
-        ? new(Stalled, false, "NotStalled", "nothing waits for a decision")
+        ? new(Stalled, false, "NotStalled", "the operator has refused nothing")
         : new(Stalled, true, refusals[0].Reason, Join(refusals.Select(refusal => refusal.Message)));
 
     static Condition JudgeSlots(ClusterView view)
@@ -274,7 +276,8 @@ public static class Conditions
             : new(QuorumSafe, true, "Spread", $"{count}, no node or zone runs a majority of them");
 
         string Describe(string kind, IGrouping<string, Member> place) =>
-            $"{kind} {place.Key} runs {place.Count()} of {Plural.Of(masters.Count, "master")}: "
+            $"{kind} {place.Key} runs "
+            + (masters.Count == 1 ? "the only master: " : $"{place.Count()} of {masters.Count} masters: ")
             + "if it fails, no majority is left to elect replicas";
     }
 
@@ -380,7 +383,7 @@ public static class Conditions
         }
 
         var secret = ClusterNames.TlsSecret(view.Observation.Cluster);
-        var end = $"the certificate, or the first of its issuers, ends on {certificate.Until:yyyy-MM-dd HH:mm} UTC";
+        var end = $"the certificate chain expires on {certificate.Until:yyyy-MM-dd HH:mm} UTC";
         yield return certificate.Until - view.Observation.At < (certificate.Until - certificate.From) / 3
             ? new(CertificateExpiring, true, "Expiring", $"{end}: renew it in Secret {secret}")
             : new(CertificateExpiring, false, "Valid", end);

@@ -50,10 +50,12 @@ public sealed record StartPhase(IReadOnlyList<string> Causes, string? Phase)
 
     static bool StartsAsUsual(ClusterView view, PodObservation pod) =>
         UsualStart.Covers(view.Observation.At - pod.Pod.Metadata.CreationTimestamp)
-        && pod is { IsTerminating: false, HasRestarted: false, HasEnded: false, StartProblem: null }
+        && pod is { IsTerminating: false, HasRestarted: false, HasEnded: false }
         && view.Observation.Host(pod.Host) is not { IsReady: false }
         && !UnreadyPods.FaultsOf(pod).Any()
-        && (pod.Server is not null || (pod.IsStarting && !HasServed(view, pod)));
+        && (pod.StartProblem is null
+            ? pod.Server is not null || (pod.IsStarting && !HasServed(view, pod))
+            : UsualStart.AwaitsVolume(pod));
 
     static bool HasServed(ClusterView view, PodObservation pod) =>
         pod.IsReady || view.Notes.Any(note => note.PodUid == pod.Uid);

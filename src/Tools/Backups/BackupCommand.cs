@@ -89,7 +89,7 @@ static class BackupCommand
             .. backups.Select(one => new[] { one.Id, one.Namespace, $"{one.Keys}", ByteText.Of(one.Bytes), Note(one) }),
         ];
         return backups.Length == 0
-            ? "There are no backups there."
+            ? "There are no backups there. Check the prefix: it is that of spec.backup.store."
             : TextLayout.Table(rows, TextLayout.TerminalWidth).TrimEnd();
     }
 

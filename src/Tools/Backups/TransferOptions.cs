@@ -25,7 +25,7 @@ sealed class TransferOptions
 
     readonly Option<bool?> _pathStyle = new("--path-style")
     {
-        Description = "Whether S3 has the bucket in the path. Default: true with AWS_ENDPOINT_URL",
+        Description = "Whether S3 has the bucket in the path [default: true with AWS_ENDPOINT_URL]",
     };
 
     readonly Option<string> _output = new Option<string>("--output", "-o")

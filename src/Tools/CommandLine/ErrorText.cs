@@ -29,7 +29,7 @@ static class ErrorText
     public static UserErrorException NoCluster(NamespacedName name, KubernetesApiException error) => new(
         IsKindUnknown(error)
             ? NotInstalled
-            : $"there is no RedisCluster {name.Name} in namespace {name.Namespace} (kubectl get rediscluster.redis.slotwise.dev --all-namespaces lists those there are)",
+            : $"there is no RedisCluster {name.Name} in namespace {name.Namespace} (kubectl get rediscluster.redis.slotwise.dev --all-namespaces lists all)",
         error);
 
     static string OneLine(string text) => text.ReplaceLineEndings(" ").Trim();

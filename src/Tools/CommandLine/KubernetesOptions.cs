@@ -7,13 +7,13 @@ sealed class KubernetesOptions
 {
     readonly Option<string?> _kubeconfig = new("--kubeconfig")
     {
-        Description = "The kubeconfig file. Default: KUBECONFIG, the pod's service account, ~/.kube/config",
+        Description = "The kubeconfig file [default: KUBECONFIG, the pod's service account, ~/.kube/config]",
         HelpName = "FILE",
     };
 
     readonly Option<string?> _context = new("--context")
     {
-        Description = "The context of the kubeconfig. Default: its current one",
+        Description = "The context of the kubeconfig [default: its current one]",
         HelpName = "NAME",
     };
 

@@ -6,22 +6,22 @@ sealed class LoginOptions
     /// <summary>As much as a Secret holds: a bundle of roots has hundreds of kilobytes.</summary>
     const int LongestFile = 1 << 20;
 
-    readonly Option<string?> _user = new("--user") { Description = "The user to log in as. Default: default", HelpName = "NAME" };
+    readonly Option<string?> _user = new("--user") { Description = "The user to log in as [default: default]", HelpName = "NAME" };
 
     readonly Option<string?> _passwordFile = new("--password-file")
     {
-        Description = "A file with the user's password. Default: the Secret that the RedisCluster names, if you may read it",
+        Description = "A file with the user's password [default: the Secret that the RedisCluster names, if you may read it]",
         HelpName = "FILE",
     };
 
     readonly Option<string?> _rootsFile = new("--ca-file")
     {
-        Description = "A file with the CA certificates to trust, for a cluster with TLS. Default: "
-            + "those in the cluster's Secret, if you may read it",
+        Description = "A file with the CA certificates to trust, for a cluster with TLS [default: "
+            + "those in the cluster's Secret, if you may read it]",
         HelpName = "FILE",
     };
 
-    readonly Option<string?> _certificateFile = new("--cert-file") { Description = "With --ca-file: a certificate to show, for a cluster that asks for one", HelpName = "FILE" };
+    readonly Option<string?> _certificateFile = new("--cert-file") { Description = "With --ca-file: a client certificate, for a cluster that asks for one", HelpName = "FILE" };
 
     readonly Option<string?> _keyFile = new("--key-file") { Description = "The key of --cert-file", HelpName = "FILE" };
 

@@ -29,6 +29,11 @@ static partial class TextLayout
         var columns = Enumerable.Range(0, rows[0].Count).ToList();
         var widths = columns.ConvertAll(column => rows.Max(row => row[column].Length));
         var least = columns.ConvertAll(column => rows.SelectMany(row => Lines(row[column], 0)).Max(one => one.Length));
+        if (least.Sum() + (Gap.Length * (columns.Count - 1)) > width && columns.Count > 1)
+        {
+            return TableBelowNames(rows, width);
+        }
+
         while (widths.Sum() + (Gap.Length * (columns.Count - 1)) > width && !widths.SequenceEqual(least))
         {
             widths[columns.MaxBy(column => widths[column] - least[column])]--;
@@ -41,6 +46,13 @@ static partial class TextLayout
             from line in Enumerable.Range(0, row.Max(cell => cell.Count))
             let cells = row.Select((cell, column) => (cell.ElementAtOrDefault(line) ?? "").PadRight(used[column]))
             select string.Join(Gap, cells).TrimEnd() + "\n");
+    }
+
+    /// <summary>Gives each row's first cell a line of its own, where no breaking of cells makes a table fit.</summary>
+    static string TableBelowNames(IReadOnlyList<IReadOnlyList<string>> rows, int? width)
+    {
+        var rest = Table([.. rows.Select(row => row.Skip(1).ToList())], width: null).Split('\n');
+        return Wrap(string.Concat(rows.Zip(rest, (row, line) => $"{row[0]}\n{Gap}{line}\n")), width);
     }
 
     static string WrapLine(string line, int width)
@@ -72,6 +84,7 @@ static partial class TextLayout
 
     /// <summary>A command up to the end of its clause, a range of slots, an amount of memory, or a word.</summary>
     [GeneratedRegex(
-        @"\s*(\(?(kubectl|slotwise|redis-cli|helm) .*?([,;.)](?= )|$)|[\d-]+,(?=\S*-)|\S+( [KMGT]iB\S*)?)")]
+        @"\s*(\(?(kubectl|slotwise|redis-cli|helm) (?> '[^']*'|.)*?([,;.)](?= )|(?= \()|$)"
+        + @"|[\d-]+,(?=\S*-)|\S+( ([KMGT]i)?B\b\S*)?)")]
     private static partial Regex Piece();
 }

@@ -26,7 +26,7 @@ static class DoctorCommand
             await output.WriteAsync(TextLayout.Fit(text));
             if (visit.Obstacle is { } obstacle)
             {
-                await errors.WriteLineAsync($"slotwise: {obstacle}");
+                await errors.WriteLineAsync(TextLayout.Wrap($"slotwise: {obstacle}", TextLayout.ErrorWidth));
             }
 
             if (file is not null)

@@ -20,10 +20,16 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
 
     public NamespacedName Name => name;
 
-    /// <summary>One line about a server that runs and does not answer; null if there is none.</summary>
-    public static string? FindHungServer(ClusterView view) => view.Observation.Pods.FirstOrDefault(IsSilent) is { } pod
-        ? $"the server in pod {pod.Name} runs and does not answer ({pod.WhyNoAnswer}): see kubectl logs -n {view.Observation.Key.Namespace} {pod.Name}, and try again when it answers or was replaced"
-        : null;
+    /// <summary>One line about a server that should run and does not answer; null if there is none.</summary>
+    public static string? FindHungServer(ClusterView view) => view.Observation.Pods.FirstOrDefault(IsSilent) switch
+    {
+        null => null,
+        var pod when view.Observation.Host(pod.Host) is { IsReady: false } =>
+            $"the server in pod {pod.Name} does not answer, and its node {pod.Host} is not Ready: "
+            + "start the node, or delete its Node if it is off for good",
+        var pod => $"the server in pod {pod.Name} runs and does not answer ({pod.WhyNoAnswer}): see kubectl logs -n "
+            + $"{view.Observation.Key.Namespace} {pod.Name}, and try again when it answers or was replaced",
+    };
 
     /// <exception cref="UserErrorException">There is no such cluster, or the API server does not answer.</exception>
     public Task<RedisCluster> ReadResourceAsync(CancellationToken cancellationToken) => Api.GetClusterAsync(name, cancellationToken);

@@ -9,7 +9,7 @@ sealed class LiveOptions
 
     readonly Option<string?> _namespace = new("--namespace", "-n")
     {
-        Description = "Its namespace. Default: that of the kubeconfig's context, or default",
+        Description = "The cluster's namespace [default: that of the kubeconfig's context]",
         HelpName = "NAMESPACE",
     };
 

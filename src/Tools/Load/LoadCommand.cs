@@ -17,10 +17,10 @@ static class LoadCommand
     public static Command Build()
     {
         var cluster = new ClusterArgument();
-        var seconds = Number("--seconds", "How long to write. Default: until Ctrl-C", "N", 1, MostSeconds);
-        var rate = Number("--rate", $"Commands a second in all; 0 for as many as there can be. Default: {DefaultRate}", "R", 0, HighestRate);
-        var connections = Number("--connections", $"How many commands may be on their way at a time. Default: {DefaultConnections}", "N", 1, MostConnections);
-        var keys = Number("--keys", $"How many keys to write, again and again. Default: {DefaultKeys}", "N", 1, MostKeys);
+        var seconds = Number("--seconds", "How long to write [default: until Ctrl-C]", "N", 1, MostSeconds);
+        var rate = Number("--rate", $"Total commands per second; 0 for no limit [default: {DefaultRate}]", "R", 0, HighestRate);
+        var connections = Number("--connections", $"How many commands may be on their way at a time [default: {DefaultConnections}]", "N", 1, MostConnections);
+        var keys = Number("--keys", $"How many keys to write, again and again [default: {DefaultKeys}]", "N", 1, MostKeys);
         var replicaReads = new Option<bool>("--replica-reads") { Description = "Read samples back from replicas" };
         var map = new Option<string[]>("--map")
         {

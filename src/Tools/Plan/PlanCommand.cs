@@ -27,10 +27,10 @@ static class PlanCommand
             HelpName = "N",
             CustomParser = ParseCount,
         };
-        var image = new Option<string?>("--image") { Description = "With this image", HelpName = "IMAGE" };
+        var image = new Option<string?>("--image") { Description = "The servers' image", HelpName = "IMAGE" };
         var set = new Option<string[]>("--set")
         {
-            Description = "With this setting in spec.config; SETTING- removes one. May be given several times",
+            Description = "A setting for spec.config; SETTING- removes one. May be given several times",
             HelpName = "SETTING=VALUE",
         };
         var output = new Option<string>("--output", "-o")
@@ -41,7 +41,7 @@ static class PlanCommand
         output.AcceptOnlyFromAmong("text", "json");
         var where = new LiveOptions();
 
-        var command = new Command("plan", "Shows what the operator would do about a change, and changes nothing. Exit code 0: nothing; 2: something; 1: refused or failed")
+        var command = new Command("plan", "Shows what the operator would do about a change, and changes nothing. Exit code 0: no changes; 2: changes; 1: refused or failed")
         {
             name, file, shards, replicas, image, set, output,
         };

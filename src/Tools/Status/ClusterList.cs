@@ -25,11 +25,20 @@ static class ClusterList
         }
     }
 
+    /// <summary>A terminal has room only for the reason of a long message. A pipe gets all of it.</summary>
+    static string State(ClusterPicture picture)
+    {
+        var state = ClusterText.State(picture).ReplaceLineEndings(" ");
+        return state.Length > TextLayout.TerminalWidth
+            ? (ClusterText.FindTelling(picture) ?? picture.Condition("Ready"))?.Reason ?? state
+            : state;
+    }
+
     static string[] Line(RedisCluster cluster)
     {
         var age = TimeProvider.System.GetUtcNow() - cluster.Metadata.CreationTimestamp;
         var picture = new ClusterPicture(cluster, []) { Age = age };
-        var state = picture.IsDeleting ? "being deleted" : (cluster.Spec.Paused ? "paused; " : "") + ClusterText.State(picture).ReplaceLineEndings(" ");
+        var state = picture.IsDeleting ? "being deleted" : (cluster.Spec.Paused ? "paused; " : "") + State(picture);
         return [cluster.Metadata.NamespaceProperty!, cluster.Metadata.Name!, $"{cluster.Status?.DesiredShards ?? cluster.Spec.Shards}", cluster.Status?.Ready ?? "-", cluster.Status?.Slots ?? "-", state];
     }
 }

@@ -14,7 +14,8 @@ static class ClusterText
         var name = NamespacedName.Of(picture.Resource);
         var replicas = picture.Spec.ReplicasPerShard;
         var state = picture.IsDeleting ? ", being deleted" : picture.Spec.Paused ? ", paused" : "";
-        return $"{name}: {Count(picture.Spec.Shards, "shard")} with {Count(replicas, "replica")} each, {picture.Spec.Image}{state}";
+        var shape = $"{Count(picture.Spec.Shards, "shard")} with {Count(replicas, "replica")}";
+        return $"{name}: {shape}{(picture.Spec.Shards == 1 ? "" : " each")}, {picture.Spec.Image}{state}";
     }
 
     /// <summary>How far it is, in one line: what changes from line to line while a cluster forms.</summary>
@@ -50,6 +51,9 @@ static class ClusterText
         var moves => $"{Fraction(moves)}, none moves at the moment",
     };
 
+    public static V1Condition? FindTelling(ClusterPicture picture) =>
+        TellingConditions.Select(picture.Condition).FirstOrDefault(condition => condition is { Status: "True" });
+
     /// <summary>What the operator says that it does or waits for.</summary>
     public static string State(ClusterPicture picture)
     {
@@ -70,12 +74,9 @@ static class ClusterText
             return "awaiting the operator";
         }
 
-        foreach (var type in TellingConditions)
+        if (FindTelling(picture) is { } telling)
         {
-            if (picture.Condition(type) is { Status: "True" } telling)
-            {
-                return Words(telling);
-            }
+            return Words(telling);
         }
 
         return picture.Condition("Ready") is { } ready ? Words(ready) : "not ready";

@@ -11,6 +11,7 @@ public sealed class TextLayoutTests
     [InlineData("  1. one two three four", "  1. one two three\n     four")]
     [InlineData("see a-name-that-is-wider-than-all", "see\na-name-that-is-wider-than-all")]
     [InlineData("run kubectl delete pod a -n shop, then wait", "run\nkubectl delete pod a -n shop,\nthen wait")]
+    [InlineData("run kubectl exec a -- sh -c '. b; c' (once)", "run\nkubectl exec a -- sh -c '. b; c'\n(once)")]
     public void Prose_wraps_only_in_a_terminal(string text, string wrapped)
     {
         Assert.Equal(wrapped, TextLayout.Wrap(text, 20));
@@ -20,7 +21,7 @@ public sealed class TextLayoutTests
     [Theory]
     [InlineData(null, "ID      SLOTS        SIZE\norders  0-99,200-99  1.5 MiB\n")]
     [InlineData(24, "ID      SLOTS   SIZE\norders  0-99,   1.5 MiB\n        200-99\n")]
-    [InlineData(1, "ID      SLOTS   SIZE\norders  0-99,   1.5 MiB\n        200-99\n")]
+    [InlineData(22, "ID\n  SLOTS        SIZE\norders\n  0-99,200-99  1.5 MiB\n")]
     public void A_table_breaks_lists_but_no_id(int? width, string table) =>
         Assert.Equal(table, TextLayout.Table([["ID", "SLOTS", "SIZE"], ["orders", "0-99,200-99", "1.5 MiB"]], width));
 

@@ -11,6 +11,7 @@ public sealed class StartPhaseTests
 {
     const string Pod = "orders-1-1";
     const string Refused = $"{Pod}: Connection refused";
+    const string Unbound = "pod has unbound immediate PersistentVolumeClaims";
 
     static readonly V1ContainerStatus Running = new() { Name = "redis", State = new(Running: new()) };
 
@@ -23,6 +24,8 @@ public sealed class StartPhaseTests
         { "its image is missing", Silent(2, Waiting("ErrImagePull"), "no image"), $"{Pod}: no image" },
         { "it has crashed", Silent(2, Running with { RestartCount = 1 }), Refused },
         { "no node has room", Silent(2, Running).Server(Pod, pod => pod.Unschedulable = "full"), $"{Pod}: full" },
+        { "its volume is being made", WithoutVolume(2), "starting 1 pod" },
+        { "its volume does not come", WithoutVolume(31), $"{Pod}: {Unbound}" },
         { "it has served before", Silent(2, Running).Server(Pod, pod => pod.Noted = note => note), Refused },
         {
             "its probe has not run yet",
@@ -53,6 +56,8 @@ public sealed class StartPhaseTests
     }
 
     static V1ContainerStatus Waiting(string reason) => Running with { State = new(Waiting: new() { Reason = reason }) };
+
+    static Given WithoutVolume(int age) => Silent(age, Running).Server(Pod, pod => pod.Unschedulable = Unbound);
 
     static Given Silent(int age, V1ContainerStatus container, string why = "Connection refused") =>
         Given.Cluster(3).Server(Pod, pod =>

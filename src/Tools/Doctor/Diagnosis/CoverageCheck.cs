@@ -18,7 +18,7 @@ static class CoverageCheck
                 ? new(
                     Urgency.Critical,
                     Name,
-                    $"no master that answers serves {Ranges(missing)} ({missing.Count} of "
+                    $"no reachable master serves {Ranges(missing)} ({missing.Count} of "
                     + $"{SlotSet.SlotCount}): commands for their keys fail",
                     RemedyForUnserved(exam))
                 : new(

@@ -66,7 +66,9 @@ static class OperatorCheck
                 MasterIsDown.Contains(same.Key) ? Urgency.Critical : exam.IsChanging ? Urgency.Note : Urgency.Warning,
                 Name,
                 $"{same.Key}: {same.First().Message}{more}",
-                exam.OperatorWill("go on as soon as it can", $"see {same.Key} in docs/conditions.md"));
+                same.Key == "AwaitingProof"
+                    ? "this wait can last until you act: see SlotwiseSlotsNotServed in docs/operations.md"
+                    : exam.OperatorWill("go on as soon as it can", $"see {same.Key} in docs/conditions.md"));
         }
 
         if (exam.Change is { } change)
