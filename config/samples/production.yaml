@@ -29,5 +29,6 @@ spec:
         bucket: backups
         region: eu-central-1
         credentialsSecret: {name: s3-credentials}
+      prefix: orders
     schedule: "0 * * * *"
     keep: {last: 24, days: 7}
