@@ -172,7 +172,7 @@ public static class Conditions
     }
 
     static Condition JudgeStalled(List<Refusal> refusals) => refusals.Count == 0
-        ? new(Stalled, false, "NotStalled", "the operator has refused nothing")
+        ? new(Stalled, false, "NotStalled", "no change or repair is rejected")
         : new(Stalled, true, refusals[0].Reason, Join(refusals.Select(refusal => refusal.Message)));
 
     static Condition JudgeSlots(ClusterView view)
