@@ -29,6 +29,9 @@ public sealed class SlotClaimTests
         world.Pass();
         Assert.Single(world.Servers, server => server.View.IsMaster && server.View.Slots.Overlaps(Some));
         world.Network.MendAll();
+
+        // Messages that the cut held back arrive late, and can mislead a server for a moment after all have agreed.
+        world.Run(5);
         world.Settle();
 
         world.AssertWhole(3, 1);
