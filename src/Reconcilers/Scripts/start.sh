@@ -31,7 +31,9 @@ find_lacking "$server" "$(command -v valkey-cli || echo redis-cli)" \
 
 # A pod that a backup tool copied into another namespace has the identity and the passwords of the original, and its
 # volume has the original's addresses: the server would join the original. The kubelet writes the true name here.
-if grep -qs "[[:space:]]${STABLE_HOST%.*.svc}\.[^.]*\.svc" /etc/hosts && ! grep -qF "$STABLE_HOST" /etc/hosts; then
+# The file is read once, as the kubelet empties and rewrites it for each container of the pod.
+if true_name=$(grep -s "[[:space:]]${STABLE_HOST%.*.svc}\.[^.]*\.svc" /etc/hosts) &&
+    ! echo "$true_name" | grep -qF "$STABLE_HOST"; then
     echo "start: this pod is a copy of $STABLE_HOST from another namespace: the operator replaces it" >&2
     exit 1
 fi
