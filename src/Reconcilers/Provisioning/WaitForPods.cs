@@ -102,7 +102,7 @@ public static class WaitForPods
     /// <summary>The scheduler names neither the claim nor the class that makes no volume for it.</summary>
     static string HintOnClaim(ClusterView view, PodObservation pod)
     {
-        if (!IsUnschedulableFor(pod, "unbound immediate PersistentVolumeClaims")
+        if (!UsualStart.AwaitsVolume(pod)
             || view.Observation.ClaimOf(pod.Name) is not { Status.Phase: not "Bound" } claim)
         {
             return "";

@@ -8,10 +8,12 @@ public sealed class WriteState
     public const string Arrived = "every write has arrived";
 
     /// <summary>Part of the result where no operator keeps the source closed.</summary>
-    public const string Guarded = "while spec.follow stands, its servers are closed again when they restart";
+    public const string Guarded = "while spec.follow stands";
 
     /// <summary>Comes before <see cref="WriteRecord.FoundOpen"/> in the status.</summary>
     public const string WasOpen = "; writes may have gone to the source since: ";
+
+    const string Guarding = $"{Guarded}, a source server that restarts is made read-only again";
 
     /// <summary>Comes before what the preflight had remarked on, in the result of a promotion.</summary>
     public const string LeftToDo = "; left to do at that time: ";
@@ -158,8 +160,8 @@ public sealed class WriteState
             _ => $"it is unknown whether the writers had stopped, so writes after {until} may be lost",
         };
         var result = isForced ? $"{loss}; {source} was not made read-only: keep writers away from it"
-            : Report!.Token is null ? $"{arrived}; {source} is still open: keep writers away from it"
-            : $"{Arrived}, and {source} refuses writes{(Report.SourceUid is null ? $"; {Guarded}" : "")}";
+            : Report!.Token is null ? $"{arrived}; {source} is still writable: keep writers away from it"
+            : $"{Arrived}, and {source} refuses writes{(Report.SourceUid is null ? $"; {Guarding}" : "")}";
         var left = string.Join("; ", Preflight.FindDifferences(Report?.Traits ?? new(), _view.Observation.Cluster));
         result += left == "" ? "" : LeftToDo + left;
         return record with

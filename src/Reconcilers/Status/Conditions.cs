@@ -1,12 +1,7 @@
-using Slotwise.Reconcilers.Balancing;
-using Slotwise.Reconcilers.Encryption;
-using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
-using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
-using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Status;
 
@@ -63,15 +58,11 @@ public static class Conditions
         [
             JudgeReady(view, plan.Waits, refusals, readyNodes, wantedNodes),
             .. refusals.Count > 0 ? work.Reverse() : work,
-            JudgeSlots(view),
-            JudgeReplicas(view),
-            JudgeBalance(view),
-            JudgeQuorum(view),
+            .. TopologyConditions.Judge(view),
             .. MeshedCondition.Judge(view),
             .. SpecWarnings.Judge(view),
             .. JudgeVolumes(view),
-            .. JudgePassword(view),
-            .. JudgeTls(view),
+            .. SecurityConditions.Judge(view),
             .. BackupConditions.Judge(view),
             .. WriteConditions.Judge(view),
             .. CapacityConditions.Judge(view),
@@ -175,117 +166,6 @@ public static class Conditions
         ? new(Stalled, false, "NotStalled", "no change or repair is rejected")
         : new(Stalled, true, refusals[0].Reason, Join(refusals.Select(refusal => refusal.Message)));
 
-    static Condition JudgeSlots(ClusterView view)
-    {
-        if (view.IsFormed)
-        {
-            return new(SlotsCovered, true, "Covered", "every slot has an owner and all servers agree on it");
-        }
-
-        var missing = view.ServedSlots.Complement();
-        return missing.IsEmpty
-            ? new(SlotsCovered, false, "Disagreement", "every slot has an owner, but not all servers agree on it yet")
-            : new(SlotsCovered, false, "Uncovered", $"no reachable master serves slots {missing}");
-    }
-
-    static Condition JudgeReplicas(ClusterView view)
-    {
-        var wanted = view.Spec.Shards * view.Spec.ReplicasPerShard;
-        var inSync = view.Members.Count(member =>
-            member.Shard < view.Spec.Shards
-            && member.Ordinal < view.Spec.NodesPerShard
-            && !member.Server.IsMaster
-            && NodeHealth.IsInSyncWithItsShard(view, member));
-        var counts = $"{inSync} of {Plural.Of(wanted, "replica is", "replicas are")} in sync";
-        return inSync < wanted
-            ? new(ReplicasInSync, false, "OutOfSync", counts)
-            : new(ReplicasInSync, true, wanted == 0 ? "NoReplicas" : "InSync", counts);
-    }
-
-    static Condition JudgeBalance(ClusterView view)
-    {
-        if (SlotPlan.Of(view) is { Proposal: { } proposal } plan)
-        {
-            var key = view.Observation.Key;
-            var moves =
-                from transfer in proposal.Transfers
-                let source = plan.Holders[transfer.From].Shard
-                let target = plan.Holders[transfer.To].Shard
-                select $"{Plural.Of(transfer.Slots.Count, "slot")} from shard {source} to {target}";
-            moves = view.Spec.Rebalance.Measure == RebalanceMeasure.Slots ? moves : ["what slotwise plan shows"];
-            return new(
-                Balanced,
-                false,
-                "AwaitingApproval",
-                $"to be moved: {Join(moves)}; approve it with "
-                + $"kubectl annotate rediscluster.redis.slotwise.dev {key.Name} -n {key.Namespace} "
-                + $"--overwrite {RedisClusterAnnotations.ApproveRebalance}={proposal.Id}");
-        }
-
-        if (view.Spec.Rebalance.Measure != RebalanceMeasure.Slots)
-        {
-            return CapacityConditions.JudgeBalance(view);
-        }
-
-        // What the shards own now, not what they will own when the moves under way have ended.
-        var share = (double)SlotSet.SlotCount / view.Spec.Shards;
-        for (var shard = 0; shard < view.Spec.Shards; shard++)
-        {
-            var slots = view.MasterOf(shard)?.Server.Slots.Count ?? 0;
-            if (!SlotBalancer.IsNearShare(slots, share, view.Spec.Rebalance.TolerancePercent))
-            {
-                return new(
-                    Balanced,
-                    false,
-                    "Unbalanced",
-                    $"shard {shard} owns {Plural.Of(slots, "slot")}, the mean is {share:0}");
-            }
-        }
-
-        return new(Balanced, true, "Balanced", "all shards own their share of the slots");
-    }
-
-    static Condition JudgeQuorum(ClusterView view)
-    {
-        if (view.Spec.Shards < 3)
-        {
-            return new(
-                QuorumSafe,
-                false,
-                "TooFewShards",
-                "with 1 or 2 shards no majority of masters is left to elect a replica when one fails: "
-                + "only the operator can fail over");
-        }
-
-        var masters = view.Masters.Where(master => !master.Server.Slots.IsEmpty).ToList();
-        if (FindMajority(masters, master => master.Pod.Host) is { } host)
-        {
-            return new(QuorumSafe, false, "OneHost", Describe("node", host));
-        }
-
-        // With a single zone there is nothing to spread over.
-        var zones = view.Observation.Hosts.Select(known => known.Zone).OfType<string>().Distinct();
-        if (zones.Count() > 1 && FindMajority(masters, master => view.Observation.ZoneOf(master.Pod.Host)) is { } zone)
-        {
-            return new(QuorumSafe, false, "OneZone", Describe("zone", zone));
-        }
-
-        var count = Plural.Of(masters.Count, "master");
-        return masters.Count < 3
-            ? new(QuorumSafe, false, "TooFewMasters", $"slots are served by {count}, too few to elect a replica")
-            : new(QuorumSafe, true, "Spread", $"{count}, no node or zone runs a majority of them");
-
-        string Describe(string kind, IGrouping<string, Member> place) =>
-            $"{kind} {place.Key} runs "
-            + (masters.Count == 1 ? "the only master: " : $"{place.Count()} of {masters.Count} masters: ")
-            + "if it fails, no majority is left to elect replicas";
-    }
-
-    static IGrouping<string, Member>? FindMajority(List<Member> masters, Func<Member, string?> placeOf) => masters
-        .Where(master => placeOf(master) is { Length: > 0 })
-        .GroupBy(master => placeOf(master)!, StringComparer.Ordinal)
-        .FirstOrDefault(place => place.Count() * 2 > masters.Count);
-
     /// <summary>
     /// Only thresholds, which a server leaves well below where it reached them: a status must not change with traffic.
     /// </summary>
@@ -321,72 +201,6 @@ public static class Conditions
         yield return before is { Status: "True" } && view.Unreachable.Count > 0
             ? new(VolumeNearlyFull, true, before.Reason!, before.Message!)
             : new(VolumeNearlyFull, false, "HasRoom", "every volume has room");
-    }
-
-    /// <summary>Whether clients need a password, and until when they can do without the new one.</summary>
-    static IEnumerable<Condition> JudgePassword(ClusterView view)
-    {
-        if (view.Spec.Auth is not { } auth)
-        {
-            yield break;
-        }
-
-        var access = UserState.Of(view);
-        var wanted = access.Users.FirstOrDefault(user => user.Name == AclUser.Default);
-        var old = access.OldLoginOf(AclUser.Default);
-        var end = old is null ? "" : $"{access.EndOf(old):yyyy-MM-dd HH:mm} UTC (spec.auth.gracePeriod)";
-        yield return !auth.Enabled
-                ? new(PasswordRequired, false, "Disabled", OpenAuth.Explain(view.Spec) ?? OpenAuth.Plain)
-            : wanted is null || access.Lacking(wanted).Count > 0
-                ? new(PasswordRequired, false, "Pending", "not every server has the password yet")
-            : wanted.Login == AclUser.NoPassword && old is not null
-                ? new(PasswordRequired, false, "GracePeriod", $"clients are served without a password until {end}")
-            : wanted.Login == AclUser.NoPassword
-                ? new(PasswordRequired, false, "PasswordMissing", "clients are served without a password")
-            : old is not null
-                ? new(PasswordRequired, true, "Replaced", $"clients need a password; the old one is valid until {end}")
-                : new(PasswordRequired, true, "Required", "clients need the password");
-    }
-
-    /// <summary>Whether connections are encrypted, and whether the certificate has to be renewed.</summary>
-    static IEnumerable<Condition> JudgeTls(ClusterView view)
-    {
-        if (view.Spec.Tls is not { } spec)
-        {
-            yield break;
-        }
-
-        var tls = TlsState.Of(view);
-        var plain = view.Members.Count(member => !TlsState.IsEncrypted(member) || TlsState.CopiesFromWrongPort(member));
-        var clear = view.Members.Count(member => !TlsState.HasOnlyTls(member));
-        yield return view.Members.Count == 0
-                ? new(Encrypted, false, "Pending", "no server answers")
-            : plain > 0
-                ? new(Encrypted, false, "Pending", $"{Plural.Of(plain, "server does", "servers do")} not encrypt yet")
-            : spec.Mode == TlsMode.Optional
-                ? new(Encrypted, true, "Optional", $"clients may use TLS, on port {ClusterPorts.Tls}")
-            : clear > 0
-                ? new(
-                    Encrypted,
-                    false,
-                    "Pending",
-                    $"{Plural.Of(clear, "server still has", "servers still have")} a plain-text port")
-                : new(Encrypted, true, "Required", $"clients have to use TLS, on port {ClusterPorts.Tls}");
-        if (tls.Certificate is not { } certificate)
-        {
-            if (tls.Problem is { } problem)
-            {
-                yield return new(CertificateExpiring, true, problem.Reason, problem.Message);
-            }
-
-            yield break;
-        }
-
-        var secret = ClusterNames.TlsSecret(view.Observation.Cluster);
-        var end = $"the certificate chain expires on {certificate.Until:yyyy-MM-dd HH:mm} UTC";
-        yield return certificate.Until - view.Observation.At < (certificate.Until - certificate.From) / 3
-            ? new(CertificateExpiring, true, "Expiring", $"{end}: renew it in Secret {secret}")
-            : new(CertificateExpiring, false, "Valid", end);
     }
 
     /// <summary>Keeps the time of the last transition while the condition's status stays the same.</summary>

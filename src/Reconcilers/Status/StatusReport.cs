@@ -69,7 +69,9 @@ public static class StatusReport
         if (follows is null && followed?.Message?.Contains(WriteState.Guarded, StringComparison.Ordinal) == true)
         {
             yield return (
-                EventType.Warning, "SourceUnguarded", "spec.follow is gone, so a restart may open the former source");
+                EventType.Warning,
+                "SourceUnguarded",
+                "spec.follow is gone, so a restart may make the former source writable");
         }
 
         var password = Find(before, Conditions.PasswordRequired);

@@ -1,0 +1,78 @@
+using Slotwise.Reconcilers.Encryption;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Users;
+using static Slotwise.Reconcilers.Status.Conditions;
+
+namespace Slotwise.Reconcilers.Status;
+
+/// <summary>The conditions about passwords and TLS.</summary>
+static class SecurityConditions
+{
+    public static IEnumerable<Condition> Judge(ClusterView view) => JudgePassword(view).Concat(JudgeTls(view));
+
+    /// <summary>Whether clients need a password, and until when they can do without the new one.</summary>
+    static IEnumerable<Condition> JudgePassword(ClusterView view)
+    {
+        if (view.Spec.Auth is not { } auth)
+        {
+            yield break;
+        }
+
+        var access = UserState.Of(view);
+        var wanted = access.Users.FirstOrDefault(user => user.Name == AclUser.Default);
+        var old = access.OldLoginOf(AclUser.Default);
+        var end = old is null ? "" : $"{access.EndOf(old):yyyy-MM-dd HH:mm} UTC (spec.auth.gracePeriod)";
+        yield return !auth.Enabled
+                ? new(PasswordRequired, false, "Disabled", OpenAuth.Explain(view.Spec) ?? OpenAuth.Plain)
+            : wanted is null || access.Lacking(wanted).Count > 0
+                ? new(PasswordRequired, false, "Pending", "not every server has the password yet")
+            : wanted.Login == AclUser.NoPassword && old is not null
+                ? new(PasswordRequired, false, "GracePeriod", $"clients are served without a password until {end}")
+            : wanted.Login == AclUser.NoPassword
+                ? new(PasswordRequired, false, "PasswordMissing", "clients are served without a password")
+            : old is not null
+                ? new(PasswordRequired, true, "Replaced", $"clients need a password; the old one is valid until {end}")
+                : new(PasswordRequired, true, "Required", "clients need the password");
+    }
+
+    /// <summary>Whether connections are encrypted, and whether the certificate has to be renewed.</summary>
+    static IEnumerable<Condition> JudgeTls(ClusterView view)
+    {
+        if (view.Spec.Tls is not { } spec)
+        {
+            yield break;
+        }
+
+        var tls = TlsState.Of(view);
+        var plain = view.Members.Count(member => !TlsState.IsEncrypted(member) || TlsState.CopiesFromWrongPort(member));
+        var clear = view.Members.Count(member => !TlsState.HasOnlyTls(member));
+        yield return view.Members.Count == 0
+                ? new(Encrypted, false, "Pending", "no server answers")
+            : plain > 0
+                ? new(Encrypted, false, "Pending", $"{Plural.Of(plain, "server does", "servers do")} not encrypt yet")
+            : spec.Mode == TlsMode.Optional
+                ? new(Encrypted, true, "Optional", $"clients may use TLS, on port {ClusterPorts.Tls}")
+            : clear > 0
+                ? new(
+                    Encrypted,
+                    false,
+                    "Pending",
+                    $"{Plural.Of(clear, "server still has", "servers still have")} a plain-text port")
+                : new(Encrypted, true, "Required", $"clients have to use TLS, on port {ClusterPorts.Tls}");
+        if (tls.Certificate is not { } certificate)
+        {
+            if (tls.Problem is { } problem)
+            {
+                yield return new(CertificateExpiring, true, problem.Reason, problem.Message);
+            }
+
+            yield break;
+        }
+
+        var secret = ClusterNames.TlsSecret(view.Observation.Cluster);
+        var end = $"the certificate chain expires on {certificate.Until:yyyy-MM-dd HH:mm} UTC";
+        yield return certificate.Until - view.Observation.At < (certificate.Until - certificate.From) / 3
+            ? new(CertificateExpiring, true, "Expiring", $"{end}: renew it in Secret {secret}")
+            : new(CertificateExpiring, false, "Valid", end);
+    }
+}

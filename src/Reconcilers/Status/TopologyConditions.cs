@@ -1,0 +1,125 @@
+using Slotwise.Reconcilers.Balancing;
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.Scaling;
+using Slotwise.Reconcilers.State;
+using static Slotwise.Reconcilers.Status.Conditions;
+
+namespace Slotwise.Reconcilers.Status;
+
+/// <summary>The conditions about slots, replicas and where the masters run.</summary>
+static class TopologyConditions
+{
+    public static IEnumerable<Condition> Judge(ClusterView view) =>
+        [JudgeSlots(view), JudgeReplicas(view), JudgeBalance(view), JudgeQuorum(view)];
+
+    static Condition JudgeSlots(ClusterView view)
+    {
+        if (view.IsFormed)
+        {
+            return new(SlotsCovered, true, "Covered", "every slot has an owner and all servers agree on it");
+        }
+
+        var missing = view.ServedSlots.Complement();
+        return missing.IsEmpty
+            ? new(SlotsCovered, false, "Disagreement", "every slot has an owner, but not all servers agree on it yet")
+            : new(SlotsCovered, false, "Uncovered", $"no reachable master serves slots {missing}");
+    }
+
+    static Condition JudgeReplicas(ClusterView view)
+    {
+        var wanted = view.Spec.Shards * view.Spec.ReplicasPerShard;
+        var inSync = view.Members.Count(member =>
+            member.Shard < view.Spec.Shards
+            && member.Ordinal < view.Spec.NodesPerShard
+            && !member.Server.IsMaster
+            && NodeHealth.IsInSyncWithItsShard(view, member));
+        var counts = $"{inSync} of {Plural.Of(wanted, "replica is", "replicas are")} in sync";
+        return inSync < wanted
+            ? new(ReplicasInSync, false, "OutOfSync", counts)
+            : new(ReplicasInSync, true, wanted == 0 ? "NoReplicas" : "InSync", counts);
+    }
+
+    static Condition JudgeBalance(ClusterView view)
+    {
+        if (SlotPlan.Of(view) is { Proposal: { } proposal } plan)
+        {
+            var key = view.Observation.Key;
+            var moves =
+                from transfer in proposal.Transfers
+                let source = plan.Holders[transfer.From].Shard
+                let target = plan.Holders[transfer.To].Shard
+                select $"{Plural.Of(transfer.Slots.Count, "slot")} from shard {source} to {target}";
+            moves = view.Spec.Rebalance.Measure == RebalanceMeasure.Slots ? moves : ["what slotwise plan shows"];
+            return new(
+                Balanced,
+                false,
+                "AwaitingApproval",
+                $"to be moved: {Join(moves)}; approve it with "
+                + $"kubectl annotate rediscluster.redis.slotwise.dev {key.Name} -n {key.Namespace} "
+                + $"--overwrite {RedisClusterAnnotations.ApproveRebalance}={proposal.Id}");
+        }
+
+        if (view.Spec.Rebalance.Measure != RebalanceMeasure.Slots)
+        {
+            return CapacityConditions.JudgeBalance(view);
+        }
+
+        // What the shards own now, not what they will own when the moves under way have ended.
+        var share = (double)SlotSet.SlotCount / view.Spec.Shards;
+        for (var shard = 0; shard < view.Spec.Shards; shard++)
+        {
+            var slots = view.MasterOf(shard)?.Server.Slots.Count ?? 0;
+            if (!SlotBalancer.IsNearShare(slots, share, view.Spec.Rebalance.TolerancePercent))
+            {
+                return new(
+                    Balanced,
+                    false,
+                    "Unbalanced",
+                    $"shard {shard} owns {Plural.Of(slots, "slot")}, the mean is {share:0}");
+            }
+        }
+
+        return new(Balanced, true, "Balanced", "all shards own their share of the slots");
+    }
+
+    static Condition JudgeQuorum(ClusterView view)
+    {
+        if (view.Spec.Shards < 3)
+        {
+            return new(
+                QuorumSafe,
+                false,
+                "TooFewShards",
+                "with 1 or 2 shards no majority of masters is left to elect a replica when one fails: "
+                + "only the operator can fail over");
+        }
+
+        var masters = view.Masters.Where(master => !master.Server.Slots.IsEmpty).ToList();
+        if (FindMajority(masters, master => master.Pod.Host) is { } host)
+        {
+            return new(QuorumSafe, false, "OneHost", Describe("node", host));
+        }
+
+        // With a single zone there is nothing to spread over.
+        var zones = view.Observation.Hosts.Select(known => known.Zone).OfType<string>().Distinct();
+        if (zones.Count() > 1 && FindMajority(masters, master => view.Observation.ZoneOf(master.Pod.Host)) is { } zone)
+        {
+            return new(QuorumSafe, false, "OneZone", Describe("zone", zone));
+        }
+
+        var count = Plural.Of(masters.Count, "master");
+        return masters.Count < 3
+            ? new(QuorumSafe, false, "TooFewMasters", $"slots are served by {count}, too few to elect a replica")
+            : new(QuorumSafe, true, "Spread", $"{count}, no node or zone runs a majority of them");
+
+        string Describe(string kind, IGrouping<string, Member> place) =>
+            $"{kind} {place.Key} runs "
+            + (masters.Count == 1 ? "the only master: " : $"{place.Count()} of {masters.Count} masters: ")
+            + "if it fails, no majority is left to elect replicas";
+    }
+
+    static IGrouping<string, Member>? FindMajority(List<Member> masters, Func<Member, string?> placeOf) => masters
+        .Where(master => placeOf(master) is { Length: > 0 })
+        .GroupBy(master => placeOf(master)!, StringComparer.Ordinal)
+        .FirstOrDefault(place => place.Count() * 2 > masters.Count);
+}
