@@ -1700,7 +1700,7 @@ spec:
                       - name
                       - key
                     rules:
-                      description: 'What the user may do, in one line as ACL SETUSER takes it, such as "~orders:* &orders:* +@read +@write"; without passwords and without on and off. A server tries it first: what it refuses is changed nowhere.'
+                      description: 'What the user may do, in one line as ACL SETUSER takes it, such as "~orders:* &orders:* +@read +@write -@dangerous"; without passwords and without on and off. A server tries it first: what it refuses is changed nowhere.'
                       type: string
                       minLength: 0
                       maxLength: 4096

@@ -16,7 +16,7 @@ public sealed record RedisClusterUser
     public IReadOnlyList<SecretKeyReference> PasswordSecrets { get; init => field = value ?? []; } = [];
 
     /// <summary>
-    /// What the user may do, in one line as ACL SETUSER takes it, such as "~orders:* &amp;orders:* +@read +@write"; without passwords and without on and off. A server
+    /// What the user may do, in one line as ACL SETUSER takes it, such as "~orders:* &amp;orders:* +@read +@write -@dangerous"; without passwords and without on and off. A server
     /// tries it first: what it refuses is changed nowhere.
     /// </summary>
     [StringLength(4096)]
