@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
 using Slotwise.Reconcilers.Autoscaling;
+using Slotwise.Reconcilers.Fencing;
 using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
@@ -68,6 +69,9 @@ public sealed partial class RedisClusterController(
     /// <summary>Where each pass leaves the metrics of its cluster; null if nobody reads them.</summary>
     public IFigureStore? Figures { get; init; }
 
+    /// <summary>Null where only single passes run.</summary>
+    public FenceWatch? Fences { get; init; }
+
     public async Task<ReconcileResult> ReconcileAsync(NamespacedName key, CancellationToken cancellationToken)
     {
         // Kubernetes deletes what a deleted cluster owned, by its owner references.
@@ -78,6 +82,7 @@ public sealed partial class RedisClusterController(
             Results.Forget(key);
             observer.Forget(key);
             Figures?.Forget(key);
+            Fences?.Forget(key);
             return new ReconcileResult(await _dismissal.DismissAsync(key, cancellationToken) ? AfterFailure : null);
         }
 
@@ -88,10 +93,14 @@ public sealed partial class RedisClusterController(
         var dismissesAgain = await _dismissal.DismissAsync(key, cancellationToken);
         var lasting = Results.Of(observation.Cluster);
         var view = new ClusterView(await OtherAutoscalers.AddToAsync(observation, lasting, kubernetes, time), lasting);
+        Fences?.Follow(view);
         var plan = _plan(view);
         var refused = _refusals.StillRefused(cluster, plan.Steps);
         var steps = plan.Steps.Where(step => !refused.Any(refusal => refusal.Step == step));
-        var context = new StepContext(observation, kubernetes, redis, passwords, time);
+        var context = new StepContext(observation, kubernetes, redis, passwords, time)
+        {
+            LiftFencesAsync = servers => Fences?.LiftAsync(key, servers, cancellationToken) ?? Task.CompletedTask,
+        };
         var outcomes = await StepExecutor.ExecuteAsync([.. steps], context, cancellationToken);
         AnnounceStarts(observation);
         Announce(cluster, outcomes, _refusals.Remember(cluster, refused, outcomes));

@@ -95,6 +95,31 @@ sealed class SwitchOver(
         };
     }
 
+    void Close(SourceGate gate, SortedDictionary<string, string> rights, ConnectedCluster cluster)
+    {
+        const string Moving = "the source is moving slots, which has to end first";
+        save(report => NoteClosing(report, gate, rights));
+        AwaitReplicas(cluster);
+        if (gate.FindMovingSlots() is [_, ..])
+        {
+            throw Failed(Moving);
+        }
+
+        _closings++;
+        if (gate.Close(rights, follower) is [_, ..] taken)
+        {
+            save(report => report with { ClosedServers = [.. report.ClosedServers!.Except(taken)] });
+            throw Failed("the source was made read-only by another switchover just now");
+        }
+
+        // A move that began in between must not complete.
+        if (gate.FindMovingSlots() is [_, ..] moving)
+        {
+            moving.ForEach(server => server.Run(new("CLUSTER", "MIGRATION", "CANCEL", "ALL"), token));
+            throw Failed(Moving);
+        }
+    }
+
     void Run(IReadOnlyList<SourceShard> shards)
     {
         AssertAccepted();
@@ -119,14 +144,7 @@ sealed class SwitchOver(
 
         if (gate is not null)
         {
-            save(report => NoteClosing(report, gate, rights!));
-            AwaitReplicas(cluster);
-            _closings++;
-            if (gate.Close(rights!, follower) is [_, ..] taken)
-            {
-                save(report => report with { ClosedServers = [.. report.ClosedServers!.Except(taken)] });
-                throw Failed("the source was made read-only by another switchover just now");
-            }
+            Close(gate, rights!, cluster);
         }
 
         var writes = gate is null ? AwaitQuiet(shards, began) : SourceWrites.None;

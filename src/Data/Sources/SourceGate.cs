@@ -192,6 +192,19 @@ sealed class SourceGate : IDisposable
         }
     })).Await();
 
+    /// <summary>The masters that would lose keys by the bar: see <see cref="ClusterInfo.HasSlotTasks"/>.</summary>
+    public List<Server> FindMovingSlots()
+    {
+        var answers = _servers.Select(one => one.Server)
+            .Where(server => IsInCluster(server) && server.Info.IsMaster)
+            .Select(async server =>
+            {
+                var reply = (await server.SendAsync([ClusterCommands.Info], Blocking.AnswerWithin, _token))[0];
+                return ClusterInfo.Parse($"{reply}").HasSlotTasks ? server : null;
+            });
+        return [.. Task.WhenAll(answers).Await().OfType<Server>()];
+    }
+
     public bool KnowsAny(IEnumerable<string> nodes) => nodes.Any(id => AnyLists(ClusterCommands.Nodes, id));
 
     public void Ping() => _servers.ForEach(one => one.Server.Send([new("PING")], _token));

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Reconcilers;
+using Slotwise.Reconcilers.Fencing;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
 
@@ -16,10 +17,12 @@ static class RedisClusterHosting
         var (caches, log) = (informers.Caches, loggers.CreateLogger<RedisClusterController>());
         var gateways = new GatewayObserver(caches, routes, image.TryFind);
         var observer = new ClusterObserver(caches, redis, time) { Gateways = gateways, Jobs = jobs, Place = place };
-        var passes = new RedisClusterController(
-            caches, observer, api, redis, new RandomPasswordSource(), events, time, log)
+        var passwords = new RandomPasswordSource();
+        var fences = new FenceWatch(new(caches, api, redis, passwords, events, time, log));
+        var passes = new RedisClusterController(caches, observer, api, redis, passwords, events, time, log)
         {
             Figures = telemetry?.Clusters,
+            Fences = fences,
         };
         var controller = new Controller<RedisCluster>(
             passes, RedisClusterController.Options, time, loggers.CreateLogger<Controller<RedisCluster>>());
@@ -35,7 +38,7 @@ static class RedisClusterHosting
                 controller.Queue.Add(cluster);
             }
         };
-        return new HostedKind(nameof(RedisCluster), informers.All, controller.Queue, controller.RunAsync)
+        return new HostedKind(nameof(RedisCluster), informers.All, controller.Queue, fences.Beside(controller.RunAsync))
         {
             EndAsync = () => passes.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None),
         };

@@ -106,6 +106,7 @@ public sealed record AnnounceAddress(ServerReference Server, string? Service, in
             "cluster-announce-ip", Service ?? Server.Endpoint.Host,
             "cluster-announce-bus-port", Service is null ? 0 : ClusterPorts.ServiceBus(BusPort),
             "replica-announce-ip", Server.Endpoint.Host);
+        await context.LiftFencesAsync(Servers);
         var answer = await context.ExecuteAsync(Server, _ => null, [command], cancellationToken);
         return StepOutcome.Of(answer, $"{Server} did not take its address", new(StepResult.Done, Description));
     }

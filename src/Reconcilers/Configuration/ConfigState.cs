@@ -1,6 +1,7 @@
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
+using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Configuration;
 
@@ -146,7 +147,8 @@ public sealed class ConfigState
     /// </summary>
     public string? DefaultOf(string name) => name == BusProtection.Directive
         ? BusProtection.Off
-        : Notes.Defaults.GetValueOrDefault(name) ?? (name == RedisConfig.EndpointType ? "ip" : null);
+        : Notes.Defaults.GetValueOrDefault(name)
+            ?? (name == RedisConfig.EndpointType ? "ip" : Fence.Periods.Contains(name) ? Fence.DefaultPeriod : null);
 
     /// <summary>The servers that answer and have another value.</summary>
     public List<Member> Lacking(string name, string value) =>
@@ -159,8 +161,7 @@ public sealed class ConfigState
 
     bool Has(Member member, string name, string value)
     {
-        if (CopyHold.Needs(member.Server, name)
-            || (name == WriteBar.Directive && WriteState.Of(_view).NeedsBar(member)))
+        if (CopyHold.Needs(member.Server, name) || (name == WriteBar.Directive && KeepsBar(member, value)))
         {
             return true;
         }
@@ -176,6 +177,12 @@ public sealed class ConfigState
         // A server that does not report a directive started with the file's value. Else it would be set in every pass.
         return File?.GetValueOrDefault(name) == value;
     }
+
+    /// <summary>Switch-overs and fences use the directive too, and an import task must never meet it.</summary>
+    bool KeepsBar(Member member, string wanted) =>
+        WriteState.Of(_view).NeedsBar(member)
+        || (WriteBar.Read(member.Server.Config) == Fence.Raised && FenceNote.AreKept(_view))
+        || (wanted != "0" && member.Server is { MoveMethod: SlotMoveMethod.RedisTask, IsMovingSlots: true });
 
     /// <summary>What the operator wrote into the file. Edits by others are not what the user asked for.</summary>
     SortedDictionary<string, string>? ReadFile()

@@ -25,6 +25,7 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
             return StepOutcome.Failed($"the links between servers are left as they are: {doubt}");
         }
 
+        await context.LiftFencesAsync(Servers);
         var problems = await SwitchAsync(context, Nodes, To, cancellationToken);
         if (problems.Find(problem => problem.IsRefusal) is { } refusal)
         {

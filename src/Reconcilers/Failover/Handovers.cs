@@ -153,6 +153,7 @@ public sealed record Handover(
             return refusal;
         }
 
+        await context.LiftFencesAsync(Servers);
         if (await FindObstacleAsync(context, cancellationToken) is { } obstacle)
         {
             return StepOutcome.Skipped(obstacle);

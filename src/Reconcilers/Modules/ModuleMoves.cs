@@ -14,7 +14,7 @@ public static class ModuleMoves
     public static SlotMoveMethod MethodOf(Member member) =>
         member.Server.MoveMethod == SlotMoveMethod.ValkeyJob && PodModules.Of(member).Loaded.Count > 0
             ? SlotMoveMethod.SetSlot
-            : member.Server.MoveMethod;
+            : member.Server.SafeMoveMethod;
 
     /// <summary>
     /// Keys that move one by one leave their indexes behind, and searches would miss them (RediSearch #5811). Only the
@@ -35,6 +35,8 @@ public static class ModuleMoves
 
         var remedy = source.Server.Info.IsValkey
             ? "give Search the argument --use-coordinator in spec.modules"
+            : target.Server.SafeMoveMethod != target.Server.MoveMethod
+                ? "remove recovery.nodeLoss and config.min-replicas-to-write until the slots have moved"
             : "set spec.image to Redis 8.4 or later, which moves indexes while no slot is open";
         return new Refusal(
             "WouldLoseIndexes",

@@ -64,6 +64,9 @@ public static class ClusterMetadata
     /// </summary>
     public const string FailoverAnnotation = "slotwise.dev/failover";
 
+    /// <summary>On the StatefulSet of a shard: whether its master is fenced (<c>MASTER [PROOF]</c>).</summary>
+    public const string FenceAnnotation = "slotwise.dev/fence";
+
     /// <summary>
     /// On the StatefulSet of a shard: the pods and hosts in which its nodes ran when they last answered, and which one
     /// was the master, separated by commas (<c>POD POD-UID HOST NODE-ID</c> and marks, see <c>MemberNote</c>). Written

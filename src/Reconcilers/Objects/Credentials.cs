@@ -49,7 +49,7 @@ public static class Credentials
         "~* resetchannels -@all +ping +info +multi +exec +cluster +command|info +config|get +config|set "
         + "-cluster|addslots -cluster|count-failure-reports -cluster|delslots -cluster|flushslots -cluster|keyslot "
         + "-cluster|links -cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves "
-        + "+acl|list +acl|setuser +acl|deluser +acl|load "
+        + "+acl|list +acl|setuser +acl|deluser +acl|load +wait +role +client|kill "
         + "+function|list +function|dump +function|restore "
         + "+memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange";
 

@@ -164,6 +164,11 @@ public static class RedisConfig
             defaults[EndpointType] = "hostname";
         }
 
+        foreach (var name in cluster.Spec.FencesMasters ? Fence.Periods : [])
+        {
+            defaults[name] = Fence.Period;
+        }
+
         return defaults;
     }
 

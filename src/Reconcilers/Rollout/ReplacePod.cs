@@ -52,6 +52,7 @@ public sealed record ReplacePod(
             return refusal;
         }
 
+        await context.LiftFencesAsync(Servers);
         if (Server is not null)
         {
             var (replies, doubt) = await context.ExecuteAsync(

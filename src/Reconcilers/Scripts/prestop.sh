@@ -66,6 +66,16 @@ step_back() {
     echo 'CONFIG SET cluster-replica-no-failover no' | query "$POD_IP" "$data_port" > /dev/null
 }
 
+# With spec.recovery.nodeLoss Fast, a master refuses writes once its replica is gone. The operator lifts that fence too,
+# but the same drain may just have evicted the operator. A value from redis.conf is the user's, and stays.
+# usage: lift_fence ADDRESS
+lift_fence() {
+    [ "$(printf '%s\n' "$me" | sed -n '/^min-replicas-max-lag$/{n;p;}')" = 1 ] \
+        && [ "$(directive min-replicas-to-write)" = 0 ] \
+        && [ "$(echo 'CONFIG GET min-replicas-to-write' | query "$1" "$data_port" | tail -n 1)" = 1 ] || return 0
+    echo 'CONFIG SET min-replicas-to-write 0' | query "$1" "$data_port" > /dev/null
+}
+
 # The flags that a node gives itself, such as "master" or "slave,nofailover". Nothing if it does not answer there.
 # usage: flags_of ID ADDRESS
 flags_of() {
@@ -124,8 +134,8 @@ is_starting() {
 
 # Sets $me to the answers of this server, and $my_line to its own line in the table. Fails without an answer.
 look() {
-    me=$(printf 'INFO replication keyspace\nCLUSTER INFO\nCLUSTER NODES\nCONFIG GET proc-title-template\n' \
-        | query "$POD_IP" "$data_port" | tr -d '\r')
+    me=$(printf 'INFO replication keyspace\nCLUSTER INFO\nCLUSTER NODES\nCONFIG GET %s\n' \
+        'proc-title-template min-replicas-max-lag' | query "$POD_IP" "$data_port" | tr -d '\r')
     my_line=$(printf '%s\n' "$me" | sed -n '/ myself,/p')
     [ -n "$my_line" ]
 }
@@ -320,7 +330,7 @@ end_as_replica() {
         case $(flags_of "$my_master" "$master_ip") in
             master)
                 # The master stays, or its hook will see this server's flag.
-                [ -z "$is_aside" ] || break
+                [ -z "$is_aside" ] || { lift_fence "$master_ip" && break; }
                 stand_aside
                 is_aside=yes
                 ;;
@@ -430,6 +440,7 @@ until can_hand_over; do
     look_again
 done
 [ "$(elapsed)" -lt $((grace - reserved_seconds + 5)) ] || leave "not now, the servers answered too slowly"
+lift_fence "$POD_IP"
 touch "$stood_down" || true
 handed_at=$(elapsed)
 answer=$(echo 'CLUSTER FAILOVER' | query "$candidate_ip" "$data_port" | tr -d '\r')

@@ -72,6 +72,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var clients = ClientUsers.Read(secret);
         var listsUsers = ClientUsers.AreManaged(cluster.Spec, clients)
             || arePasswordsEdited
+            || cluster.Spec.FencesMasters
             || Credentials.OptionalUsers.Any(user => Credentials.InUse(secret, user.Name) is not null);
         var published = PublishedRoutes.Of(cluster, objects);
         var uid = PodOrigin.FindServersUid(cluster, objects.StatefulSets, labelled);

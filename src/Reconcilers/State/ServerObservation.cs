@@ -23,6 +23,15 @@ public sealed record ServerObservation(
     /// <summary>The best method of moving slots that it supports.</summary>
     public SlotMoveMethod MoveMethod { get; init; }
 
+    /// <summary>
+    /// A task loses its keys if the target refuses writes meanwhile: see <see cref="ClusterInfo.HasSlotTasks"/>.
+    /// MIGRATE then fails, and leaves the keys with the source.
+    /// </summary>
+    public SlotMoveMethod SafeMoveMethod =>
+        MoveMethod == SlotMoveMethod.RedisTask && (WriteBar.Read(Config) > 0 || Fence.IsPrepared(Config))
+            ? SlotMoveMethod.SetSlot
+            : MoveMethod;
+
     /// <summary>Its slot migration jobs, finished ones included. Empty if it has no such jobs.</summary>
     public IReadOnlyList<SlotMoveJob> Jobs { get; init; } = [];
 

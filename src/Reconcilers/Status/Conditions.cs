@@ -18,6 +18,7 @@ public static class Conditions
     public const string ReplicasInSync = "ReplicasInSync";
     public const string Balanced = "Balanced";
     public const string QuorumSafe = "QuorumSafe";
+    public const string Fenced = "Fenced";
     public const string Meshed = "Meshed";
     public const string VolumeNearlyFull = "VolumeNearlyFull";
     public const string PasswordRequired = "PasswordRequired";
@@ -59,6 +60,7 @@ public static class Conditions
             JudgeReady(view, plan.Waits, refusals, readyNodes, wantedNodes),
             .. refusals.Count > 0 ? work.Reverse() : work,
             .. TopologyConditions.Judge(view),
+            .. FencedCondition.Judge(view),
             .. MeshedCondition.Judge(view),
             .. SpecWarnings.Judge(view),
             .. JudgeVolumes(view),

@@ -43,6 +43,12 @@ public sealed class StepContext(
     public SharedServers Sharing { get; } = new();
 
     /// <summary>
+    /// Has the masters of these servers' shards take writes without a replica for a while. A step calls it before it
+    /// interrupts replication. It does nothing in a cluster without a <see cref="Fence"/>.
+    /// </summary>
+    public Func<IReadOnlyList<ServerReference>, Task> LiftFencesAsync { get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>
     /// Whether the caller may raise cluster-node-timeout. Only one step of a pass may: of two, the first to end would
     /// restore the timeout in the middle of the other's move, and the second would take the raised value for the
     /// original one.

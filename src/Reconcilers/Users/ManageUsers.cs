@@ -24,9 +24,10 @@ public static class ManageUsers
             return RuleResult.Of(access.Problems);
         }
 
-        // A server that refuses has no exporter, so only the users of clients, gateway and backups need this.
+        // A server that refuses has no exporter, so only clients, gateway, backups and fences need this.
         var steps = new List<IStep>();
-        var needsUsers = access.IsManaged || view.Spec.IsExposed || view.Spec.Backup is not null;
+        var needsUsers = access.IsManaged
+            || view.Spec is { IsExposed: true } or { Backup: not null } or { FencesMasters: true };
         foreach (var member in view.Members.Where(member => needsUsers && member.Server.RefusesUsers))
         {
             steps.Add(new AllowManagingUsers(member.Reference, Credentials.OwnUsers(secret)[0]));

@@ -33,6 +33,8 @@ public sealed class UserState
         OptionalLogins = [.. optional.Select(one => one.Kept).OfType<string>()];
         if (!IsManaged)
         {
+            // A server of an earlier release lacks the operator's rights for fences.
+            Users = view.Spec.FencesMasters ? [.. Credentials.OwnUsers(secret).Take(1), .. Users] : Users;
             File = ClientUsers.Open;
             return;
         }

@@ -22,6 +22,12 @@ public sealed class ClusterInfo
     /// <summary>Requests for votes since the process started; null if the server does not count them.</summary>
     public long? VoteRequestsSent => this["cluster_stats_messages_sent"] is null ? null : Number("cluster_stats_messages_auth-req_sent");
 
+    /// <summary>
+    /// Whether Redis 8.4 or later is moving slots by itself. A target that lacks replicas for min-replicas-to-write
+    /// drops the keys that it gets, and completes the task all the same (Redis 8.8).
+    /// </summary>
+    public bool HasSlotTasks => Number("cluster_slot_migration_active_tasks") > 0;
+
     public string? this[string field] => _fields.Find(field);
 
     public static ClusterInfo Parse(string text) => new(Encoding.UTF8.GetBytes(text));

@@ -78,6 +78,9 @@ public sealed class RedisInfo
 
     public int ConnectedReplicas => (int)Number("connected_slaves");
 
+    /// <summary>Replicas that count for min-replicas-to-write; null while the server demands none.</summary>
+    public long? GoodReplicas => _fields.FindNumber("min_slaves_good_slaves");
+
     /// <summary>Backups and followers among the connected replicas. They name no port.</summary>
     public int Readers => Replicas.Count(replica => replica.Port == 0);
 

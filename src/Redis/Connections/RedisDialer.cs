@@ -26,12 +26,17 @@ static class RedisDialer
         catch (OperationCanceledException e)
         {
             socket.Dispose();
-            throw deadline.Explain(e, endpoint, "not connected", wasSent: false);
+            throw deadline.Explain(e, endpoint, "not connected", wasSent: false, isUnreachable: true);
         }
         catch (Exception e) when (e is SocketException or IOException or AuthenticationException or CryptographicException or ArgumentException or RedisProtocolException)
         {
             socket.Dispose();
-            throw new RedisConnectionException(endpoint, "cannot connect: " + e.Message, e) { IsRefused = e is SocketException { SocketErrorCode: SocketError.ConnectionRefused } };
+            var code = (e as SocketException)?.SocketErrorCode;
+            throw new RedisConnectionException(endpoint, "cannot connect: " + e.Message, e)
+            {
+                IsRefused = code == SocketError.ConnectionRefused,
+                IsUnreachable = code is SocketError.HostUnreachable or SocketError.NetworkUnreachable,
+            };
         }
         catch
         {

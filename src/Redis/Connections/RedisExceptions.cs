@@ -13,6 +13,9 @@ public class RedisConnectionException(RedisEndpoint endpoint, string message, Ex
 
     /// <summary>The host answered that nobody listens on the port; a living server does, however busy.</summary>
     public bool IsRefused { get; init; }
+
+    /// <summary>No host answered the attempt to connect. The kernel does that even for a busy server.</summary>
+    public bool IsUnreachable { get; init; }
 }
 
 public sealed class RedisTimeoutException(RedisEndpoint endpoint, string message, Exception? innerException = null)

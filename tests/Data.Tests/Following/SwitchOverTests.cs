@@ -96,6 +96,24 @@ public sealed class SwitchOverTests
         await writer.AssertArrivedAsync(standby.AskAsync);
     }
 
+    [Fact]
+    public async Task A_source_that_imports_slots_stays_open_and_keeps_their_keys()
+    {
+        await using var source = await LocalCluster.StartAsync("redis 8.8");
+        await source.RunOnAsync(0, "DEBUG", "POPULATE", 40, "{b}");
+        await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
+        await standby.Start().CatchUpAsync();
+        await source.RunOnAsync(0, "CONFIG", "SET", "rdb-key-save-delay", 150_000);
+        await source.RunOnAsync(1, "CLUSTER", "MIGRATION", "IMPORT", 3300, 3300);
+
+        standby.Orders = new() { Promotes = true, ClosesSource = true };
+        await standby.AwaitAsync(Failure.SourceNotClosed);
+        await standby.AwaitAsync(report => report.Phase == FollowPhase.Promoted);
+
+        Assert.Equal(40, await source.Nodes[1].Connection.ExecuteAsync(ServerCommands.DbSize));
+        Assert.Equal("value:39", await standby.GetAsync("{b}:39"));
+    }
+
     [Theory]
     [InlineData("+psync")]
     [InlineData("-psync")]

@@ -42,6 +42,7 @@ sealed class HandoverHook(
     int _nextQuestion = 3;
     bool _passes;
     bool _hasWaited;
+    bool _mayBeFenced;
     string _doubt = "";
 
     /// <summary>Whether neither hook looks at the other before it leaves the keys to it: a mutant's fault.</summary>
@@ -124,6 +125,7 @@ sealed class HandoverHook(
 
     async Task<string> AskToTakeOverAsync(ClusterNode heir)
     {
+        await LiftFenceAsync(start.Address);
         var asked = simulator.Now;
         tenure.StandDown(asked);
         if (await AskAsync(heir.Ip, new RedisCommand("CLUSTER", "FAILOVER")) is not [{ IsError: false }])
@@ -230,6 +232,7 @@ sealed class HandoverHook(
             }
             else if (isAside)
             {
+                await LiftFenceAsync(address);
                 break;
             }
             else
@@ -421,18 +424,31 @@ sealed class HandoverHook(
 
     async Task<bool> LookAsync()
     {
-        var getTitle = new RedisCommand("CONFIG", "GET", VolumeReport.Directive);
-        RedisCommand[] questions = [new("INFO"), new("CLUSTER", "INFO"), new("CLUSTER", "NODES"), getTitle];
+        var get = ServerCommands.ConfigGet([VolumeReport.Directive, .. Fence.Periods]);
+        RedisCommand[] questions = [new("INFO"), new("CLUSTER", "INFO"), new("CLUSTER", "NODES"), get];
         if (await AskAsync(start.Address, questions) is not [var info, var state, { IsError: false } table, var config]
             || ClusterCommands.Nodes.Read(table) is not { Myself: { } myself } known)
         {
             return false;
         }
 
-        var title = ServerCommands.ConfigGet(VolumeReport.Directive).Read(config)[VolumeReport.Directive];
+        var title = get.Read(config)[VolumeReport.Directive];
+        _mayBeFenced = Fence.IsPrepared(get.Read(config));
         var cluster = ClusterInfo.Parse(state.AsText() ?? "");
         _me = new Look(RedisInfo.Parse(info.AsText() ?? ""), cluster, known, myself, title);
         return true;
+    }
+
+    async Task LiftFenceAsync(string address)
+    {
+        var get = ServerCommands.ConfigGet(WriteBar.Directive);
+        if (_mayBeFenced
+            && WriteBar.Read(directives) == 0
+            && await AskAsync(address, get) is [{ IsError: false } reply]
+            && WriteBar.Read(get.Read(reply)) == Fence.Raised)
+        {
+            await AskAsync(address, ServerCommands.ConfigSet(WriteBar.Directive, "0"));
+        }
     }
 
     /// <summary>flags_of: what a node says of itself; null if it does not answer at this address.</summary>

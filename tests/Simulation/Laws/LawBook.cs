@@ -17,6 +17,7 @@ public static class LawBook
         new OneStopAtATime(),
         new TemplatesTakeTurns(),
         new DeadBeforeReplaced(),
+        new FenceHolds(),
         new BestCandidate(),
         new DataComeFromAMaster(),
         new ClustersStayApart(),

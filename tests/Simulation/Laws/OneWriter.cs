@@ -51,8 +51,9 @@ sealed class OneWriter() : Law("9", "one writable owner per slot")
         }
     }
 
-    static SlotSet Writable(ServerProcess server) =>
-        server is { IsPaused: false, Data: { IsLoading: false, ArePaused: false }, Cluster: { IsOk: true, Myself: { IsMaster: true } myself } }
+    public static SlotSet Writable(ServerProcess server) =>
+        !server.Replication.LacksReplicas
+        && server is { IsPaused: false, Data: { IsLoading: false, ArePaused: false }, Cluster: { IsOk: true, Myself: { IsMaster: true } myself } }
             ? server.Cluster.Migrating.IsEmpty ? myself.Slots : myself.Slots.Except(server.Cluster.Migrating)
             : SlotSet.Empty;
 }

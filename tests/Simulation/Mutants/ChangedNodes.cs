@@ -10,6 +10,7 @@ sealed class ChangedNodes(IRedisNodes inner) : IRedisNodes
     const string State = "cluster_state:fail";
     const string Link = "master_link_status:down";
     const string Known = "connected_slaves:";
+    const string LooseLag = "7";
 
     readonly List<Session> _sessions = [];
     readonly SortedSet<int> _failed = [];
@@ -19,6 +20,9 @@ sealed class ChangedNodes(IRedisNodes inner) : IRedisNodes
     public bool TakesAllForServing { get; init; }
 
     public bool TakesAllForLinked { get; init; }
+
+    /// <summary>Fences are set with a lag that lets a cut-off master write on, and nobody sees that.</summary>
+    public bool LoosensFences { get; init; }
 
     public bool TellsSourceFirst { get; init; }
 
@@ -42,6 +46,11 @@ sealed class ChangedNodes(IRedisNodes inner) : IRedisNodes
 
     static bool SetsSlot(RedisCommand command, string state) => command.Name == "CLUSTER SETSLOT" && command.ArgumentText(3) == state;
 
+    IReadOnlyList<RedisCommand> Loosen(IReadOnlyList<RedisCommand> commands) =>
+        LoosensFences && commands is [var set] && (set.ArgumentText(2), set.ArgumentText(3)) == (WriteBar.Directive, "1")
+            ? [new("CONFIG", "SET", WriteBar.Directive, 1, "min-replicas-max-lag", LooseLag)]
+            : commands;
+
     /// <summary>What is heard.</summary>
     RespValue[] Change(IReadOnlyList<RedisCommand> commands, IReadOnlyList<RespValue> replies, string? key)
     {
@@ -52,6 +61,8 @@ sealed class ChangedNodes(IRedisNodes inner) : IRedisNodes
             {
                 "CLUSTER INFO" when TakesAllForServing => Replace(changed[index], State, "cluster_state:ok"),
                 "INFO" when TakesAllForLinked => Replace(Replace(changed[index], Link, "master_link_status:up"), Known, Known + "1"),
+                "CONFIG GET" when LoosensFences => RespValue.Array(
+                    [.. changed[index].Items.ToArray().Select(item => item.AsText() == LooseLag ? RespValue.Text("1") : item)]),
                 "MIGRATE" when IgnoresFailedMigrations && changed[index].IsError => Ignore(commands[index]),
                 "CLUSTER COUNTKEYSINSLOT" when _failed.Contains(SlotOf(commands[index])) => RespValue.Integer(0),
                 "CLUSTER GETKEYSINSLOT" when _failed.Contains(SlotOf(commands[index])) => RespValue.Array(),
@@ -87,7 +98,7 @@ sealed class ChangedNodes(IRedisNodes inner) : IRedisNodes
             CancellationToken cancellationToken)
         {
             // Whoever asks reads the answers there.
-            var answers = await inner.ExecuteIfAsync(questions, answers => holds(nodes.Change(questions, answers, key)) || nodes.SkipsChecks, commands, timeout, cancellationToken);
+            var answers = await inner.ExecuteIfAsync(questions, answers => holds(nodes.Change(questions, answers, key)) || nodes.SkipsChecks, nodes.Loosen(commands), timeout, cancellationToken);
             return answers is null ? null : nodes.Change(commands, answers, key);
         }
     }

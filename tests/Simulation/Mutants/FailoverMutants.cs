@@ -20,6 +20,10 @@ static class FailoverMutants
         {
             Plan = plan => view => WithoutSecondLook(plan(new ClusterView(WithEnded(view.Observation), view.Lasting))),
         },
+        new Mutant("TAKEOVER before the fence has closed", "a cut-off master writes for longer than the operator waits")
+        {
+            Redis = nodes => new ChangedNodes(nodes) { LoosensFences = true },
+        },
     ];
 
     static Plan Hasten(Plan right, Plan hasty) =>

@@ -20,6 +20,7 @@ static class FindingSeeds
         ["edit all templates at once"] = 78,
         ["FAILOVER before the voters know the candidate"] = 434,
         ["TAKEOVER when only the pod object is gone"] = 768,
+        ["TAKEOVER before the fence has closed"] = 4_000_001,
         ["skip the re-check before a step"] = 1773,
         ["SETSLOT NODE to the source first"] = 14,
         ["go on after a failed MIGRATE"] = 60,

@@ -7,6 +7,7 @@ using Slotwise.Kubernetes.Events;
 using Slotwise.Kubernetes.LeaderElection;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers;
+using Slotwise.Reconcilers.Fencing;
 using Slotwise.Reconcilers.State;
 using Slotwise.Simulation.Containers;
 using Slotwise.Simulation.Kubernetes;
@@ -99,14 +100,21 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
         var events = new EventRecorder(api, "slotwise", process.Name, time, log);
         var routes = new SimulatedRouteChecks(new Gateways(world.Kubernetes), time);
         var observer = new ClusterObserver(informers.Caches, redis, time) { Gateways = new GatewayObserver(informers.Caches, routes, FindImage) };
+        var passwords = new SeededPasswords(random);
+        var fences = new FenceWatch(new(informers.Caches, api, redis, passwords, events, time, log));
         var reconciler = new RedisClusterController(
-            informers.Caches, observer, api, redis, new SeededPasswords(random), events, time, new TraceLog<RedisClusterController>(log), world.Plan);
+            informers.Caches, observer, api, redis, passwords, events, time, new TraceLog<RedisClusterController>(log),
+            world.Plan)
+        {
+            Fences = fences,
+        };
         using var controller = new Controller<RedisCluster>(reconciler, RedisClusterController.Options, time, log);
         informers.Attach(controller);
         routes.Changed = cluster => controller.Queue.Add(cluster);
         using var recording = new CancellationTokenSource();
         var recorder = world.WritesEvents ? events.RunAsync(recording.Token) : Task.CompletedTask;
-        await new ControllerHost(informers.All, controller.RunAsync, BuildElector(api, process, random, log)).RunAsync(stop.Token);
+        var work = fences.Beside(controller.RunAsync);
+        await new ControllerHost(informers.All, work, BuildElector(api, process, random, log)).RunAsync(stop.Token);
         recording.Cancel();
         await recorder;
     }

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 using Slotwise.Simulation.Kubernetes.Pods;
 using Slotwise.Simulation.Redis.Server;
@@ -54,6 +55,7 @@ public sealed partial class RunWorld
         ?? Servers.Where(server => !server.IsPaused).Select(FindUnrest).FirstOrDefault(unrest => unrest is not null)
         ?? Servers.Where(FatalValues.HangsForGood).Select(server => $"{server.Name} still hangs").FirstOrDefault()
         ?? FindFormingNeighbour()
+        ?? FindWrongFence()
         ?? FindWrongUser()
         ?? FindWrongTls()
         ?? FindWrongAddress()
@@ -82,6 +84,14 @@ public sealed partial class RunWorld
             .Any(condition => condition is { Type: "Reconciling", Status: "True" }) == true
             ? $"{Neighbour.Name} is not settled"
             : null;
+
+    string? FindWrongFence() => (
+        from server in Servers
+        where Cluster is not null && !Outcome.IsRefused
+        let isDue = Cluster!.Spec.FencesMasters && server.View.IsMaster
+        let set = Kubernetes.Caches.StatefulSets.Get(Key with { Name = server.Name[..server.Name.LastIndexOf('-')] })
+        where isDue != server.Config.MinReplicasToWrite > 0 || (isDue && FenceNote.Of(set)?.Proof is null)
+        select $"{server.Name} is {(isDue ? "not" : "still")} fenced").FirstOrDefault();
 
     string? FindWrongAddress() => (
         from server in Servers

@@ -17,6 +17,11 @@ public static class ScenarioGenerator
     public static Scenario Draw(ulong seed)
     {
         var random = new Random((int)(Mix(seed) >> 33));
+        if (seed >= FenceWalk.FirstSeed)
+        {
+            return FenceWalk.AddTo(Draw(seed - FenceWalk.FirstSeed), random);
+        }
+
         if (seed >= AddressWalk.FirstSeed)
         {
             return AddressWalk.AddTo(Draw(seed - AddressWalk.FirstSeed), random);

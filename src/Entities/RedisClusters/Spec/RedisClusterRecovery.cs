@@ -14,6 +14,20 @@ public sealed record RedisClusterRecovery
     /// Reassign serves the slots again, empty. Without storage nothing can be brought back, and they are served again in any case.
     /// </summary>
     public LostSlotsPolicy LostSlots { get; init; }
+
+    /// <summary>
+    /// When a master's node loses power or its network. Standard, the default, waits for cluster-node-timeout. Fast
+    /// promotes a replica within 5 s, and a cut-off master stops taking writes within 3 s. The price of Fast: a master
+    /// that loses its last replica refuses writes until the operator reacts. A change restarts no pod.
+    /// </summary>
+    public NodeLossPolicy? NodeLoss { get; init; }
+}
+
+/// <summary>How a master on a lost node is replaced.</summary>
+public enum NodeLossPolicy
+{
+    Standard,
+    Fast,
 }
 
 /// <summary>Who acts when there is no majority of masters.</summary>

@@ -191,6 +191,9 @@ public sealed record RedisClusterSpec
     [JsonIgnore]
     public bool ServesLostSlots => Storage is null || Recovery.LostSlots == LostSlotsPolicy.Reassign;
 
+    [JsonIgnore]
+    public bool FencesMasters => Recovery.NodeLoss == NodeLossPolicy.Fast;
+
     /// <summary>Pods of each shard: the master and its replicas.</summary>
     [JsonIgnore]
     public int NodesPerShard => 1 + ReplicasPerShard;

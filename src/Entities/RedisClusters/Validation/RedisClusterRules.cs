@@ -11,7 +11,11 @@ public static partial class RedisClusterRules
     const string ServiceName = "^[a-z]([-a-z0-9]*[a-z0-9])?$";
 
     /// <summary>Every rule, in the order in which they stand in the schema.</summary>
-    public static IReadOnlyList<ValidationRule> All { get; } = [.. Identity(), .. Size(), .. Storage(), .. Config(), .. Users(), .. Tls(), .. Metrics(), .. Access()];
+    public static IReadOnlyList<ValidationRule> All { get; } =
+    [
+        .. Identity(), .. Size(), .. Storage(), .. Config(), .. Users(), .. Tls(), .. Metrics(), .. Access(),
+        .. NodeLoss(),
+    ];
 
     static IEnumerable<ValidationRule> Identity() =>
     [

@@ -41,6 +41,10 @@ sealed class ClusterRun
     /// <summary>terminationGracePeriodSeconds.</summary>
     public int Grace { get; init; } = 90;
 
+    public int NodeTimeout { get; init; } = 2000;
+
+    public NodeLossPolicy? NodeLoss { get; init; }
+
     public Network Network { get; }
 
     public RedisWorld Redis { get; }
@@ -73,7 +77,8 @@ sealed class ClusterRun
                     Image = "redis:7.0",
                     TerminationGracePeriodSeconds = Grace,
                     Storage = hasStorage ? new RedisClusterStorage { Size = "1Gi" } : null,
-                    Config = new SortedDictionary<string, IntOrString>(StringComparer.Ordinal) { ["cluster-node-timeout"] = 2000 },
+                    Config = new SortedDictionary<string, IntOrString>(StringComparer.Ordinal) { ["cluster-node-timeout"] = NodeTimeout },
+                    Recovery = new() { NodeLoss = NodeLoss },
                 },
             },
             CancellationToken.None);

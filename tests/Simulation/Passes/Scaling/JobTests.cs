@@ -1,4 +1,5 @@
 using Slotwise.Entities;
+using Slotwise.Kubernetes.Models;
 
 namespace Slotwise.Simulation.Passes.Scaling;
 
@@ -17,6 +18,19 @@ public sealed class JobTests
 
         world.AssertShape(after, 1);
         Assert.DoesNotContain(world.Commands, seen => seen.Command.Name == "CLUSTER SETSLOT");
+    }
+
+    [Fact]
+    public void No_task_of_Redis_brings_keys_to_a_master_that_may_refuse_writes()
+    {
+        var config = new Dictionary<string, IntOrString> { ["min-replicas-to-write"] = 1 };
+        var world = ClusterCase.Formed(1, 2, change: spec => spec with { Image = "redis:8.12", Config = config });
+        world.Change(spec => spec with { Shards = 2 });
+
+        world.Settle();
+
+        world.AssertShape(2, 2);
+        Assert.DoesNotContain(world.Commands, seen => seen.Command.ArgumentText(2) == "IMPORT");
     }
 
     [Fact]

@@ -169,6 +169,6 @@ sealed class ClientSession(ServerProcess server)
             return RespValue.Error("READONLY You can't write against a read only replica.");
         }
 
-        return server.Config.MinReplicasToWrite > server.Replication.GoodReplicas ? RespValue.Error("NOREPLICAS Not enough good replicas to write.") : null;
+        return server.Replication.LacksReplicas ? RespValue.Error("NOREPLICAS Not enough good replicas to write.") : null;
     }
 }

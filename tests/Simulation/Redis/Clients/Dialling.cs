@@ -90,7 +90,8 @@ static class Dialling
     static async Task<ServerProcess> ReachAsync(RedisWorld world, string from, RedisEndpoint endpoint, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var result = new TaskCompletionSource<ServerProcess?>();
-        var timer = world.Simulator.After(timeout, () => result.TrySetException(new RedisTimeoutException(endpoint, Within("no connection", timeout))));
+        var timer = world.Simulator.After(timeout, () => result.TrySetException(
+            new RedisTimeoutException(endpoint, Within("no connection", timeout)) { IsUnreachable = true }));
         await using var registration = cancellationToken.UnsafeRegister(_ => result.TrySetCanceled(cancellationToken), null);
         world.Dial(from, endpoint.Host, endpoint.Port, () => !result.Task.IsCompleted, process => result.TrySetResult(process));
         try

@@ -61,6 +61,12 @@ static class CommandTable
             "ACL SETUSER" => server.Users?.Set(command.ArgumentText(2), [.. Texts(command, 3)]) is { } error ? RespValue.Error(error) : RespValue.Ok,
             "ACL DELUSER" => RespValue.Integer(server.Users?.Delete(Texts(command, 2)) ?? 0),
             "CLIENT LIST" => RespValue.Text($"id=1 resp=3 lib-name={server.ClientLibrary}\n"),
+            "CLIENT KILL" => RespValue.Integer(server.Replication.KillMasterLink()),
+            "WAIT" => RespValue.Integer(server.Replication.Wait()),
+            "ROLE" when server.Replication.IsOff => RespValue.Array(RespValue.Text("master")),
+            "ROLE" => RespValue.Array(
+                RespValue.Text("slave"), RespValue.Text(server.Replication.MasterIp!),
+                RespValue.Integer(server.Replication.MasterPort), RespValue.Text(server.Replication.LinkState)),
             "ACL WHOAMI" => RespValue.Text("default"),
             "COMMAND INFO" => DescribeCommands(server, command),
             "FUNCTION LIST" when command.Arguments.Length > 3 => RespValue.Array(
@@ -141,6 +147,7 @@ static class CommandTable
         }
 
         server.Cluster.UpdateMyself();
+        server.Replication.CountReplicas();
         FatalValues.AfterConfiguring(server);
         return RespValue.Ok;
     }

@@ -81,6 +81,11 @@ static class InfoText
         }
 
         text.Append(CultureInfo.InvariantCulture, $"connected_slaves:{replication.Replicas.Count}\r\n");
+        if (server.Config.MinReplicasToWrite > 0)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"min_slaves_good_slaves:{replication.GoodReplicas}\r\n");
+        }
+
         for (var index = 0; index < replication.Replicas.Count; index++)
         {
             var link = replication.Replicas[index];

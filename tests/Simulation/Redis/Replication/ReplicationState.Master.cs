@@ -35,6 +35,7 @@ sealed partial class ReplicationState
             && (history == History || (history == _earlier && offset <= _earlierUpTo)))
         {
             link.Stage = ReplicaStage.Online;
+            CountReplicas();
             link.Sent = offset;
             link.Acknowledged = offset;
             var current = History;
@@ -80,6 +81,7 @@ sealed partial class ReplicationState
         if (link.Stage == ReplicaStage.SendsSnapshot)
         {
             link.Stage = ReplicaStage.Online;
+            CountReplicas();
             link.Pump(History, Applied);
         }
 
@@ -99,10 +101,27 @@ sealed partial class ReplicationState
         }
     }
 
+    /// <summary>refreshGoodReplicasCount: once a second, and when a link or a directive changes.</summary>
+    public void CountReplicas() => GoodReplicas = _replicas.Count(link =>
+        link.Stage == ReplicaStage.Online && _server.Seconds - link.AcknowledgedAt <= _server.Config.MinReplicasMaxLag);
+
+    /// <summary>WAIT with a time-out that ends at once. Its question is part of the stream.</summary>
+    public int Wait()
+    {
+        if (IsOff && !_server.Data.ArePaused && _replicas.Count > 0)
+        {
+            Append(WriteOperation.Ping);
+            AskForAcknowledgements();
+        }
+
+        return GoodReplicas;
+    }
+
     public void LoseReplica(ReplicationLink link)
     {
         link.CloseAtMaster();
         _replicas.Remove(link);
+        CountReplicas();
     }
 
     public void DropReplicas()
@@ -113,6 +132,7 @@ sealed partial class ReplicationState
         }
 
         _replicas.Clear();
+        CountReplicas();
     }
 
     void StartHistory() => History = new History(_server.RandomId().ToString(), _server.Data.Keys, History, Applied);

@@ -70,8 +70,25 @@ sealed partial class ReplicationState
 
     public long? DownSeconds => IsLinkUp ? null : _downSince is { } since ? _server.Seconds - since : -1;
 
-    /// <summary>Replicas that acknowledged not long ago: for min-replicas-to-write.</summary>
-    public int GoodReplicas => _replicas.Count(link => link.Stage == ReplicaStage.Online && _server.Seconds - link.AcknowledgedAt <= _server.Config.MinReplicasMaxLag);
+    /// <summary>Replicas that had acknowledged not long before they were last counted.</summary>
+    public int GoodReplicas { get; private set; }
+
+    public bool LacksReplicas => IsOff && _server.Config.MinReplicasToWrite > GoodReplicas;
+
+    /// <summary>As ROLE says it.</summary>
+    public string LinkState => IsLinkUp ? "connected" : IsCopying ? "sync" : _master is null ? "connect" : "handshake";
+
+    /// <summary>CLIENT KILL TYPE master</summary>
+    public int KillMasterLink()
+    {
+        if (!IsLinkUp)
+        {
+            return 0;
+        }
+
+        LoseMaster(_master!);
+        return 1;
+    }
 
     /// <summary>replicationSetMaster</summary>
     public void Follow(string ip, int port)
@@ -344,6 +361,8 @@ sealed partial class ReplicationState
         {
             LoseReplica(quiet);
         }
+
+        CountReplicas();
     }
 }
 

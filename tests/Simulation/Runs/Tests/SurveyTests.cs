@@ -15,6 +15,7 @@ public sealed class SurveyTests
     [InlineData(TlsWalk.FirstSeed + 2, 3, Traits = ["Suite", "Long"])]
     [InlineData(ExposureWalk.FirstSeed + 4, 11, Traits = ["Suite", "Long"])]
     [InlineData(AddressWalk.FirstSeed + 64, 11, Traits = ["Suite", "Long"])]
+    [InlineData(FenceWalk.FirstSeed, 20, Traits = ["Suite", "Long"])]
     public void No_law_is_broken(ulong first, int seeds)
     {
         var survey = Survey.Of(first + Offset, seeds, enumeratesCrashes: false);

@@ -1,0 +1,124 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Fencing;
+
+/// <summary>Changes one shard's fence and its note, each after another look at the server.</summary>
+sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken cancellationToken)
+{
+    static readonly RedisCommand[] Questions = [ServerProbe.Info, ServerProbe.Config, ClusterCommands.Info];
+
+    /// <summary>Returns why a server's state forbids a change; null if it allows it.</summary>
+    delegate string? Check(ClusterNodesTable nodes, RedisInfo info, ClusterInfo cluster);
+
+    /// <summary>Whether a request to lift the fence was sent, and not answered.</summary>
+    public bool IsLiftUnderWay { get; private set; }
+
+    public StepContext Context => context;
+
+    public async Task<StepOutcome> RaiseAsync(ServerReference master)
+    {
+        var answer = await SendAsync(master, 0, SetBar(Fence.Raised), (_, info, cluster) =>
+            !info.IsMaster || !info.Replicas.Any(link => link.State == "online") ? $"{master} has no replica by now"
+            : cluster.HasSlotTasks ? $"{master} is moving slots"
+            : null);
+        return StepOutcome.Of(answer, $"{master} is not fenced", new(StepResult.Done, $"{master} is fenced"));
+    }
+
+    public async Task<StepOutcome> ClearAsync(ServerReference replica)
+    {
+        var answer = await SendAsync(replica, Fence.Raised, SetBar(0), (_, info, _) =>
+            info.IsMaster ? $"{replica} is a master by now" : MarkLift());
+        IsLiftUnderWay = false;
+        return StepOutcome.Of(answer, $"{replica} is still fenced", new(StepResult.Done, $"{replica} is not fenced"));
+    }
+
+    /// <param name="cutFor">For how long the master has not heard from replicas that the operator reaches.</param>
+    public async Task<StepOutcome> LiftAsync(Pulse master, OtherSide others, TimeSpan? cutFor)
+    {
+        var live = await ReadSetAsync();
+        var (allowed, reason) = await SendAsync(master.Server, Fence.Raised, ServerCommands.Ping, FindObstacle);
+        if (allowed is null)
+        {
+            return StepOutcome.Skipped($"{master} stays fenced: {reason}");
+        }
+
+        if (live is not null && await WriteAsync(live, new FenceNote(master.Id)) is { Result: not StepResult.Done } unnoted)
+        {
+            return unnoted;
+        }
+
+        var answer = await SendAsync(master.Server, Fence.Raised, SetBar(0), (_, _, _) => MarkLift());
+        IsLiftUnderWay = false;
+        return StepOutcome.Of(
+            answer,
+            $"{master} is still fenced",
+            StepOutcome.Done("FenceLifted", $"{master} takes writes without a replica for now"));
+
+        string? FindObstacle(ClusterNodesTable nodes, RedisInfo info, ClusterInfo cluster) =>
+            info.IsMaster && cluster.IsOk
+                ? others.FindObstacleToLift(
+                    nodes, FenceNote.Of(live), info.ClockMilliseconds - (long?)cutFor?.TotalMilliseconds)
+                : "it does not serve as a master";
+    }
+
+    /// <summary>The note is read before the master is asked, so a lift in between makes the write fail.</summary>
+    public async Task<StepOutcome> NoteAsync(Pulse master, FenceNote? note)
+    {
+        var live = await ReadSetAsync();
+        var (same, reason) = await SendAsync(master.Server, master.Bar, ServerCommands.Ping, (_, info, _) =>
+            info.IsMaster
+            && info.ReplicationId == master.Info.ReplicationId
+            && info.ConnectedReplicas == master.Info.ConnectedReplicas
+                ? null
+                : $"{master} has another role or other replicas by now");
+        return same is null ? StepOutcome.Skipped(reason)
+            : live is null ? StepOutcome.Skipped($"StatefulSet {set.Name} is gone")
+            : await WriteAsync(live, note);
+    }
+
+    /// <summary>Null if the StatefulSet is gone, and with it any proof.</summary>
+    public Task<V1StatefulSet?> ReadSetAsync() =>
+        LiveObjects.FindAsync<V1StatefulSet>(context.Kubernetes, set, cancellationToken);
+
+    /// <summary>Fails if the StatefulSet has changed since it was read.</summary>
+    public async Task<StepOutcome> WriteAsync(V1StatefulSet live, FenceNote? note, string? failovers = null)
+    {
+        var purpose = $"record the fence on StatefulSet {set.Name}";
+        var notes = new SortedDictionary<string, string?>(StringComparer.Ordinal)
+        {
+            [ClusterMetadata.FenceAnnotation] = note?.ToString(),
+        };
+        if (failovers is not null)
+        {
+            notes[ClusterMetadata.FailoverAnnotation] = failovers;
+        }
+
+        var change = new ChangeStatefulSet(ObjectReference.Of(live), notes, purpose)
+        {
+            ResourceVersion = live.Metadata.ResourceVersion,
+        };
+        return failovers is null && FenceNote.Of(live) == note
+            ? new StepOutcome(StepResult.Done, purpose)
+            : await change.ExecuteAsync(context.Kubernetes, cancellationToken);
+    }
+
+    static RedisCommand<string> SetBar(int value) => ServerCommands.ConfigSet(WriteBar.Directive, $"{value}");
+
+    string? MarkLift()
+    {
+        IsLiftUnderWay = true;
+        return null;
+    }
+
+    /// <summary>A switch-over may have set the same directive meanwhile, so the expected value is checked.</summary>
+    Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsync(
+        ServerReference server, int? bar, RedisCommand command, Check check) => context.ExecuteAsync(
+            server,
+            Questions,
+            (nodes, answers) => WriteBar.Read(ServerProbe.Config.Read(answers[1])) == bar
+                ? check(nodes, ServerProbe.Info.Read(answers[0]), ClusterCommands.Info.Read(answers[2]))
+                : $"{WriteBar.Directive} has changed on {server}",
+            [command],
+            cancellationToken);
+}

@@ -1,0 +1,118 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Fencing;
+
+/// <summary>
+/// Keeps the fences of all clusters that have them. It runs beside the passes, as a pass can take seconds and a
+/// settled cluster gets one a minute. Without such a cluster it sleeps.
+/// </summary>
+public sealed class FenceWatch(FencePorts ports)
+{
+    internal static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A step goes on after this time. A fence that is left costs errors, but no write.</summary>
+    static readonly TimeSpan LiftsWithin = TimeSpan.FromSeconds(3);
+
+    readonly Lock _lock = new();
+    readonly SortedDictionary<string, Watched> _clusters = new(StringComparer.Ordinal);
+    TaskCompletionSource _needed = new();
+
+    /// <summary>The same work, with the watch beside it until it has ended.</summary>
+    public Func<CancellationToken, Task> Beside(Func<CancellationToken, Task> work) => async cancellationToken =>
+    {
+        var working = work(cancellationToken);
+        while (await Task.WhenAny(working, AwaitTickAsync()) != working)
+        {
+            lock (_lock)
+            {
+                foreach (var cluster in _clusters.Values)
+                {
+                    Advance(cluster, cancellationToken);
+                }
+            }
+        }
+
+        await working;
+    };
+
+    /// <summary>Takes the pods and the spec from a pass.</summary>
+    public void Follow(ClusterView view)
+    {
+        var key = view.Observation.Key;
+        if (!FenceNote.AreKept(view))
+        {
+            Forget(key);
+            return;
+        }
+
+        var cluster = new FencedCluster(view);
+        lock (_lock)
+        {
+            var known = _clusters.GetValueOrDefault($"{key}")?.Shards;
+            var shards = new SortedDictionary<int, ShardFence>();
+            foreach (var shard in cluster.Servers.Select(servers => servers.Key))
+            {
+                shards[shard] = known?.GetValueOrDefault(shard) ?? new ShardFence(shard, ports);
+            }
+
+            _clusters[$"{key}"] = new Watched(cluster, shards);
+            _needed.TrySetResult();
+        }
+    }
+
+    public void Forget(NamespacedName key)
+    {
+        lock (_lock)
+        {
+            if (_clusters.Remove($"{key}") && _clusters.Count == 0)
+            {
+                _needed = new();
+            }
+        }
+    }
+
+    /// <summary>Lifts the fences of these servers' shards, and keeps them lifted for some seconds.</summary>
+    public async Task LiftAsync(NamespacedName key, IReadOnlyList<ServerReference> servers, CancellationToken token)
+    {
+        for (var began = ports.Time.GetTimestamp();
+            !Hold(key, servers) && ports.Time.GetElapsedTime(began) < LiftsWithin;)
+        {
+            await Task.Delay(Tick, ports.Time, token);
+        }
+    }
+
+    /// <returns>Whether the fences are lifted.</returns>
+    bool Hold(NamespacedName key, IReadOnlyList<ServerReference> servers)
+    {
+        lock (_lock)
+        {
+            var watched = _clusters.GetValueOrDefault($"{key}");
+            List<ShardFence> fences =
+            [
+                .. from shard in watched?.Shards ?? []
+                   where watched!.Cluster.Servers[shard.Key].Any(servers.Contains)
+                   select shard.Value,
+            ];
+            fences.ForEach(fence => fence.Hold());
+            return fences.TrueForAll(fence => fence.IsLifted);
+        }
+    }
+
+    async Task AwaitTickAsync()
+    {
+        await _needed.Task;
+        await Task.Delay(Tick, ports.Time);
+    }
+
+    static void Advance(Watched watched, CancellationToken stopping)
+    {
+        var (cluster, fences) = watched;
+        var others = new OtherSide([.. fences.Values.Select(fence => fence.Look(cluster))], cluster.Ended);
+        foreach (var (fence, shard) in fences.Values.Zip(others.Shards))
+        {
+            fence.Act(new FenceSight(shard, others, cluster), stopping);
+        }
+    }
+
+    sealed record Watched(FencedCluster Cluster, SortedDictionary<int, ShardFence> Shards);
+}

@@ -1,0 +1,32 @@
+using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Fencing;
+
+/// <summary>The little that the watch keeps of a cluster's last pass.</summary>
+sealed class FencedCluster(ClusterView view)
+{
+    public ClusterObservation Observation { get; } = view.Observation with { Pods = [] };
+
+    public RedisCredentials? Login { get; } = Credentials.ForOperator(view.Observation.CredentialsSecret);
+
+    /// <summary>A paused operator would lift no fence after a replica's crash, so it lifts them all first.</summary>
+    public bool IsWanted { get; } =
+        view.Spec is { FencesMasters: true, Paused: false } && InvalidSpec.Of(view).Count == 0;
+
+    /// <summary>The pods that have an address, by shard.</summary>
+    public ILookup<int, ServerReference> Servers { get; } = view.Observation.Pods
+        .Where(pod => pod.Reference is not null)
+        .ToLookup(pod => pod.Shard, pod => pod.Reference!);
+
+    public IReadOnlyList<ClusterNode> Masters { get; } = [.. view.Masters.Select(master => master.Server.Myself)];
+
+    /// <summary>The nodes whose processes have provably ended.</summary>
+    public IReadOnlyList<NodeId> Ended { get; } =
+    [
+        .. from note in view.Notes
+           where view.Find(note.Id) is null && NodeFate.Of(view, note.Id).End == ProcessEnd.Proven
+           select note.Id,
+    ];
+}

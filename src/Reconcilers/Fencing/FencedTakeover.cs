@@ -1,0 +1,140 @@
+using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Fencing;
+
+/// <summary>
+/// Replaces a fenced master on a lost node. Silence proves nothing: the master may still hear its replicas. So they
+/// drop their links first. If none connects again until the fence has closed, the master takes no writes (law 4).
+/// </summary>
+/// <param name="lost">The shard when its master was found lost.</param>
+/// <param name="now">The shard and the cluster as they are now.</param>
+sealed class FencedTakeover(
+    ShardPulse lost, Func<FenceSight> now, FenceSteps steps, CancellationToken cancellationToken)
+{
+    static readonly RedisCommand DropLink = new("CLIENT", "KILL", "TYPE", "master");
+
+    /// <summary>Another operator waits far longer before it lifts the fence over a noted takeover.</summary>
+    static readonly TimeSpan NoteLasts = TimeSpan.FromSeconds(2);
+
+    readonly List<Pulse> _replicas = [.. lost.Replicas];
+    readonly Pulse _master = lost.DarkMaster!;
+
+    Pulse Candidate => _replicas[0];
+
+    TimeProvider Time => steps.Context.Time;
+
+    public async Task<StepOutcome> ExecuteAsync()
+    {
+        if (await SendAsync(_replicas, DropLink, (_, _) => null) is { } unsevered)
+        {
+            return StepOutcome.Skipped(unsevered);
+        }
+
+        await Task.Delay(Fence.ClosesWithin, Time, cancellationToken);
+        NodeId master = default;
+        var obstacle = await SendAsync([Candidate], ServerCommands.Ping, (nodes, answers) =>
+        {
+            master = nodes.Myself!.MasterId!.Value;
+            return FindContact(nodes, answers) ?? FindRisk(nodes, master);
+        });
+        return obstacle is null
+            ? await PromoteAsync(master)
+            : StepOutcome.Refused($"{_master} is not replaced yet: {obstacle}", "FastFailoverSkipped");
+    }
+
+    async Task<StepOutcome> PromoteAsync(NodeId master)
+    {
+        var began = Time.GetTimestamp();
+        var noted = await NoteAsync(master);
+        if (noted.Result != StepResult.Done)
+        {
+            // The loss of a node makes others write to the StatefulSet too.
+            noted = await NoteAsync(master);
+        }
+
+        var takeOver = ClusterCommands.Failover(FailoverMode.Takeover);
+        var obstacle = noted.Result != StepResult.Done
+            ? noted.Message
+            : await SendAsync(_replicas.Skip(1), ServerCommands.Ping, FindContact)
+                ?? await SendAsync([Candidate], takeOver, (nodes, answers) => FindContact(nodes, answers)
+                    ?? (Time.GetElapsedTime(began) > NoteLasts ? "the API server answered too late" : null));
+        return obstacle is null
+            ? StepOutcome.Done("Promoted", $"{Candidate} replaced {_master}, which is fenced on a node out of reach")
+            : StepOutcome.Skipped(obstacle);
+    }
+
+    async Task<StepOutcome> NoteAsync(NodeId master)
+    {
+        var live = await steps.ReadSetAsync();
+        var history = FailoverHistory.Of(live);
+        var at = Time.GetUtcNow();
+        if (live is null || FenceNote.Of(live)?.Proof != lost.Note!.Proof)
+        {
+            return StepOutcome.Skipped($"the fence of {_master} may have been lifted");
+        }
+
+        var failover = new FailoverNote(Candidate.Id, master, at);
+        return (at - history.Last?.At)?.Duration() < HandoverLimits.Duration
+            ? StepOutcome.Skipped("another failover was asked for a moment ago")
+            : await steps.WriteAsync(live, lost.Note with { Master = Candidate.Id }, $"{history.With(failover)}");
+    }
+
+    /// <summary>A master counts a replica before that has heard so. Then the replica is in its handshake.</summary>
+    string? FindContact(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers)
+    {
+        var downFor = ServerProbe.Info.Read(answers[0]).MasterLinkDownFor;
+        var isUnlinked = downFor?.TotalSeconds >= Fence.ClosesWithin.Seconds
+            && answers[1] is { IsError: false, Items: [_, _, _, var state, ..] }
+            && state.AsText() is "connect" or "connecting";
+        return !isUnlinked ? "a replica has reached its node again"
+            : now().Shard.DarkMaster is null ? "its node answers again, or a replica does not"
+            : nodes.Find(Candidate.Id) is not { IsLinkUp: true } ? $"another replica would not hear of {Candidate}"
+            : null;
+    }
+
+    string? FindRisk(ClusterNodesTable nodes, NodeId master)
+    {
+        var (_, others, cluster) = now();
+        var slots = nodes.Find(master)?.Slots ?? SlotSet.Empty;
+        return slots.IsEmpty ? "it owns no slot"
+            : cluster.Masters.Any(other => other.Id != master && other.Slots.Overlaps(slots))
+                ? $"{Candidate} has not heard yet that slots have moved"
+            : others.FindObstacleToTakeover(nodes, cluster.Observation.Cluster.Spec.Recovery.QuorumLoss);
+    }
+
+    /// <returns>Why a replica did not carry the command out; null if all did.</returns>
+    async Task<string?> SendAsync(
+        IEnumerable<Pulse> replicas,
+        RedisCommand command,
+        Func<ClusterNodesTable, IReadOnlyList<RespValue>, string?> check)
+    {
+        foreach (var replica in replicas)
+        {
+            var (replies, reason) = await steps.Context.ExecuteAsync(
+                replica.Server,
+                [ServerProbe.Info, ServerProbe.Role],
+                (nodes, answers) => FindChange(replica, nodes, answers[0]) ?? check(nodes, answers),
+                [command],
+                cancellationToken);
+            if (replies is not [{ IsError: false }])
+            {
+                return replies is null ? reason : $"{replica} answers {replies[0].ErrorText}";
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The hook of an ending replica stands aside before it lifts the fence.</summary>
+    static string? FindChange(Pulse replica, ClusterNodesTable nodes, RespValue answer)
+    {
+        var info = ServerProbe.Info.Read(answer);
+        return nodes.Myself is not { MasterId: not null } myself ? $"{replica} is a master by now"
+            : myself.Flags.HasFlag(ClusterNodeFlags.NoFailover) ? $"{replica} is kept out of elections"
+            : info.RunId != replica.Info.RunId ? $"{replica} has restarted"
+            : info.ReplicaOffset != replica.Info.ReplicaOffset ? $"{replica} hears from a master again"
+            : null;
+    }
+}

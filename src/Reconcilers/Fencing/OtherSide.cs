@@ -1,0 +1,81 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Fencing;
+
+/// <summary>
+/// What the servers that the operator does not reach may do among themselves. They may all be alive, and elect.
+/// </summary>
+/// <param name="Shards">All shards of the cluster.</param>
+/// <param name="Ended">The nodes whose processes have provably ended.</param>
+public sealed record OtherSide(IReadOnlyList<ShardPulse> Shards, IReadOnlyList<NodeId> Ended)
+{
+    IEnumerable<Pulse> Servers => Shards.SelectMany(shard => shard.Servers);
+
+    /// <summary>Why a master has to go on refusing writes; null if none of its replicas can take its place.</summary>
+    /// <param name="nodes">The master's table.</param>
+    /// <param name="note">The note of its shard.</param>
+    /// <param name="cutSince">
+    /// Where the operator reaches both ends of a dead link, either may be the isolated one. Then only masters count
+    /// from which this master has heard after this time, in its own milliseconds.
+    /// </param>
+    public string? FindObstacleToLift(ClusterNodesTable nodes, FenceNote? note, long? cutSince)
+    {
+        var rivals = nodes.Nodes.Where(node => node.MasterId == nodes.Myself!.Id && !Ended.Contains(node.Id))
+            .Select(node => (node.Id, Pulse: Servers.FirstOrDefault(server => server.Answers && server.Id == node.Id)))
+            .ToList();
+        if (rivals.Exists(rival => rival.Pulse?.Info.IsMaster ?? (rival.Id == note?.Master)))
+        {
+            return "a replica may have replaced it";
+        }
+
+        var size = CountOwners(nodes);
+        var votes = Math.Min(CountMasters(nodes, cutSince), size - 1);
+        return votes * 2 > size && rivals.Exists(rival => rival.Pulse is null || cutSince is not null)
+            ? "a majority of the masters is out of reach, and may elect its replica"
+            : null;
+    }
+
+    /// <summary>Why a fenced master must not be replaced without votes; null if it may be.</summary>
+    /// <param name="nodes">The candidate's table.</param>
+    /// <param name="policy">Whether the user allows a failover without a majority.</param>
+    public string? FindObstacleToTakeover(ClusterNodesTable nodes, QuorumLossPolicy policy)
+    {
+        var (silent, size) = (CountMasters(nodes, cutSince: null), CountOwners(nodes));
+        if (silent * 2 < size)
+        {
+            return nodes.Find(nodes.Myself!.MasterId!.Value) is { HasFailed: true }
+                ? "the other masters are electing a replica already"
+                : null;
+        }
+
+        // Promotions give this side a majority, while the other side may have one too.
+        return policy == QuorumLossPolicy.Manual ? "no majority of masters answers, and recovery.quorumLoss is Manual"
+            : silent * 2 > size && Shards.FirstOrDefault(MayHaveTwoWriters) is { } shard
+                ? $"most masters are out of reach, and may go on serving the shard of {shard.Servers[0]}"
+            : null;
+    }
+
+    /// <summary>
+    /// A shard is safe if its silent pod is a fenced master, replaced already or not. It is also safe if its master
+    /// answers and is left without replicas: <see cref="FindObstacleToLift"/> keeps that fence closed.
+    /// </summary>
+    static bool MayHaveTwoWriters(ShardPulse shard)
+    {
+        var near = shard.Servers.Where(server => server.Answers).ToList();
+        return near.Count < shard.Servers.Count
+            && shard.DarkMaster is null
+            && !shard.Servers.Except(near).All(server => server.Server == shard.Replaced)
+            && near is not [{ Info.IsMaster: true, Bar: Fence.Raised }];
+    }
+
+    static int CountOwners(ClusterNodesTable nodes) => nodes.Nodes.Count(node => !node.Slots.IsEmpty);
+
+    /// <summary>A master that was replaced has no slots here, but does not know that, and still votes there.</summary>
+    int CountMasters(ClusterNodesTable nodes, long? cutSince)
+    {
+        SortedSet<NodeId> near = [.. Servers.Where(server => server.IsFresh).Select(server => server.Id)];
+        return nodes.Nodes.Count(node => node is { IsMaster: true, IsMyself: false, IsInHandshake: false }
+            && !Ended.Contains(node.Id)
+            && (!near.Contains(node.Id) || node.PongReceivedMs < cutSince));
+    }
+}

@@ -1,0 +1,119 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Fencing;
+
+/// <summary>Takes one server's pulse five times a second, on connections that no pass can hold up.</summary>
+sealed class ServerProbe(ServerReference server, FencePorts ports)
+{
+    const string NoFailover = "cluster-replica-no-failover";
+
+    public static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication");
+    public static readonly RedisCommand Role = new("ROLE");
+
+    public static readonly RedisCommand<IReadOnlyDictionary<string, string>> Config =
+        ServerCommands.ConfigGet([WriteBar.Directive, NoFailover, .. Fence.Periods]);
+
+    /// <summary>
+    /// Has a master ask its replicas for a confirmation, and returns after 1 ms. Unasked, replicas confirm once a
+    /// second, and the smallest delay could close the fence.
+    /// </summary>
+    static readonly RedisCommand Prompt = new("WAIT", 99, 1);
+
+    static readonly TimeSpan Interval = FenceWatch.Tick * 1.5;
+
+    /// <summary>Short enough to lift the fence for a silent replica before it closes.</summary>
+    static readonly TimeSpan AnswerWithin = TimeSpan.FromMilliseconds(400);
+
+    /// <summary>Longer than the limits for connecting and greeting, whose errors tell dark from busy.</summary>
+    static readonly TimeSpan ConnectsWithin = TimeSpan.FromSeconds(2);
+
+    Pulse _pulse = new(server);
+    Task<Pulse>? _asking;
+    Task _prompting = Task.CompletedTask;
+    long _askedAt;
+    long _answeredAt;
+    long _advancedAt;
+
+    public ServerReference Server => server;
+
+    /// <summary>Takes in an answer that has come, and asks again when that is due. It never waits.</summary>
+    public Pulse Advance(RedisCredentials? login)
+    {
+        var time = ports.Time;
+        if (_asking is { IsCompleted: true } asked)
+        {
+            _asking = null;
+            var next = asked.Result;
+            _answeredAt = next.Answers ? _askedAt : _answeredAt;
+            _advancedAt = next.Info.MasterOffset != _pulse.Info.MasterOffset ? _askedAt : _advancedAt;
+            _pulse = next;
+        }
+
+        if (_asking is null && time.GetElapsedTime(_askedAt) >= Interval)
+        {
+            _askedAt = time.GetTimestamp();
+            _asking = AskAsync(_pulse, login);
+            if (_pulse is { Answers: true, IsPrepared: true, Info.IsMaster: true, Bar: Fence.Raised }
+                && _prompting.IsCompleted)
+            {
+                _prompting = PromptAsync(login);
+            }
+        }
+
+        return _pulse with
+        {
+            IsFresh = _pulse.Answers && time.GetElapsedTime(_answeredAt) < AnswerWithin,
+            StillFor = time.GetElapsedTime(_advancedAt),
+        };
+    }
+
+    async Task<Pulse> AskAsync(Pulse last, RedisCredentials? login)
+    {
+        try
+        {
+            var replies = await ports.Redis.Get(server.Endpoint, $"{server.PodUid}/pulse", login).ExecuteAsync(
+                [Info, Config, ClusterCommands.MyId, Role],
+                last.Answers ? AnswerWithin : ConnectsWithin,
+                CancellationToken.None);
+            return Read(replies) ?? last with { Reach = Reach.Silent };
+        }
+        catch (Exception e) when (e is RedisException or FormatException)
+        {
+            var reach = e is RedisConnectionException { IsUnreachable: true } ? Reach.Dark
+                : e is RedisServerException || (e is RedisTimeoutException && !last.Answers) ? Reach.Busy
+                : Reach.Silent;
+            return last with { Reach = reach, WasBusy = last.WasBusy || reach == Reach.Busy };
+        }
+    }
+
+    /// <summary>Null if another pod has the address by now.</summary>
+    Pulse? Read(IReadOnlyList<RespValue> replies)
+    {
+        var info = Info.Read(replies[0]);
+        var config = Config.Read(replies[1]);
+        return !ServerIdentity.TryRead(info, out var identity, out _) || identity.PodUid != server.PodUid
+            ? null
+            : new Pulse(server)
+            {
+                Reach = Reach.Answers,
+                Id = ClusterCommands.MyId.Read(replies[2]),
+                Info = info,
+                Bar = WriteBar.Read(config),
+                IsPrepared = Fence.IsPrepared(config) && !replies[3].IsError,
+                StandsAside = config.GetValueOrDefault(NoFailover) == "yes",
+            };
+    }
+
+    async Task PromptAsync(RedisCredentials? login)
+    {
+        try
+        {
+            await ports.Redis.Get(server.Endpoint, $"{server.PodUid}/prompt", login)
+                .ExecuteAsync([Prompt], ConnectsWithin, CancellationToken.None);
+        }
+        catch (RedisException)
+        {
+            // The next pulse tells what is wrong.
+        }
+    }
+}

@@ -1,0 +1,133 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Fencing;
+
+/// <summary>Keeps one shard's fence: looks at every tick, and takes one action at a time.</summary>
+sealed class ShardFence(int shard, FencePorts ports)
+{
+    /// <summary>A kernel goes on sending the last bytes of a closed connection for up to 100 s.</summary>
+    static readonly TimeSpan RequestsLast = TimeSpan.FromMinutes(2);
+
+    /// <summary>Longer than a handover, or than the news of another address takes to reach a replica.</summary>
+    static readonly TimeSpan HoldLasts = TimeSpan.FromSeconds(10);
+
+    static readonly TimeSpan ActionLasts = TimeSpan.FromSeconds(6);
+
+    readonly long _watchedAt = ports.Time.GetTimestamp();
+    List<ServerProbe> _probes = [];
+    volatile FenceSight? _sight;
+    Task _acting = Task.CompletedTask;
+    FenceAction? _decided;
+    long _decidedAt;
+    long? _heldAt;
+    long? _lostLiftAt;
+    bool _knowsFence;
+    volatile ServerReference? _replaced;
+    int _failures;
+
+    /// <summary>Whether no master that answers is fenced, or about to be.</summary>
+    public bool IsLifted => _acting.IsCompleted && _sight?.Shard.Servers.All(server =>
+        server is not ({ Reach: Reach.NotAsked } or { Answers: true, Bar: Fence.Raised })) == true;
+
+    TimeProvider Time => ports.Time;
+
+    public void Hold() => _heldAt = Time.GetTimestamp();
+
+    public ShardPulse Look(FencedCluster cluster)
+    {
+        var key = cluster.Observation.Key;
+        _probes =
+        [
+            .. from server in cluster.Servers[shard]
+               where FindPod(server)?.Uid == server.PodUid
+               select _probes.Find(probe => probe.Server == server) ?? new ServerProbe(server, ports),
+        ];
+        List<Pulse> servers =
+        [
+            .. from probe in _probes
+               let pulse = probe.Advance(cluster.Login)
+               select FindPod(probe.Server)?.DeletionTimestamp is null ? pulse : pulse with { StandsAside = true },
+        ];
+        var note = FenceNote.Of(ports.Caches.StatefulSets.Get(key with { Name = ClusterNames.Shard(key.Name, shard) }));
+        if (servers.Exists(server => server.Answers && server.Server == _replaced))
+        {
+            _replaced = null;
+        }
+
+        // A fence without a proof may be one that an earlier operator was lifting.
+        _knowsFence |= note?.Proof is not null || servers.TrueForAll(server => server.Bar == 0);
+        return new ShardPulse(servers, note)
+        {
+            IsWanted = cluster.IsWanted,
+            IsHeld = IsRecent(_heldAt, HoldLasts),
+            IsInDoubt = IsRecent(_lostLiftAt, RequestsLast) || (!_knowsFence && IsRecent(_watchedAt, RequestsLast)),
+            Replaced = _replaced,
+        };
+
+        V1ObjectMeta? FindPod(ServerReference server) =>
+            ports.Caches.Pods.Get(key with { Name = server.Pod })?.Metadata;
+    }
+
+    /// <summary>Starts what is due, and does not wait for it.</summary>
+    public void Act(FenceSight sight, CancellationToken stopping)
+    {
+        _sight = sight;
+        var action = sight.Shard.Decide();
+        if (action != _decided)
+        {
+            _decided = action;
+            _decidedAt = Time.GetTimestamp();
+            _failures = 0;
+        }
+
+        var lasted = Time.GetElapsedTime(_decidedAt);
+        if (_acting.IsCompleted && lasted >= action?.After)
+        {
+            _acting = ActAsync(action, sight, lasted, stopping);
+        }
+    }
+
+    bool IsRecent(long? at, TimeSpan within) => at is { } since && Time.GetElapsedTime(since) < within;
+
+    async Task ActAsync(FenceAction action, FenceSight sight, TimeSpan lasted, CancellationToken stopping)
+    {
+        var seen = sight.Cluster.Observation;
+        using var limit = new CancellationTokenSource(ActionLasts, Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, limit.Token);
+        var steps = new FenceSteps(
+            new StepContext(seen, ports.Kubernetes, ports.Redis, ports.Passwords, Time),
+            new() { Name = ClusterNames.Shard(seen.Key.Name, shard), NamespaceProperty = seen.Key.Namespace },
+            either.Token);
+        var server = sight.Shard.Servers.First(pulse => pulse.Server == action.Server);
+        TimeSpan? cutFor = action.After > TimeSpan.Zero ? lasted : null;
+        StepOutcome outcome;
+        try
+        {
+            outcome = await (action.Change switch
+            {
+                FenceChange.Raise => steps.RaiseAsync(action.Server),
+                FenceChange.Note => steps.NoteAsync(server, action.Note),
+                FenceChange.Lift => steps.LiftAsync(server, sight.Others, cutFor),
+                FenceChange.ClearReplica => steps.ClearAsync(action.Server),
+                _ => new FencedTakeover(sight.Shard, () => _sight!, steps, either.Token).ExecuteAsync(),
+            });
+        }
+        catch (Exception e) when (e is RedisException or KubernetesApiException or KubernetesUnreachableException
+            or FormatException or OperationCanceledException)
+        {
+            outcome = StepOutcome.Failed($"could not look after the fence of {server}: {e.Message}");
+        }
+
+        var isDone = outcome.Result == StepResult.Done;
+        _lostLiftAt = steps.IsLiftUnderWay ? Time.GetTimestamp() : _lostLiftAt;
+        _replaced = isDone && action.Change == FenceChange.ReplaceMaster ? action.Server : _replaced;
+        ports.Announce(seen, outcome);
+
+        // Until the probes have seen the result. What keeps failing is tried once a second.
+        await Task.Delay(FenceWatch.Tick * (isDone ? 3 : Math.Min(_failures++, 10)), Time, stopping);
+    }
+}
+
+/// <summary>Everything that an action on one shard's fence goes by.</summary>
+sealed record FenceSight(ShardPulse Shard, OtherSide Others, FencedCluster Cluster);

@@ -1,0 +1,125 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Fencing;
+
+/// <summary>One shard at one moment, and what its fence needs. Pure, like the rules of a pass.</summary>
+/// <param name="Servers">Its pods that have an address, by ordinal.</param>
+/// <param name="Note">The note on its StatefulSet, as cached.</param>
+public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
+{
+    /// <summary>A master pings its replicas once a second.</summary>
+    static readonly TimeSpan MissedPing = TimeSpan.FromSeconds(1.2);
+
+    /// <summary>So a hook that has lifted the fence is noticed first, and a shaky replica costs few notes.</summary>
+    static readonly TimeSpan Steady = TimeSpan.FromSeconds(2);
+
+    /// <summary>After a short cut, TCP tries again within this time. A link that flaps keeps its fence.</summary>
+    static readonly TimeSpan Reconnects = TimeSpan.FromSeconds(5);
+
+    /// <summary>Whether the spec asks for fences, and is not paused.</summary>
+    public bool IsWanted { get; init; } = true;
+
+    /// <summary>Whether a step is about to interrupt replication.</summary>
+    public bool IsHeld { get; init; }
+
+    /// <summary>Whether an earlier request to lift the fence may still arrive.</summary>
+    public bool IsInDoubt { get; init; }
+
+    /// <summary>A fenced master that this operator has replaced, and that has not answered since.</summary>
+    public ServerReference? Replaced { get; init; }
+
+    /// <summary>Those with most of the data first.</summary>
+    public IEnumerable<Pulse> Replicas => Servers.Where(server => server is { Answers: true, Info.IsReplica: true })
+        .OrderByDescending(replica => replica.Info.ReplicaOffset);
+
+    /// <summary>
+    /// A fenced master on a node that answers nothing, all of whose replicas answer. A master that was busy before
+    /// does not count its replicas, so its fence may close too late.
+    /// </summary>
+    public Pulse? DarkMaster =>
+        Servers.Except(Replicas).ToList() is [{ Reach: Reach.Dark, WasBusy: false, Bar: null or Fence.Raised } master]
+        && !Servers.Any(server => server.StandsAside)
+        && Note?.Proof == Proof
+            ? master
+            : null;
+
+    /// <summary>A master has a new replication id after a restart, and any server a new run id.</summary>
+    string Proof => ContentHash.Of(string.Concat(
+        Replicas.Select(replica => replica.Info.RunId + replica.Info.ReplicationId).Order(StringComparer.Ordinal)));
+
+    /// <summary>The next thing to do; null if nothing is.</summary>
+    public FenceAction? Decide()
+    {
+        if (Servers.Any(server => server.Reach == Reach.NotAsked))
+        {
+            return null;
+        }
+
+        if (Replicas.FirstOrDefault(replica => replica.Bar == Fence.Raised) is { } demoted)
+        {
+            return new(FenceChange.ClearReplica, demoted.Server);
+        }
+
+        if (IsWanted && DarkMaster is { } lost)
+        {
+            var isUnheard = Replicas.All(replica => replica.StillFor >= MissedPing);
+            return isUnheard ? new(FenceChange.ReplaceMaster, lost.Server) : null;
+        }
+
+        return Servers.Where(server => server is { Answers: true, Info.IsMaster: true })
+            .Select(Decide)
+            .FirstOrDefault(action => action is not null);
+    }
+
+    FenceAction? Decide(Pulse master)
+    {
+        var own = Replicas.Where(replica => replica.Info.ReplicationId == master.Info.ReplicationId).ToList();
+        var linked = own.FindAll(replica => replica.Info.IsMasterLinkUp);
+        var isFollowed = linked.Count > 0
+            && master.Info.Replicas.Any(link => link is { Port: > 0, State: "online", LagSeconds: <= 1 });
+        var isDue = IsWanted && !IsHeld && isFollowed && master.IsPrepared
+            && !Servers.Any(server => server is { Answers: true, StandsAside: true });
+        if (master.Bar == Fence.Raised && !isDue)
+        {
+            var isCut = !isFollowed && own.Exists(IsWaitingForLink)
+                && master.Info.Replicas.All(link => link.State == "online");
+            return new(FenceChange.Lift, master.Server) { After = isCut ? Reconnects : TimeSpan.Zero };
+        }
+
+        // Any other pod or reader could keep the fence open from the master's side of a cut.
+        var isProven = master.Bar == Fence.Raised && !IsInDoubt
+            && linked.Count == Servers.Count - 1
+            && linked.Count == master.Info.ConnectedReplicas
+            && linked.TrueForAll(replica => replica.IsPrepared);
+        var note = IsWanted ? new FenceNote(master.Id, isProven ? Proof : null) : null;
+        if (note != Note && (isFollowed || Note?.Master == master.Id || Servers.Count == 1))
+        {
+            return new(FenceChange.Note, master.Server) { Note = note };
+        }
+
+        return master.Bar == 0 && isDue ? new(FenceChange.Raise, master.Server) { After = Steady } : null;
+    }
+
+    /// <summary>Whether the replica was in sync, and so can be elected.</summary>
+    static bool IsWaitingForLink(Pulse replica) =>
+        replica.Info is { IsMasterSyncInProgress: false, MasterSilentFor: not null };
+}
+
+public sealed record FenceAction(FenceChange Change, ServerReference Server)
+{
+    /// <summary>For how long the same action has to be decided before it is taken.</summary>
+    public TimeSpan After { get; init; }
+
+    /// <summary>What <see cref="FenceChange.Note"/> writes; null removes the note.</summary>
+    public FenceNote? Note { get; init; }
+}
+
+public enum FenceChange
+{
+    Raise,
+    Note,
+    Lift,
+    ClearReplica,
+    ReplaceMaster,
+}

@@ -1,0 +1,63 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Status;
+
+/// <summary>Whether <c>spec.recovery.nodeLoss: Fast</c> protects every shard right now.</summary>
+static class FencedCondition
+{
+    public static IEnumerable<Condition> Judge(ClusterView view) =>
+        FenceNote.AreKept(view) ? [FindRefusal(view) ?? JudgeProtection(view)] : [];
+
+    static Condition? FindRefusal(ClusterView view) => view.Masters.FirstOrDefault(master =>
+        IsRaised(master) && master.Server is { Info.GoodReplicas: 0, Slots.IsEmpty: false }) is { } closed
+        ? new(
+            Conditions.Fenced,
+            false,
+            "RefusingWrites",
+            $"{closed} hears from no replica, and refuses writes while a replica may be elected elsewhere: "
+            + "repair the network, or delete the Nodes that are off for good")
+        : null;
+
+    static Condition JudgeProtection(ClusterView view)
+    {
+        if (view.Spec is { Paused: true } or { FencesMasters: false })
+        {
+            return new(Conditions.Fenced, false, "Lifted", "spec.paused is true, or nodeLoss is no longer Fast");
+        }
+
+        if (MeshedCondition.Find(view).Any())
+        {
+            return new(Conditions.Fenced, false, "Unprotected", "a service mesh hides lost nodes: see Meshed");
+        }
+
+        List<string> gaps =
+        [
+            .. from shard in Enumerable.Range(0, view.Spec.Shards)
+               let gap = FindGap(view, shard)
+               where gap is not null
+               select $"shard {shard} {gap}",
+        ];
+        return gaps.Count == 0
+            ? new(Conditions.Fenced, true, "Fenced", "every master stops its writes when its node is cut off")
+            : new(Conditions.Fenced, false, "Unprotected", Conditions.Join(gaps));
+    }
+
+    static string? FindGap(ClusterView view, int shard)
+    {
+        if (view.MasterOf(shard) is not { } master)
+        {
+            return "has no master that answers";
+        }
+
+        var replicas = view.Members.Where(member => member.Shard == shard && member.Server.IsInSync).ToList();
+        var isNoted = FenceNote.Of(view.StatefulSet(shard)) is { Proof: not null } note && note.Master == master.Id;
+        return replicas.Count < view.Spec.ReplicasPerShard ? "waits for a replica"
+            : replicas.Exists(replica => replica.Pod.Host == master.Pod.Host)
+                ? $"has its master and a replica on node {master.Pod.Host}: see spec.scheduling.hosts"
+            : master.Server.Info.ConnectedReplicas > replicas.Count ? $"has another reader of {master}'s stream"
+            : isNoted && IsRaised(master) ? null
+            : "waits for its fence";
+    }
+
+    static bool IsRaised(Member master) => WriteBar.Read(master.Server.Config) == Fence.Raised;
+}
