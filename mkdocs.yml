@@ -31,6 +31,7 @@ nav:
       - Change a cluster: using.md
       - Scale and autoscale: capacity.md
       - Upgrade Redis: upgrade-redis.md
+      - Fast failover: node-loss.md
       - Passwords and users: security.md
       - TLS: tls.md
       - Network policies: networks.md
@@ -73,6 +74,7 @@ nav:
   - Internals:
       - Architecture: architecture.md
       - Pods: pods.md
+      - Fencing: fencing.md
       - Formats: formats.md
       - Benchmarks: benchmarks.md
       - Local Kubernetes: local-kubernetes.md

@@ -113,8 +113,9 @@ sealed class ShardFence(int shard, FencePorts ports)
                 _ => new FencedTakeover(sight.Shard, () => _sight!, steps, either.Token).ExecuteAsync(),
             });
         }
-        catch (Exception e) when (e is RedisException or KubernetesApiException or KubernetesUnreachableException
-            or FormatException or OperationCanceledException)
+#pragma warning disable CA1031 // nobody awaits an action, so whatever it throws has to be reported here
+        catch (Exception e)
+#pragma warning restore CA1031
         {
             outcome = StepOutcome.Failed($"could not look after the fence of {server}: {e.Message}");
         }

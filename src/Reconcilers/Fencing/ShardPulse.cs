@@ -90,7 +90,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
         // Any other pod or reader could keep the fence open from the master's side of a cut.
         var isProven = master.Bar == Fence.Raised && !IsInDoubt
             && linked.Count == Servers.Count - 1
-            && linked.Count == master.Info.ConnectedReplicas
+            && !Fence.HasStrangers(master.Info, linked.Count)
             && linked.TrueForAll(replica => replica.IsPrepared);
         var note = IsWanted ? new FenceNote(master.Id, isProven ? Proof : null) : null;
         if (note != Note && (isFollowed || Note?.Master == master.Id || Servers.Count == 1))

@@ -24,6 +24,12 @@ public static class Fence
     /// </summary>
     public static readonly TimeSpan ClosesWithin = TimeSpan.FromSeconds(3.1);
 
+    /// <summary>
+    /// Whether a master counts others than its own replicas. After a cut, it lists a replica's dead link too.
+    /// </summary>
+    public static bool HasStrangers(RedisInfo master, int replicas) =>
+        master.Readers > 0 || master.Replicas.DistinctBy(link => (link.Ip, link.Port)).Count() > replicas;
+
     /// <summary>Whether a server has the directives on which the times above depend.</summary>
     public static bool IsPrepared(IReadOnlyDictionary<string, string> directives) =>
         Periods.All(name => directives.GetValueOrDefault(name) == Period);

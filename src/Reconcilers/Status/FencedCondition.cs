@@ -54,7 +54,7 @@ static class FencedCondition
         return replicas.Count < view.Spec.ReplicasPerShard ? "waits for a replica"
             : replicas.Exists(replica => replica.Pod.Host == master.Pod.Host)
                 ? $"has its master and a replica on node {master.Pod.Host}: see spec.scheduling.hosts"
-            : master.Server.Info.ConnectedReplicas > replicas.Count ? $"has another reader of {master}'s stream"
+            : Fence.HasStrangers(master.Server.Info, replicas.Count) ? $"has another reader of {master}'s stream"
             : isNoted && IsRaised(master) ? null
             : "waits for its fence";
     }

@@ -1,0 +1,26 @@
+using Microsoft.Extensions.Logging;
+using Slotwise.Kubernetes.Events;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Fencing;
+
+/// <summary>Logs what became of an action on a fence, and records it as an event.</summary>
+static partial class FenceLog
+{
+    public static void Announce(this FencePorts ports, ClusterObservation observation, StepOutcome outcome)
+    {
+        var level = outcome.Result == StepResult.Failed ? LogLevel.Warning
+            : outcome.Event is null ? LogLevel.Debug
+            : LogLevel.Information;
+        Log(ports.Logger, level, observation.Key, outcome.Message);
+        if (outcome.Event is { } reason)
+        {
+            var type = outcome.Result == StepResult.Done ? EventType.Normal : EventType.Warning;
+            ports.Events.Record(observation.Cluster, type, reason, reason, outcome.Message);
+        }
+    }
+
+    [LoggerMessage(Message = "{Cluster}: {Change}")]
+    static partial void Log(ILogger logger, LogLevel level, NamespacedName cluster, string change);
+}
