@@ -61,7 +61,7 @@ public sealed partial class PortForwardTests(KubernetesFixture kubernetes) : End
         var port = await FirstPortAsync(forward);
         await PortOfAsync(forward, $"{cluster.Name}-2-0");
 
-        var asPrinted = await Command.RunAsync("sh", ["-c", $"{forward.Output[1]}\n{forward.Output[2]} SET key:0 x"]);
+        var asPrinted = await Command.RunAsync("sh", ["-c", $"{forward.Output[2]}\n{forward.Output[3]} SET key:0 x"]);
         Assert.Equal("OK", asPrinted.Output.Trim());
         Assert.StartsWith("NOAUTH", (await Command.RunAsync("redis-cli", ["-p", port, "GET", "key:0"])).Output, StringComparison.Ordinal);
         await using var redis = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{port},abortConnect=false,user={TestCluster.Application},password={cluster.Password}");
