@@ -1629,6 +1629,12 @@ spec:
                     - Manual
                     - Reassign
                     default: Manual
+                  nodeLoss:
+                    description: "When a master's node loses power or its network. Standard, the default, waits for cluster-node-timeout. Fast promotes a replica within 5 s, and a cut-off master stops taking writes within 3 s. The price of Fast: a master that loses its last replica refuses writes until the operator reacts. A change restarts no pod."
+                    type: string
+                    enum:
+                    - Standard
+                    - Fast
               auth:
                 description: 'The password of clients. Without this field a cluster keeps what it has: none, unless one was set before. Set enabled to false to serve without a password again.'
                 type: object
@@ -2709,6 +2715,9 @@ spec:
             - rule: "!has(self.access) || self.access.type == 'Internal' || !has(self.access.announceHostname)"
               message: 'access.announceHostname has no effect: name it access.hostname'
               fieldPath: .access.announceHostname
+            - rule: "!has(self.recovery) || !has(self.recovery.nodeLoss) || self.recovery.nodeLoss != 'Fast' || self.replicasPerShard > 0"
+              message: 'recovery.nodeLoss Fast needs a replica that can take over: raise replicasPerShard, or remove nodeLoss'
+              fieldPath: .recovery.nodeLoss
           status:
             description: What the cluster is, as last observed.
             type: object

@@ -184,7 +184,8 @@ sealed class Feed : IDisposable
 
         DropLink();
         using var replica = master.FindReplica(Shard.Replicas);
-        var server = replica is not null && Within(replica.Info).Count >= Within(master.Info).Count ? replica : null;
+        var hasAll = replica is not null && Within(replica.Info).Count >= Within(master.Info).Count;
+        var server = hasAll || master.CountsReplicas() ? replica : null;
         if (Within(server?.Info ?? master.Info) is var resumed && !IsEnough(resumed))
         {
             return null;

@@ -110,7 +110,10 @@ sealed class SourceGate : IDisposable
             var bar = (Rank(follower) * WriteBar.Tentative) + (counts ? value % WriteBar.Tentative : 0);
             return [Bar, .. Closing(server, Math.Max(value, bar), counts, rights)];
         });
-        var changed = _servers.Where((one, index) => WriteBar.Read(Bar.Read(replies[index][0])) != one.Value);
+
+        // A lower value is a fence, which the source's operator raises and lifts at any time.
+        var changed = _servers.Where((one, index) =>
+            WriteBar.Read(Bar.Read(replies[index][0])) is >= WriteBar.Tentative and var found && found != one.Value);
         return [.. changed.Select(one => one.Server.Info.RunId)];
     }
 

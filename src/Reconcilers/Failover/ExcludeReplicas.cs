@@ -6,7 +6,7 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Keeps servers from electing a replica that lacks writes, for as long as one of two reasons lasts.
+/// Keeps servers from electing a replica that lacks writes, for as long as the reason lasts.
 /// </summary>
 /// <remarks>
 /// A replica that is older than its master, as during an upgrade, skips the commands that it does not know, and reports
@@ -60,10 +60,11 @@ public static class ExcludeReplicas
         var isExcluded = member.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover);
         var reason = IsOlderThanItsMaster(view, member) ? "it is older than its master"
             : FindBetterCandidate(view, member) is { } better ? $"it has less data than {better}"
+            : MayDeposeSuccessor(view, member, isExcluded) ? "its replica may have been elected behind a cut"
             : null;
         if (reason is not null)
         {
-            return isExcluded ? null : new ForbidElection(member.Reference, reason);
+            return isExcluded ? null : new ForbidElection(member.Reference, reason, member.Server.IsMaster);
         }
 
         return isExcluded && !MayBeOlderUnnoted(view, member)
@@ -84,6 +85,16 @@ public static class ExcludeReplicas
             && !view.Notes.Any(note => note.Id == id && note.IsMaster && pods.Any(pod => pod.Uid == note.PodUid));
     }
 
+    /// <summary>
+    /// After fast failovers both sides of a cut can have a majority, and take each other's servers for failed. When the
+    /// cut heals, a master that stayed fenced follows its successor, and would at once be elected in its place.
+    /// </summary>
+    static bool MayDeposeSuccessor(ClusterView view, Member member, bool isExcluded) =>
+        view.Spec.FencesMasters
+        && member.Server.Nodes.Nodes.Any(node => node.HasFailed && (view.Find(node.Id) is { } back
+            ? isExcluded && back.Shard == member.Shard
+            : node.MasterId == member.Id && member.Server.Info.GoodReplicas == 0));
+
     /// <summary>A sibling with more of a lost master's data, which will ask for votes again and can get them.</summary>
     static Member? FindBetterCandidate(ClusterView view, Member member) =>
         member.Server.Myself.MasterId is { } master && view.Find(master) is null
@@ -99,7 +110,7 @@ public static class ExcludeReplicas
 /// Keeps a replica from standing in elections until it restarts or <see cref="AllowElection"/>. It can still be told to
 /// replace its master.
 /// </summary>
-public sealed record ForbidElection(ServerReference Replica, string Reason) : IStep
+public sealed record ForbidElection(ServerReference Replica, string Reason, bool IsStillMaster = false) : IStep
 {
     public IReadOnlyList<ServerReference> Servers => [Replica];
 
@@ -109,7 +120,7 @@ public sealed record ForbidElection(ServerReference Replica, string Reason) : IS
     {
         var answer = await context.ExecuteAsync(
             Replica,
-            nodes => nodes.Myself?.MasterId is null ? $"{Replica} is a master by now" : null,
+            nodes => nodes.Myself?.MasterId is null && !IsStillMaster ? $"{Replica} is a master by now" : null,
             [ServerCommands.ConfigSet("cluster-replica-no-failover", "yes")],
             cancellationToken);
         return StepOutcome.Of(

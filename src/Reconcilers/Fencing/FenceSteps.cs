@@ -43,7 +43,8 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
             return StepOutcome.Skipped($"{master} stays fenced: {reason}");
         }
 
-        if (live is not null && await WriteAsync(live, new FenceNote(master.Id)) is { Result: not StepResult.Done } unnoted)
+        if (live is not null
+            && await WriteAsync(live, new FenceNote(master.Id)) is { Result: not StepResult.Done } unnoted)
         {
             return unnoted;
         }

@@ -10,7 +10,7 @@ public sealed class FenceWatch(FencePorts ports)
 {
     internal static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A step goes on after this time. A fence that is left costs errors, but no write.</summary>
+    /// <summary>A step goes on after this time, as it may be the very repair that the lift waits for.</summary>
     static readonly TimeSpan LiftsWithin = TimeSpan.FromSeconds(3);
 
     readonly Lock _lock = new();
@@ -107,7 +107,8 @@ public sealed class FenceWatch(FencePorts ports)
     static void Advance(Watched watched, CancellationToken stopping)
     {
         var (cluster, fences) = watched;
-        var others = new OtherSide([.. fences.Values.Select(fence => fence.Look(cluster))], cluster.Ended);
+        var others = new OtherSide(
+            [.. fences.Values.Select(fence => fence.Look(cluster))], cluster.Ended, cluster.Unused);
         foreach (var (fence, shard) in fences.Values.Zip(others.Shards))
         {
             fence.Act(new FenceSight(shard, others, cluster), stopping);

@@ -15,12 +15,24 @@ sealed class FencedCluster(ClusterView view)
     public bool IsWanted { get; } =
         view.Spec is { FencesMasters: true, Paused: false } && InvalidSpec.Of(view).Count == 0;
 
+    public bool IsBarOfUser { get; } =
+        view.Spec.Config.TryGetValue(WriteBar.Directive, out var bar) && $"{bar}" == $"{Fence.Raised}";
+
     /// <summary>The pods that have an address, by shard.</summary>
     public ILookup<int, ServerReference> Servers { get; } = view.Observation.Pods
         .Where(pod => pod.Reference is not null)
         .ToLookup(pod => pod.Shard, pod => pod.Reference!);
 
     public IReadOnlyList<ClusterNode> Masters { get; } = [.. view.Masters.Select(master => master.Server.Myself)];
+
+    /// <summary>The nodes of shards that have never had a master with slots.</summary>
+    public IReadOnlyList<NodeId> Unused { get; } =
+    [
+        .. from notes in view.Observation.Objects.StatefulSets.Select(MemberNote.ReadAll)
+           where view.Observation.WasFormed && !notes.Any(note => note.IsMaster)
+           from note in notes
+           select note.Id,
+    ];
 
     /// <summary>The nodes whose processes have provably ended.</summary>
     public IReadOnlyList<NodeId> Ended { get; } =

@@ -32,7 +32,11 @@ sealed class FencedTakeover(
             return StepOutcome.Skipped(unsevered);
         }
 
-        await Task.Delay(Fence.ClosesWithin, Time, cancellationToken);
+        if (!await AwaitFenceAsync())
+        {
+            return StepOutcome.Skipped($"{_master} answers again");
+        }
+
         NodeId master = default;
         var obstacle = await SendAsync([Candidate], ServerCommands.Ping, (nodes, answers) =>
         {
@@ -41,7 +45,23 @@ sealed class FencedTakeover(
         });
         return obstacle is null
             ? await PromoteAsync(master)
-            : StepOutcome.Refused($"{_master} is not replaced yet: {obstacle}", "FastFailoverSkipped");
+            : StepOutcome.Skipped($"{_master} is not replaced yet: {obstacle}") with { Event = "FastFailoverSkipped" };
+    }
+
+    /// <returns>False as soon as the master is back.</returns>
+    async Task<bool> AwaitFenceAsync()
+    {
+        var closing = Task.Delay(Fence.ClosesWithin, Time, cancellationToken);
+        while (await Task.WhenAny(closing, Task.Delay(FenceWatch.Tick, Time, cancellationToken)) != closing)
+        {
+            if (now().Shard.Servers.Any(server => server.Answers && server.Server == _master.Server))
+            {
+                return false;
+            }
+        }
+
+        await closing;
+        return true;
     }
 
     async Task<StepOutcome> PromoteAsync(NodeId master)

@@ -7,7 +7,9 @@ namespace Slotwise.Reconcilers.Fencing;
 /// </summary>
 /// <param name="Shards">All shards of the cluster.</param>
 /// <param name="Ended">The nodes whose processes have provably ended.</param>
-public sealed record OtherSide(IReadOnlyList<ShardPulse> Shards, IReadOnlyList<NodeId> Ended)
+/// <param name="Unused">The nodes of shards that have never had a master with slots.</param>
+public sealed record OtherSide(
+    IReadOnlyList<ShardPulse> Shards, IReadOnlyList<NodeId> Ended, IReadOnlyList<NodeId> Unused)
 {
     IEnumerable<Pulse> Servers => Shards.SelectMany(shard => shard.Servers);
 
@@ -65,7 +67,7 @@ public sealed record OtherSide(IReadOnlyList<ShardPulse> Shards, IReadOnlyList<N
         return near.Count < shard.Servers.Count
             && shard.DarkMaster is null
             && !shard.Servers.Except(near).All(server => server.Server == shard.Replaced)
-            && near is not [{ Info.IsMaster: true, Bar: Fence.Raised }];
+            && near is not [{ Info: { IsMaster: true, GoodReplicas: 0, Readers: 0 } }];
     }
 
     static int CountOwners(ClusterNodesTable nodes) => nodes.Nodes.Count(node => !node.Slots.IsEmpty);
@@ -76,6 +78,7 @@ public sealed record OtherSide(IReadOnlyList<ShardPulse> Shards, IReadOnlyList<N
         SortedSet<NodeId> near = [.. Servers.Where(server => server.IsFresh).Select(server => server.Id)];
         return nodes.Nodes.Count(node => node is { IsMaster: true, IsMyself: false, IsInHandshake: false }
             && !Ended.Contains(node.Id)
+            && !(node.Slots.IsEmpty && Unused.Contains(node.Id))
             && (!near.Contains(node.Id) || node.PongReceivedMs < cutSince));
     }
 }

@@ -69,6 +69,7 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
 
     async Task<Pulse> AskAsync(Pulse last, RedisCredentials? login)
     {
+        var knocking = last.Reach is Reach.Answers or Reach.Busy ? Task.FromResult(false) : IsNodeAliveAsync();
         try
         {
             var replies = await ports.Redis.Get(server.Endpoint, $"{server.PodUid}/pulse", login).ExecuteAsync(
@@ -79,10 +80,35 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
-            var reach = e is RedisConnectionException { IsUnreachable: true } ? Reach.Dark
-                : e is RedisServerException || (e is RedisTimeoutException && !last.Answers) ? Reach.Busy
-                : Reach.Silent;
+            var reach = e switch
+            {
+                RedisServerException => Reach.Busy,
+                _ when last.Answers => Reach.Silent,
+                RedisConnectionException { IsUnreachable: true } when !await knocking => Reach.Dark,
+
+                // Asked again, as a link that flaps may have failed in the middle of the greeting.
+                RedisTimeoutException when await IsNodeAliveAsync() => Reach.Busy,
+                _ => Reach.Silent,
+            };
             return last with { Reach = reach, WasBusy = last.WasBusy || reach == Reach.Busy };
+        }
+    }
+
+    /// <summary>
+    /// Clients can fill a busy server's queue of connections, and its kernel then ignores further ones. The gate's
+    /// port is closed while a server runs, so the kernel refuses there.
+    /// </summary>
+    async Task<bool> IsNodeAliveAsync()
+    {
+        try
+        {
+            var gate = server.Endpoint with { Port = ClusterPorts.Gate };
+            await using var session = await ports.Redis.OpenAsync(gate, null, ConnectsWithin, CancellationToken.None);
+            return true;
+        }
+        catch (RedisException e)
+        {
+            return e is not RedisConnectionException { IsUnreachable: true };
         }
     }
 

@@ -26,9 +26,10 @@ sealed class ShardFence(int shard, FencePorts ports)
     volatile ServerReference? _replaced;
     int _failures;
 
-    /// <summary>Whether no master that answers is fenced, or about to be.</summary>
+    /// <summary>Whether no fence is left that an interruption would close.</summary>
     public bool IsLifted => _acting.IsCompleted && _sight?.Shard.Servers.All(server =>
-        server is not ({ Reach: Reach.NotAsked } or { Answers: true, Bar: Fence.Raised })) == true;
+        server.Reach != Reach.NotAsked
+        && server is not { Answers: true, Bar: Fence.Raised, Info.GoodReplicas: > 0 }) == true;
 
     TimeProvider Time => ports.Time;
 
@@ -60,6 +61,7 @@ sealed class ShardFence(int shard, FencePorts ports)
         return new ShardPulse(servers, note)
         {
             IsWanted = cluster.IsWanted,
+            IsBarOfUser = cluster.IsBarOfUser,
             IsHeld = IsRecent(_heldAt, HoldLasts),
             IsInDoubt = IsRecent(_lostLiftAt, RequestsLast) || (!_knowsFence && IsRecent(_watchedAt, RequestsLast)),
             Replaced = _replaced,

@@ -20,6 +20,9 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
     /// <summary>Whether the spec asks for fences, and is not paused.</summary>
     public bool IsWanted { get; init; } = true;
 
+    /// <summary>Whether spec.config asks for the value of a fence. That value is never lifted.</summary>
+    public bool IsBarOfUser { get; init; }
+
     /// <summary>Whether a step is about to interrupt replication.</summary>
     public bool IsHeld { get; init; }
 
@@ -56,7 +59,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
             return null;
         }
 
-        if (Replicas.FirstOrDefault(replica => replica.Bar == Fence.Raised) is { } demoted)
+        if (!IsBarOfUser && Replicas.FirstOrDefault(replica => replica.Bar == Fence.Raised) is { } demoted)
         {
             return new(FenceChange.ClearReplica, demoted.Server);
         }
@@ -80,7 +83,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
             && master.Info.Replicas.Any(link => link is { Port: > 0, State: "online", LagSeconds: <= 1 });
         var isDue = IsWanted && !IsHeld && isFollowed && master.IsPrepared
             && !Servers.Any(server => server is { Answers: true, StandsAside: true });
-        if (master.Bar == Fence.Raised && !isDue)
+        if (master.Bar == Fence.Raised && !isDue && !IsBarOfUser)
         {
             var isCut = !isFollowed && own.Exists(IsWaitingForLink)
                 && master.Info.Replicas.All(link => link.State == "online");

@@ -7,8 +7,8 @@ namespace Slotwise.Reconcilers.Objects;
 public static class Fence
 {
     /// <summary>
-    /// The value of <see cref="WriteBar.Directive"/>. It never stands in redis.conf, nor on a replica: a server that
-    /// has just become master has no replica yet.
+    /// The value of <see cref="WriteBar.Directive"/>. It is not in the shared redis.conf, nor on a replica: a server
+    /// that has just become master has no replica yet.
     /// </summary>
     public const int Raised = 1;
 

@@ -153,11 +153,18 @@ if reading=$(cat "$credentials/default-after-loading" 2> /dev/null); then
     (exec 9<&- > /dev/null 2>&1 && admit_readers "$reading") &
 fi
 
+# With spec.recovery.nodeLoss Fast, a master may have been replaced behind a cut, where no operator can tell it so.
+starts_fenced() {
+    grep -qs ' myself,master.*connected [0-9]' "$data/nodes.conf" && [ "$(directive min-replicas-max-lag)" = 1 ] \
+        && [ "$(directive min-replicas-to-write) $(directive repl-ping-replica-period)" = '0 1' ]
+}
+
 file="$run/redis${decision:+-$decision}.conf"
 {
     echo "include $config/redis.conf"
     [ ! -e "$config/tls.conf" ] || echo "include $config/tls.conf"
     [ -z "$bus_directive" ] || grep -qs '^tls-cluster yes' "$config/tls.conf" || echo "$bus_directive no"
+    ! starts_fenced || echo 'min-replicas-to-write 1'
     [ -z "${ONLY_TLS:-}" ] || echo 'port 0'
     printf '%s\n' "unixsocket $local_socket" 'unixsocketperm 660'
     # Directives that servers read only when they start come from the pod, not from the shared file: a new value must

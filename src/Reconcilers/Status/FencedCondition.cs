@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.State;
+using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
@@ -11,7 +12,7 @@ static class FencedCondition
     static Condition? FindRefusal(ClusterView view) => view.Masters.FirstOrDefault(master =>
         IsRaised(master) && master.Server is { Info.GoodReplicas: 0, Slots.IsEmpty: false }) is { } closed
         ? new(
-            Conditions.Fenced,
+            Fenced,
             false,
             "RefusingWrites",
             $"{closed} hears from no replica, and refuses writes while a replica may be elected elsewhere: "
@@ -22,12 +23,12 @@ static class FencedCondition
     {
         if (view.Spec is { Paused: true } or { FencesMasters: false })
         {
-            return new(Conditions.Fenced, false, "Lifted", "spec.paused is true, or nodeLoss is no longer Fast");
+            return new(Fenced, false, "Lifted", "spec.paused is true, or nodeLoss is no longer Fast");
         }
 
         if (MeshedCondition.Find(view).Any())
         {
-            return new(Conditions.Fenced, false, "Unprotected", "a service mesh hides lost nodes: see Meshed");
+            return new(Fenced, false, "Unprotected", "a service mesh hides lost nodes: see Meshed");
         }
 
         List<string> gaps =
@@ -38,8 +39,8 @@ static class FencedCondition
                select $"shard {shard} {gap}",
         ];
         return gaps.Count == 0
-            ? new(Conditions.Fenced, true, "Fenced", "every master stops its writes when its node is cut off")
-            : new(Conditions.Fenced, false, "Unprotected", Conditions.Join(gaps));
+            ? new(Fenced, true, "Fenced", "every master stops its writes when its node is cut off")
+            : new(Fenced, false, "Unprotected", Join(gaps));
     }
 
     static string? FindGap(ClusterView view, int shard)

@@ -99,7 +99,7 @@ public sealed class SwitchOverTests
     [Fact]
     public async Task A_source_that_imports_slots_stays_open_and_keeps_their_keys()
     {
-        await using var source = await LocalCluster.StartAsync("redis 8.8");
+        await using var source = await LocalCluster.StartAsync("redis 8.8", 2);
         await source.RunOnAsync(0, "DEBUG", "POPULATE", 40, "{b}");
         await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
         await standby.Start().CatchUpAsync();

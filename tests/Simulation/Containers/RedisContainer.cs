@@ -307,6 +307,11 @@ public sealed class RedisContainer : IContainer
         var directives = StartFiles.WithTls(_start, _directives);
         directives["masterauth"] = StartFiles.ReadPassword(_start, "replication");
         AnnounceAddress(directives);
+        if (Fence.IsPrepared(directives) && NodesFile.Read(Data) is { IsMaster: true, Slots.IsEmpty: false })
+        {
+            directives[WriteBar.Directive] = "1";
+        }
+
         var ids = new NodeIds(_start);
         var isRandom = NodesFile.Read(Data) is { } table
             ? !ids.NamesThisPod(table.MyId)

@@ -2,8 +2,10 @@ using System.Text.Json.Nodes;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Redis;
 using Slotwise.Simulation.Containers.Tests;
 using Slotwise.Simulation.Laws;
+using Slotwise.Simulation.Redis.Data;
 using Slotwise.Simulation.Redis.Server;
 using Slotwise.Simulation.World;
 
@@ -28,6 +30,12 @@ sealed class FencedRun(ulong seed = 1)
     public void Run(int shards, int replicas, Func<Task> body) => World.Run(shards, replicas, false, async () =>
     {
         await World.UntilAsync(() => IsFenced);
+        foreach (var master in World.Redis.Running.Where(Writes))
+        {
+            var key = Enumerable.Range(0, 99).First(number => master.View.Slots.Contains(SlotHash.Of($"{number}")));
+            master.Data.Write(new WriteOperation(WriteKind.Set, $"{key}", new StoredValue("x")));
+        }
+
         await WatchAsync(1 + World.Simulator.NewRandom("phase").NextDouble());
         await body();
     });

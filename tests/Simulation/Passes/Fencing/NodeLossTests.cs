@@ -64,8 +64,9 @@ public sealed class NodeLossTests
             await _run.WatchAsync(up);
         }
 
+        // A server that has missed its majority for cluster-node-timeout waits 5 s before it serves.
         _run.Cut([master.Address]);
-        await _run.WatchAsync(10);
+        await _run.WatchAsync(11);
 
         _run.Expect(Writes(replica), "the replica takes no writes");
     });
@@ -86,7 +87,9 @@ public sealed class NodeLossTests
             Assert.Equal((!hasReplica, hasReplica), (Writes(third.Master), Writes(third.Replica)));
             Assert.Equal(hasReplica ? "RefusingWrites" : "Unprotected", _run.World.ConditionOf("Fenced")!.Reason);
             await _run.HealAsync();
-            Assert.True(Writes(first.Replica) && Writes(second.Replica) && Writes(third.Replica) == hasReplica);
+            _run.Expect(
+                Writes(first.Replica) && Writes(second.Replica) && Writes(third.Replica) == hasReplica,
+                "a master that took writes during the cut has lost its slots");
         });
 
     [Fact]

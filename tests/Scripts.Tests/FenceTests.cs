@@ -1,0 +1,41 @@
+using Slotwise.Redis;
+
+namespace Slotwise.Scripts.Tests;
+
+/// <summary>What the scripts do for spec.recovery.nodeLoss: Fast while no operator runs.</summary>
+public sealed class FenceTests
+{
+    static readonly (string, string)[] Fast =
+        [("min-replicas-max-lag", "1"), ("repl-ping-replica-period", "1"), ("appendonly", "yes")];
+
+    [Theory]
+    [InlineData("dash", "0", 1, 0)]
+    [InlineData("busybox", "0", 1_000_001, 1_000_001)]
+    [InlineData("busybox", "1", 1, 1)]
+    public async Task An_ending_replica_lifts_only_the_fence(string shell, string inFile, int before, int after)
+    {
+        await using var cluster = await ScriptedCluster.FormAsync(
+            shell, "redis", "7.0", shards: 1, replicas: 1, [.. Fast, (WriteBar.Directive, inFile)]);
+        await cluster[0, 0].AskAsync("CONFIG", "SET", WriteBar.Directive, before);
+
+        await cluster[0, 1].HandOverAsync();
+
+        Assert.Equal(after, await BarOfAsync(cluster[0, 0]));
+    }
+
+    [Fact]
+    public async Task A_master_restarts_fenced()
+    {
+        await using var cluster = await ScriptedCluster.FormAsync("busybox", "redis", "7.0", 1, 0, Fast);
+        var master = cluster[0, 0];
+        Assert.Equal(0, await BarOfAsync(master));
+
+        await master.KillAsync();
+        await master.StartAsync();
+
+        await Eventually.HoldsAsync("it is fenced", async () => await BarOfAsync(master) == 1 ? null : "it is not");
+    }
+
+    static async Task<int> BarOfAsync(ScriptedPod pod) =>
+        WriteBar.Read(await pod.AskAsync(ServerCommands.ConfigGet(WriteBar.Directive)));
+}
