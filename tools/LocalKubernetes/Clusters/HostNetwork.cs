@@ -8,6 +8,17 @@ sealed class HostNetwork(LocalCluster cluster, ClusterHost host)
 {
     const string Loss = "loss";
 
+    /// <summary>For <see cref="NetworkNamespace.Enter"/>.</summary>
+    public string NamespacePath => $"/proc/{cluster.FirstProcess}/root/run/netns/{host.Name}";
+
+    /// <summary>Sets in one step what the host's card loses. The host and its pods still reach each other.</summary>
+    public Task IsolateAsync(Traffic lost, CancellationToken cancellationToken)
+    {
+        string[] incoming = lost is Traffic.Incoming or Traffic.All ? ["iifname \"eth0\""] : [];
+        string[] outgoing = lost is Traffic.Outgoing or Traffic.All ? ["oifname \"eth0\""] : [];
+        return DropAsync($"cut/{host.Address}/card", [.. incoming, .. outgoing], cancellationToken);
+    }
+
     /// <summary>Loses everything between two ends without an answer, in connections that exist as in new ones.</summary>
     public Task CutAsync(LinkEnd one, LinkEnd other, CancellationToken cancellationToken) =>
         DropAsync($"cut/{one.Name}/{other.Name}", [$"{one.From} {other.To}", $"{other.From} {one.To}"], cancellationToken);
