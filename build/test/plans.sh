@@ -124,7 +124,7 @@ run_shared() {
     on_second_kubernetes lane Alone Faults.Alone LargestInput || code=1
     lane "${shared[@]}" &
     wait
-    lane Quiet
+    lane Quiet NodeLoss
     return $code
 }
 
@@ -169,6 +169,8 @@ plan_scenarios() {
 
 run_scenarios() {
     [ -z "${ROUTER:-}" ] || kubectl taint node "$ROUTER" router:NoSchedule || return
+    # Whoever chooses cases means those of the catalogue.
+    [ -n "${SCENARIO:-}${SHAPE:-}${OPERATOR:-}$*" ] || lane NodeLoss
     echo "scenario | shape, keys | operator | wait of writes, middle / worst shard | lost | Ready after"
     run All.Scenarios "$@"
 }

@@ -103,6 +103,7 @@ describe_shared() {
         LargestInput) tests EndToEnd 1800 -explicit only -class '*.LargestInputTests' ;;
         Faults) tests Scenarios 3600 -trait alone=False ;;
         Faults.Alone) tests Scenarios 3600 -trait alone=True ;;
+        NodeLoss) tests Scenarios 3600 -namespace '*.NodeLoss' -maxThreads 2 && shown='^Fast: ' ;;
         *) [[ " $areas " == *" $1 "* ]] && tests "${rest[@]}" -trait- Runs=Alone -namespace "Slotwise.EndToEnd.$1" ;;
     esac
 }
@@ -127,7 +128,7 @@ describe_single() {
             ;;
         All.Scenarios)
             export SLOTWISE_SCENARIOS=all
-            tests Scenarios "${BOUND:-14400}" && at_once 2
+            tests Scenarios "${BOUND:-14400}" -class '*.ScenarioTests' && at_once 2
             shown='^[^ ].* \| [0-9]x[0-9], [a-z]+ \| (lives|killed) \| '
             ;;
         Family.*) tests EndToEnd 1800 -explicit on -class '*.FamilyTests' ;;

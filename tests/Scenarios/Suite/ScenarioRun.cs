@@ -223,7 +223,7 @@ sealed class ScenarioRun : IAsyncDisposable
         }
     }
 
-    static bool IsReady(V1Pod pod) =>
+    public static bool IsReady(V1Pod pod) =>
         pod.Metadata.DeletionTimestamp is null && pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) == true;
 
     async Task<IReadOnlyList<V1Pod>> PodsAsync(TestCluster cluster, CancellationToken cancellationToken) =>
