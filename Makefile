@@ -156,9 +156,9 @@ bench-scale: ## time to scale
 	@build/compile.sh bench/Bench
 	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench scale
 
-bench-outage: ## how long clients wait in failovers (RUNS=20)
+bench-outage: ## how long clients wait in failovers (RUNS=20, PART=cut)
 	@build/compile.sh bench/Bench
-	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench outage $(RUNS)
+	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench outage $(PART) $(RUNS)
 
 bench-addresses: ## failovers with Service addresses
 	@build/compile.sh bench/Bench

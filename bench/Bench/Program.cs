@@ -15,6 +15,8 @@ using Slotwise.Bench.Outage;
 using Slotwise.Bench.Ready;
 using Slotwise.Bench.Scale;
 
+[assembly: System.Runtime.Versioning.SupportedOSPlatform("linux")]
+
 using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(20));
 switch (args)
 {
@@ -64,6 +66,10 @@ switch (args)
         return await OnClusterAsync(token => OutageBenchmark.RunAsync(20, token));
     case ["outage", var count] when int.TryParse(count, CultureInfo.InvariantCulture, out var runs) && runs > 0:
         return await OnClusterAsync(token => OutageBenchmark.RunAsync(runs, token));
+    case ["outage", "cut"]:
+        return await OnClusterAsync(token => OutageBenchmark.CutOffAsync(CutOffBenchmark.MaxRuns, token));
+    case ["outage", "cut", var count] when int.TryParse(count, CultureInfo.InvariantCulture, out var runs) && runs > 0:
+        return await OnClusterAsync(token => OutageBenchmark.CutOffAsync(runs, token));
     case ["addresses"]:
         return await OnClusterAsync(token => OutageBenchmark.CompareAddressesAsync(12, token));
     case ["forward"]:
@@ -79,14 +85,14 @@ switch (args)
         await LocalBenchmark.RunAsync(stop.Token);
         return 0;
     default:
-        Console.Error.WriteLine("usage: Bench backup|restore|form|ready|scale|idle [pod]|footprint [one]|shards N|moves [empty|keys|many|big|atomic]|forward|growth|gateway|outage [RUNS]|addresses|local");
+        Console.Error.WriteLine("usage: Bench backup|restore|form|ready|scale|idle [pod]|footprint [one]|shards N|moves [empty|keys|many|big|atomic]|forward|growth|gateway|outage [cut] [RUNS]|addresses|local");
         return 2;
 }
 
 // What is made in a cluster is taken back also after an interrupt and after a failure.
 async Task<int> OnClusterAsync(Func<CancellationToken, Task> runAsync)
 {
-    stop.CancelAfter(TimeSpan.FromMinutes(60));
+    stop.CancelAfter(TimeSpan.FromMinutes(75));
     using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
     using var termination = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
     try

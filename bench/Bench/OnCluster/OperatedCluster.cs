@@ -20,6 +20,9 @@ sealed class OperatedCluster(BenchNamespace home, string name) : IMeasuredCluste
 
     public string? Announce { get; init; } = Environment.GetEnvironmentVariable("ANNOUNCE");
 
+    /// <summary>Further fields of its spec.</summary>
+    public JsonObject MoreSpec { get; } = [];
+
     /// <summary>Applies it and waits until it is Ready.</summary>
     /// <param name="shards">How many.</param>
     /// <param name="onVolumes">Whether the keys are on volumes.</param>
@@ -27,7 +30,9 @@ sealed class OperatedCluster(BenchNamespace home, string name) : IMeasuredCluste
     public async Task CreateAsync(int shards, bool onVolumes, CancellationToken cancellationToken)
     {
         _shards = shards;
-        var spec = new JsonObject { ["shards"] = shards, ["image"] = PlainCluster.Image };
+        var spec = MoreSpec.DeepClone();
+        spec["shards"] = shards;
+        spec["image"] = PlainCluster.Image;
         if (onVolumes)
         {
             spec["storage"] = new JsonObject { ["size"] = PlainCluster.VolumeSize, ["whenDeleted"] = "Delete" };
@@ -62,6 +67,17 @@ sealed class OperatedCluster(BenchNamespace home, string name) : IMeasuredCluste
         await WaitUntilReadyAsync(cancellationToken);
     }
 
+    /// <summary>Sets spec.paused, and waits until the operator has seen that.</summary>
+    public async Task PauseAsync(bool isPaused, CancellationToken cancellationToken)
+    {
+        await PatchAsync(new JsonObject { ["spec"] = new JsonObject { ["paused"] = isPaused } }, cancellationToken);
+        await Waiting.UntilAsync(
+            $"the operator has seen spec.paused of {name}",
+            Within,
+            async () => IsObserved(await GetAsync(cancellationToken)),
+            cancellationToken);
+    }
+
     /// <summary>Has every pod replaced, one after the other, and waits until that is done.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
@@ -91,12 +107,21 @@ sealed class OperatedCluster(BenchNamespace home, string name) : IMeasuredCluste
     Task WaitUntilReadyAsync(CancellationToken cancellationToken) => Waiting.UntilAsync(
         $"the RedisCluster {name} is Ready, which takes an operator", Within, () => IsReadyAsync(cancellationToken), cancellationToken);
 
-    /// <summary>Whether the status says so of the spec as it is now.</summary>
+    /// <summary>Whether the status says so of the spec as it is now. With nodeLoss: Fast, Fenced counts too.</summary>
     async Task<bool> IsReadyAsync(CancellationToken cancellationToken)
     {
-        var cluster = await home.Api.CustomObjects.GetNamespacedCustomObjectAsync<JsonObject>(Group, Version, BenchNamespace.Name, Plural, name, cancellationToken);
-        return cluster["status"] is JsonObject status
-            && (long?)status["observedGeneration"] == (long?)cluster["metadata"]!["generation"]
-            && status["conditions"]!.AsArray().Any(condition => (string?)condition!["type"] == "Ready" && (string?)condition["status"] == "True");
+        var cluster = await GetAsync(cancellationToken);
+        var isFast = (string?)cluster["spec"]!["recovery"]?["nodeLoss"] == "Fast";
+        return IsObserved(cluster) && IsTrue("Ready") && (!isFast || IsTrue("Fenced"));
+
+        bool IsTrue(string type) => cluster["status"]!["conditions"]!.AsArray()
+            .Any(condition => (string?)condition!["type"] == type && (string?)condition["status"] == "True");
     }
+
+    static bool IsObserved(JsonObject cluster) =>
+        (long?)cluster["status"]?["observedGeneration"] == (long?)cluster["metadata"]!["generation"];
+
+    Task<JsonObject> GetAsync(CancellationToken cancellationToken) =>
+        home.Api.CustomObjects.GetNamespacedCustomObjectAsync<JsonObject>(
+            Group, Version, BenchNamespace.Name, Plural, name, cancellationToken);
 }

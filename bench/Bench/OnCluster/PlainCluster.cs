@@ -25,6 +25,12 @@ sealed class PlainCluster(BenchNamespace home, string name) : IMeasuredCluster, 
     /// <summary>Its probes; by default the one that costs least and is ready soonest.</summary>
     public string Probes { get; init; } = $"readinessProbe: {{tcpSocket: {{port: {Security.Port}}}, periodSeconds: 1}}";
 
+    /// <summary>cluster-node-timeout; by default that of Redis.</summary>
+    public int NodeTimeoutMs { get; init; } = 15_000;
+
+    /// <summary>Whether each of three nodes gets a master, and the replica of another.</summary>
+    public bool IsSpread { get; init; }
+
     public ClusterPods Pods { get; } = new(home, $"app={name}");
 
     /// <summary>Starts the pods, makes a cluster of them with one replica to each master, and waits until all of them serve.</summary>
@@ -40,8 +46,29 @@ sealed class PlainCluster(BenchNamespace home, string name) : IMeasuredCluster, 
             pod.Containers[0].Args = Security.ServerArguments;
         }
 
+        if (IsSpread)
+        {
+            set.Spec.Template.Spec.TopologySpreadConstraints =
+            [
+                new V1TopologySpreadConstraint
+                {
+                    TopologyKey = "kubernetes.io/hostname",
+                    MaxSkew = 1,
+                    WhenUnsatisfiable = "DoNotSchedule",
+                    LabelSelector = set.Spec.Selector,
+                },
+            ];
+        }
+
         await home.Api.AppsV1.CreateNamespacedStatefulSetAsync(set, BenchNamespace.Name, cancellationToken: cancellationToken);
         var servers = await WaitUntilUpAsync([], cancellationToken);
+        if (IsSpread)
+        {
+            // redis-cli makes masters of the first half, and gives master N the replica N + 1 of the second half.
+            var byNode = (await Pods.ListAsync(cancellationToken)).OrderBy(pod => pod.Spec.NodeName).Index();
+            servers = [.. byNode.OrderBy(pod => pod.Index % 2).Select(pod => ClusterPods.EndpointOf(pod.Item))];
+        }
+
         await RedisCli.RunAsync(["--cluster", "create", .. servers.Select(server => $"{server}"), "--cluster-replicas", "1", "--cluster-yes"], cancellationToken);
         await WaitUntilWholeAsync([], cancellationToken);
     }
@@ -178,6 +205,7 @@ sealed class PlainCluster(BenchNamespace home, string name) : IMeasuredCluster, 
                 - --save ""
                 - --appendonly {{(onVolumes ? "yes" : "no")}}
                 - --cluster-enabled yes
+                - --cluster-node-timeout {{NodeTimeoutMs}}
                 - --cluster-announce-ip $(POD_IP)
                 - --cluster-require-full-coverage no
                 - --cluster-allow-replica-migration no

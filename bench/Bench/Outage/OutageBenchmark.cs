@@ -45,6 +45,15 @@ static class OutageBenchmark
         }
 
         await RollAsync(home, cancellationToken);
+        await CutOffBenchmark.RunAsync(home, runs, cancellationToken);
+    }
+
+    /// <summary>Only the last part.</summary>
+    public static async Task CutOffAsync(int runs, CancellationToken cancellationToken)
+    {
+        Report.Header();
+        await using var home = await BenchNamespace.CreateAsync(cancellationToken);
+        await CutOffBenchmark.RunAsync(home, runs, cancellationToken);
     }
 
     /// <summary>The same failovers with Service addresses, beside pod addresses as the peer.</summary>
