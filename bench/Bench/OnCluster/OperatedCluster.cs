@@ -67,17 +67,6 @@ sealed class OperatedCluster(BenchNamespace home, string name) : IMeasuredCluste
         await WaitUntilReadyAsync(cancellationToken);
     }
 
-    /// <summary>Sets spec.paused, and waits until the operator has seen that.</summary>
-    public async Task PauseAsync(bool isPaused, CancellationToken cancellationToken)
-    {
-        await PatchAsync(new JsonObject { ["spec"] = new JsonObject { ["paused"] = isPaused } }, cancellationToken);
-        await Waiting.UntilAsync(
-            $"the operator has seen spec.paused of {name}",
-            Within,
-            async () => IsObserved(await GetAsync(cancellationToken)),
-            cancellationToken);
-    }
-
     /// <summary>Has every pod replaced, one after the other, and waits until that is done.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {

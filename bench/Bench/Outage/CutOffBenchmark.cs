@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using k8s;
 using Slotwise.Bench.OnCluster;
 using Slotwise.LocalKubernetes;
 using Slotwise.LocalKubernetes.Clusters;
@@ -8,8 +7,8 @@ using Slotwise.Scenarios.Writers;
 namespace Slotwise.Bench.Outage;
 
 /// <summary>
-/// What a node that is cut off costs five clusters at once, and what a killed replica costs a fenced one.
-/// They share an operator, so spec.paused stands for having none.
+/// What a node that is cut off costs several clusters at once, and what a killed replica costs a fenced one.
+/// One cluster is measured afterwards, with the operator stopped.
 /// </summary>
 static class CutOffBenchmark
 {
@@ -41,34 +40,26 @@ static class CutOffBenchmark
     {
         await using var standard = Operated(home, "standard", "Standard");
         await using var fast = Operated(home, "fast", "Fast");
-        await using var paused = Operated(home, "paused", "Fast");
+        await using var unattended = Operated(home, "unattended", "Fast");
         await using var plain = new PlainCluster(home, "default-timeout") { IsSpread = true };
         await using var hasty = new PlainCluster(home, "short-timeout") { IsSpread = true, NodeTimeoutMs = 5000 };
-        IMeasuredCluster[] clusters = [standard, fast, paused, plain, hasty];
+        IMeasuredCluster[] clusters = [standard, fast, unattended, plain, hasty];
         foreach (var cluster in clusters)
         {
             await cluster.CreateAsync(CutOffSide.Shards, onVolumes: true, stop);
         }
 
-        CutOffSide[] fenced = [Side("Fast", fast), Side("Fast without an operator", paused)];
+        CutOffSide[] fenced = [Side("Fast", fast), Side("Fast without an operator", unattended)];
         CutOffSide[] ours = [Side("Standard", standard), .. fenced];
         CutOffSide[] peers = [Side("plain with 15 s", plain), Side("plain with 5 s", hasty)];
-        var host = await ChooseHostAsync(home, local, clusters, stop);
-        for (var run = 0; run < runs; run++)
-        {
-            await CutAsync(local, host, [.. ours, .. peers], paused, stop);
-        }
-
+        await CutRepeatedlyAsync([ours[0], fenced[0], .. peers], hasOperator: true);
+        await CutRepeatedlyAsync([fenced[1]], hasOperator: false);
         TellCuts(ours, peers);
-        await paused.PauseAsync(true, stop);
-        foreach (var side in fenced.Append(peers[0]))
-        {
-            for (var shard = 0; shard < runs; shard++)
-            {
-                await side.KillReplicaAsync(shard);
-            }
-        }
-
+        await KillReplicasAsync(fenced[0]);
+        await KillReplicasAsync(peers[0]);
+        await OperatorPods.ScaleAsync(home, 0, stop);
+        await KillReplicasAsync(fenced[1]);
+        await OperatorPods.ScaleAsync(home, 1, stop);
         foreach (var side in fenced)
         {
             var name = $"replica killed, {side.Name}: outage";
@@ -76,6 +67,28 @@ static class CutOffBenchmark
         }
 
         CutOffSide Side(string name, IMeasuredCluster cluster) => new(name, cluster, local, stop);
+
+        async Task CutRepeatedlyAsync(CutOffSide[] sides, bool hasOperator)
+        {
+            for (var run = 0; run < runs; run++)
+            {
+                var host = await ChooseHostAsync(home, local, clusters, stop);
+                await Task.WhenAll(sides.Select(side => side.ArrangeAsync(host.Name)));
+                await Task.Delay(ShardTurns.Rest, stop);
+                await Task.WhenAll(sides.Select(side => side.WaitUntilWholeAsync()));
+                await OperatorPods.ScaleAsync(home, hasOperator ? 1 : 0, stop);
+                await CutAsync(home, local, host, sides, stop);
+                await Task.WhenAll(clusters.Select(cluster => cluster.WaitUntilWholeAsync([], stop)));
+            }
+        }
+
+        async Task KillReplicasAsync(CutOffSide side)
+        {
+            for (var shard = 0; shard < runs; shard++)
+            {
+                await side.KillReplicaAsync(shard);
+            }
+        }
     }
 
     static OperatedCluster Operated(BenchNamespace home, string name, string nodeLoss) => new(home, name)
@@ -91,21 +104,16 @@ static class CutOffBenchmark
     static async Task<ClusterHost> ChooseHostAsync(
         BenchNamespace home, LocalCluster local, IMeasuredCluster[] clusters, CancellationToken stop)
     {
-        var operators = await home.Api.CoreV1.ListPodForAllNamespacesAsync(
-            labelSelector: "app.kubernetes.io/name=slotwise", cancellationToken: stop);
+        var operators = await OperatorPods.ListAsync(home, stop);
         var servers = await Task.WhenAll(clusters.Select(cluster => cluster.Pods.ListAsync(stop)));
-        return local.Hosts.LastOrDefault(host => operators.Items.All(pod => pod.Spec.NodeName != host.Name)
+        return local.Hosts.LastOrDefault(host => operators.All(pod => pod.Spec.NodeName != host.Name)
                 && servers.All(pods => pods.Any(pod => pod.Spec.NodeName == host.Name)))
             ?? throw new InvalidOperationException("no node without the operator has a server of every cluster");
     }
 
     static async Task CutAsync(
-        LocalCluster local, ClusterHost host, CutOffSide[] sides, OperatedCluster paused, CancellationToken stop)
+        BenchNamespace home, LocalCluster local, ClusterHost host, CutOffSide[] sides, CancellationToken stop)
     {
-        await Task.WhenAll(sides.Select(side => side.ArrangeAsync(host.Name)));
-        await Task.Delay(ShardTurns.Rest, stop);
-        await Task.WhenAll(sides.Select(side => side.WaitUntilWholeAsync()));
-        await paused.PauseAsync(true, stop);
         var healed = new TaskCompletionSource();
         var watches = await Task.WhenAll(sides.Select(side => side.WatchAsync(host.Name, healed.Task)));
         var network = new HostNetwork(local, host);
@@ -119,7 +127,7 @@ static class CutOffBenchmark
             await network.IsolateAsync(Traffic.None, CancellationToken.None);
         }
 
-        await paused.PauseAsync(false, stop);
+        await OperatorPods.ScaleAsync(home, 1, stop);
         await Task.WhenAll(sides.Select(side => side.WaitUntilWholeAsync()));
         healed.SetResult();
         await Task.WhenAll(watches);
