@@ -55,6 +55,34 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
     }
 
     [Fact]
+    public async Task Fenced_clusters_scale_back_up_follow_and_switch_over()
+    {
+        const string Fast = "recovery: {nodeLoss: Fast}";
+        const string Apart = "scheduling: {hosts: Required}";
+        var ns = await CreateNamespaceAsync("fenced");
+        var source = ns.Cluster("old") with { Image = "redis:8.8" };
+        var copy = ns.Cluster("orders") with { IsSecured = true, Image = "valkey/valkey:9.1" };
+        await source.ApplyAsync(1, 1, Fast, Apart, BackupTest.ToClaim);
+        await copy.ApplyAsync(1, 1, Fast, Apart, "follow: {cluster: old}");
+        await BackupTest.CreateClaimAsync(source);
+        await source.WaitForConditionAsync("Fenced", "Fenced");
+        await using var client = await ConnectAsync(source);
+        await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
+        await source.ChangeAsync("\"shards\": 2");
+        await source.WaitUntilShapedAsync(2, 1, Patience);
+        await source.WaitForConditionAsync("Fenced", "Fenced");
+        await copy.WaitForConditionAsync("Following", "Streaming");
+        await copy.WaitForConditionAsync("Fenced", "Fenced");
+
+        Assert.True((bool)(await BackupTest.BackUpAsync(source, "fenced"))["consistent"]!);
+        await SwitchOverAsync(copy, writer, () => SlotwiseAsync(copy, "promote"));
+
+        await source.WaitForConditionAsync("ReadOnly", "HandedOver");
+        await source.WaitForConditionAsync("Fenced", "Fenced");
+        Assert.False(await TakesWritesAsync(client));
+    }
+
+    [Fact]
     public async Task Own_keys_need_an_approval_and_a_source_that_is_gone_needs_force()
     {
         var ns = await CreateNamespaceAsync("force");

@@ -56,8 +56,10 @@ public sealed class LostNodeTests(KubernetesFixture kubernetes) : EndToEndTest(k
         await Incident.RunAsync(cluster, "cut from the replica only", Takeover.Forbidden, async incident =>
         {
             await incident.CutFromAsync(HostLinks.Hosts);
-            await Task.Delay(LongCut);
-            Assert.True(incident.Writers[0].AtMaster.IsRefused, $"the fence is lifted: {incident.Writers[0]}");
+            await incident.WaitAsync("the fence closes", () => incident.Writers[0].AtMaster.IsRefused);
+
+            // With one shard, nobody can elect the replica.
+            await incident.WaitAsync("the fence is lifted", () => incident.Writers[0].AtMaster.IsAccepted);
         });
         await Incident.RunAsync(cluster, "flapping link", Takeover.Allowed, async incident =>
         {
