@@ -145,10 +145,9 @@ public sealed class ConfigState
     /// Servers that started with TLS never told the default that they go back to without it. Without TLS they refuse
     /// their own default of <see cref="BusProtection"/>.
     /// </summary>
-    public string? DefaultOf(string name) => name == BusProtection.Directive
-        ? BusProtection.Off
-        : Notes.Defaults.GetValueOrDefault(name)
-            ?? (name == RedisConfig.EndpointType ? "ip" : Fence.Periods.Contains(name) ? Fence.DefaultPeriod : null);
+    public string? DefaultOf(string name) => name == BusProtection.Directive ? BusProtection.Off
+        : Fence.Periods.Contains(name) ? Fence.DefaultPeriod
+        : Notes.Defaults.GetValueOrDefault(name) ?? (name == RedisConfig.EndpointType ? "ip" : null);
 
     /// <summary>The servers that answer and have another value.</summary>
     public List<Member> Lacking(string name, string value) =>
@@ -161,7 +160,9 @@ public sealed class ConfigState
 
     bool Has(Member member, string name, string value)
     {
-        if (CopyHold.Needs(member.Server, name) || (name == WriteBar.Directive && KeepsBar(member, value)))
+        if (CopyHold.Needs(member.Server, name)
+            || (name == WriteBar.Directive && KeepsBar(member, value))
+            || ((name == WriteBar.Directive || Fence.Periods.Contains(name)) && IsReplacedBehindFence(member)))
         {
             return true;
         }
@@ -183,6 +184,11 @@ public sealed class ConfigState
         WriteState.Of(_view).NeedsBar(member)
         || (WriteBar.Read(member.Server.Config) == Fence.Raised && FenceNote.AreKept(_view))
         || (wanted != "0" && member.Server is { MoveMethod: SlotMoveMethod.RedisTask, IsMovingSlots: true });
+
+    /// <summary>Such a master keeps its fence until it is a replica, even if nodeLoss is no longer Fast.</summary>
+    bool IsReplacedBehindFence(Member member) =>
+        member.Server is { IsMaster: true, Slots.IsEmpty: false, Info.GoodReplicas: 0 }
+        && _view.Notes.Any(note => note.Id == member.Id && !note.IsMaster);
 
     /// <summary>What the operator wrote into the file. Edits by others are not what the user asked for.</summary>
     SortedDictionary<string, string>? ReadFile()

@@ -22,7 +22,7 @@ public sealed record OtherSide(
     /// </param>
     public string? FindObstacleToLift(ClusterNodesTable nodes, FenceNote? note, long? cutSince)
     {
-        var rivals = nodes.Nodes.Where(node => node.MasterId == nodes.Myself!.Id && !Ended.Contains(node.Id))
+        var rivals = nodes.Nodes.Where(node => node.MasterId == nodes.Myself!.Id)
             .Select(node => (node.Id, Pulse: Servers.FirstOrDefault(server => server.Answers && server.Id == node.Id)))
             .ToList();
         if (rivals.Exists(rival => rival.Pulse?.Info.IsMaster ?? (rival.Id == note?.Master)))
@@ -30,6 +30,7 @@ public sealed record OtherSide(
             return "a replica may have replaced it";
         }
 
+        rivals.RemoveAll(rival => Ended.Contains(rival.Id));
         var size = CountOwners(nodes);
         var votes = Math.Min(CountMasters(nodes, cutSince), size - 1);
         return votes * 2 > size && rivals.Exists(rival => rival.Pulse is null || cutSince is not null)
