@@ -17,6 +17,9 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
 
     static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(2);
 
+    /// <summary>A timer may fire this much too early.</summary>
+    static readonly TimeSpan TimerError = TimeSpan.FromMilliseconds(20);
+
     static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Without an answer for this long a standby ends: a new process reads changed authorities.</summary>
@@ -86,8 +89,19 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
                 LogTrouble(logger, name.Namespace, name.Name, exception.Message);
             }
 
-            await Task.Delay(RetryPeriod * (1 + (random.NextDouble() * 1.2)), time, cancellationToken);
+            await Task.Delay(UntilNextTry(), time, cancellationToken);
         }
+    }
+
+    /// <summary>
+    /// A standby sees the last renewal at most 3 s late, and tries again right when that runs out. So it leads at most
+    /// 18 s after the leader was lost.
+    /// </summary>
+    TimeSpan UntilNextTry()
+    {
+        var pause = RetryPeriod * (1 + (random.NextDouble() / 2));
+        var left = UntilFree(_observed?.Spec);
+        return left > TimeSpan.Zero && left < pause ? left + TimerError : pause;
     }
 
     /// <summary>Returns why the lease is lost.</summary>
@@ -146,7 +160,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
                 Observe(lease);
             }
 
-            if (IsHeldByAnother(lease.Spec))
+            if (UntilFree(lease.Spec) > TimeSpan.Zero)
             {
                 return false;
             }
@@ -184,15 +198,16 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
         _observed = lease;
     }
 
-    bool IsHeldByAnother(V1LeaseSpec? spec)
+    /// <summary>For how long another process still holds the lease.</summary>
+    TimeSpan UntilFree(V1LeaseSpec? spec)
     {
         if (spec is null || string.IsNullOrEmpty(spec.HolderIdentity) || spec.HolderIdentity == identity)
         {
-            return false;
+            return TimeSpan.Zero;
         }
 
         var duration = spec.LeaseDurationSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : LeaseDuration;
-        return time.GetElapsedTime(_observedAt) < duration;
+        return duration - time.GetElapsedTime(_observedAt);
     }
 
     V1Lease Mine(V1Lease? before)

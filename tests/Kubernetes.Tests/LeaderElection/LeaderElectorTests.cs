@@ -54,6 +54,27 @@ public sealed class LeaderElectorTests
     });
 
     [Fact]
+    public void A_standby_leads_15_to_18_seconds_after_the_last_renewal() => VirtualLoop.Run(async time =>
+    {
+        for (var seed = 0; seed < 100; seed++)
+        {
+            var api = new MemoryApi(time);
+            await using var a = new Candidate("a", api, time);
+            await Task.Delay(TimeSpan.FromSeconds(1), time);
+            await using var b = new Candidate("b", api, time, seed);
+            await Task.Delay(TimeSpan.FromSeconds(20), time);
+            var renewed = api.Lease!.Spec!.RenewTime!.Value;
+
+            api.Failure = call => call.StartsWith("replace", StringComparison.Ordinal) && a.Leads
+                ? new KubernetesUnreachableException("cut off")
+                : null;
+            await Task.Delay(TimeSpan.FromSeconds(30), time);
+
+            Assert.InRange((api.Lease.Spec.AcquireTime!.Value - renewed).TotalSeconds, 15, 18.1);
+        }
+    });
+
+    [Fact]
     public void A_leader_that_cannot_renew_stops_before_another_can_start() => VirtualLoop.Run(async time =>
     {
         var api = new MemoryApi(time);
