@@ -11,7 +11,7 @@ image:
 # Secrets of the release's namespace with which the image is pulled, such as [{name: registry}].
 imagePullSecrets: []
 
-# Operator pods, 0 to 5. They elect a leader: one works, the others stand by.
+# Operator pods, 0 to 5. They elect a leader: one works, the others stand by. Use 2 in production.
 replicas: 1
 
 podDisruptionBudget:
@@ -53,10 +53,10 @@ resources:
 # Labels that a node must have to run the operator.
 nodeSelector: {}
 
-# Taints that the operator's pods tolerate.
+# Taints that the operator's pods tolerate. They leave a lost node early, unless you tolerate its taints here.
 tolerations: []
 
-# Affinity of the operator's pods to nodes and to other pods.
+# Affinity of the operator's pods to nodes and to other pods. Without podAntiAffinity, they prefer to run apart.
 affinity: {}
 
 # How the operator's pods spread over nodes or zones.

@@ -16,14 +16,45 @@ priorityClassName: {{ quote . }}
 nodeSelector:
   {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- with .Values.tolerations }}
 tolerations:
-  {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- with .Values.affinity }}
+  {{- include "slotwise.tolerations" . | nindent 2 }}
 affinity:
-  {{- toYaml . | nindent 2 }}
+  {{- include "slotwise.affinity" . | nindent 2 }}
 {{- end }}
+
+{{/*
+Kubernetes would leave the pod on a lost node for 300 s. An unreachable node has been silent for 50 s already.
+A toleration of the user for one of these taints replaces ours.
+*/}}
+{{- define "slotwise.tolerations" -}}
+{{- $given := .Values.tolerations | default list }}
+{{- $all := $given }}
+{{- range $taint, $seconds := dict "node.kubernetes.io/not-ready" 30 "node.kubernetes.io/unreachable" 0 }}
+{{- $isGiven := false }}
+{{- range $given }}
+{{- if and (eq (.key | default $taint) $taint) (eq (.effect | default "NoExecute") "NoExecute") }}
+{{- $isGiven = true }}
+{{- end }}
+{{- end }}
+{{- if not $isGiven }}
+{{- $all = append $all (dict "key" $taint "operator" "Exists" "effect" "NoExecute" "tolerationSeconds" $seconds) }}
+{{- end }}
+{{- end }}
+{{- toYaml $all }}
+{{- end }}
+
+{{/* A standby is of use only on another node. Preferred, so that one node is enough to install and upgrade. */}}
+{{- define "slotwise.affinity" -}}
+{{- $all := .Values.affinity | default dict | deepCopy }}
+{{- if not (hasKey $all "podAntiAffinity") }}
+{{- $pods := dict "matchLabels" (dict "app.kubernetes.io/name" "slotwise") }}
+{{- $terms := list }}
+{{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
+{{- $terms = append $terms (dict "weight" 100 "podAffinityTerm" (dict "topologyKey" . "labelSelector" $pods)) }}
+{{- end }}
+{{- $all = set $all "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" $terms) }}
+{{- end }}
+{{- toYaml $all }}
 {{- end }}
 
 {{- define "slotwise.container" -}}

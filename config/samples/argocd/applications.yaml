@@ -12,6 +12,7 @@ spec:
     helm:
       valuesObject:
         image: {repository: registry.example.com/slotwise}
+        replicas: 2
   destination:
     server: https://kubernetes.default.svc
     namespace: slotwise-system

@@ -93,7 +93,8 @@ public sealed class ChartTests
     [InlineData("resources: {limits: {memory: 1Gi}}", "spec/containers/0/resources/limits", "{memory: 1Gi}")]
     [InlineData("nodeSelector: {pool: system}", "spec/nodeSelector", "{pool: system}")]
     [InlineData("tolerations: [{operator: Exists}]", "spec/tolerations", "[{operator: Exists}]")]
-    [InlineData("affinity: {nodeAffinity: {}}", "spec/affinity", "{nodeAffinity: {}}")]
+    [InlineData("affinity: {nodeAffinity: {}}", "spec/affinity/nodeAffinity", "{}")]
+    [InlineData("affinity: {podAntiAffinity: {}}", "spec/affinity", "{podAntiAffinity: {}}")]
     [InlineData("topologySpreadConstraints: [{maxSkew: 1}]", "spec/topologySpreadConstraints", "[{maxSkew: 1}]")]
     [InlineData("priorityClassName: high", "spec/priorityClassName", "high")]
     [InlineData("podSecurityContext: {runAsUser: 7, seccompProfile: null}", "spec/securityContext", "{runAsUser: 7, runAsNonRoot: true}")]
@@ -111,6 +112,18 @@ public sealed class ChartTests
     public async Task Metrics_bring_only_the_objects_that_they_need(string values, params string[] expected) => Assert.Equal(
         expected.Order(StringComparer.Ordinal),
         (await RenderedChart.WithAsync(values)).Objects.Select(obj => $"{obj["kind"]} {obj["metadata"]!["name"]}").Where(name => name.Contains("-metrics", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+
+    [Theory]
+    [InlineData("{key: pool, operator: Exists}", "pool=,not-ready=30,unreachable=0")]
+    [InlineData("{operator: Exists, effect: NoSchedule}", "=,not-ready=30,unreachable=0")]
+    [InlineData("{key: node.kubernetes.io/unreachable, tolerationSeconds: 600}", "unreachable=600,not-ready=30")]
+    public async Task The_pod_leaves_a_lost_node_unless_the_user_tolerates_it(string given, string expected)
+    {
+        var chart = await RenderedChart.WithAsync($"tolerations: [{given}]");
+
+        Assert.Equal(expected.Split(','), chart.Pod["spec"]!["tolerations"]!.AsArray()
+            .Select(one => $"{one!["key"]}={one["tolerationSeconds"]}".Split('/')[^1]));
+    }
 
     [Fact]
     public async Task Common_labels_are_on_everything_but_the_selector()
