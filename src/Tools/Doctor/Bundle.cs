@@ -101,10 +101,8 @@ sealed class Bundle(LiveApi api, Visit visit)
 
     async Task<IReadOnlyList<V1Pod>> FindOperatorsAsync(CancellationToken cancellationToken)
     {
-        var options = new ListOptions { LabelSelector = $"{RedisClusterLabels.Name}=slotwise" };
-
-        // Who may not list all pods may still see those of the usual places.
-        foreach (var ns in (string?[])[null, _seen.Key.Namespace, "slotwise-system"])
+        var options = OperatorPods.Selection;
+        foreach (var ns in OperatorPods.PlacesFor(_seen.Key))
         {
             var what = $"the operator's pods in {(ns is null ? "all namespaces" : $"namespace {ns}")}";
             if (await TryAsync(what, (client, token) => client.ListAsync<V1Pod>(ns, options, token), cancellationToken) is { } pods && (ns is null || pods.Items.Count > 0))

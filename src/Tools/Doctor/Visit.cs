@@ -18,6 +18,7 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
         var view = await live.ObserveAnywayAsync(cluster, cancellationToken);
         var servers = new ServerQuestions(live.Redis, view);
         var (budgets, policies) = (ListAsync<V1PodDisruptionBudget>(), ListAsync<V1NetworkPolicy>());
+        var operators = OperatorPods.FindAsync(live.Api, live.Name, cancellationToken);
         var answers = await servers.AskAllAsync(cancellationToken);
 
         // A server that hangs has used up the time that somebody waits for the line about it.
@@ -40,6 +41,7 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
         var examination = new Examination(view)
         {
             HasOperator = hasOperator,
+            Operators = await operators,
             Facts = answers.ToDictionary(answer => answer.Key, answer => answer.Value.Facts),
             Budgets = (await budgets).Items,
             Policies = (await policies).Items,

@@ -118,6 +118,30 @@ public sealed class DoctorCommandTests : IDisposable
         Assert.Contains("the version of Kubernetes: the API server does not allow it", files["missing.txt"]);
     }
 
+    [Theory]
+    [InlineData("b", "--namespace=bank", "replicas: 2")]
+    [InlineData("a", "--leader-elect", "on a second node")]
+    [InlineData("b", "--namespace=default", null)]
+    public async Task An_operator_on_one_node_gets_a_note(string secondHost, string secondOption, string? remedy)
+    {
+        await using var api = await ApiServer.StartAsync();
+        api.Objects[Resource] = Cluster.Replace("\"status\": {", "\"status\": {\"observedGeneration\": 1, ");
+        api.Refuse = path => path == "/api/v1/pods" ? (403, "Forbidden", "not for you") : null;
+        api.Objects["/api/v1/namespaces/slotwise-system/pods"] =
+            List(Pod("a", "--leader-elect"), Pod(secondHost, secondOption));
+
+        var result = await SlotwiseProcess.RunAsync("doctor", "orders", "--kubeconfig", api.Kubeconfig);
+
+        Assert.Equal("", result.Errors);
+        Assert.Equal(remedy is not null, result.Output.Contains("NOTE     operator: the operator runs only on node a"));
+        Assert.Contains(remedy ?? "", result.Output);
+
+        static string Pod(string host, string option) => $$"""
+            {"metadata": {"name": "slotwise"}, "status": {"phase": "Running"},
+             "spec": {"nodeName": "{{host}}", "containers": [{"name": "slotwise", "args": ["run", "{{option}}"]}]} }
+            """;
+    }
+
     static string List(params string[] items) => $$"""{"metadata": {"resourceVersion": "1"}, "items": [{{string.Join(',', items)}}]}""";
 
     static void AssertOneLine(string words, SlotwiseResult result)

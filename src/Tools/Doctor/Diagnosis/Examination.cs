@@ -37,6 +37,9 @@ public sealed class Examination
     /// <summary>False if it showed that no operator looks after the cluster.</summary>
     public bool HasOperator { get; init; } = true;
 
+    /// <summary>The running pods of the cluster's operator; none if they are unknown.</summary>
+    public IReadOnlyList<V1Pod> Operators { get; init; } = [];
+
     /// <summary>By pod. A server that did not answer the further questions is missing.</summary>
     public IReadOnlyDictionary<string, ServerFacts> Facts { get; init; } =
         new SortedDictionary<string, ServerFacts>(StringComparer.Ordinal);

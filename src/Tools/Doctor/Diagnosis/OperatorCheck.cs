@@ -91,6 +91,23 @@ static class OperatorCheck
         }
     }
 
+    /// <summary>Only a note, as one pod is the chart's default.</summary>
+    public static IEnumerable<Finding> FindSingleHost(Examination exam)
+    {
+        if (exam.Operators.Select(pod => pod.Spec?.NodeName).Distinct().ToList() is not [{ } host])
+        {
+            yield break;
+        }
+
+        yield return new(
+            Urgency.Note,
+            Name,
+            $"the operator runs only on node {host}: if that is lost, nothing is repaired for over a minute",
+            exam.Operators.Count == 1
+                ? "run two operator pods, with replicas: 2 in the chart's values"
+                : "let the operator's pods run on a second node, and delete one of them");
+    }
+
     static Finding Describe(string reason, string message, bool hidesKeys) => new(
         hidesKeys || Critical.Contains(reason) ? Urgency.Critical : Urgency.Warning,
         Name,
