@@ -38,6 +38,7 @@ nav:
       - Access from outside: access.md
       - Modules: modules.md
       - Monitor: monitoring.md
+      - Rehearse a failover: drills.md
       - Back up: backups.md
       - Restore: restore.md
       - Disaster recovery: disaster-recovery.md

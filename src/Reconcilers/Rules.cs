@@ -174,6 +174,9 @@ public static class Rules
         // While a StatefulSet is away no note can be written to it, so nothing else may be going on.
         RecreateStatefulSets.Plan,
 
+        // Before masters are spread: a user waits for it.
+        RequestedHandovers.Plan,
+
         // Last: the cluster works just as well without it.
         SpreadMasters.Plan,
     ];

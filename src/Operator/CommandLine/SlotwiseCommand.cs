@@ -2,6 +2,7 @@ using Slotwise.Tools.Backups;
 using Slotwise.Tools.Check;
 using Slotwise.Tools.CommandLine;
 using Slotwise.Tools.Doctor;
+using Slotwise.Tools.Failover;
 using Slotwise.Tools.Following;
 using Slotwise.Tools.Load;
 using Slotwise.Tools.Plan;
@@ -28,6 +29,7 @@ static class SlotwiseCommand
             CheckCommand.Build(),
             DoctorCommand.Build(),
             LoadCommand.Build(),
+            FailoverCommand.Build(),
             PortForwardCommand.Build(),
             BackupCommand.Build(),
             ImportCommand.Build(),

@@ -30,6 +30,7 @@ public sealed class NodeLossTests
     });
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_cut_that_heals_around_the_promotion_makes_no_second_writer()
     {
         var replaced = Enumerable.Range(0, 10).Count(index =>
@@ -53,6 +54,7 @@ public sealed class NodeLossTests
     [InlineData(0.7, 0.3)]
     [InlineData(2, 0.5)]
     [InlineData(3.5, 1.5)]
+    [Trait("Suite", "Long")]
     public void A_link_that_flaps_and_then_fails_keeps_its_fence(double down, double up) => _run.Run(1, 1, async () =>
     {
         var (master, replica) = _run.Shard(0);
@@ -93,6 +95,7 @@ public sealed class NodeLossTests
         });
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_majority_that_can_go_on_writing_is_not_replaced() => _run.Run(3, 2, async () =>
     {
         var (first, second) = (_run.Shard(0), _run.Shard(1));
@@ -148,6 +151,7 @@ public sealed class NodeLossTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Suite", "Long")]
     public void Of_two_servers_that_the_operator_reaches_the_one_with_the_majority_writes(bool isMasterAlone) =>
         _run.Run(3, 1, async () =>
         {
@@ -179,6 +183,7 @@ public sealed class NodeLossTests
     [InlineData("killed", 1)]
     [InlineData("frozen", 0)]
     [InlineData("cut off", 0)]
+    [Trait("Suite", "Long")]
     public void A_lost_replica_costs_at_most_a_second(string fate, double most) => _run.Run(3, 1, async () =>
     {
         var (_, replica) = _run.Shard(0);
@@ -199,6 +204,7 @@ public sealed class NodeLossTests
     [InlineData("""{"spec":{"terminationGracePeriodSeconds":99}}""")]
     [InlineData("""{"spec":{"announce":"ServiceAddresses"}}""")]
     [InlineData("""{"spec":{"replicasPerShard":2}}""")]
+    [Trait("Suite", "Long")]
     public void A_planned_change_refuses_no_write(string patch) => _run.Run(1, 1, async () =>
     {
         await _run.ChangeAsync(patch);

@@ -270,6 +270,18 @@ public sealed class ForecastTests
         Assert.Empty(named.Refusals);
     }
 
+    [Fact]
+    public void A_requested_failover_is_one_handover()
+    {
+        var world = ClusterCase.Formed(shards: 1);
+        Failover.RequestedHandoverTests.Request(world, world.Replica(0).Name);
+
+        var forecast = Foresee(world, Same);
+
+        Assert.Equal([world.Master(0).Name, world.Replica(0).Name], Assert.Single(forecast.Actions).Pods);
+        Assert.Empty(forecast.WaitsLast);
+    }
+
     static Forecast Foresee(ClusterCase world, Change change, int passes = 500)
     {
         var observer = new ClusterObserver(world.Caches, world.Redis.NodesFor(ClusterCase.Operator), world.Simulator.Time) { WatchedSince = world.WatchedSince, Usage = null };

@@ -1,0 +1,68 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Failover;
+
+/// <summary>
+/// A user's request that a pod become master. It is an annotation of that pod, which no tool applies again from Git.
+/// </summary>
+/// <param name="Value">When it was made, so that an operator that comes late does not carry it out.</param>
+public sealed record HandoverRequest(PodObservation Pod, string Value)
+{
+    public const string Annotation = "slotwise.dev/take-over";
+
+    /// <summary>Longer than servers remember an election, for which a request may have to wait.</summary>
+    public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(5);
+
+    /// <summary>How far the user's clock may be ahead of the operator's.</summary>
+    static readonly TimeSpan ClockError = TimeSpan.FromMinutes(1);
+
+    static readonly string[] Formats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
+
+    ObjectReference Target => ObjectReference.Of(Pod.Pod);
+
+    public static HandoverRequest? On(PodObservation pod) =>
+        pod.Pod.Metadata.Annotations?.GetValueOrDefault(Annotation) is { } value ? new(pod, value) : null;
+
+    public static string ValueAt(DateTimeOffset time) => $"{time.UtcDateTime:s}Z";
+
+    /// <summary>Why it does not count, with the remedy; null if it does.</summary>
+    public string? FindFault(DateTimeOffset now)
+    {
+        var isTime = DateTimeOffset.TryParseExact(
+            Value, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var made);
+        var fault = !isTime ? "is not a time"
+            : now - made > Lifetime ? $"is more than {Lifetime.TotalMinutes} minutes old"
+            : made - now > ClockError ? "is in the future"
+            : null;
+        return fault is null ? null : $"{Annotation} {fault}: set it to the current time, such as {ValueAt(now)}";
+    }
+
+    public Task WriteAsync(IKubernetesApi api, CancellationToken cancellationToken) =>
+        Target.NoteAsync<V1Pod>(api, Annotation, Value, cancellationToken);
+
+    /// <summary>
+    /// Removes it, unless the pod has changed since it was read. So of an operator that carries it out and a user who
+    /// withdraws it, only one succeeds.
+    /// </summary>
+    public async Task<bool> TryTakeAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    {
+        var metadata = new JsonObject
+        {
+            ["resourceVersion"] = Pod.Pod.Metadata.ResourceVersion,
+            ["annotations"] = new JsonObject { [Annotation] = null },
+        };
+        try
+        {
+            await Target.PatchAsync<V1Pod>(api, metadata, spec: null, cancellationToken);
+            return true;
+        }
+        catch (KubernetesApiException e) when (e.IsConflict || e.IsNotFound)
+        {
+            return false;
+        }
+    }
+
+    public AnnotatePod Removal(StepOutcome outcome) =>
+        new(Target, Annotation, null, $"remove {Annotation} from pod {Pod.Name}", outcome);
+}

@@ -1,0 +1,78 @@
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Failover;
+
+/// <summary>
+/// Makes a replica the master because a user asks for it. It runs only in a cluster that wants nothing else, as a
+/// handover would break a slot move, and undo the order of a rolling update.
+/// </summary>
+public static class RequestedHandovers
+{
+    public static RuleResult Plan(ClusterView view)
+    {
+        var answers = view.Observation.Pods.Select(HandoverRequest.On).OfType<HandoverRequest>()
+            .Select(request => Plan(view, request))
+            .ToList();
+        return answers.Find(answer => answer.Steps.Count > 0) ?? RuleResult.Join(answers);
+    }
+
+    /// <summary>Why this replica must not take over however long it waits, with the remedy; else null.</summary>
+    public static string? FindObjection(Member master, Member replica) =>
+        ServerVersion.Of(master.Server.Info) is { } present
+        && ServerVersion.Of(replica.Server.Info) is { } next
+        && !(next.CanFollow(present) && present.CanFollow(next))
+            ? $"{replica} and its master {master} run different versions, and the older one cannot replicate the "
+                + "newer one: finish the rolling update first"
+            : null;
+
+    static RuleResult Plan(ClusterView view, HandoverRequest request)
+    {
+        var pod = request.Pod;
+        if (request.FindFault(view.Observation.At) is { } fault)
+        {
+            return Drop(request, fault);
+        }
+
+        if (view.MasterOf(pod.Shard) is not { } master
+            || view.StatefulSet(pod.Shard) is not { } set
+            || view.Members.FirstOrDefault(member => member.Pod.Uid == pod.Uid) is not { } candidate
+            || !NodeHealth.IsReady(view, candidate))
+        {
+            return Await(view, $"{pod.Name} takes over when it is ready");
+        }
+
+        if (candidate == master)
+        {
+            return RuleResult.Of([request.Removal(new(StepResult.Done, $"{master} is the master already"))]);
+        }
+
+        if (FindObjection(master, candidate) is { } objection)
+        {
+            return Drop(request, objection);
+        }
+
+        if (IsElecting(view))
+        {
+            return Await(view, $"{candidate} takes over when another failover has ended");
+        }
+
+        var plan = Handovers.Plan(view, set, master, [candidate], $"{candidate} has {HandoverRequest.Annotation}");
+        return plan.Steps is [Handover step] ? plan with { Steps = [new RequestedHandover(request, step)] } : plan;
+    }
+
+    /// <summary>Of two elections in one epoch one fails, and its clients wait five seconds for nothing.</summary>
+    static bool IsElecting(ClusterView view) => view.Observation.Objects.StatefulSets
+        .Any(set => Elections.UntilAttemptEnds(view, FailoverHistory.Of(set)) is not null);
+
+    static RuleResult Await(ClusterView view, string message) =>
+        RuleResult.Of(new Wait("HandingOver", message, view.GossipInterval));
+
+    static RuleResult Drop(HandoverRequest request, string why)
+    {
+        var outcome = StepOutcome.Done("FailoverRejected", $"{request.Pod.Name} does not take over: {why}");
+        return RuleResult.Of([request.Removal(outcome with { IsWarning = true })]);
+    }
+}

@@ -1,0 +1,157 @@
+using System.Text.RegularExpressions;
+using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Status;
+
+namespace Slotwise.Tools.Failover;
+
+/// <summary>
+/// Requests a handover and waits. A run that gives up or is interrupted withdraws the request, or finds out what has
+/// become of it.
+/// </summary>
+/// <param name="observe">Reads the cluster afresh, and asks its servers.</param>
+/// <param name="say">Shows a line of progress.</param>
+public sealed partial class FailoverRun(
+    IKubernetesApi api,
+    FailoverGoal goal,
+    Func<CancellationToken, Task<ClusterView>> observe,
+    Action<string> say,
+    TimeProvider time)
+{
+    static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
+    static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(2);
+
+    /// <summary>Longer than a standby operator needs to take over.</summary>
+    static readonly TimeSpan IsSeenWithin = TimeSpan.FromSeconds(30);
+
+    /// <summary>From the removal of the request until the servers have handed over or given up.</summary>
+    static readonly TimeSpan AttemptEndsWithin = 2 * HandoverLimits.Duration;
+
+    /// <summary>The program ends 28 s after Ctrl-C.</summary>
+    static readonly TimeSpan FindsOutWithin = TimeSpan.FromSeconds(24);
+
+    readonly HashSet<string> _said = [];
+
+    string Cluster => $"{goal.Cluster.Name} -n {goal.Cluster.Namespace}";
+
+    /// <returns>What the servers have confirmed.</returns>
+    public async Task<string> RunAsync(CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        var isRequested = false;
+        try
+        {
+            // The clock of this machine is more often wrong than that of a node.
+            var now = goal.Candidate.Server.Info.ClockMilliseconds is { } clock
+                ? DateTimeOffset.FromUnixTimeMilliseconds(clock)
+                : time.GetUtcNow();
+            await new HandoverRequest(goal.Candidate.Pod, HandoverRequest.ValueAt(now)).WriteAsync(api, token);
+            isRequested = true;
+            say($"Asked the operator to have {goal.Candidate} take over from {goal.Master}.");
+            return await AwaitSuccessAsync(token);
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden && !isRequested)
+        {
+            throw new UserErrorException(
+                $"you may not annotate {goal.Candidate} ({error.Message}): ask for a role that allows patch on pods",
+                error);
+        }
+        catch (Exception error) when (IsExpected(error))
+        {
+            var (isSuccess, outcome) = await WithdrawAsync();
+            if (!isSuccess && token.IsCancellationRequested)
+            {
+                say($"Interrupted: {outcome}.");
+                throw;
+            }
+
+            return isSuccess ? outcome : throw new UserErrorException($"{error.Message}; {outcome}", error);
+        }
+    }
+
+    static bool IsExpected(Exception error) => error
+        is UserErrorException or OperationCanceledException or KubernetesUnreachableException or KubernetesApiException;
+
+    static string? FindWait(ClusterView view) => view.Observation.Cluster.Status?.Conditions
+        .FirstOrDefault(one => one is { Type: Conditions.Reconciling or Conditions.Stalled, Status: "True" })?.Message;
+
+    /// <summary>Countdowns and amounts, but not the numbers in a pod's name.</summary>
+    [GeneratedRegex(@"(?<![\w-])\d+")]
+    private static partial Regex Figures();
+
+    async Task<string> AwaitSuccessAsync(CancellationToken token)
+    {
+        var started = time.GetTimestamp();
+        var lastWait = started;
+        while (true)
+        {
+            await Task.Delay(Interval, time, token);
+            var view = await observe(token);
+            var isOpen = goal.FindRequest(view) is not null;
+            if (!isOpen && goal.FindSuccess(view) is { } success)
+            {
+                return success;
+            }
+
+            if (time.GetElapsedTime(started) > HandoverRequest.Lifetime)
+            {
+                throw new UserErrorException($"gave up after {HandoverRequest.Lifetime.TotalMinutes} minutes");
+            }
+
+            var wait = FindWait(view);
+            if (wait is not null && time.GetElapsedTime(started) > QuietFor && _said.Add(Figures().Replace(wait, "")))
+            {
+                say($"Waiting: {wait}");
+            }
+
+            if (isOpen && wait is not null)
+            {
+                lastWait = time.GetTimestamp();
+            }
+            else if (time.GetElapsedTime(lastWait) > IsSeenWithin)
+            {
+                throw new UserErrorException(isOpen
+                    ? "no operator reacts: check that it runs, is as new as this command, and that spec.paused is false"
+                    : "the servers have not confirmed the failover");
+            }
+        }
+    }
+
+    async Task<(bool IsSuccess, string Outcome)> WithdrawAsync()
+    {
+        say($"Withdrawing the request, and waiting up to {FindsOutWithin.TotalSeconds} s for the outcome.");
+        using var limit = new CancellationTokenSource(FindsOutWithin, time);
+        try
+        {
+            for (var started = time.GetTimestamp(); ; await Task.Delay(Interval, time, limit.Token))
+            {
+                var view = await observe(limit.Token);
+                var request = goal.FindRequest(view);
+                if (request is not null && !await request.TryTakeAsync(api, limit.Token))
+                {
+                    continue;
+                }
+
+                if (goal.FindSuccess(view) is { } success)
+                {
+                    return (true, success);
+                }
+
+                if (request is not null)
+                {
+                    return (false, $"the request is withdrawn, and {goal.DescribeRoles(view)}");
+                }
+
+                if (time.GetElapsedTime(started) > AttemptEndsWithin)
+                {
+                    return (false, $"no request is left to withdraw, and for now {goal.DescribeRoles(view)}: "
+                        + $"see kubectl events --for rediscluster/{Cluster}");
+                }
+            }
+        }
+        catch (Exception error) when (IsExpected(error))
+        {
+            return (false, $"it is unknown whether {goal.Candidate} takes over, as the request could not be withdrawn. "
+                + $"It expires after {HandoverRequest.Lifetime.TotalMinutes} minutes: see slotwise status {Cluster}");
+        }
+    }
+}
