@@ -41,7 +41,7 @@ sealed class ServerMap
         // Best first: of two nodes with one pod or one address, one is a former self.
         var nodes = table.Nodes
             .Where(node => node.Ip.Length > 0 && !node.IsInHandshake && !node.HasNoAddress && settings.PodOf(node) is not null)
-            .OrderByDescending(node => (node.IsMyself, IsHeard(node), !node.HasFailed, node.PongReceivedMs))
+            .OrderByDescending(node => (node.IsMyself, IsHeard(node), !node.HasFailed, table.PongReceivedMs(node)))
             .DistinctBy(settings.PodOf)
             .Select(node => (Pod: settings.PodOf(node)!, Node: node))
             .ToList();

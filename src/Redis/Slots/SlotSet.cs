@@ -66,6 +66,20 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
         return FromBits(bits);
     }
 
+    public static SlotSet UnionOf(IEnumerable<SlotSet> sets)
+    {
+        Span<ulong> bits = stackalloc ulong[WordCount];
+        foreach (var set in sets)
+        {
+            for (var i = 0; i < set._words.Length; i++)
+            {
+                bits[set._offset + i] |= set._words[i];
+            }
+        }
+
+        return FromBits(bits);
+    }
+
     /// <summary>Both ends included.</summary>
     public static SlotSet FromRange(int first, int last)
     {

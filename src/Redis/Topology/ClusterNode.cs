@@ -26,9 +26,6 @@ public sealed record ClusterNode
     /// <summary>Unix milliseconds of the server; 0 if no ping is unanswered.</summary>
     public long PingSentMs { get; init; }
 
-    /// <summary>Unix milliseconds of the server; 0 if never.</summary>
-    public long PongReceivedMs { get; init; }
-
     /// <summary>For a replica its master's.</summary>
     public long ConfigEpoch { get; init; }
 

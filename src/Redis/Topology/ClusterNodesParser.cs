@@ -9,22 +9,27 @@ namespace Slotwise.Redis;
 /// </summary>
 static class ClusterNodesParser
 {
-    public static ClusterNodesTable Parse(ReadOnlySpan<byte> text)
+    public static ClusterNodesTable Parse(ReadOnlySpan<byte> text) => Parse(text, ParseLine);
+
+    public static ClusterNodesTable Parse(
+        ReadOnlySpan<byte> text, Func<ReadOnlySpan<byte>, SlotSetBuilder, (ClusterNode, long)?> parseLine)
     {
         var nodes = new List<ClusterNode>(text.Count((byte)'\n') + 1);
+        var pongs = new List<long>(nodes.Capacity);
         var slots = new SlotSetBuilder();
         foreach (var line in text.Split((byte)'\n'))
         {
-            if (ParseLine(text[line].TrimEnd((byte)'\r'), slots) is { } node)
+            if (parseLine(text[line].TrimEnd((byte)'\r'), slots) is var (node, pong))
             {
                 nodes.Add(node);
+                pongs.Add(pong);
             }
         }
 
-        return new ClusterNodesTable(nodes);
+        return new ClusterNodesTable(nodes, pongs);
     }
 
-    static ClusterNode? ParseLine(ReadOnlySpan<byte> line, SlotSetBuilder slots)
+    public static (ClusterNode Node, long PongReceivedMs)? ParseLine(ReadOnlySpan<byte> line, SlotSetBuilder slots)
     {
         if (!NodeId.TryParse(Cut(ref line, ' '), out var id))
         {
@@ -47,7 +52,7 @@ static class ClusterNodesParser
         List<OpenSlot>? migrating = null;
         List<OpenSlot>? importing = null;
         ParseSlots(line, slots, ref migrating, ref importing);
-        return new ClusterNode
+        var node = new ClusterNode
         {
             Id = id,
             Ip = ip,
@@ -57,17 +62,17 @@ static class ClusterNodesParser
             Flags = ParseFlags(flags),
             MasterId = NodeId.TryParse(master, out var known) ? known : null,
             PingSentMs = ParseNumber(pinged),
-            PongReceivedMs = ParseNumber(heard),
             ConfigEpoch = ParseNumber(epoch),
             IsLinkUp = link.SequenceEqual("connected"u8),
             Slots = slots.Build(),
             Migrating = migrating ?? (IReadOnlyList<OpenSlot>)[],
             Importing = importing ?? (IReadOnlyList<OpenSlot>)[],
         };
+        return (node, ParseNumber(heard));
     }
 
     // Takes the text up to the separator away, or all of it.
-    static ReadOnlySpan<byte> Cut(ref ReadOnlySpan<byte> text, char separator)
+    public static ReadOnlySpan<byte> Cut(ref ReadOnlySpan<byte> text, char separator)
     {
         var end = text.IndexOf((byte)separator);
         var first = end < 0 ? text : text[..end];
@@ -149,7 +154,8 @@ static class ClusterNodesParser
         }
     }
 
-    static long ParseNumber(ReadOnlySpan<byte> text) => Utf8Parser.TryParse(text, out long number, out var used) && used == text.Length ? number : 0;
+    public static long ParseNumber(ReadOnlySpan<byte> text) =>
+        Utf8Parser.TryParse(text, out long number, out var used) && used == text.Length ? number : 0;
 
     static string Text(ReadOnlySpan<byte> utf8) => Encoding.UTF8.GetString(utf8);
 }

@@ -42,6 +42,6 @@ sealed record WorldView
     public static bool IsReady(V1Pod pod) =>
         pod.Metadata.DeletionTimestamp is null && pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) == true;
 
-    public string Describe() => string.Concat(Servers.Select(server => $"{server.Pod} says ({(server.IsOk ? "ok" : "not ok")})\n{string.Concat(server.Nodes.Nodes.Select(node => NodeLine.Of(node) + "\n"))}"))
+    public string Describe() => string.Concat(Servers.Select(server => $"{server.Pod} says ({(server.IsOk ? "ok" : "not ok")})\n{string.Concat(NodeLine.AllOf(server.Nodes).Select(line => line + "\n"))}"))
         + string.Concat(Cluster.Status?.Conditions.Select(condition => $"{condition.Type}={condition.Status} {condition.Reason}: {condition.Message}\n") ?? []);
 }

@@ -110,7 +110,8 @@ public sealed class ClusterNodesTests
     [Fact]
     public void Suspected_and_failed_masters()
     {
-        var nodes = ClusterNodesTable.Parse(Fixtures.Read("redis-7.2-by-hand.txt")).Nodes;
+        var table = ClusterNodesTable.Parse(Fixtures.Read("redis-7.2-by-hand.txt"));
+        var nodes = table.Nodes;
         Assert.Equal(
             [
                 ClusterNodeFlags.Replica | ClusterNodeFlags.NoFailover,
@@ -123,7 +124,7 @@ public sealed class ClusterNodesTests
         Assert.Equal("cache-1-0.cache.shop.svc", nodes[0].Hostname);
         Assert.Equal(NodeId.Parse("e7d1eecce10fd6bb5eb35b9f99a514335d9ba9ca"), nodes[0].MasterId);
         Assert.Equal(1426238316232, nodes[1].PingSentMs);
-        Assert.Equal(1426238310231, nodes[1].PongReceivedMs);
+        Assert.Equal(1426238310231, table.PongReceivedMs(nodes[1]));
     }
 
     [Fact]
@@ -149,7 +150,7 @@ public sealed class ClusterNodesTests
         foreach (var file in files)
         {
             var lines = File.ReadAllLines(file).Where(line => line[0] != '#' && !line.StartsWith("vars ", StringComparison.Ordinal));
-            Assert.Equal(lines.Select(WithoutAuxiliary), ClusterNodesTable.Parse(File.ReadAllText(file)).Nodes.Select(NodeLine.Of));
+            Assert.Equal(lines.Select(WithoutAuxiliary), NodeLine.AllOf(ClusterNodesTable.Parse(File.ReadAllText(file))));
         }
 
         static string WithoutAuxiliary(string line)

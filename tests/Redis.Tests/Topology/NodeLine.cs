@@ -17,13 +17,16 @@ static class NodeLine
         (ClusterNodeFlags.NoFailover, "nofailover"),
     ];
 
-    public static string Of(ClusterNode node)
+    public static IEnumerable<string> AllOf(ClusterNodesTable table) =>
+        table.Nodes.Select(node => Of(node, table.PongReceivedMs(node)));
+
+    public static string Of(ClusterNode node, long pong)
     {
         var flags = node.Flags == ClusterNodeFlags.None ? "noflags" : string.Join(',', Flags.Where(known => node.Flags.HasFlag(known.Flag)).Select(known => known.Name));
         string[] words =
         [
             string.Create(CultureInfo.InvariantCulture, $"{node.Id} {node.Ip}:{node.Port}@{node.BusPort}{(node.Hostname.Length > 0 ? "," : "")}{node.Hostname}"),
-            string.Create(CultureInfo.InvariantCulture, $"{flags} {node.MasterId?.ToString() ?? "-"} {node.PingSentMs} {node.PongReceivedMs} {node.ConfigEpoch} {(node.IsLinkUp ? "connected" : "disconnected")}"),
+            string.Create(CultureInfo.InvariantCulture, $"{flags} {node.MasterId?.ToString() ?? "-"} {node.PingSentMs} {pong} {node.ConfigEpoch} {(node.IsLinkUp ? "connected" : "disconnected")}"),
             .. node.Slots.Ranges.Select(range => range.ToString()),
             .. node.Migrating.Select(open => string.Create(CultureInfo.InvariantCulture, $"[{open.Slot}->-{open.Peer}]")),
             .. node.Importing.Select(open => string.Create(CultureInfo.InvariantCulture, $"[{open.Slot}-<-{open.Peer}]")),

@@ -94,7 +94,7 @@ public sealed class NodesFile
         var table = ClusterNodesTable.Parse(text);
         var epochs = text.Split('\n').Select(line => line.Split(' ')).Single(words => words[0] == "vars");
         return new NodesFile(
-            [.. table.Nodes.Select(SavedNode.Of)],
+            [.. table.Nodes.Select(node => SavedNode.Of(table, node))],
             long.Parse(epochs[2], CultureInfo.InvariantCulture),
             long.Parse(epochs[4], CultureInfo.InvariantCulture),
             PeersOf(table.Myself!.Migrating),
@@ -145,7 +145,7 @@ public sealed class NodesFile
         SlotSet Slots)
     {
         /// <summary>A line of the file.</summary>
-        public static SavedNode Of(ClusterNode node) => new(
+        public static SavedNode Of(ClusterNodesTable table, ClusterNode node) => new(
             node.Id,
             node.Ip,
             node.Port,
@@ -155,7 +155,7 @@ public sealed class NodesFile
             node.MasterId,
             node.MasterId ?? node.Id,
             node.PingSentMs > 0,
-            node.PongReceivedMs > 0,
+            table.PongReceivedMs(node) > 0,
             node.ConfigEpoch,
             node.Slots);
     }

@@ -1,0 +1,55 @@
+using System.Collections.Concurrent;
+
+namespace Slotwise.Redis;
+
+/// <summary>
+/// Reads CLUSTER NODES of many servers, also on several threads. Servers that agree on a node mostly differ only in
+/// when they last heard of it. Such a line is parsed once, and their tables share it.
+/// </summary>
+public sealed class SharedNodeLines
+{
+    const int FieldsBeforePong = 5;
+
+    /// <summary>The last line about each node, with its text before and after the time.</summary>
+    readonly ConcurrentDictionary<NodeId, Line> _last = [];
+
+    public ClusterNodesTable Read(RespValue reply) =>
+        ClusterNodesParser.Parse(Replies.Bytes(reply.ThrowIfError()).Span, ReadLine);
+
+    (ClusterNode, long)? ReadLine(ReadOnlySpan<byte> text, SlotSetBuilder slots)
+    {
+        if (text.Length > NodeId.TextLength
+            && NodeId.TryParse(text[..NodeId.TextLength], out var id)
+            && _last.TryGetValue(id, out var last)
+            && text.StartsWith(last.Before))
+        {
+            var after = text[last.Before.Length..];
+            var time = ClusterNodesParser.Cut(ref after, ' ');
+            if (after.SequenceEqual(last.After))
+            {
+                return (last.Node, ClusterNodesParser.ParseNumber(time));
+            }
+        }
+
+        var parsed = ClusterNodesParser.ParseLine(text, slots);
+        if (parsed is var (node, _))
+        {
+            var rest = SkipFields(text, FieldsBeforePong);
+            _last[node.Id] = new Line(text[..^rest.Length].ToArray(), SkipFields(rest, 1).ToArray(), node);
+        }
+
+        return parsed;
+    }
+
+    static ReadOnlySpan<byte> SkipFields(ReadOnlySpan<byte> text, int count)
+    {
+        for (var field = 0; field < count; field++)
+        {
+            ClusterNodesParser.Cut(ref text, ' ');
+        }
+
+        return text;
+    }
+
+    sealed record Line(byte[] Before, byte[] After, ClusterNode Node);
+}
