@@ -80,6 +80,6 @@ public sealed record OtherSide(
         return nodes.Nodes.Count(node => node is { IsMaster: true, IsMyself: false, IsInHandshake: false }
             && !Ended.Contains(node.Id)
             && !(node.Slots.IsEmpty && Unused.Contains(node.Id))
-            && (!near.Contains(node.Id) || node.PongReceivedMs < cutSince));
+            && (!near.Contains(node.Id) || nodes.PongReceivedMs(node) < cutSince));
     }
 }
