@@ -37,6 +37,8 @@ sealed class ServerObserver(
     static readonly RedisCommand WaitsFor = new("GET", "waits");
     static readonly RedisCommand EndedPredecessor = new("GET", "outlived");
 
+    readonly SharedNodeLines _lines = new();
+
     /// <summary>
     /// The login that is about to come into use; null if there is none. A gate of an earlier release accepts no other.
     /// </summary>
@@ -117,7 +119,7 @@ sealed class ServerObserver(
             return pod with { WhyNoAnswer = $"{node.Endpoint} answers, but as another pod ({other})" };
         }
 
-        var nodes = ClusterCommands.Nodes.Read(replies[2]);
+        var nodes = _lines.Read(replies[2]);
         if (nodes.Myself is null)
         {
             return pod with { WhyNoAnswer = "the server does not list itself in CLUSTER NODES" };
