@@ -31,7 +31,7 @@ public static class RecordState
 
             if (ClusterMetadata.ShardOf(set.Metadata) is { } shard)
             {
-                var before = MemberNote.ReadAll(set);
+                var before = view.NotesOn(set);
                 NoteMembers(view, before, shard, notes);
                 NoteFailover(view, set, before, shard, notes);
                 NoteTemplate(view, set, shard, notes);
@@ -53,8 +53,8 @@ public static class RecordState
         // While the cluster forms, only masters with slots are noted: if they end before it is whole, slots are lost.
         var isForming = !view.IsFormed && !view.Observation.WasFormed;
         var master = view.MasterOf(shard);
-        var present = from member in view.Members
-                      where member.Shard == shard && member.Pod.Host.Length > 0
+        var present = from member in view.MembersOf(shard)
+                      where member.Pod.Host.Length > 0
                       where !isForming || member.Id == master?.Id
                       select NoteFor(view, member, master, before);
         var absent = from note in before
@@ -64,9 +64,11 @@ public static class RecordState
                          IsMaster = note.IsMaster && master is null,
                          HasEnded = note.HasEnded || IsEnding(view, note),
                      };
-        var after = present.Concat(absent).OrderBy(note => note.Pod, StringComparer.Ordinal).ThenBy(note => note.Id);
-        var text = MemberNote.Write(after);
-        if (text.Length > 0 && text != MemberNote.Write(before))
+        List<MemberNote> after =
+            [.. present.Concat(absent).OrderBy(note => note.Pod, StringComparer.Ordinal).ThenBy(note => note.Id)];
+        if (!after.SequenceEqual(before)
+            && MemberNote.Write(after) is { Length: > 0 } text
+            && text != MemberNote.Write(before))
         {
             notes[ClusterMetadata.MembersAnnotation] = text;
         }
@@ -115,10 +117,10 @@ public static class RecordState
         int shard,
         SortedDictionary<string, string?> notes)
     {
-        var history = FailoverHistory.Of(set);
         if (view.MasterOf(shard) is { } master
             && before.FirstOrDefault(note => note.IsMaster) is { } former
             && former.Id != master.Id
+            && FailoverHistory.Of(set) is var history
             && !WasAskedFor(view, history, master, former))
         {
             var note = new FailoverNote(master.Id, former.Id, view.Observation.At)
@@ -146,7 +148,7 @@ public static class RecordState
             notes[ClusterMetadata.SeenTemplateAnnotation] = SeenTemplate.NoteFor(set);
         }
 
-        var pods = view.Observation.Pods.Where(pod => pod.Shard == shard).Select(pod => pod.Pod);
+        var pods = view.Observation.PodsOf(shard).Select(pod => pod.Pod);
         var former = RollState.Of(view).Stamps.NoteFor(set, pods);
         if (former != set.Metadata.Annotations?.GetValueOrDefault(ClusterMetadata.FormerStampAnnotation))
         {

@@ -75,11 +75,13 @@ public sealed class AddressState
     /// NetworkPolicy admits only the cluster's pods there.
     /// </summary>
     public string? FindUnansweredPing(Member member, TimeSpan within) => (
-        from witness in _view.Members
+        from witness in IsPinged(member) ? _view.Members : []
         let line = witness.Server.Nodes.Find(member.Id)
         where witness != member && line is { PingSentMs: > 0 }
         where witness.Server.Info.ClockMilliseconds - line.PingSentMs > within.TotalMilliseconds
         select $"was not reached by the gossip of {witness} at {line.Ip}:{line.BusPort}").FirstOrDefault();
+
+    bool IsPinged(Member member) => _view.Tables.Any(table => table.Find(member.Id) is { PingSentMs: > 0 });
 
     NewValue DescribeTrial()
     {

@@ -68,7 +68,7 @@ public static class AnnounceAddresses
 
     /// <summary>Replicas connect anew when they hear of the address, so the cluster is not Ready before.</summary>
     static Wait[] AwaitNews(ClusterView view, Member member) =>
-        view.Members.Any(other => other.Server.Nodes.Find(member.Id) is { } line && !member.IsAt(line))
+        view.Tables.Any(table => table.Find(member.Id) is { } line && !member.IsAt(line))
             ? [new("AwaitingService", $"{member} is announcing its Service", view.GossipInterval) { HoldsReady = true }]
             : [];
 

@@ -31,6 +31,11 @@ public static class IntroduceNodes
 
     public static RuleResult Plan(ClusterView view)
     {
+        if (view.AllAgreeOnRoles && view.Tables.All(table => view.Members.All(member => IsUpToDate(table, member))))
+        {
+            return RuleResult.Nothing;
+        }
+
         var members = view.Members
             .Where(member => !member.Server.Info.IsLoading && !AssignFirstSlots.IsAwaitingSlots(view, member))
             .ToList();
@@ -72,10 +77,16 @@ public static class IntroduceNodes
                 []);
     }
 
+    /// <summary>Whether a table has the member with its current address and all its slots.</summary>
+    static bool IsUpToDate(ClusterNodesTable table, Member member) =>
+        table.Find(member.Id) is { } entry && LeadsTo(entry, member) && member.Server.Slots.IsSubsetOf(entry.Slots);
+
     /// <summary>Whether a node has the other in its table, at its current address.</summary>
     static bool Knows(Member node, Member other) =>
-        node.Server.Nodes.Find(other.Id) is { IsInHandshake: false, HasNoAddress: false } entry
-        && other.IsAt(entry);
+        node.Server.Nodes.Find(other.Id) is { } entry && LeadsTo(entry, other);
+
+    static bool LeadsTo(ClusterNode entry, Member member) =>
+        entry is { IsInHandshake: false, HasNoAddress: false } && member.IsAt(entry);
 
     /// <summary>
     /// Which of two nodes that do not know each other greets in a large cluster, as two greetings would open a

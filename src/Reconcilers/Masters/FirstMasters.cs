@@ -39,8 +39,8 @@ public static class FirstMasters
 
         return
         [
-            .. from pod in view.Observation.Pods
-               where pod.Shard == shard && pod.Ordinal < view.Spec.NodesPerShard
+            .. from pod in view.Observation.PodsOf(shard)
+               where pod.Ordinal < view.Spec.NodesPerShard
                where !pod.IsTerminating && pod.Host.Length > 0
                orderby pod.Ordinal
                select pod,

@@ -12,14 +12,15 @@ static class Leaders
     /// </summary>
     public static Member? LeaderOf(this ClusterView view, int shard)
     {
-        if (view.MasterOf(shard) is { } owner || !view.ServedSlots.IsFull)
+        var owner = view.MasterOf(shard);
+        if (owner is not null || !view.ServedSlots.IsFull)
         {
-            return view.MasterOf(shard);
+            return owner;
         }
 
-        return view.Members
-            .Where(member => member.Shard == shard && member.Server is { IsMaster: true, Info.IsLoading: false })
-            .OrderByDescending(member => view.Members.Count(other => other.Server.Myself.MasterId == member.Id))
+        return view.MembersOf(shard)
+            .Where(member => member.Server is { IsMaster: true, Info.IsLoading: false })
+            .OrderByDescending(member => view.ReplicasOf(member.Id).Count())
             .ThenByDescending(member => member.Ordinal == FirstMasters.Of(view).ElementAtOrDefault(shard))
             .ThenBy(member => member.Ordinal)
             .FirstOrDefault();

@@ -39,6 +39,6 @@ public static class NodeHealth
         replica.Server.IsInSync
         && replica.Server.Myself.MasterId == master.Id
         && !master.Server.Info.Replicas.Any(known => known.Ip == replica.Address)
-        && master.Server.Info.ConnectedReplicas - master.Server.Info.Readers < view.Members.Count(other =>
-            other.Server.IsInSync && other.Server.Myself.MasterId == master.Id);
+        && master.Server.Info.ConnectedReplicas - master.Server.Info.Readers
+            < view.ReplicasOf(master.Id).Count(other => other.Server.IsInSync);
 }

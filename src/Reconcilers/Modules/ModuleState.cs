@@ -61,7 +61,7 @@ public sealed class ModuleState
     /// <summary>The pods that are to be replaced although their template may be the wanted one.</summary>
     public IReadOnlyList<PodObservation> WithLeftovers => field ??=
     [
-        .. from member in _view.Members
+        .. from member in Files.Count == 0 ? [] : _view.Members
            where PodModules.LeftOverOn(member).Any(file => Stages[file] == ModuleStage.Leaving)
            select member.Pod,
     ];

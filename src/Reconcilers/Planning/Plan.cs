@@ -66,7 +66,7 @@ public sealed record RuleResult(IReadOnlyList<IStep> Steps, IReadOnlyList<Wait> 
     /// <summary>Combines the answers for single shards or nodes.</summary>
     public static RuleResult Join(IEnumerable<RuleResult> results)
     {
-        var all = results.ToList();
+        var all = results.Where(result => result is not { Steps: [], Waits: [], Refusals: [] }).ToList();
         return new RuleResult(
             [.. all.SelectMany(result => result.Steps)],
             [.. all.SelectMany(result => result.Waits)],

@@ -61,9 +61,10 @@ public static class EnsureObjects
         var details = map.Data![ConfigMaps.RedisConfKey] + map.Data.GetValueOrDefault(TlsConfig.Key)
             + map.Data[ConfigMaps.ShardScript] + ScriptSet.NoteFor(scripts);
         AddIfDifferent(steps, view, map, objects.ConfigMaps, details);
+        var budgets = objects.DisruptionBudgets.ToLookup(budget => budget.Metadata.Name);
         for (var shard = 0; shard < cluster.Spec.Shards; shard++)
         {
-            AddDisruptionBudget(steps, view, shard);
+            AddDisruptionBudget(steps, view, shard, [.. budgets[ClusterNames.Shard(cluster.Metadata.Name!, shard)]]);
             AddStatefulSet(steps, waits, view, shard);
         }
 
@@ -108,16 +109,14 @@ public static class EnsureObjects
         AddIfDifferent(steps, view, policy, live, $"{operatorNamespace} {hasModules}");
     }
 
-    static void AddDisruptionBudget(List<IStep> steps, ClusterView view, int shard)
+    static void AddDisruptionBudget(List<IStep> steps, ClusterView view, int shard, List<V1PodDisruptionBudget> live)
     {
         var cluster = view.Observation.Cluster;
-        var budgets = view.Observation.Objects.DisruptionBudgets;
         if (Policies.BuildDisruptionBudget(cluster, shard) is { } budget)
         {
-            AddIfDifferent(steps, view, budget, budgets);
+            AddIfDifferent(steps, view, budget, live);
         }
-        else if (Find(budgets, ClusterNames.Shard(cluster.Metadata.Name!, shard)) is { } surplus
-            && view.IsOurs(surplus))
+        else if (live is [var surplus] && view.IsOurs(surplus))
         {
             var (name, uid) = (surplus.Metadata.Name!, surplus.Metadata.Uid!);
             steps.Add(new DeleteObject<V1PodDisruptionBudget>(view.Observation.Key.Namespace, name, uid));

@@ -14,11 +14,13 @@ public static class RefuseImage
         Refuse(view) is { } refusal ? RuleResult.Of([refusal]) : RuleResult.Nothing;
 
     /// <summary>Why no pod may be replaced; null where pods may.</summary>
-    public static Refusal? Refuse(ClusterView view)
+    public static Refusal? Refuse(ClusterView view) => view.GetOrDerive(nameof(RefuseImage), Check);
+
+    static Refusal? Check(ClusterView view)
     {
         foreach (var member in view.Members.Where(member => IsCurrent(view, member)))
         {
-            if (ServerVersion.Of(member.Server.Info) is { IsSupported: false } unknown)
+            if (member.Version is { IsSupported: false } unknown)
             {
                 return new Refusal(
                     "UnsupportedVersion",
@@ -34,7 +36,7 @@ public static class RefuseImage
 
         foreach (var master in view.Masters.Where(master => !master.Server.Slots.IsEmpty))
         {
-            if (ServerVersion.Of(master.Server.Info) is { } version && !wanted.CanFollow(version))
+            if (master.Version is { } version && !wanted.CanFollow(version))
             {
                 return new Refusal(
                     "DowngradeRefused",
@@ -62,11 +64,11 @@ public static class RefuseImage
         var isImageNew = view.Masters.Any(master => master.Pod.Image != view.Spec.Image);
         return view.Members
             .Where(member => IsCurrent(view, member))
-            .Select(member => ServerVersion.Of(member.Server.Info))
+            .Select(member => member.Version)
             .FirstOrDefault(version => version is not null)
             ?? (isImageNew ? ServerVersion.Expect(view.Spec.Image) : null);
     }
 
     static bool IsCurrent(ClusterView view, Member member) =>
-        RollState.Of(view).Shards.Any(shard => shard.Shard == member.Shard && shard.IsCurrent(member.Pod));
+        RollState.Of(view).Find(member.Shard)?.IsCurrent(member.Pod) == true;
 }

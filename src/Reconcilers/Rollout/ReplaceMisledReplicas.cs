@@ -19,7 +19,7 @@ public static class ReplaceMisledReplicas
         if (TlsState.Of(view) is not { Config: { } config, IsUniform: true } tls
             || view.Members.FirstOrDefault(TlsState.CopiesFromWrongPort) is not { } replica
             || TlsState.IsEncrypted(replica) != tls.StartsEncrypted
-            || RollState.Of(view).Shards.FirstOrDefault(shard => shard.Shard == replica.Shard) is not { } shard)
+            || RollState.Of(view).Find(replica.Shard) is not { } shard)
         {
             return RuleResult.Nothing;
         }

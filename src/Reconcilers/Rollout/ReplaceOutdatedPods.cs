@@ -80,17 +80,16 @@ public static class ReplaceOutdatedPods
         : 1;
 
     /// <summary>Whether a pod of the template with this stamp works, and has done so for a while.</summary>
-    static bool HasLasted(ClusterView view, string? stamp) => view.Members.Any(member =>
-        RollState.Of(view).Stamps.Of(member.Pod.Pod.Metadata) == stamp
-        && view.Observation.At - member.Pod.StartedAt >= Trial
+    static bool HasLasted(ClusterView view, string? stamp) => RollState.Of(view).MadeFrom(stamp).Any(member =>
+        view.Observation.At - member.Pod.StartedAt >= Trial
         && NodeHealth.IsWhole(view, member));
 
     /// <summary>
     /// Why the shard is not whole; null where it is. A server may be in sync and never become ready, as with a bad
     /// template: no other shard may get that template then.
     /// </summary>
-    static string? WhyUnready(ClusterView view, ShardRoll shard) => view.Members
-        .Where(member => member.Shard == shard.Shard && member.Ordinal < view.Spec.NodesPerShard)
+    static string? WhyUnready(ClusterView view, ShardRoll shard) => view.MembersOf(shard.Shard)
+        .Where(member => member.Ordinal < view.Spec.NodesPerShard)
         .Select(member => WhyUnready(view, shard, member))
         .FirstOrDefault(reason => reason is not null);
 
@@ -124,7 +123,7 @@ public static class ReplaceOutdatedPods
         }
 
         // Replicas do not know which slots are on the move, so none may take over meanwhile.
-        var members = view.Members.Where(member => member.Shard == shard.Shard).ToList();
+        var members = view.MembersOf(shard.Shard).ToList();
         if (members.Find(member => member.Server.IsMovingSlots) is { } moving)
         {
             var why = $"no pod of shard {shard.Shard} is replaced until {moving} has moved its slots";

@@ -224,19 +224,20 @@ public static class ReplaceStuckPods
     /// </summary>
     static IEnumerable<IStep> ReplaceStranded(ClusterView view, ShardRoll shard)
     {
-        if (!view.MastersAgree
+        if (shard.Outdated.Count == 0
+            || !view.MastersAgree
             || view.MasterOf(shard.Shard) is not { } master
             || !shard.IsCurrent(master.Pod)
-            || ServerVersion.Of(master.Server.Info) is not { } version)
+            || master.Version is not { } version)
         {
             return [];
         }
 
-        var stranded = view.Members.Where(member => shard.Outdated.Contains(member.Pod)
+        var stranded = view.MembersOf(shard.Shard).Where(member => shard.Outdated.Contains(member.Pod)
             && !member.Pod.IsTerminating
             && member.Server.Myself.MasterId == master.Id
             && !member.Server.IsInSync
-            && ServerVersion.Of(member.Server.Info)?.CanFollow(version) == false).ToList();
+            && member.Version?.CanFollow(version) == false).ToList();
         return stranded.Count == 0 ? []
             : !shard.IsTemplateCurrent ? [RollSteps.ChangeTemplate(view, shard)]
             : shard.IsTemplateObserved ? stranded.Select(member => RollSteps.Replace(view, shard, member.Pod))

@@ -134,7 +134,7 @@ public static class ResizePods
     static PodResize? Find(ClusterView view, RollState roll, ShardRoll shard, PodObservation pod)
     {
         var (stamp, note) = (roll.Stamps.Of(pod.Pod.Metadata), ResizeNote.Of(pod));
-        var former = (roll.Shards.FirstOrDefault(one => one.LiveStamp == stamp) ?? shard).Set.Spec!.Template;
+        var former = (roll.FindWithTemplate(stamp) ?? shard).Set.Spec!.Template;
         var next = new ResizeNote(StampWith(null), StampWith(view.Spec.Resources), view.Observation.At, pod.Restarts);
         return (stamp != next.Wanted || IsNoted(pod))
             && (note?.Basis == next.Basis || stamp == StampWith(PodTemplates.RedisOf(former)?.Resources))

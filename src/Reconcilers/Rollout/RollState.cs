@@ -15,12 +15,19 @@ namespace Slotwise.Reconcilers.Rollout;
 public sealed class RollState
 {
     readonly ClusterView _view;
+    readonly ILookup<int, ShardRoll> _byIndex;
+    readonly ILookup<string?, Member> _byStamp;
+    readonly ILookup<string?, ShardRoll> _byLiveStamp;
+    readonly OrderedDictionary<(string? Restart, V1ResourceRequirements? Resources), string> _resizedStamps = [];
 
     RollState(ClusterView view, TemplateStamps stamps, IReadOnlyList<ShardRoll> shards)
     {
         _view = view;
         Stamps = stamps;
         Shards = shards;
+        _byIndex = shards.ToLookup(shard => shard.Shard);
+        _byLiveStamp = shards.ToLookup(shard => shard.LiveStamp);
+        _byStamp = view.Members.ToLookup(member => stamps.Of(member.Pod.Pod.Metadata));
     }
 
     /// <summary>Compares the templates of pods and StatefulSets.</summary>
@@ -36,6 +43,12 @@ public sealed class RollState
     public string? Reason => Shards.FirstOrDefault(shard => shard.IsDue)?.Reason;
 
     public static RollState Of(ClusterView view) => view.GetOrDerive(nameof(RollState), Compute);
+
+    /// <summary>Null for a shard that is not wanted or has no StatefulSet.</summary>
+    public ShardRoll? Find(int shard) => _byIndex[shard].FirstOrDefault();
+
+    /// <summary>The first shard whose StatefulSet has the template with this stamp; null if none has.</summary>
+    public ShardRoll? FindWithTemplate(string? stamp) => _byLiveStamp[stamp].FirstOrDefault();
 
     static RollState Compute(ClusterView view)
     {
@@ -59,26 +72,34 @@ public sealed class RollState
         {
             // Taking the annotation off asks for no other restart, so the template keeps its last value.
             var restart = RestartOf(cluster.Metadata) ?? RestartOf(live.Metadata);
-            var extras = Extras(view, restart);
-            var former = view.Lasting.GetOrDerive(
-                $"{nameof(PodTemplates.FirstReleaseStampFor)} {PlaceOf(view, extras)}",
-                extras,
-                () => PodTemplates.FirstReleaseStampFor(cluster, extras));
-            stamps.Learn(former, PodTemplates.StampOf(PatternOf(view, extras).Metadata)!);
-            var chosen = WithScripts(view, stamps, extras);
+            var chosen = view.GetOrDerive(
+                restart is null ? nameof(ChooseExtras) : $"{nameof(ChooseExtras)} {restart}",
+                view => ChooseExtras(view, stamps, restart));
             pattern = PatternOf(view, chosen);
             template = shard == 0 ? new(pattern) : new(() => PodTemplates.Build(cluster, shard, chosen));
             isCurrent = stamps.Of(live.Metadata) == stamps.Of(pattern.Metadata) && !SeenTemplate.IsChanged(view, set);
         }
 
         var wanted = view.Spec.NodesPerShard;
-        var pods = view.Observation.Pods.Where(pod => pod.Shard == shard && pod.Ordinal < wanted).ToList();
+        var pods = view.Observation.PodsOf(shard).Where(pod => pod.Ordinal < wanted).ToList();
         var lacksPods = pods.Count < Math.Min(wanted, set.Spec.Replicas ?? 1);
         return new ShardRoll(shard, set, stamps, pattern, template, isCurrent, pods, lacksPods)
         {
             // Without a replica, the next pod would need the module just the same.
             WithLeftoverModules = wanted > 1 ? ModuleState.Of(view).WithLeftovers : [],
         };
+    }
+
+    /// <summary>The extras of the wanted template. The stamps learn what the first release called it.</summary>
+    static TemplateExtras ChooseExtras(ClusterView view, TemplateStamps stamps, string? restart)
+    {
+        var extras = Extras(view, restart);
+        var former = view.Lasting.GetOrDerive(
+            $"{nameof(PodTemplates.FirstReleaseStampFor)} {PlaceOf(view, extras)}",
+            extras,
+            () => PodTemplates.FirstReleaseStampFor(view.Observation.Cluster, extras));
+        stamps.Learn(former, PodTemplates.StampOf(PatternOf(view, extras).Metadata)!);
+        return WithScripts(view, stamps, extras);
     }
 
     /// <summary>The template of the first shard, which stands for all wherever their labels do not matter.</summary>
@@ -106,10 +127,16 @@ public sealed class RollState
     /// <summary>The stamp that the wanted template would have with these resources, and the first scripts.</summary>
     public string StampWith(ShardRoll shard, V1ResourceRequirements? resources)
     {
-        var (cluster, extras) = (_view.Observation.Cluster, Extras(_view, RestartOf(shard.Pattern.Metadata)));
+        var restart = RestartOf(shard.Pattern.Metadata);
+        if (_resizedStamps.TryGetValue((restart, resources), out var known))
+        {
+            return known;
+        }
+
+        var (cluster, extras) = (_view.Observation.Cluster, Extras(_view, restart));
         var other = cluster with { Spec = cluster.Spec with { Resources = resources! } };
         var amounts = JsonSerializer.Serialize(other.Spec.Resources, KubernetesJson.Default.V1ResourceRequirements);
-        return _view.Lasting.GetOrDerive(
+        return _resizedStamps[(restart, resources)] = _view.Lasting.GetOrDerive(
             $"{nameof(StampWith)} {amounts}",
             extras,
             () => PodTemplates.StampOf(PodTemplates.Build(other, 0, extras).Metadata)!);
@@ -125,11 +152,12 @@ public sealed class RollState
     /// </summary>
     public bool HasStarted(string? stamp) => RunningFrom(stamp).Any();
 
-    /// <summary>The servers that were made from the template with this stamp, and that this operator knows.</summary>
-    IEnumerable<Member> RunningFrom(string? stamp) => _view.Members.Where(member =>
-        stamp is not null
-        && Stamps.Of(member.Pod.Pod.Metadata) == stamp
-        && ServerVersion.Of(member.Server.Info)?.IsSupported != false);
+    /// <summary>The servers that were made from the template with this stamp.</summary>
+    public IEnumerable<Member> MadeFrom(string? stamp) => _byStamp[stamp];
+
+    /// <summary>Those of them whose version this operator knows.</summary>
+    IEnumerable<Member> RunningFrom(string? stamp) => MadeFrom(stamp).Where(member =>
+        stamp is not null && member.Version?.IsSupported != false);
 
     /// <summary>
     /// The template for a shard that has no StatefulSet: the wanted one if it works somewhere, else the newest that

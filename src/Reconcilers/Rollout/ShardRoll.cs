@@ -38,7 +38,7 @@ public sealed record ShardRoll(
     public string? LiveStamp => Stamps.Of(Set.Spec?.Template.Metadata);
 
     /// <summary>The pods that were made from another template, by ordinal.</summary>
-    public IReadOnlyList<PodObservation> Outdated => [.. Pods.Where(pod => !IsCurrent(pod))];
+    public IReadOnlyList<PodObservation> Outdated => field ??= [.. Pods.Where(pod => !IsCurrent(pod))];
 
     /// <summary>Whether its template or a pod is to be replaced.</summary>
     public bool IsDue => !IsTemplateCurrent || Outdated.Count > 0;

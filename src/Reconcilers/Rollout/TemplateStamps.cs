@@ -38,7 +38,7 @@ public sealed class TemplateStamps
     /// <summary>
     /// The note for a StatefulSet; null where neither it nor a pod of it has a stamp of the first release.
     /// </summary>
-    public string? NoteFor(V1StatefulSet set, IEnumerable<V1Pod> pods) => pods
+    public string? NoteFor(V1StatefulSet set, IEnumerable<V1Pod> pods) => _todayByFormer.Count == 0 ? null : pods
         .Select(pod => pod.Metadata)
         .Append(set.Spec?.Template.Metadata)
         .Select(PodTemplates.StampOf)

@@ -32,7 +32,7 @@ public static class RemoveReplicas
             {
                 oversized.Add(set);
             }
-            else if (view.Observation.Pods.FirstOrDefault(pod => IsSurplus(view, pod, shard)) is { } ending)
+            else if (view.Observation.PodsOf(shard).FirstOrDefault(pod => IsSurplus(view, pod)) is { } ending)
             {
                 waits.Add(new Wait("FewerReplicas", $"{ending.Name} is ending", Slow));
                 disturbed++;
@@ -67,8 +67,8 @@ public static class RemoveReplicas
     public static RuleResult Remove(ClusterView view, V1StatefulSet set, Member master)
     {
         var nodes = view.Spec.NodesPerShard;
-        var leaving = view.Members.Where(member => IsSurplus(view, member.Pod, master.Shard)).ToList();
-        var staying = view.Members.Where(member => member.Shard == master.Shard).Except(leaving).ToList();
+        var leaving = view.MembersOf(master.Shard).Where(member => IsSurplus(view, member.Pod)).ToList();
+        var staying = view.MembersOf(master.Shard).Except(leaving).ToList();
 
         // If this pod restarted now, only the surplus ones would have all of the data.
         if (staying.Find(member => member.Server.Info is { IsAofEnabled: true, IsAofBehind: true }) is { } writing)
@@ -98,8 +98,7 @@ public static class RemoveReplicas
         return RuleResult.Of([new RetirePods(change, [.. leaving.Select(member => member.Node)], MustBeEmpty: false)]);
     }
 
-    static bool IsSurplus(ClusterView view, PodObservation pod, int shard) =>
-        pod.Shard == shard && pod.Ordinal >= view.Spec.NodesPerShard;
+    static bool IsSurplus(ClusterView view, PodObservation pod) => pod.Ordinal >= view.Spec.NodesPerShard;
 
     /// <summary>Deletes the volumes of removed replicas if <c>whenScaled</c> was and still is Delete.</summary>
     static IReadOnlyList<IStep> RemoveClaims(ClusterView view, V1StatefulSet set, int shard)
@@ -149,6 +148,6 @@ public static class RemoveReplicas
     }
 
     static bool HasCopy(ClusterView view, Member master, int ordinal) =>
-        view.Members.FirstOrDefault(member => member.Shard == master.Shard && member.Ordinal == ordinal) is { } member
+        view.MembersOf(master.Shard).FirstOrDefault(member => member.Ordinal == ordinal) is { } member
         && (member.Id == master.Id || NodeHealth.IsInSyncWithItsShard(view, member));
 }

@@ -32,7 +32,7 @@ public static class RemoveShards
 
     static RuleResult EndPods(ClusterView view, V1StatefulSet set, int shard)
     {
-        var members = view.Members.Where(member => member.Shard == shard).ToList();
+        var members = view.MembersOf(shard).ToList();
         if (members.Exists(member => !member.Server.Slots.IsEmpty || IsReceiving(view, member)))
         {
             return RuleResult.Nothing;

@@ -87,7 +87,10 @@ public static class OpenSlots
     }
 
     /// <summary>The moves to finish: between which masters, and which slots.</summary>
-    public static IReadOnlyList<((Member Source, Member Target) Key, SlotSet Slots)> FindMoves(ClusterView view)
+    public static IReadOnlyList<((Member Source, Member Target) Key, SlotSet Slots)> FindMoves(ClusterView view) =>
+        view.GetOrDerive(nameof(OpenSlots), GroupMoves);
+
+    static IReadOnlyList<((Member Source, Member Target) Key, SlotSet Slots)> GroupMoves(ClusterView view)
     {
         var moves = new SlotGroups<(Member Source, Member Target)>();
         foreach (var (slot, decision) in Decide(view))

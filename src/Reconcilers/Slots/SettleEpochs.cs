@@ -25,8 +25,9 @@ public static class SettleEpochs
         }
 
         var mistakes = view.IsFormed ? [] : FindMistakes(view);
+        var byEpoch = view.Masters.ToLookup(master => master.Server.Myself.ConfigEpoch);
         var master = candidates.FirstOrDefault(master =>
-            IsDisbelieved(mistakes, master) || MustGiveWay(view, master) || HasIgnoredReplica(view, master));
+            IsDisbelieved(mistakes, master) || MustGiveWay(byEpoch, master) || HasIgnoredReplica(view, master));
         return master is null ? RuleResult.Nothing
             : IsDisbelieved(mistakes.FindAll(node => node.HasNoAddress), master) ? RaiseAboveAll(view, absent, master)
             : Raise(master);
@@ -38,7 +39,10 @@ public static class SettleEpochs
     /// epoch than the target's, which then deletes the keys it just got. A master that has not heard of an epoch may
     /// take the same one.
     /// </summary>
-    public static Wait? FindUnsettled(ClusterView view, Member source)
+    public static Wait? FindUnsettled(ClusterView view, Member source) =>
+        view.GetOrDerive($"{nameof(FindUnsettled)} {source}", view => WaitForRival(view, source));
+
+    static Wait? WaitForRival(ClusterView view, Member source)
     {
         var epoch = source.Server.Myself.ConfigEpoch;
         var rival = view.Masters.FirstOrDefault(other => other.Id != source.Id
@@ -163,12 +167,11 @@ public static class SettleEpochs
                 && believed.ConfigEpoch > master.Server.Myself.ConfigEpoch));
 
     /// <summary>Whether another master has the same epoch, and Redis should have raised this one's.</summary>
-    static bool MustGiveWay(ClusterView view, Member master) =>
-        master.Server.Info.Uptime > SettledWithin && view.Masters.Any(other =>
-            other.Server is { Slots.IsEmpty: false }
-            && other.Server.Info.Uptime > SettledWithin
-            && other.Server.Myself.ConfigEpoch == master.Server.Myself.ConfigEpoch
-            && master.Id < other.Id);
+    static bool MustGiveWay(ILookup<long, Member> mastersByEpoch, Member master) =>
+        mastersByEpoch[master.Server.Myself.ConfigEpoch].Any(other => master.Id < other.Id
+            && other.Server is { Slots.IsEmpty: false }
+            && other.Server.Info.Uptime > SettledWithin)
+        && master.Server.Info.Uptime > SettledWithin;
 }
 
 /// <summary>

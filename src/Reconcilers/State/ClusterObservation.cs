@@ -3,6 +3,9 @@ namespace Slotwise.Reconcilers.State;
 /// <summary>Everything that one pass read. The rules know nothing else, not even the time.</summary>
 public sealed record ClusterObservation
 {
+    readonly ILookup<int, PodObservation> _podsByShard = null!;
+    readonly ILookup<string, HostObservation>? _hostsByName;
+
     /// <summary>When it was made: the only clock of the rules.</summary>
     public required DateTimeOffset At { get; init; }
 
@@ -35,7 +38,15 @@ public sealed record ClusterObservation
     public required ClusterObjects Objects { get; init; }
 
     /// <summary>The pods of this cluster, by shard and ordinal, each with what its server said.</summary>
-    public required IReadOnlyList<PodObservation> Pods { get; init; }
+    public required IReadOnlyList<PodObservation> Pods
+    {
+        get;
+        init
+        {
+            field = value;
+            _podsByShard = value.ToLookup(pod => pod.Shard);
+        }
+    }
 
     /// <summary>Names of pods of an earlier cluster of the same name that are still ending.</summary>
     public IReadOnlyList<string> EarlierPods { get; init; } = [];
@@ -48,7 +59,15 @@ public sealed record ClusterObservation
     /// <summary>
     /// The hosts on which the cluster's pods run, or ran according to the notes, if they still exist.
     /// </summary>
-    public IReadOnlyList<HostObservation> Hosts { get; init; } = [];
+    public IReadOnlyList<HostObservation> Hosts
+    {
+        get;
+        init
+        {
+            field = value;
+            _hostsByName = value.ToLookup(host => host.Name);
+        }
+    } = [];
 
     /// <summary>
     /// The Secrets that the spec names, by name; null for one that does not exist. Those that were not read yet are
@@ -146,13 +165,18 @@ public sealed record ClusterObservation
     public ClusterObservation Under(RedisCluster resource) =>
         this with { Cluster = AutoscaledShards.ApplyTo(resource, Objects), AskedShards = resource.Spec.Shards };
 
-    public PodObservation? Pod(int shard, int ordinal) =>
-        Pods.FirstOrDefault(pod => pod.Shard == shard && pod.Ordinal == ordinal);
+    /// <summary>The pods of a shard, by ordinal.</summary>
+    public IEnumerable<PodObservation> PodsOf(int shard) => _podsByShard[shard];
 
-    public V1PersistentVolumeClaim? ClaimOf(string pod) =>
-        Objects.Claims.FirstOrDefault(claim => claim.Metadata.Name == $"{ClusterNames.DataVolume}-{pod}");
+    public PodObservation? Pod(int shard, int ordinal) => PodsOf(shard).FirstOrDefault(pod => pod.Ordinal == ordinal);
 
-    public HostObservation? Host(string name) => Hosts.FirstOrDefault(host => host.Name == name);
+    public V1PersistentVolumeClaim? ClaimOf(string pod)
+    {
+        var name = $"{ClusterNames.DataVolume}-{pod}";
+        return Objects.Claims.FirstOrDefault(claim => claim.Metadata.Name == name);
+    }
+
+    public HostObservation? Host(string name) => _hostsByName?[name].FirstOrDefault();
 
     /// <summary>The zone of a host; null if it is unknown.</summary>
     public string? ZoneOf(string host) => Host(host)?.Zone;

@@ -6,8 +6,16 @@ namespace Slotwise.Reconcilers.State;
 /// </summary>
 public sealed class ClusterView
 {
-    readonly SortedDictionary<NodeId, Member> _byId = [];
-    readonly SortedDictionary<string, object?> _derived = new(StringComparer.Ordinal);
+    readonly OrderedDictionary<NodeId, Member> _byId = [];
+    readonly ILookup<int, Member> _byShard;
+    readonly ILookup<NodeId?, Member> _byMaster;
+    readonly ILookup<string?, V1StatefulSet> _setsByName;
+    readonly ILookup<string?, MemberNote> _notesBySet;
+    readonly OrderedDictionary<int, Member?> _masterByShard = [];
+    readonly OrderedDictionary<string, object?> _derived = [];
+    bool? _mastersAgree;
+    bool? _isFormed;
+    bool? _allAgreeOnRoles;
 
     /// <param name="observation">Everything that this pass read.</param>
     /// <param name="lasting">What earlier passes over the cluster derived; null for nothing.</param>
@@ -21,6 +29,9 @@ public sealed class ClusterView
             _byId.TryAdd(member.Id, member);
         }
 
+        _byShard = Members.ToLookup(member => member.Shard);
+        _byMaster = Members.ToLookup(member => member.Server.Myself.MasterId);
+        Tables = [.. TablesOf(Members)];
         Masters = [.. Members.Where(member => member.Server.IsMaster)];
         Unreachable = UnreachablePods.Find(observation);
         ShortestUptime = Members.Count == 0 ? null : Members.Min(member => member.Server.Info.Uptime);
@@ -29,12 +40,16 @@ public sealed class ClusterView
         OwnedSlots = observation.OwnedSlots;
         HadAllSlotsAssigned = observation.HadAllSlotsAssigned;
 
-        MastersAgree = ServedSlots.IsFull && AgreeOnSlots(Masters);
-        IsFormed = MastersAgree && AgreeOnSlots(Members);
-        AllAgreeOnRoles = ServedSlots.IsFull && Members.All(witness => Members.All(other => KnowsRole(witness, other)));
-
         var sets = observation.Objects.StatefulSets.Where(IsOurs).ToList();
-        Notes = [.. sets.SelectMany(MemberNote.ReadAll)];
+        _setsByName = sets.ToLookup(set => set.Metadata.Name);
+        _notesBySet = sets.SelectMany(MemberNote.ReadAll, (set, note) => (set.Metadata.Name, Note: note))
+            .ToLookup(noted => noted.Name, noted => noted.Note);
+        Notes = [.. _notesBySet.SelectMany(notes => notes)];
+        foreach (var shard in _byShard)
+        {
+            _masterByShard[shard.Key] = ChooseMaster(shard);
+        }
+
         SurplusShards =
         [
             .. sets.Select(set => ClusterMetadata.ShardOf(set.Metadata)).OfType<int>()
@@ -59,6 +74,12 @@ public sealed class ClusterView
 
     /// <summary>The members that are masters now, with slots or without.</summary>
     public IReadOnlyList<Member> Masters { get; }
+
+    /// <summary>
+    /// The members' tables of nodes, where it does not matter whose they are. In a forecast all members share one, so
+    /// a rule that reads these does not take the square of the members in each of its many passes.
+    /// </summary>
+    public IReadOnlyList<ClusterNodesTable> Tables { get; }
 
     /// <summary>Pods that do not answer and may return with an id, slots or keys that no member has.</summary>
     public IReadOnlyList<string> Unreachable { get; }
@@ -89,16 +110,18 @@ public sealed class ClusterView
     /// <summary>
     /// Whether all slots are served and all masters agree who owns them. Replicas hear of a moved slot a little later.
     /// </summary>
-    public bool MastersAgree { get; }
+    public bool MastersAgree => _mastersAgree ??= ServedSlots.IsFull && AgreeWithFirstMaster(Masters.Skip(1));
 
     /// <summary>Whether all slots are served and all members, replicas too, agree who owns them.</summary>
-    public bool IsFormed { get; }
+    public bool IsFormed =>
+        _isFormed ??= MastersAgree && AgreeWithFirstMaster(Members.Where(member => !member.Server.IsMaster));
 
     /// <summary>
     /// Whether all slots are served and all members know who follows whom. Until then some masters would not vote for
     /// some replicas.
     /// </summary>
-    public bool AllAgreeOnRoles { get; }
+    public bool AllAgreeOnRoles => _allAgreeOnRoles ??=
+        ServedSlots.IsFull && Tables.All(table => Members.All(member => KnowsRole(table, member)));
 
     // ---- Kubernetes objects
 
@@ -130,8 +153,7 @@ public sealed class ClusterView
             var names = from shard in Enumerable.Range(0, Spec.Shards)
                         from ordinal in Enumerable.Range(0, Spec.NodesPerShard)
                         select ClusterNames.Claim(Observation.Key.Name, shard, ordinal);
-            var wanted = new SortedSet<string>(names, StringComparer.Ordinal);
-            var claims = Observation.Objects.Claims.Where(claim => wanted.Contains(claim.Metadata.Name!));
+            var claims = Observation.Objects.Claims.IntersectBy(names, claim => claim.Metadata.Name);
             var sets = Observation.Objects.StatefulSets.Where(IsOurs);
             return claims.Select(VolumeClaims.RequestOf).Concat(sets.Select(VolumeClaims.SizeOf)).Max();
         }
@@ -167,23 +189,20 @@ public sealed class ClusterView
     // ---- look-ups
 
     /// <summary>The member with this node id; null when no server answered under it.</summary>
-    public Member? Find(NodeId id) => _byId.GetValueOrDefault(id);
+    public Member? Find(NodeId id) => _byId.TryGetValue(id, out var member) ? member : null;
+
+    /// <summary>The members of a shard, by ordinal.</summary>
+    public IEnumerable<Member> MembersOf(int shard) => _byShard[shard];
+
+    /// <summary>The members that say they follow this node, in whichever shard they are.</summary>
+    public IEnumerable<Member> ReplicasOf(NodeId master) => _byMaster[master];
 
     /// <summary>
     /// The member of the shard that is a master and owns slots. If there are several, which a repair will sort out, the
     /// noted master stays while no other claims its slots. Else it is the one with the highest epoch: the other nodes
     /// will believe that one.
     /// </summary>
-    public Member? MasterOf(int shard)
-    {
-        var owners = Masters.Where(master => master.Shard == shard && !master.Server.Slots.IsEmpty).ToList();
-        return owners.Count < 2
-            ? owners.FirstOrDefault()
-            : owners.OrderByDescending(Stays).ThenByDescending(master => master.Server.Myself.ConfigEpoch).First();
-
-        bool Stays(Member master) =>
-            Notes.Any(note => note.IsMaster && note.Id == master.Id) && !master.Server.Slots.Overlaps(Owners.Contested);
-    }
+    public Member? MasterOf(int shard) => _masterByShard.TryGetValue(shard, out var master) ? master : null;
 
     /// <summary>
     /// A member of the shard whose volume is full; null if there is none. Such a shard has no room for keys of other
@@ -191,23 +210,26 @@ public sealed class ClusterView
     /// </summary>
     public Member? FindFullVolume(int shard) => Spec.Storage is null
         ? null
-        : Members.FirstOrDefault(member => member.Shard == shard && member.Server.Volume == VolumeLevel.Full);
+        : MembersOf(shard).FirstOrDefault(member => member.Server.Volume == VolumeLevel.Full);
 
     /// <summary>
     /// Nodes that a member knows and that are no members themselves, once for each member that knows them.
     /// </summary>
-    public IEnumerable<(Member Witness, ClusterNode Node)> NodesWithoutMember() =>
-        from witness in Members
-        from node in witness.Server.Nodes.Nodes
-        where !node.IsInHandshake && Find(node.Id) is null
-        select (witness, node);
+    public IEnumerable<(Member Witness, ClusterNode Node)> NodesWithoutMember()
+    {
+        return Tables.Any(table => table.Nodes.Any(HasNoMember))
+            ? Members.SelectMany(one => one.Server.Nodes.Nodes.Where(HasNoMember).Select(node => (one, node)))
+            : [];
+
+        bool HasNoMember(ClusterNode node) => !node.IsInHandshake && Find(node.Id) is null;
+    }
 
     /// <summary>The StatefulSet of a shard; null if it does not exist or this cluster does not control it.</summary>
-    public V1StatefulSet? StatefulSet(int shard)
-    {
-        var name = ClusterNames.Shard(Observation.Key.Name, shard);
-        return Observation.Objects.StatefulSets.FirstOrDefault(set => set.Metadata.Name == name && IsOurs(set));
-    }
+    public V1StatefulSet? StatefulSet(int shard) =>
+        _setsByName[ClusterNames.Shard(Observation.Key.Name, shard)].FirstOrDefault();
+
+    /// <summary>The <see cref="Notes"/> on one StatefulSet.</summary>
+    public IReadOnlyList<MemberNote> NotesOn(V1StatefulSet set) => [.. _notesBySet[set.Metadata.Name]];
 
     /// <summary>An annotation on the StatefulSet of a shard; null if there is none.</summary>
     public string? Annotation(int shard, string name) =>
@@ -232,11 +254,25 @@ public sealed class ClusterView
         return (T)known!;
     }
 
-    static bool AgreeOnSlots(IReadOnlyList<Member> members) =>
-        members.Skip(1).All(member => members[0].Server.Nodes.AgreesOnSlotsWith(member.Server.Nodes));
+    static IEnumerable<ClusterNodesTable> TablesOf(IEnumerable<Member> members) =>
+        members.Select(member => member.Server.Nodes.Common).Distinct();
 
-    static bool KnowsRole(Member witness, Member other) =>
-        witness.Server.Nodes.Find(other.Id) is { IsInHandshake: false } believed
+    Member? ChooseMaster(IEnumerable<Member> shard)
+    {
+        var owners = shard.Where(member => member.Server is { IsMaster: true, Slots.IsEmpty: false }).ToList();
+        return owners.Count < 2
+            ? owners.FirstOrDefault()
+            : owners.OrderByDescending(Stays).ThenByDescending(master => master.Server.Myself.ConfigEpoch).First();
+
+        bool Stays(Member master) =>
+            Notes.Any(note => note.IsMaster && note.Id == master.Id) && !master.Server.Slots.Overlaps(Owners.Contested);
+    }
+
+    bool AgreeWithFirstMaster(IEnumerable<Member> members) =>
+        TablesOf(members).All(Masters[0].Server.Nodes.AgreesOnSlotsWith);
+
+    static bool KnowsRole(ClusterNodesTable table, Member other) =>
+        table.Find(other.Id) is { IsInHandshake: false } believed
         && believed.IsMaster == other.Server.Myself.IsMaster
         && believed.MasterId == other.Server.Myself.MasterId;
 }

@@ -29,7 +29,7 @@ sealed class DetailObserver(
     static readonly RedisCommand<RedisInfo> WhoAreYou = ServerCommands.Info("server");
 
     readonly List<Member> _members = Member.Of(pods);
-    readonly SortedSet<NodeId> _ids = [.. pods.Select(pod => pod.Server?.Id).OfType<NodeId>()];
+    readonly ILookup<NodeId, Member> _byId = Member.Of(pods).ToLookup(member => member.Id);
 
     /// <summary>Finds out which masters hold keys of slots without a clear owner.</summary>
     /// <param name="isComplete">
@@ -111,7 +111,7 @@ sealed class DetailObserver(
         var addresses = new SortedSet<string>(pods.Select(pod => pod.Address).OfType<string>(), StringComparer.Ordinal);
         var unknown =
             from node in _members.SelectMany(member => member.Server.Nodes.Nodes)
-            where !_ids.Contains(node.Id)
+            where !_byId.Contains(node.Id)
                 && node is { IsInHandshake: false, HasNoAddress: false, Ip.Length: > 0, Port: > 0 }
                 && !addresses.Contains(node.Ip)
                 && new NodeNames(cluster).PodOf(node) is null
@@ -153,7 +153,7 @@ sealed class DetailObserver(
     {
         var replicas =
             from member in _members
-            where member.Server.Myself.MasterId is { } master && !_ids.Contains(master)
+            where member.Server.Myself.MasterId is { } master && !_byId.Contains(master)
             select MeasureAsync(member, member.Server.Myself.MasterId!.Value);
         return ByNode(await Task.WhenAll(replicas));
     }

@@ -7,9 +7,9 @@ public static class GoneNodes
     /// Whether a replica follows the node. If a failed master is forgotten, its replica is never elected
     /// (valkey-operator #43). Of servers that answer, their own word counts; of all others, the tables of the members.
     /// </summary>
-    public static bool IsFollowed(ClusterView view, NodeId gone) => view.Members.Any(member =>
-        member.Server.Myself.MasterId == gone
-        || member.Server.Nodes.Nodes.Any(node => node.MasterId == gone && view.Find(node.Id) is null));
+    public static bool IsFollowed(ClusterView view, NodeId gone) =>
+        view.ReplicasOf(gone).Any()
+        || view.Tables.Any(table => table.Nodes.Any(node => node.MasterId == gone && view.Find(node.Id) is null));
 
     /// <summary>
     /// Whether a slot is open between the node and a master of ours. Forgetting the node would close the slot, and no

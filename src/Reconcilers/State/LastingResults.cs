@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.State;
 /// </summary>
 public sealed class LastingResults
 {
-    readonly SortedDictionary<string, (object Source, object Result)> _results = new(StringComparer.Ordinal);
+    readonly OrderedDictionary<string, (object Source, object Result)> _results = [];
 
     /// <param name="what">What is derived. Only its last result is kept.</param>
     /// <param name="source">The values that it follows from, besides the cluster's spec.</param>

@@ -10,11 +10,14 @@ public sealed record Member(PodObservation Pod, ServerObservation Server, Server
     public static List<Member> Of(IEnumerable<PodObservation> pods) =>
         [.. from pod in pods where pod.Server is not null select new Member(pod, pod.Server!, pod.Reference!)];
 
-    public NodeId Id => Server.Id;
+    public NodeId Id { get; } = Server.Id;
 
-    public int Shard => Pod.Shard;
+    public int Shard { get; } = Pod.Shard;
 
     public int Ordinal => Pod.Ordinal;
+
+    /// <summary>Null if the server does not tell.</summary>
+    public ServerVersion? Version => field ??= ServerVersion.Of(Server.Info);
 
     /// <summary>The address of its pod.</summary>
     public string Address => Reference.Endpoint.Host;

@@ -21,7 +21,8 @@ public sealed record PodModules(IReadOnlyList<string> Loaded, IReadOnlyList<stri
         var path = config.GetValueOrDefault(LackingPrograms.Directive) ?? "";
         return new PodModules(After(Loads), After(Brings));
 
-        string[] After(string mark) => [.. path.Split(mark).Skip(1).Select(rest => rest.Split('/')[0])];
+        string[] After(string mark) => !path.Contains(mark, StringComparison.Ordinal) ? []
+            : [.. path.Split(mark).Skip(1).Select(rest => rest.Split('/')[0])];
     }
 
     /// <summary>The modules that the pod does not ask for. The server has them only to read its volume.</summary>

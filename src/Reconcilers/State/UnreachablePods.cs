@@ -20,14 +20,13 @@ public static class UnreachablePods
             .ToList();
         var wanted = Enumerable.Range(0, spec.Shards)
             .Select(shard => ClusterNames.Shard(observation.Key.Name, shard))
-            .Where(name => !sets.Exists(set => set.Name == name))
+            .Except(sets.Select(set => set.Name))
             .Select(name => (Name: name, Pods: spec.NodesPerShard));
-        var missing =
+        var expected =
             from set in sets.Concat(wanted)
             from ordinal in Enumerable.Range(0, set.Pods)
-            let name = $"{set.Name}-{ordinal}"
-            where !observation.Pods.Any(pod => pod.Name == name)
-            select name;
+            select $"{set.Name}-{ordinal}";
+        var missing = expected.Except(observation.Pods.Select(pod => pod.Name));
         return [.. new SortedSet<string>(silent.Select(pod => pod.Name).Concat(missing), StringComparer.Ordinal)];
     }
 

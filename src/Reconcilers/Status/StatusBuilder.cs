@@ -61,7 +61,7 @@ public static class StatusBuilder
     static RedisClusterShardStatus BuildShard(ClusterView view, int shard)
     {
         var master = view.LeaderOf(shard);
-        var replicas = view.Members.Where(member => master is not null && member.Server.Myself.MasterId == master.Id);
+        var replicas = master is null ? [] : view.ReplicasOf(master.Id);
         return new RedisClusterShardStatus
         {
             Index = shard,

@@ -32,9 +32,10 @@ public static class GrowVolumes
         var claims = view.Observation.Objects.Claims
             .Where(claim => claim.Metadata.DeletionTimestamp is null)
             .OrderBy(claim => claim.Metadata.Name, StringComparer.Ordinal);
+        var users = FindUsers(view);
         foreach (var claim in claims)
         {
-            var isUsed = IsUsed(view, claim);
+            var isUsed = users.Contains(claim.Metadata.Name!);
             if (ChangeOwner(view.Observation.Cluster, storage, claim, isUsed) is { } change)
             {
                 steps.Add(change);
@@ -89,13 +90,12 @@ public static class GrowVolumes
     }
 
     /// <summary>
-    /// Whether the claim belongs to a pod that exists and is wanted. Others are left as they are: they may be of an
+    /// The pods that exist and are wanted, by their claims. Other claims are left as they are: they may be of an
     /// earlier cluster of this name, whose data must not be deleted with this one.
     /// </summary>
-    static bool IsUsed(ClusterView view, V1PersistentVolumeClaim claim) => view.Observation.Pods.Any(pod =>
-        pod.Shard < view.Spec.Shards
-        && pod.Ordinal < view.Spec.NodesPerShard
-        && claim.Metadata.Name == ClusterNames.Claim(view.Observation.Key.Name, pod.Shard, pod.Ordinal));
+    static ILookup<string, PodObservation> FindUsers(ClusterView view) => view.Observation.Pods
+        .Where(pod => pod.Shard < view.Spec.Shards && pod.Ordinal < view.Spec.NodesPerShard)
+        .ToLookup(pod => ClusterNames.Claim(view.Observation.Key.Name, pod.Shard, pod.Ordinal));
 
     /// <summary>
     /// Makes the cluster an owner of the claim or no owner any more, as <c>storage.whenDeleted</c> says. It is written

@@ -53,14 +53,14 @@ public sealed record ShardFigures(int Index)
         };
     }
 
-    static SlotSet SlotsOf(ClusterView view, int shard) => view.Masters
-        .Where(master => master.Shard == shard)
+    static SlotSet SlotsOf(ClusterView view, int shard) => view.MembersOf(shard)
+        .Where(member => member.Server.IsMaster)
         .Aggregate(SlotSet.Empty, (slots, master) => slots.Union(master.Server.Slots));
 
     static long? LagBehind(Member master, ClusterView view) => (
-        from replica in view.Members
+        from replica in view.ReplicasOf(master.Id)
         let info = replica.Server.Info
-        where replica.Server.Myself.MasterId == master.Id && !info.IsMasterSyncInProgress
+        where !info.IsMasterSyncInProgress
         where info.IsMasterLinkUp || info.MasterLinkDownFor is not null
         select (long?)Math.Max(0, master.Server.Info.MasterOffset - info.ReplicaOffset)).Max();
 }
