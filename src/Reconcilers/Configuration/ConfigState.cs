@@ -150,8 +150,9 @@ public sealed class ConfigState
         : Notes.Defaults.GetValueOrDefault(name) ?? (name == RedisConfig.EndpointType ? "ip" : null);
 
     /// <summary>The servers that answer and have another value.</summary>
-    public List<Member> Lacking(string name, string value) =>
-        IsRaised(name) ? [] : [.. _view.Members.Where(member => !Has(member, name, value))];
+    public List<Member> Lacking(string name, string value) => _view.GetOrDerive<List<Member>>(
+        $"{nameof(Lacking)} {name} {value}",
+        view => IsRaised(name) ? [] : [.. view.Members.Where(member => !Has(member, name, value))]);
 
     /// <summary>While a large key moves, cluster-node-timeout is higher than configured on purpose.</summary>
     public bool IsRaised(string name) => name == NodeTimeouts.Directive

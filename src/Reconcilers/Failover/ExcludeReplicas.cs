@@ -33,8 +33,8 @@ public static class ExcludeReplicas
         }
 
         return view.Find(id) is { } master
-            && ServerVersion.Of(member.Server.Info) is { } own
-            && ServerVersion.Of(master.Server.Info) is { } written
+            && member.Version is { } own
+            && master.Version is { } written
                 ? !own.CanFollow(written)
                 : view.Notes.Any(note => note.Id == member.Id && note.IsOlder) || HasOlderImage(view, member, id);
     }

@@ -62,7 +62,7 @@ public static class GuestMasters
     /// <summary>A shard whose pods all follow masters that cannot hand over gets no master by itself.</summary>
     static IEnumerable<Refusal> Refuse(ClusterView view, int shard)
     {
-        var members = view.Members.Where(member => member.Shard == shard).ToList();
+        var members = view.MembersOf(shard).ToList();
         if (members.Count >= view.Spec.NodesPerShard
             && members.TrueForAll(member => !member.Pod.IsTerminating && FollowedBy(view, member) is not null))
         {

@@ -63,8 +63,8 @@ public static class SpreadMasters
             return null;
         }
 
-        var candidates = masters.ConvertAll(master => view.Members
-            .Where(member => member.Shard == master.Shard && member.Id != master.Id)
+        var candidates = masters.ConvertAll(master => view.MembersOf(master.Shard)
+            .Where(member => member.Id != master.Id)
             .Where(member => !member.Server.IsMaster && NodeHealth.IsReady(view, member))
             .ToList());
         var shards = masters.Zip(candidates, (master, replicas) =>

@@ -50,7 +50,7 @@ static class FencedCondition
             return "has no master that answers";
         }
 
-        var replicas = view.Members.Where(member => member.Shard == shard && member.Server.IsInSync).ToList();
+        var replicas = view.MembersOf(shard).Where(member => member.Server.IsInSync).ToList();
         var isNoted = FenceNote.Of(view.StatefulSet(shard)) is { Proof: not null } note && note.Master == master.Id;
         return replicas.Count < view.Spec.ReplicasPerShard ? "waits for a replica"
             : replicas.Exists(replica => replica.Pod.Host == master.Pod.Host)
