@@ -50,11 +50,14 @@ public static class BackOffFailedMoves
         .. from job in source.Server.Jobs
            where job.IsExport
            select (source, job),
-        .. from target in view.Masters
+        .. from target in FindReporters(view)
            from job in target.Server.Jobs
            where job is { IsExport: false, Method: SlotMoveMethod.RedisTask } && job.Source == source.Id
            select (target, job),
     ];
+
+    static List<Member> FindReporters(ClusterView view) => view.GetOrDerive(
+        nameof(FindReporters), view => view.Masters.Where(master => master.Server.Jobs.Count > 0).ToList());
 
     static RuleResult BackOff(ClusterView view, Member source, List<SlotMoveJob> jobs, SlotMoveJob? running)
     {

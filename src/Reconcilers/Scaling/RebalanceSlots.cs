@@ -141,7 +141,7 @@ public static class RebalanceSlots
 
     static MoveSlots NewMove(ClusterView view, Member source, Member target, SlotSet slots, SlotMoveMethod method)
     {
-        var others = view.Members.Where(member => member.Id != source.Id && member.Id != target.Id);
+        var nodes = view.GetOrDerive(nameof(NewMove), view => view.Members.Select(member => member.Node).ToList());
         var isAgainstSkew = view.Spec.Rebalance.Measure != RebalanceMeasure.Slots
             && SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing;
         return new MoveSlots(
@@ -149,7 +149,7 @@ public static class RebalanceSlots
             target.Node,
             slots.Union(FindHalfMoved(view, source, target)),
             method,
-            [.. others.Select(other => other.Node)],
+            nodes.FindAll(node => node.Id != source.Id && node.Id != target.Id),
             ObjectReference.Of(view.StatefulSet(source.Shard)!))
         {
             NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
