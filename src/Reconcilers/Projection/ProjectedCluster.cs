@@ -13,6 +13,9 @@ public sealed class ProjectedCluster
 
     /// <summary>A server from which new ones take what neither their template nor the file says.</summary>
     readonly ProjectedNode _model;
+
+    /// <summary>Whether the kubelets tell what a running container may use.</summary>
+    readonly bool _reportsResources;
     int _births;
     int _changes;
 
@@ -28,6 +31,7 @@ public sealed class ProjectedCluster
             UnsearchedMasters = [],
             UnreachedServices = new SortedDictionary<NodeId, string>(),
         };
+        _reportsResources = Seen.Pods.Any(pod => pod.Container?.Resources is not null);
         Objects = new ProjectedObjects(Seen.Objects);
         foreach (var member in view.Members.Where(member => !member.Pod.IsTerminating || !member.Server.Slots.IsEmpty))
         {
@@ -100,7 +104,7 @@ public sealed class ProjectedCluster
     public bool RunStatefulSets(PodPace? pace)
     {
         var (hasEnded, hasStarted) = (false, false);
-        foreach (var set in Objects.All<V1StatefulSet>())
+        foreach (var set in Objects.Read().StatefulSets)
         {
             if (!set.Metadata.IsControlledBy(Seen.Cluster.Metadata.Uid)
                 || ClusterMetadata.ShardOf(set.Metadata) is not { } shard)
@@ -137,13 +141,11 @@ public sealed class ProjectedCluster
     {
         var shards = Nodes.ToLookup(node => node.Shard);
         var masters = shards.SelectMany(FollowLeader).ToList();
-        var lines = Nodes.Zip(masters, (node, master) => node.Line(Seen.Cluster, master)).ToList();
-        var pods = Nodes.Select((node, index) =>
-        {
-            ClusterNode[] table = [.. lines];
-            table[index] = table[index] with { Flags = table[index].Flags | ClusterNodeFlags.Myself };
-            return node.Observe(Seen, masters[index], shards[node.Shard].Count() - 1, new ClusterNodesTable(table));
-        });
+        var busPort = ClusterPorts.Bus(Seen.Cluster);
+        var lines = Nodes.Zip(masters, (node, master) => node.Line(Seen.Cluster, busPort, master)).ToList();
+        var table = new ClusterNodesTable(lines);
+        var pods = Nodes.Select((node, index) => node.Observe(
+            Seen, masters[index], shards[node.Shard].Count() - 1, table.AsSeenBy(lines[index]), _reportsResources));
         var objects = Objects.Read();
         return Seen with { Objects = objects, Pods = [.. pods], Published = PublishedRoutes.Of(Seen.Cluster, objects) };
     }
@@ -180,7 +182,7 @@ public sealed class ProjectedCluster
             Process = info.RunId,
             EvictablePart = info.EvictablePart,
             Version = ServerVersion.Of(info),
-            Config = server.Config,
+            Config = new OrderedDictionary<string, string>(server.Config),
             Users = server.Users,
             IsExcluded = server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover),
             VoteRequests = server.Cluster.VoteRequestsSent ?? 0,

@@ -6,9 +6,20 @@ namespace Slotwise.Reconcilers.Projection;
 /// <summary>A pod whose server works: it is ready, in sync, and known to all others.</summary>
 public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTimeOffset StartedAt)
 {
-    public string Name => Pod.Metadata.Name!;
+    V1Pod? _readyPod;
+    string? _hostname;
 
-    public V1Pod Pod { get; set; } = Pod;
+    public string Name { get; } = Pod.Metadata.Name!;
+
+    public V1Pod Pod
+    {
+        get;
+        set
+        {
+            field = value;
+            _readyPod = null;
+        }
+    } = Pod;
 
     public bool IsMaster { get; set; }
 
@@ -49,14 +60,15 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
 
     /// <summary>Its line in the tables of all nodes.</summary>
     /// <param name="cluster">Its cluster.</param>
+    /// <param name="busPort">The cluster's port for gossip.</param>
     /// <param name="master">The master that it follows; itself if it is one.</param>
-    public ClusterNode Line(RedisCluster cluster, ProjectedNode master) => new()
+    public ClusterNode Line(RedisCluster cluster, int busPort, ProjectedNode master) => new()
     {
         Id = Id,
         Ip = Service ?? Name,
         Port = ClusterPorts.Data,
-        BusPort = Service is null ? ClusterPorts.Bus(cluster) : ClusterPorts.ServiceBus(ClusterPorts.Bus(cluster)),
-        Hostname = ClusterNames.StableHost(NamespacedName.Of(cluster), Name),
+        BusPort = Service is null ? busPort : ClusterPorts.ServiceBus(busPort),
+        Hostname = _hostname ??= ClusterNames.StableHost(NamespacedName.Of(cluster), Name),
         Flags = (IsMaster ? ClusterNodeFlags.Master : ClusterNodeFlags.Replica)
             | (IsExcluded ? ClusterNodeFlags.NoFailover : ClusterNodeFlags.None),
         MasterId = IsMaster ? null : master.Id,
@@ -66,20 +78,10 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
     };
 
     /// <summary>What a pass would observe. Its name stands for its address, as nobody connects to it.</summary>
-    public PodObservation Observe(ClusterObservation seen, ProjectedNode master, int replicas, ClusterNodesTable nodes)
+    public PodObservation Observe(
+        ClusterObservation seen, ProjectedNode master, int replicas, ClusterNodesTable nodes, bool reportsResources)
     {
-        var container = new V1ContainerStatus
-        {
-            Name = ClusterNames.RedisContainer,
-            Ready = true,
-            Started = true,
-            Resources = seen.Pods.Any(one => one.Container?.Resources is not null)
-                ? PodTemplates.RedisOf(new() { Spec = Pod.Spec })?.Resources ?? new()
-                : null,
-            State = new V1ContainerState(Running: new V1ContainerStateRunning { StartedAt = StartedAt }),
-        };
-        var ready = new V1Condition { Type = "Ready", Status = "True" };
-        var pod = Pod with { Status = new(PodIP: Name, Conditions: [ready], ContainerStatuses: [container]) };
+        var pod = _readyPod ??= MakeReady(reportsResources);
         var identity = new ServerIdentity(seen.ServersUid, pod.Metadata.Uid!);
         var cluster = ClusterInfo.Parse(string.Create(CultureInfo.InvariantCulture, $"""
             cluster_state:ok
@@ -95,6 +97,20 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
             MoveMethod = SlotMoveMethod.SetSlot,
         };
         return new PodObservation(pod, Shard, Ordinal, server, WhyNoAnswer: null);
+    }
+
+    V1Pod MakeReady(bool reportsResources)
+    {
+        var container = new V1ContainerStatus
+        {
+            Name = ClusterNames.RedisContainer,
+            Ready = true,
+            Started = true,
+            Resources = reportsResources ? PodTemplates.RedisOf(new() { Spec = Pod.Spec })?.Resources ?? new() : null,
+            State = new V1ContainerState(Running: new V1ContainerStateRunning { StartedAt = StartedAt }),
+        };
+        var ready = new V1Condition { Type = "Ready", Status = "True" };
+        return Pod with { Status = new(PodIP: Name, Conditions: [ready], ContainerStatuses: [container]) };
     }
 
     RedisInfo Info(ClusterObservation seen, ProjectedNode master, int replicas) =>

@@ -7,6 +7,7 @@ namespace Slotwise.Reconcilers.Projection;
 public sealed class ProjectedObjects
 {
     readonly SortedDictionary<string, IKubernetesObject> _objects = new(StringComparer.Ordinal);
+    (int Writes, ClusterObjects Objects)? _read;
 
     public ProjectedObjects(ClusterObjects live)
     {
@@ -18,18 +19,15 @@ public sealed class ProjectedObjects
 
     public int Writes { get; private set; }
 
-    public ClusterObjects Read() => new()
+    public ClusterObjects Read()
     {
-        Services = All<V1Service>(),
-        ConfigMaps = All<V1ConfigMap>(),
-        Secrets = All<V1Secret>(),
-        NetworkPolicies = All<V1NetworkPolicy>(),
-        DisruptionBudgets = All<V1PodDisruptionBudget>(),
-        StatefulSets = All<V1StatefulSet>(),
-        Claims = All<V1PersistentVolumeClaim>(),
-    };
+        if (_read?.Writes != Writes)
+        {
+            _read = (Writes, SortByKind());
+        }
 
-    public List<T> All<T>() => [.. _objects.Values.OfType<T>()];
+        return _read.Value.Objects;
+    }
 
     public T? Find<T>(string name)
         where T : class, IKubernetesObject<T> => (T?)_objects.GetValueOrDefault(KeyOf<T>(name));
@@ -93,6 +91,19 @@ public sealed class ProjectedObjects
 
         return changed;
     }
+
+    ClusterObjects SortByKind() => new()
+    {
+        Services = All<V1Service>(),
+        ConfigMaps = All<V1ConfigMap>(),
+        Secrets = All<V1Secret>(),
+        NetworkPolicies = All<V1NetworkPolicy>(),
+        DisruptionBudgets = All<V1PodDisruptionBudget>(),
+        StatefulSets = All<V1StatefulSet>(),
+        Claims = All<V1PersistentVolumeClaim>(),
+    };
+
+    List<T> All<T>() => [.. _objects.Values.OfType<T>()];
 
     /// <summary>With a new version, as the rules keep what they derived from an object until that changes.</summary>
     void Put<T>(T obj, V1ObjectMeta metadata)
