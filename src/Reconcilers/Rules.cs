@@ -196,7 +196,7 @@ public static class Rules
             return new Plan(orphans.Steps, orphans.Waits, []);
         }
 
-        var plan = new PlanBuilder(view.Spec.Rebalance.MaxParallelMoves - (SlotPlan.Of(view)?.Jobs.Count ?? 0));
+        var plan = NewPlan(view);
         plan.Add(orphans);
         foreach (var rule in Healing)
         {
@@ -227,6 +227,17 @@ public static class Rules
         plan.Add(ReportFullServers.Plan(view));
         return plan.Build();
     }
+
+    /// <summary>What <see cref="Plan"/> gives while no other rule has anything to say. Only for forecasts.</summary>
+    public static Plan PlanMoves(ClusterView view)
+    {
+        var plan = NewPlan(view);
+        plan.AddChanging(RebalanceSlots.Plan(view));
+        return plan.Build();
+    }
+
+    static PlanBuilder NewPlan(ClusterView view) =>
+        new(view.Spec.Rebalance.MaxParallelMoves - (SlotPlan.Of(view)?.Jobs.Count ?? 0));
 
     static IEnumerable<NewValue> FindNewValues(ClusterView view) =>
     [
