@@ -39,10 +39,12 @@ public sealed class Rehearsal
         _movePace = MovePace.Of(_first);
     }
 
+    PassPlan FirstPlan => field ??= Rules.Plan(_first);
+
     /// <param name="observation">The live cluster, with the resource as it would be after the change.</param>
     /// <param name="present">The resource as it is.</param>
     /// <param name="refuse">Why the API server would refuse a step; null for one that it takes.</param>
-    /// <param name="mayGoOn">Asked after each pass. A pass costs the square of the number of nodes.</param>
+    /// <param name="mayGoOn">Asked after each pass.</param>
     public static Forecast Run(
         ClusterObservation observation, RedisCluster present, Func<IStep, Refusal?> refuse, Func<bool> mayGoOn)
     {
@@ -53,7 +55,14 @@ public sealed class Rehearsal
         }
 
         var waits = Rules.Plan(new ClusterView(observation.Under(present))).Waits;
-        var forecast = rehearsal.Run(mayGoOn);
+        var shortcut = new MoveShortcut();
+        var forecast = rehearsal.Run(shortcut.Plan, () => !shortcut.HasMissed && mayGoOn());
+        shortcut.EndSeries();
+        if (shortcut.HasMissed)
+        {
+            forecast = new Rehearsal(observation, refuse).Run(Rules.Plan, mayGoOn);
+        }
+
         List<Refusal> refusals = [.. rehearsal.FindFaults().Union(forecast.Refusals)];
         return forecast with
         {
@@ -68,7 +77,7 @@ public sealed class Rehearsal
     /// <summary>Refusals for faults of the live cluster. The copy has none, so no later pass would give them.</summary>
     IEnumerable<Refusal> FindFaults()
     {
-        if (Rules.Plan(_first).Refusals is not [_, ..] live || SlotPlan.Of(_first) is null)
+        if (FirstPlan.Refusals is not [_, ..] live || SlotPlan.Of(_first) is null)
         {
             return [];
         }
@@ -77,11 +86,11 @@ public sealed class Rehearsal
         return live.Where(refusal => !copied.Any(other => other.Reason == refusal.Reason));
     }
 
-    Forecast Run(Func<bool> mayGoOn)
+    Forecast Run(Func<ClusterView, PassPlan> planPass, Func<bool> mayGoOn)
     {
         if (SlotPlan.Of(_first) is null && !_first.Spec.Paused)
         {
-            var only = Rules.Plan(_first);
+            var only = FirstPlan;
             Say(_first, only.Steps);
             return Conclude(_first, only, "not every slot has exactly one master. Ask again when the cluster is whole");
         }
@@ -91,7 +100,7 @@ public sealed class Rehearsal
         var lastStep = _first.Observation.At;
         while (true)
         {
-            var plan = Rules.Plan(view);
+            var plan = view == _first ? FirstPlan : planPass(view);
             var idle = view.Observation.At - lastStep;
             if (!plan.IsSettled && CarryOut(view, plan, cluster.Value))
             {
