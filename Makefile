@@ -188,10 +188,10 @@ bench-footprint: setup ## the operator's memory and requests
 	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench footprint
 	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench footprint one
 
-bench-shards: setup ## one large cluster, on replayed answers (SHARDS=500)
+bench-shards: setup ## one large cluster, on replayed answers (SHARDS=250)
 	@build/compile.sh bench/Bench
 	@build/program.sh dist/program
-	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench shards $(or $(SHARDS),500)
+	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench shards $(or $(SHARDS),250)
 
 bench-moves: setup ## slot moves
 	@build/compile.sh bench/Bench

@@ -16,10 +16,15 @@ sealed class OperatorProcess : IDisposable
     static readonly TimeSpan ScrapeInterval = TimeSpan.FromSeconds(30);
 
     readonly Process _process;
+    readonly Func<Task<Scrape>> _scrape;
     readonly CancellationTokenSource _stop = new();
     Task _scraping = Task.CompletedTask;
 
-    OperatorProcess(Process process) => _process = process;
+    OperatorProcess(Process process, Func<Task<Scrape>> scrape)
+    {
+        _process = process;
+        _scrape = scrape;
+    }
 
     /// <summary>The program of the operator's image.</summary>
     public static string Native => Environment.GetEnvironmentVariable("SLOTWISE_PROGRAM")
@@ -37,23 +42,19 @@ sealed class OperatorProcess : IDisposable
     public double MostMegabytes => Memory("VmHWM:");
 
     public static async Task<OperatorProcess> StartAsync(
-        string program, string kubeconfig, string token, CancellationToken cancellationToken) =>
-        await StartAsync(program, kubeconfig, token, isLimited: true, cancellationToken);
-
-    public static async Task<OperatorProcess> StartAsync(
-        string program, string kubeconfig, string token, bool isLimited, CancellationToken cancellationToken)
+        string program, string kubeconfig, string token, CancellationToken cancellationToken)
     {
         var (port, metricsPort) = (FreePort.Find(), FreePort.Find());
         var start = Stopwatch.GetTimestamp();
         var arguments = new ProcessStartInfo(program, ["run", "--kubeconfig", kubeconfig, "--health-port", $"{port}", "--metrics-port", $"{metricsPort}", "--log-level", "warning"]);
-        arguments.Environment["DOTNET_GCHeapHardLimit"] = isLimited ? HeapLimit : "0";
-        var started = new OperatorProcess(Process.Start(arguments)!);
+        arguments.Environment["DOTNET_GCHeapHardLimit"] = HeapLimit;
+        var started = new OperatorProcess(Process.Start(arguments)!, () => Scrape.OfAsync("https", metricsPort, token));
         using var http = new HttpClient(new HttpClientHandler { UseProxy = false });
         try
         {
             await Waiting.UntilAsync($"{program} is ready", TimeSpan.FromSeconds(120), IsReadyAsync, cancellationToken);
             started.ReadyAfter = Stopwatch.GetElapsedTime(start);
-            started._scraping = started.ScrapeAsync(metricsPort, token);
+            started._scraping = started.ScrapeAsync();
             return started;
         }
         catch
@@ -85,6 +86,16 @@ sealed class OperatorProcess : IDisposable
         return 100 * (_process.TotalProcessorTime - before) / during;
     }
 
+    /// <summary>How many passes have found their cluster settled, and how long they took together.</summary>
+    public async Task<(double Count, double Seconds)> ReadSettledPassesAsync()
+    {
+        var values = (await _scrape()).Values;
+        return (Read("count"), Read("sum"));
+
+        double Read(string part) =>
+            values.GetValueOrDefault($$"""slotwise_pass_duration_seconds_{{part}}{outcome="settled"}""");
+    }
+
     public void Dispose()
     {
         _stop.Cancel();
@@ -94,13 +105,13 @@ sealed class OperatorProcess : IDisposable
         _process.Dispose();
     }
 
-    async Task ScrapeAsync(int port, string token)
+    async Task ScrapeAsync()
     {
         using var timer = new PeriodicTimer(ScrapeInterval);
         var stop = _stop.Token;
         while (await timer.WaitForNextTickAsync(stop))
         {
-            var scrape = await Scrape.OfAsync("https", port, token);
+            var scrape = await _scrape();
             if (scrape.Code != HttpStatusCode.OK)
             {
                 throw new InvalidOperationException($"a scrape failed: {scrape}");

@@ -114,9 +114,6 @@ sealed class OperatorSide : IAsyncDisposable
         await _passes;
     }
 
-    public Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken token) =>
-        new ClusterObserver(_informers.Caches, _pool, TimeProvider.System).ObserveAsync(cluster, token);
-
     /// <summary>One pass over each cluster, now.</summary>
     public async Task PassAsync(CancellationToken cancellationToken)
     {
