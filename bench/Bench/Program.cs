@@ -53,7 +53,17 @@ switch (args)
         Report.Header();
         await ShardsBenchmark.RunAsync(int.Parse(count, CultureInfo.InvariantCulture), stop.Token);
         return 0;
+    case ["moves", "jobs", var product, var version, var keys, var count]:
+        Report.Header();
+        await JobsBenchmark.CompareAsync(
+            product,
+            version,
+            int.Parse(keys, CultureInfo.InvariantCulture),
+            int.Parse(count, CultureInfo.InvariantCulture),
+            stop.Token);
+        return 0;
     case ["moves"]:
+        stop.CancelAfter(TimeSpan.FromMinutes(60));
         await MovesBenchmark.RunAsync(stop.Token);
         return 0;
     case ["moves", var host, var keys]:
@@ -85,7 +95,9 @@ switch (args)
         await LocalBenchmark.RunAsync(stop.Token);
         return 0;
     default:
-        Console.Error.WriteLine("usage: Bench backup|restore|form|ready|scale|idle [pod]|footprint [one]|shards N|moves [empty|keys|many|big|atomic]|forward|growth|gateway|outage [cut] [RUNS]|addresses|local");
+        Console.Error.WriteLine(
+            "usage: Bench backup|restore|form|ready|scale|idle [pod]|footprint [one]|shards N|forward|growth|gateway"
+            + "|moves [empty|keys|many|big|jobs [PRODUCT VERSION KEYS RUNS]]|outage [cut] [RUNS]|addresses|local");
         return 2;
 }
 

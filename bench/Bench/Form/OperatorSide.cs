@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Api;
@@ -7,6 +8,7 @@ using Slotwise.Kubernetes.Events;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 
@@ -26,9 +28,11 @@ sealed class OperatorSide : IAsyncDisposable
     readonly RedisClusterController _reconciler;
     readonly Controller<RedisCluster> _controller;
     readonly CancellationTokenSource _pause = new();
+    Func<V1Pod, string>? _startServer;
     Task _passes = Task.CompletedTask;
 
-    public OperatorSide()
+    /// <param name="plan">In place of <see cref="Rules.Plan"/>.</param>
+    public OperatorSide(Func<ClusterView, Plan>? plan = null)
     {
         var logger = LoggerFactory.Create(_ => { });
         _informers = new ClusterInformers(_api, [], TimeProvider.System, new Random(1), logger.CreateLogger("informers"));
@@ -40,10 +44,14 @@ sealed class OperatorSide : IAsyncDisposable
             new RandomPasswordSource(),
             new NoEvents(),
             TimeProvider.System,
-            logger.CreateLogger<RedisClusterController>());
+            logger.CreateLogger<RedisClusterController>(),
+            plan);
         _controller = new Controller<RedisCluster>(_reconciler, new ControllerOptions(), TimeProvider.System, logger.CreateLogger("controller"));
         _informers.Attach(_controller);
     }
+
+    /// <summary>The servers' command line; by default the redis-server on the PATH.</summary>
+    public IReadOnlyList<string>? Program { get; init; }
 
     public IKubernetesApi Api => _api;
 
@@ -65,6 +73,7 @@ sealed class OperatorSide : IAsyncDisposable
             && !line.StartsWith("dir ", StringComparison.Ordinal)
             && !line.StartsWith("aclfile ", StringComparison.Ordinal));
         var config = $"{string.Join('\n', conf)}\naclfile {acl}\nmasterauth replication-password-of-the-bench";
+        _startServer = StartServer;
         await CreatePodsAsync(cluster, StartServer, cancellationToken);
         await _fleet.WaitUntilUpAsync(_pool, credentials: null, cancellationToken);
         _loops.AddRange(_informers.All.Select(informer => informer.RunAsync(_stop.Token)));
@@ -72,7 +81,7 @@ sealed class OperatorSide : IAsyncDisposable
 
         string StartServer(V1Pod pod)
         {
-            _fleet.Start(network, $"{RedisConfig.RunDirectory}/{cluster.Metadata.Uid}/{pod.Metadata.Uid}/redis.conf", config);
+            _fleet.Start(network, $"{RedisConfig.RunDirectory}/{cluster.Metadata.Uid}/{pod.Metadata.Uid}/redis.conf", config, Program);
             return _fleet.Addresses[^1];
         }
     }
@@ -96,11 +105,25 @@ sealed class OperatorSide : IAsyncDisposable
         for (var shard = 0; shard < cluster.Spec.Shards; shard++)
         {
             var set = await _api.CreateAsync(StatefulSets.Build(cluster, shard), cancellationToken);
-            for (var ordinal = 0; ordinal < cluster.Spec.NodesPerShard; ordinal++)
+            await CreatePodsAsync(cluster, set, shard, startServer, cancellationToken);
+        }
+    }
+
+    /// <summary>Raises spec.shards, and gives the StatefulSets that the operator then makes their pods.</summary>
+    public async Task GrowAsync(int shards, CancellationToken token)
+    {
+        var patch = new JsonObject { ["spec"] = new JsonObject { ["shards"] = shards } };
+        var cluster = await _api.MergePatchAsync<RedisCluster>(Key.Namespace, Key.Name, patch, null, token);
+        for (var shard = Addresses.Count / cluster.Spec.NodesPerShard; shard < shards; shard++)
+        {
+            var name = NamespacedName.Of(StatefulSets.Build(cluster, shard));
+            V1StatefulSet? set;
+            while ((set = _informers.Caches.StatefulSets.Get(name)) is null)
             {
-                var pod = await _api.CreateAsync(BuildPod(cluster, set, shard, ordinal), cancellationToken);
-                await _api.ApplyAsync(Ready(pod, startServer(pod)), new ApplyOptions { FieldManager = "kubelet", Subresource = "status" }, cancellationToken);
+                await Task.Delay(20, token);
             }
+
+            await CreatePodsAsync(cluster, set, shard, _startServer!, token);
         }
     }
 
@@ -154,6 +177,17 @@ sealed class OperatorSide : IAsyncDisposable
 
         _stop.Dispose();
         _pause.Dispose();
+    }
+
+    async Task CreatePodsAsync(
+        RedisCluster cluster, V1StatefulSet set, int shard, Func<V1Pod, string> startServer, CancellationToken token)
+    {
+        var asKubelet = new ApplyOptions { FieldManager = "kubelet", Subresource = "status" };
+        for (var ordinal = 0; ordinal < cluster.Spec.NodesPerShard; ordinal++)
+        {
+            var pod = await _api.CreateAsync(BuildPod(cluster, set, shard, ordinal), token);
+            await _api.ApplyAsync(Ready(pod, startServer(pod)), asKubelet, token);
+        }
     }
 
     static V1Pod BuildPod(RedisCluster cluster, V1StatefulSet set, int shard, int ordinal) => new()

@@ -59,7 +59,7 @@ static class GrowthBenchmark
     /// <summary>A move by us from some masters to the last one, and the same slots with the same keys back by redis-cli.</summary>
     static async Task<(double Ours, double Peer)> MeasureAsync(int owners, int slots, int keys, CancellationToken cancellationToken, int sources = 1)
     {
-        await using var masters = await MovingMasters.StartAsync(_network++, owners, program: null, cancellationToken);
+        await using var masters = await MovingMasters.StartAsync(_network++, owners, cancellationToken);
         if (keys > 0)
         {
             await using var client = await PacedClient.ConnectAsync(masters.Endpoints, keys, cancellationToken);

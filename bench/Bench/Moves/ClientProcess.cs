@@ -26,17 +26,22 @@ sealed class ClientProcess(RedisEndpoint seed, int keys) : IDisposable
         {
             var end = Task.Factory.StartNew(
                 Console.ReadLine, token, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-            Console.WriteLine((await client.MeasureAsync(CallsPerSecond, end, token)).P99);
+            var (p99, longest) = await client.MeasureAsync(CallsPerSecond, end, token);
+            Console.WriteLine(p99);
+            Console.WriteLine(longest);
         }
     }
 
-    /// <returns>The 99th percentile, in milliseconds.</returns>
-    public async Task<double> MeasureAsync(Task work, CancellationToken token)
+    /// <returns>The 99th percentile and the longest call, in milliseconds.</returns>
+    public async Task<(double P99, double Longest)> MeasureAsync(Task work, CancellationToken token)
     {
         await _process.StandardInput.WriteLineAsync();
         await work;
         await _process.StandardInput.WriteLineAsync();
-        return double.Parse($"{await _process.StandardOutput.ReadLineAsync(token)}", CultureInfo.InvariantCulture);
+        return (await ReadAsync(), await ReadAsync());
+
+        async Task<double> ReadAsync() =>
+            double.Parse($"{await _process.StandardOutput.ReadLineAsync(token)}", CultureInfo.InvariantCulture);
     }
 
     public void Dispose()

@@ -1,5 +1,3 @@
-using Slotwise.Redis.SlotMoves;
-
 namespace Slotwise.Bench.Moves;
 
 /// <summary>
@@ -12,19 +10,19 @@ static class ManyKeysBenchmark
 
     public static async Task RunAsync(CancellationToken token)
     {
-        await using var masters = await MovingMasters.StartAsync(network: 99, owners: 3, program: null, token);
+        await using var masters = await MovingMasters.StartAsync(network: 99, owners: 3, token);
         await using var filler = await PacedClient.ConnectAsync(masters.Endpoints, Keys, token);
         await filler.FillAsync(bytes: 100, token);
         using var client = new ClientProcess(masters.Endpoints[0], Keys);
         await client.MeasureAsync(Task.Delay(TimeSpan.FromSeconds(5), token), token);
-        await masters.MoveAsync(SlotMoveMethod.SetSlot, most: 15, token);
+        await masters.MoveAsync(most: 15, token);
         var runs = new List<(int Pipeline, double Seconds, double P99)>();
         foreach (var pipeline in Enumerable.Repeat<int[]>([0, 10, 1000], 3).SelectMany(ways => ways))
         {
             var moving = pipeline == 0
-                ? masters.MoveAsync(SlotMoveMethod.SetSlot, SlotsOfEach, token)
+                ? masters.MoveAsync(SlotsOfEach, token)
                 : masters.ReshardByRedisCliAsync(3 * SlotsOfEach, pipeline, token);
-            var p99 = await client.MeasureAsync(moving, token);
+            var (p99, _) = await client.MeasureAsync(moving, token);
             runs.Add((pipeline, (await moving).TotalSeconds, p99));
         }
 

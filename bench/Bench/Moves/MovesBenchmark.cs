@@ -1,7 +1,5 @@
 using System.Globalization;
 using Slotwise.Redis;
-using Slotwise.Redis.SlotMoves;
-using Slotwise.Testing;
 
 namespace Slotwise.Bench.Moves;
 
@@ -10,7 +8,6 @@ static class MovesBenchmark
 {
     const int Keys = 1_000_000;
     const int KeyBytes = 100;
-    const int AtomicKeys = 400_000;
     const int SmallKeys = 20_000;
     const int BigFields = 1 << 20;
     const int BigFieldBytes = 200;
@@ -25,7 +22,7 @@ static class MovesBenchmark
         ("keys", KeysAsync),
         ("many", ManyKeysBenchmark.RunAsync),
         ("big", BigKeyAsync),
-        ("atomic", AtomicAsync),
+        ("jobs", JobsBenchmark.RunAsync),
     ];
 
     static int _network = 100;
@@ -48,14 +45,14 @@ static class MovesBenchmark
     static async Task EmptyAsync(CancellationToken cancellationToken)
     {
         // what the runtime compiles at its first move is not what moving costs an operator that runs for months
-        await OnceAsync(masters => masters.MoveAsync(SlotMoveMethod.SetSlot, cancellationToken));
-        var ours = await OnceAsync(masters => masters.MoveAsync(SlotMoveMethod.SetSlot, cancellationToken));
+        await OnceAsync(masters => masters.MoveAsync(cancellationToken));
+        var ours = await OnceAsync(masters => masters.MoveAsync(cancellationToken));
         var peer = await OnceAsync(masters => masters.RebalanceByRedisCliAsync(DefaultPipeline, cancellationToken));
         Report.Line("empty slots (4096)", ours.TotalSeconds, peer.TotalSeconds, "s");
 
         async Task<TimeSpan> OnceAsync(Func<MovingMasters, Task<TimeSpan>> move)
         {
-            await using var masters = await MovingMasters.StartAsync(_network++, owners: 3, program: null, cancellationToken);
+            await using var masters = await MovingMasters.StartAsync(_network++, owners: 3, cancellationToken);
             var took = await move(masters);
             await masters.CheckAsync(keys: 0, cancellationToken);
             return took;
@@ -64,10 +61,10 @@ static class MovesBenchmark
 
     static async Task KeysAsync(CancellationToken cancellationToken)
     {
-        var ours = await UnderLoadAsync(masters => masters.MoveAsync(SlotMoveMethod.SetSlot, cancellationToken), cancellationToken);
+        var ours = await UnderLoadAsync(masters => masters.MoveAsync(cancellationToken), cancellationToken);
         var peer = await UnderLoadAsync(masters => masters.RebalanceByRedisCliAsync(DefaultPipeline, cancellationToken), cancellationToken);
         var tuned = await UnderLoadAsync(masters => masters.RebalanceByRedisCliAsync(TunedPipeline, cancellationToken), cancellationToken);
-        var calm = await AloneAsync(masters => masters.MoveAsync(SlotMoveMethod.SetSlot, cancellationToken), cancellationToken);
+        var calm = await AloneAsync(masters => masters.MoveAsync(cancellationToken), cancellationToken);
         var calmPeer = await AloneAsync(masters => masters.RebalanceByRedisCliAsync(DefaultPipeline, cancellationToken), cancellationToken);
         var calmTuned = await AloneAsync(masters => masters.RebalanceByRedisCliAsync(TunedPipeline, cancellationToken), cancellationToken);
         Report.Line("keys (1 million, 3 to 4 masters), redis-cli as it is", calm, calmPeer, "s");
@@ -85,14 +82,14 @@ static class MovesBenchmark
         var ours = await OnceAsync(masters =>
         {
             masters.SharesTarget = false;
-            return masters.MoveAsync(SlotMoveMethod.SetSlot, cancellationToken);
+            return masters.MoveAsync(cancellationToken);
         });
         var peer = await OnceAsync(masters => masters.RebalanceByRedisCliAsync(DefaultPipeline, cancellationToken));
         Report.Line("big key (hash of 256 MB): the longest call of a client", ours, peer, "ms");
 
         async Task<double> OnceAsync(Func<MovingMasters, Task<TimeSpan>> move)
         {
-            await using var masters = await MovingMasters.StartAsync(_network++, owners: 3, program: null, cancellationToken);
+            await using var masters = await MovingMasters.StartAsync(_network++, owners: 3, cancellationToken);
             await using var client = await PacedClient.ConnectAsync(masters.Endpoints, SmallKeys, cancellationToken);
             await client.FillAsync(KeyBytes, cancellationToken);
             await FillBigAsync(masters, cancellationToken);
@@ -104,37 +101,9 @@ static class MovesBenchmark
         }
     }
 
-    static async Task AtomicAsync(CancellationToken cancellationToken)
-    {
-        ServerProgram valkey;
-        try
-        {
-            valkey = ServerPrograms.Find("valkey", "9");
-        }
-        catch (InvalidOperationException e)
-        {
-            Console.WriteLine($"atomic | not measured: {e.Message}");
-            return;
-        }
-
-        var atomic = await OnceAsync(SlotMoveMethod.ValkeyJob);
-        var byKeys = await OnceAsync(SlotMoveMethod.SetSlot);
-        Report.Line(string.Create(CultureInfo.InvariantCulture, $"atomic on Valkey 9 ({AtomicKeys} keys) beside MIGRATE on it"), atomic, byKeys, "s");
-
-        async Task<double> OnceAsync(SlotMoveMethod method)
-        {
-            await using var masters = await MovingMasters.StartAsync(_network++, owners: 3, valkey.Server, cancellationToken);
-            await using var client = await PacedClient.ConnectAsync(masters.Endpoints, AtomicKeys, cancellationToken);
-            await client.FillAsync(KeyBytes, cancellationToken);
-            var took = await masters.MoveAsync(method, cancellationToken);
-            await masters.CheckAsync(AtomicKeys, cancellationToken);
-            return took.TotalSeconds;
-        }
-    }
-
     static async Task<double> AloneAsync(Func<MovingMasters, Task<TimeSpan>> move, CancellationToken cancellationToken)
     {
-        await using var masters = await MovingMasters.StartAsync(_network++, owners: 3, program: null, cancellationToken);
+        await using var masters = await MovingMasters.StartAsync(_network++, owners: 3, cancellationToken);
         await using var client = await PacedClient.ConnectAsync(masters.Endpoints, Keys, cancellationToken);
         await client.FillAsync(KeyBytes, cancellationToken);
         var took = await move(masters);
@@ -146,7 +115,7 @@ static class MovesBenchmark
         Func<MovingMasters, Task<TimeSpan>> move,
         CancellationToken cancellationToken)
     {
-        await using var masters = await MovingMasters.StartAsync(_network++, owners: 3, program: null, cancellationToken);
+        await using var masters = await MovingMasters.StartAsync(_network++, owners: 3, cancellationToken);
         await using var client = await PacedClient.ConnectAsync(masters.Endpoints, Keys, cancellationToken);
         await client.FillAsync(KeyBytes, cancellationToken);
         var rate = await client.MeasureCapacityAsync(TimeSpan.FromSeconds(3), cancellationToken) / 2;

@@ -27,12 +27,12 @@ sealed class MovingMasters : IAsyncDisposable
     public bool SharesTarget { get; set; } = true;
 
     /// <summary>Starts the masters and waits until all of them serve.</summary>
-    public static async Task<MovingMasters> StartAsync(int network, int owners, IReadOnlyList<string>? program, CancellationToken cancellationToken)
+    public static async Task<MovingMasters> StartAsync(int network, int owners, CancellationToken cancellationToken)
     {
         var masters = new MovingMasters();
         try
         {
-            await FormAsync(masters, network, owners, program, cancellationToken);
+            await FormAsync(masters, network, owners, cancellationToken);
             return masters;
         }
         catch
@@ -42,13 +42,11 @@ sealed class MovingMasters : IAsyncDisposable
         }
     }
 
-    static async Task FormAsync(
-        MovingMasters masters, int network, int owners, IReadOnlyList<string>? program,
-        CancellationToken cancellationToken)
+    static async Task FormAsync(MovingMasters masters, int network, int owners, CancellationToken cancellationToken)
     {
         for (var index = 0; index <= owners; index++)
         {
-            masters._fleet.Start(network, Path.Combine(masters._directory, string.Create(CultureInfo.InvariantCulture, $"{index}.conf")), Config, program);
+            masters._fleet.Start(network, Path.Combine(masters._directory, string.Create(CultureInfo.InvariantCulture, $"{index}.conf")), Config);
         }
 
         await using (var pool = new RedisConnectionPool(Patient))
@@ -79,14 +77,14 @@ sealed class MovingMasters : IAsyncDisposable
     public Task<RedisConnection> ConnectAsync(int index) => RedisConnection.ConnectAsync(Endpoints[index], options: Patient);
 
     /// <summary>Moves the last one's share to it, as the operator does: key by key, all others send at once.</summary>
-    public Task<TimeSpan> MoveAsync(SlotMoveMethod method, CancellationToken token) => MoveAsync(method, null, token);
+    public Task<TimeSpan> MoveAsync(CancellationToken token) => MoveAsync(null, token);
 
     /// <summary>The same for so many slots of each of the others.</summary>
-    public async Task<TimeSpan> MoveAsync(SlotMoveMethod method, int? most, CancellationToken cancellationToken)
+    public async Task<TimeSpan> MoveAsync(int? most, CancellationToken cancellationToken)
     {
         var start = Stopwatch.GetTimestamp();
         var last = _ids.Count - 1;
-        var atOnce = method == SlotMoveMethod.SetSlot && SharesTarget ? last : 1;
+        var atOnce = SharesTarget ? last : 1;
         foreach (var sources in Enumerable.Range(0, last).Chunk(atOnce))
         {
             await Task.WhenAll(sources.Select(GiveAsync));
@@ -107,9 +105,7 @@ sealed class MovingMasters : IAsyncDisposable
                 Slots = owned.Take(most ?? (owned.Count - (SlotSet.SlotCount / _ids.Count))),
                 MaxStall = SlotMove.LongestStall,
             };
-            await (method == SlotMoveMethod.SetSlot
-                ? MoveByKeysAsync(move, cancellationToken)
-                : MoveByJobsAsync(method, move, cancellationToken));
+            await MoveByKeysAsync(move, cancellationToken);
         }
     }
 
@@ -177,22 +173,6 @@ sealed class MovingMasters : IAsyncDisposable
             if (result.Moved == move.Slots)
             {
                 return;
-            }
-        }
-    }
-
-    static async Task MoveByJobsAsync(SlotMoveMethod method, SlotMove move, CancellationToken token)
-    {
-        var mover = new JobMover(method, TimeProvider.System);
-        for (SlotMoveResult result; (result = await mover.MoveAsync(move, token)).Moved != move.Slots;)
-        {
-            for (var isOver = result.Started.IsEmpty; !isOver; await Task.Delay(5, token))
-            {
-                var jobs = await move.Source.Session.ExecuteAsync([SlotJobCommands.ValkeyJobs], move.Slice, token);
-                var job = SlotJobCommands.ValkeyJobs.Read(jobs[0]).First(one => one.Slots == result.Started);
-                isOver = job.State == SlotMoveJobState.Failed
-                    ? throw new InvalidOperationException(job.Message)
-                    : job.State == SlotMoveJobState.Done;
             }
         }
     }
