@@ -168,9 +168,13 @@ public sealed class ClusterView
     /// <summary>
     /// How soon to look again at what gossip brings about: often while servers are young, seldom later. Their uptime
     /// tells, so no pass has to remember when the waiting began. Large clusters are asked less often, as each server
-    /// answers with a line for each.
+    /// answers with a line for each. The end of a slot migration job is news like the start of a server.
     /// </summary>
-    public TimeSpan GossipInterval => IntervalAfter(ShortestUptime ?? TimeSpan.Zero);
+    public TimeSpan GossipInterval => IntervalAfter(GetOrDerive(nameof(GossipInterval), view => view.Masters
+        .SelectMany(master => master.Server.Jobs)
+        .Select(job => (view.Observation.At - job.UpdatedAt)?.Duration())
+        .Append(view.ShortestUptime)
+        .Min() ?? TimeSpan.Zero));
 
     /// <summary>How soon to ask all servers again about something that has taken this long.</summary>
     public TimeSpan IntervalAfter(TimeSpan elapsed)
