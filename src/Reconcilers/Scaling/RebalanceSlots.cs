@@ -31,7 +31,7 @@ public static class RebalanceSlots
         {
             var moving = plan.Jobs.Sum(job => job.Slots.Count);
 
-            // Servers do not announce the end of a job.
+            // For passes that do not watch the jobs.
             var soon = view.IntervalAfter(TimeSpan.FromSeconds(2));
             waits.Add(new Wait(kind.ToString(), $"the servers are moving {Plural.Of(moving, "slot")}", soon));
         }
@@ -45,8 +45,25 @@ public static class RebalanceSlots
         var transfers = RoundRobin.Order(view.Observation.At, [.. plan.Transfers.Except(refused)]);
         var moves = transfers.Select(transfer => Move(view, plan, transfer));
         var result = RuleResult.Join([new RuleResult(steps, waits, refusals), .. moves]);
-        return result with { Refusals = [.. result.Refusals.Distinct()] };
+        var startsMore = result.Steps.Count > 0 && plan.Jobs.Count < view.Spec.Rebalance.MaxParallelMoves;
+        return result with
+        {
+            Steps = plan.Jobs.Count == 0 || startsMore ? result.Steps : [.. result.Steps, Watch(view, plan)],
+            Refusals = [.. result.Refusals.Distinct()],
+        };
     }
+
+    /// <summary>Large clusters are asked less often, as each answer has a line for each server.</summary>
+    static WatchMoves Watch(ClusterView view, SlotPlan plan) => new(
+        [
+            .. from job in plan.Jobs
+               let source = plan.Holders[job.From].Master!
+               select new WatchedJob(source.Reference, job.Slots, JobSizeOf(view, source)),
+        ],
+        TimeSpan.FromMilliseconds(Math.Max(10, view.Members.Count / 5)));
+
+    static JobSize JobSizeOf(ClusterView view, Member source) =>
+        view.Lasting.GetOrDerive($"job size {source.Shard}", source.Server.Info.RunId, () => new JobSize());
 
     /// <summary>
     /// Valkey's jobs are cancelled on the source, Redis' on the target, which would only ask the source again.
@@ -157,12 +174,20 @@ public static class RebalanceSlots
             Reshapes = true,
             Senders = method == SlotMoveMethod.SetSlot ? CountSenders(view, target) : 1,
             WithoutIndexes = ModuleMoves.ExplainMissingIndex(source, target, SlotMoveMethod.SetSlot),
-            Search = MoveSearch.For(view, source, method),
+            Search = MoveSearch.For(view, source, method, FindLeaving(view, source)),
+            JobSize = JobSizeOf(view, source),
             Reason = isAgainstSkew ? $"spec.rebalance.by is {view.Spec.Rebalance.Measure}"
                 : SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing ? "the slots are spread unevenly"
                 : Phrases.Shards(view),
         };
     }
+
+    static SlotSet FindLeaving(ClusterView view, Member source) => view.GetOrDerive($"leaving {source}", _ =>
+    {
+        var plan = SlotPlan.Of(view)!;
+        var moves = plan.Transfers.Where(move => plan.Holders[move.From].Master?.Id == source.Id);
+        return SlotSet.Of([.. moves.SelectMany(move => move.Slots)]);
+    });
 
     /// <summary>
     /// A target is idle for much of each MIGRATE, so several sources fill it faster. Its first slot comes alone, as

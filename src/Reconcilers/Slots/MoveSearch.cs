@@ -5,9 +5,10 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>Looks for <see cref="FragileKeys"/> before slots leave a master.</summary>
+/// <param name="Leaving">The slots that the master is to give away, to whichever target.</param>
 /// <param name="Series">Null for a server without that module.</param>
 /// <param name="Streams">Null where keys move one by one anyway.</param>
-public sealed record MoveSearch(SlotSet Owned, FragileKeys? Series, FragileKeys? Streams)
+public sealed record MoveSearch(SlotSet Owned, SlotSet Leaving, FragileKeys? Series, FragileKeys? Streams)
 {
     public const string AvoidKeyByKey =
         "XACK the pending entries of deleted messages in that slot's streams, which make the slot move key by key";
@@ -18,7 +19,7 @@ public sealed record MoveSearch(SlotSet Owned, FragileKeys? Series, FragileKeys?
     public bool HasTimeSeries => Series is not null;
 
     /// <summary>Null where no key can be harmed.</summary>
-    public static MoveSearch? For(ClusterView view, Member source, SlotMoveMethod method)
+    public static MoveSearch? For(ClusterView view, Member source, SlotMoveMethod method, SlotSet leaving)
     {
         var (server, process) = (source.Server, source.Server.Info.RunId);
         var series = server.Info.Modules.Contains("timeseries")
@@ -26,7 +27,7 @@ public sealed record MoveSearch(SlotSet Owned, FragileKeys? Series, FragileKeys?
             : null;
         var streams = method == SlotMoveMethod.SetSlot ? null
             : view.Lasting.GetOrDerive($"streams {source.Shard}", process, FragileKeys.StreamsWithDeletedPending);
-        return server.HoldsKeys && (series ?? streams) is not null ? new(server.Slots, series, streams) : null;
+        return server.HoldsKeys && (series ?? streams) is not null ? new(server.Slots, leaving, series, streams) : null;
     }
 
     /// <returns>The move that harms no key, or else the outcome of the step.</returns>
@@ -40,6 +41,12 @@ public sealed record MoveSearch(SlotSet Owned, FragileKeys? Series, FragileKeys?
             return (null, StepOutcome.Skipped(doubt));
         }
 
+        var counts = await source.ExecuteAsync([PlainKeys.AreAll], StepContext.AnswerTimeout, token);
+        if (PlainKeys.AreAll.Read(counts[0]))
+        {
+            return (move, null);
+        }
+
         var borrow =
             BorrowedRights.Borrow($"~* +scan +xinfo|stream +xpending +xrange{(HasTimeSeries ? " +ts.info" : "")}");
         var replies = await source.ExecuteAsync([borrow, Calls], StepContext.AnswerTimeout, token);
@@ -48,8 +55,8 @@ public sealed record MoveSearch(SlotSet Owned, FragileKeys? Series, FragileKeys?
         var newRules = calls["cmdstat_ts.createrule"] ?? calls["cmdstat_TS.CREATERULE"] ?? "";
 
         // Time series come last, so that their result is the fresher one.
-        var streams = await FindAsync(Streams, version: "");
-        var series = await FindAsync(Series, newRules);
+        var streams = await FindAsync(Streams, Leaving, version: "");
+        var series = await FindAsync(Series, Owned, newRules);
         await source.ExecuteAsync([BorrowedRights.GiveBack], StepContext.AnswerTimeout, token);
         if (series is { IsEmpty: false })
         {
@@ -64,9 +71,9 @@ public sealed record MoveSearch(SlotSet Owned, FragileKeys? Series, FragileKeys?
         var others = move.Slots.Except(streams);
         return (others.IsEmpty ? move with { Method = SlotMoveMethod.SetSlot } : move with { Slots = others }, null);
 
-        async Task<SlotSet?> FindAsync(FragileKeys? keys, string version) => keys is null
+        async Task<SlotSet?> FindAsync(FragileKeys? keys, SlotSet scope, string version) => keys is null
             ? SlotSet.Empty
-            : await keys.FindAsync(source, move.Slots, Owned, version, context.Time, token);
+            : await keys.FindAsync(source, move.Slots, scope, version, context.Time, token);
     }
 
     static StepOutcome Refuse(MoveSlots move, SlotSet slots)

@@ -57,6 +57,9 @@ public sealed record MoveSlots(
     /// <summary>Null for an interrupted move, which has to end whatever its keys are.</summary>
     public MoveSearch? Search { get; init; }
 
+    /// <summary>What the source's earlier jobs have taught; null for an interrupted move.</summary>
+    public JobSize? JobSize { get; init; }
+
     public string Reason { get; init; } = "an earlier move was interrupted";
 
     public int Stage => Reshapes ? Stages.Reshaping : Stages.Redis;
@@ -197,7 +200,7 @@ public sealed record MoveSlots(
     {
         ISlotMover mover = Method == SlotMoveMethod.SetSlot
             ? new SetSlotMover(context.Time)
-            : new JobMover(Method, context.Time);
+            : new JobMover(Method, context.Time) { Size = JobSize ?? new() };
         var result = await mover.MoveAsync(move, cancellationToken);
 
         // Large keys are a risk, so they move only when nothing else can.

@@ -96,6 +96,11 @@ public sealed class StepContext(
         return (replies, reason ?? "");
     }
 
+    /// <summary>Asks whoever has the server's address, without a proof: no change may rest on the answer.</summary>
+    public Task<ClusterNodesTable> ReadNodesAsync(ServerReference server, CancellationToken cancellationToken) => redis
+        .Get(server.Endpoint, server.PodUid, _credentials)
+        .ExecuteAsync(ClusterCommands.Nodes, AnswerTimeout, cancellationToken);
+
     /// <summary>
     /// Opens a separate connection to a server, on which it proves to be the server of that pod. The caller closes it.
     /// </summary>

@@ -126,6 +126,9 @@ public sealed class RedisInfo
         where line.StartsWith("module:name=", StringComparison.Ordinal)
         select line.Split('=', ',')[1];
 
+    /// <summary>How long the server stood still for its last fork.</summary>
+    public TimeSpan LatestFork => TimeSpan.FromMicroseconds(Number("latest_fork_usec"));
+
     /// <summary>The indexes of Redis Search or Valkey Search, from the section modules.</summary>
     public long SearchIndexes => Number("search_number_of_indexes");
 

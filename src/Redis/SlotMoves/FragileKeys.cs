@@ -19,6 +19,7 @@ public sealed class FragileKeys
     readonly Func<RedisArgument, RedisCommand> _describe;
     readonly JudgeAsync _isFragile;
     Search? _search;
+    bool _skipsSlots;
 
     FragileKeys(string type, Func<RedisArgument, RedisCommand> describe, JudgeAsync isFragile)
     {
@@ -42,23 +43,24 @@ public sealed class FragileKeys
     /// deleted or trimmed. MIGRATE keeps it.
     /// </summary>
     public static FragileKeys StreamsWithDeletedPending() =>
-        new("stream", DeletedPending.Describe, DeletedPending.AreInAsync);
+        new("stream", DeletedPending.Describe, DeletedPending.AreInAsync) { _skipsSlots = true };
 
     /// <summary>Those of the slots that have such keys; null while the search goes on.</summary>
-    /// <param name="owned">All slots of the master. Those that came after a search began need another.</param>
+    /// <param name="scope">The master's slots that calls may ask for. Those that are added need a new search.</param>
     /// <param name="version">Changes when such a key is known to have come, which ends a result.</param>
     public async Task<SlotSet?> FindAsync(
-        IRedisSession master, SlotSet slots, SlotSet owned, string version, TimeProvider time, CancellationToken token)
+        IRedisSession master, SlotSet slots, SlotSet scope, string version, TimeProvider time, CancellationToken token)
     {
         var start = time.GetTimestamp();
-        var search = _search is { } last && slots.Intersect(owned).IsSubsetOf(last.Owned)
+        var search = _search is { } last && slots.Intersect(scope).IsSubsetOf(last.Scope)
             && (last.Cursor is not null || (last.Version == version && IsRecent(last)))
                 ? last
-                : new Search(owned, version, SlotSet.Empty, Cursor: "0", TimeSpan.Zero, start);
+                : new Search(scope, version, SlotSet.Empty, Cursor: "0", TimeSpan.Zero, start);
         while (search.Cursor is { } cursor && time.GetElapsedTime(start) < Slice)
         {
             var askedAt = time.GetTimestamp();
             var (next, found) = await ScanAsync(master, cursor, token);
+            next = _skipsSlots && next != "0" ? await SkipAsync(master, next, search.Scope, token) : next;
             _search = search = search with
             {
                 Found = search.Found.Union(found),
@@ -72,6 +74,25 @@ public sealed class FragileKeys
         return search.Cursor is null && (search.Version == version || !fragile.IsEmpty) ? fragile : null;
 
         bool IsRecent(Search ended) => time.GetElapsedTime(ended.At) < ended.Took * StandsForSearches;
+    }
+
+    /// <summary>
+    /// Moves a cursor to the next slot of the scope. Servers with jobs scan slot after slot, and keep the slot in the
+    /// cursor's lowest bits. They do not promise that, so a server that fails to show it once is searched in full.
+    /// </summary>
+    async Task<string> SkipAsync(IRedisSession master, string cursor, SlotSet scope, CancellationToken token)
+    {
+        _skipsSlots = ulong.TryParse(cursor, CultureInfo.InvariantCulture, out var number);
+        var slot = (int)(number % SlotSet.SlotCount);
+        if (!_skipsSlots || scope.Contains(slot))
+        {
+            return cursor;
+        }
+
+        var probe = ModuleCommands.Scan($"{slot}", count: 10);
+        var (_, keys) = probe.Read((await master.ExecuteAsync([probe], AnswerWithin, token))[0]);
+        _skipsSlots = keys is [var first, ..] && SlotHash.Of(first.Bytes) == slot;
+        return _skipsSlots ? $"{Math.Max(0, scope.NextSlot(slot))}" : cursor;
     }
 
     async Task<(string Cursor, SlotSet Found)> ScanAsync(IRedisSession master, string cursor, CancellationToken token)
@@ -101,5 +122,5 @@ public sealed class FragileKeys
 
     /// <param name="Cursor">Null when the search has ended.</param>
     /// <param name="At">When it last went on.</param>
-    sealed record Search(SlotSet Owned, string Version, SlotSet Found, string? Cursor, TimeSpan Took, long At);
+    sealed record Search(SlotSet Scope, string Version, SlotSet Found, string? Cursor, TimeSpan Took, long At);
 }

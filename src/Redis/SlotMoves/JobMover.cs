@@ -6,17 +6,11 @@ namespace Slotwise.Redis.SlotMoves;
 /// </summary>
 public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMover
 {
-    /// <summary>
-    /// At the end of a job, Valkey holds writes back until the target has caught up, and then deletes the job's keys
-    /// in one go. Both take longer with every key.
-    /// </summary>
-    const int KeysPerJob = 8000;
-
-    /// <summary>Each job forks the source. A large server stands still for that as long as for more keys.</summary>
-    const int ForkedBytesPerKey = 200_000;
-
-    static readonly RedisCommand<RedisInfo> Memory = ServerCommands.Info("memory");
+    static readonly RedisCommand<RedisInfo> Stats = ServerCommands.Info("stats");
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
+
+    /// <summary>For Valkey. Redis deletes in the background, so its pause does not grow with the job.</summary>
+    public JobSize Size { get; init; } = new();
 
     public async Task<SlotMoveResult> MoveAsync(SlotMove move, CancellationToken cancellationToken)
     {
@@ -55,17 +49,16 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
         return result with { Obstacles = [.. result.Obstacles, obstacle] };
     }
 
-    static async Task<SlotSet> TakeSomeAsync(IRedisSession source, SlotSet slots, CancellationToken token)
+    async Task<SlotSet> TakeSomeAsync(IRedisSession source, SlotSet slots, CancellationToken token)
     {
-        var memory = Memory.Read((await source.ExecuteAsync([Memory], AnswerWithin, token))[0]).UsedMemory;
-        var (taken, keys, most) = (0, 0L, Math.Max(KeysPerJob, memory / ForkedBytesPerKey));
-        var questions = slots.Select(ClusterCommands.CountKeysInSlot).Chunk(256);
-        foreach (var counts in questions.TakeWhile(_ => keys <= most))
+        var keys = new List<long>();
+        foreach (var questions in slots.Select(ClusterCommands.CountKeysInSlot).Chunk(1024))
         {
-            taken += (await source.ExecuteAsync(counts, AnswerWithin, token))
-                .Count(reply => (keys += Replies.Integer(reply.ThrowIfError())) <= most);
+            var replies = await source.ExecuteAsync(questions, AnswerWithin, token);
+            keys.AddRange(replies.Select(reply => Replies.Integer(reply.ThrowIfError())));
         }
 
-        return slots.Take(Math.Max(1, taken));
+        var stats = Stats.Read((await source.ExecuteAsync([Stats], AnswerWithin, token))[0]);
+        return Size.TakeNext(slots, keys, stats.LatestFork);
     }
 }

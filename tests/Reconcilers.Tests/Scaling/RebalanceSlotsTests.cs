@@ -114,11 +114,13 @@ public sealed class RebalanceSlotsTests
         {
             "the servers are moving all of the slots",
             ScalingOut().Server("orders-0-0", Exports(SlotSet.FromRange(0, 8191), "orders-1-0")),
+            "watch the slot migrations",
             "waits: ScalingOut"
         },
         {
             "the servers are moving some of the slots",
             ScalingOut().Server("orders-0-0", Exports(Some, "orders-1-0")),
+            "watch the slot migrations",
             "waits: ScalingOut"
         },
         {

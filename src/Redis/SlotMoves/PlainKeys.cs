@@ -1,0 +1,20 @@
+namespace Slotwise.Redis.SlotMoves;
+
+/// <summary>Redis 8 counts its strings, lists, sets, sorted sets and hashes, none of which a move can damage.</summary>
+public static class PlainKeys
+{
+    /// <summary>Each is a histogram, such as <c>1=20,64=3,1K=1</c>.</summary>
+    static readonly string[] Fields = ["strings_sizes", "lists_items", "sets_items", "zsets_items", "hashes_items"];
+
+    /// <summary>Whether the server has no other keys. False where it does not tell.</summary>
+    public static RedisCommand<bool> AreAll { get; } = new(ReadAreAll, "INFO", "keysizes", "keyspace");
+
+    static bool ReadAreAll(RespValue reply)
+    {
+        var info = ServerCommands.Info().Read(reply);
+        var counted = Fields
+            .SelectMany(field => info[$"db0_distrib_{field}"]?.Split(',') ?? [])
+            .Sum(bin => long.TryParse(bin.Split('=')[^1], CultureInfo.InvariantCulture, out var keys) ? keys : 0);
+        return counted > 0 && counted == info.KeyCount;
+    }
+}
