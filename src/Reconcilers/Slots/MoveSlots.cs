@@ -228,6 +228,7 @@ public sealed record MoveSlots(
         StepContext context,
         CancellationToken cancellationToken)
     {
+        await context.LiftFencesAsync(Servers);
         var timeouts = new NodeTimeouts(context, SourceSet);
         IReadOnlyList<ServerReference> all = [Source.Server, Target.Server, .. Others.Select(other => other.Server)];
         var refusal = await timeouts.RaiseAsync(all, nodeTimeout, large.Stall * StallShare, cancellationToken);

@@ -9,6 +9,9 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
     static readonly RedisCommand<RedisInfo> Stats = ServerCommands.Info("stats");
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
 
+    static readonly RedisCommand<IReadOnlyDictionary<string, string>> Bar =
+        ServerCommands.ConfigGet(WriteBar.Directive);
+
     /// <summary>For Valkey. Redis deletes in the background, so its pause does not grow with the job.</summary>
     public JobSize Size { get; init; } = new();
 
@@ -34,10 +37,10 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
         var slots = method == SlotMoveMethod.ValkeyJob
             ? await TakeSomeAsync(move.Source.Session, situation.Closed, cancellationToken)
             : situation.Closed;
-        var (end, command) = method == SlotMoveMethod.ValkeyJob
-            ? (move.Source, (RedisCommand)SlotJobCommands.StartValkeyJob(slots, move.Target.Id))
-            : (move.Target, SlotJobCommands.StartRedisTask(slots));
-        var reply = (await end.Session.ExecuteAsync([command], AnswerWithin, cancellationToken))[0];
+        var end = method == SlotMoveMethod.ValkeyJob ? move.Source : move.Target;
+        var reply = method == SlotMoveMethod.ValkeyJob
+            ? await AskAsync(end.Session, SlotJobCommands.StartValkeyJob(slots, move.Target.Id), cancellationToken)
+            : await StartTaskAsync(end.Session, slots, cancellationToken);
         if (!reply.IsError)
         {
             return result with { Started = slots };
@@ -49,6 +52,30 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
         return result with { Obstacles = [.. result.Obstacles, obstacle] };
     }
 
+    /// <summary>
+    /// A switch-over may have closed the target since the plan was made, or close it at this very moment. The task
+    /// would then lose its keys: see <see cref="ClusterInfo.HasSlotTasks"/>.
+    /// </summary>
+    static async Task<RespValue> StartTaskAsync(IRedisSession target, SlotSet slots, CancellationToken token)
+    {
+        if (WriteBar.Read(Bar.Read(await AskAsync(target, Bar, token))) == 0)
+        {
+            var start = SlotJobCommands.StartRedisTask(slots);
+            var replies = await target.ExecuteAsync([start, Bar], AnswerWithin, token);
+            if (replies[0].IsError || WriteBar.Read(Bar.Read(replies[1])) == 0)
+            {
+                return replies[0];
+            }
+
+            await AskAsync(target, SlotJobCommands.CancelRedisTask(start.Read(replies[0])), token);
+        }
+
+        return RespValue.Error($"it has {WriteBar.Directive}, and could drop their keys");
+    }
+
+    static async Task<RespValue> AskAsync(IRedisSession server, RedisCommand command, CancellationToken token) =>
+        (await server.ExecuteAsync([command], AnswerWithin, token))[0];
+
     async Task<SlotSet> TakeSomeAsync(IRedisSession source, SlotSet slots, CancellationToken token)
     {
         var keys = new List<long>();
@@ -58,7 +85,7 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
             keys.AddRange(replies.Select(reply => Replies.Integer(reply.ThrowIfError())));
         }
 
-        var stats = Stats.Read((await source.ExecuteAsync([Stats], AnswerWithin, token))[0]);
+        var stats = Stats.Read(await AskAsync(source, Stats, token));
         return Size.TakeNext(slots, keys, stats.LatestFork);
     }
 }

@@ -113,7 +113,13 @@ public sealed class SlotJobTests
         var keys = await KeysOfEveryType.WriteAsync(source, slots);
 
         var move = new SlotMove { Source = new SlotMoveEnd(source, cluster.Ids[0]), Target = new SlotMoveEnd(target, cluster.Ids[1]), Slots = slots, MaxStall = TimeSpan.FromSeconds(1) };
-        var result = await new JobMover(SlotMoveMethod.RedisTask, TimeProvider.System).MoveAsync(move, CancellationToken.None);
+        var mover = new JobMover(SlotMoveMethod.RedisTask, TimeProvider.System);
+
+        // A target that refuses writes would take the slots, and drop their keys.
+        await target.ExecuteAsync(ServerCommands.ConfigSet(WriteBar.Directive, "1"));
+        Assert.True((await mover.MoveAsync(move, CancellationToken.None)).Started.IsEmpty);
+        await target.ExecuteAsync(ServerCommands.ConfigSet(WriteBar.Directive, "0"));
+        var result = await mover.MoveAsync(move, CancellationToken.None);
 
         Assert.Equal(slots, result.Started);
         for (var start = Stopwatch.StartNew(); ; await Task.Delay(20))
@@ -144,6 +150,7 @@ public sealed class SlotJobTests
         ["CLUSTER", "NODES"] => Text(
             $"{Source} 10.0.0.1:6379@16379 {(id == Source ? "myself," : "")}master - 0 0 1 connected 0-16383\n"
             + $"{Target} 10.0.0.2:6379@16379 {(id == Target ? "myself," : "")}master - 0 0 2 connected\n"),
+        ["CONFIG", "GET", var name] => RespValue.Array(Text(name), Text("0")),
         ["CLUSTER", "INFO"] => Text("cluster_state:ok\r\n"),
         ["INFO", ..] => Text("redis_version:8.4.0\r\n"),
         ["CLUSTER", "MIGRATION", "IMPORT", ..] => Text("task-1"),
