@@ -44,7 +44,8 @@ public sealed class ClusterNodesTable
 
     public SlotSet CoveredSlots => field ??= SlotSet.UnionOf(Common.Nodes.Select(node => node.Slots));
 
-    public ClusterNode? Find(NodeId id) => _places.TryGetValue(id, out var place) ? MarkMyself(Common.Nodes[place]) : null;
+    public ClusterNode? Find(NodeId id) =>
+        _places.TryGetValue(id, out var place) ? MarkMyself(Common.Nodes[place]) : null;
 
     /// <summary>When the server last heard of one of its nodes, in its Unix milliseconds; 0 if never.</summary>
     public long PongReceivedMs(ClusterNode node) => _pongs?[_places[node.Id]] ?? 0;
