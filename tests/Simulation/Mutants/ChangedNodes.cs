@@ -47,7 +47,8 @@ sealed class ChangedNodes(IRedisNodes inner) : IRedisNodes
     static bool SetsSlot(RedisCommand command, string state) => command.Name == "CLUSTER SETSLOT" && command.ArgumentText(3) == state;
 
     IReadOnlyList<RedisCommand> Loosen(IReadOnlyList<RedisCommand> commands) =>
-        LoosensFences && commands is [var set] && (set.ArgumentText(2), set.ArgumentText(3)) == (WriteBar.Directive, "1")
+        LoosensFences && commands is [var set]
+        && (set.ArgumentText(2), set.ArgumentText(3)) == (WriteBar.Directive, "1")
             ? [new("CONFIG", "SET", WriteBar.Directive, 1, "min-replicas-max-lag", LooseLag)]
             : commands;
 
@@ -62,7 +63,10 @@ sealed class ChangedNodes(IRedisNodes inner) : IRedisNodes
                 "CLUSTER INFO" when TakesAllForServing => Replace(changed[index], State, "cluster_state:ok"),
                 "INFO" when TakesAllForLinked => Replace(Replace(changed[index], Link, "master_link_status:up"), Known, Known + "1"),
                 "CONFIG GET" when LoosensFences => RespValue.Array(
-                    [.. changed[index].Items.ToArray().Select(item => item.AsText() == LooseLag ? RespValue.Text("1") : item)]),
+                [
+                    .. changed[index].Items.ToArray()
+                        .Select(one => one.AsText() == LooseLag ? RespValue.Text("1") : one),
+                ]),
                 "MIGRATE" when IgnoresFailedMigrations && changed[index].IsError => Ignore(commands[index]),
                 "CLUSTER COUNTKEYSINSLOT" when _failed.Contains(SlotOf(commands[index])) => RespValue.Integer(0),
                 "CLUSTER GETKEYSINSLOT" when _failed.Contains(SlotOf(commands[index])) => RespValue.Array(),

@@ -11,7 +11,7 @@ using Slotwise.Simulation.World;
 
 namespace Slotwise.Simulation.Passes.Fencing;
 
-/// <summary>A cluster with nodeLoss: Fast. Every 5 ms of a wait, no slot may have two servers that take writes.</summary>
+/// <summary>A cluster with nodeLoss: Fast. Every 5 ms of a wait, no shard may have two writers.</summary>
 sealed class FencedRun(ulong seed = 1)
 {
     const double Step = 0.005;
