@@ -69,7 +69,7 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
 
     async Task<Pulse> AskAsync(Pulse last, RedisCredentials? login)
     {
-        var knocking = last.Reach is Reach.Answers or Reach.Busy ? Task.FromResult(false) : IsNodeAliveAsync();
+        var knocking = last.Answers ? Task.FromResult(false) : IsNodeAliveAsync();
         try
         {
             var replies = await ports.Redis.Get(server.Endpoint, $"{server.PodUid}/pulse", login).ExecuteAsync(
@@ -85,20 +85,30 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
                 RedisServerException => Reach.Busy,
                 _ when last.Answers => Reach.Silent,
                 RedisConnectionException { IsUnreachable: true } when !await knocking => Reach.Dark,
-
-                // Asked again, as a link that flaps may have failed in the middle of the greeting.
-                RedisTimeoutException when await IsNodeAliveAsync() => Reach.Busy,
+                RedisTimeoutException when await knocking => Reach.Busy,
                 _ => Reach.Silent,
             };
             return last with { Reach = reach, WasBusy = last.WasBusy || reach == Reach.Busy };
         }
     }
 
+    /// <summary>It knocks twice, as a link that flaps may fail in the middle of the server's greeting.</summary>
+    async Task<bool> IsNodeAliveAsync()
+    {
+        if (!await KnockAsync())
+        {
+            return false;
+        }
+
+        await Task.Delay(Interval, ports.Time);
+        return await KnockAsync();
+    }
+
     /// <summary>
     /// Clients can fill a busy server's queue of connections, and its kernel then ignores further ones. The gate's
     /// port is closed while a server runs, so the kernel refuses there.
     /// </summary>
-    async Task<bool> IsNodeAliveAsync()
+    async Task<bool> KnockAsync()
     {
         try
         {
