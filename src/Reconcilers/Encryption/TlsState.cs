@@ -132,7 +132,7 @@ public sealed class TlsState
     /// there may be keys, a server that runs in silence is reason to leave the file alone.
     /// </summary>
     bool IsLockedOut => StartsEncrypted && _view.Members.Count == 0 && (!_view.Observation.WasFormed
-        || (_view.Observation.Pods.Any(pod => pod is { HasEnded: true, Restarts: > 0 })
+        || ((FailedStarts.Of(_view).Count > 0 || _view.Observation.Pods.Any(HasEndedUnheard))
             && _view.Observation.Pods.All(pod => !pod.IsRunning || pod.IsAtGate)));
 
     public static TlsState Of(ClusterView view) => view.GetOrDerive(nameof(TlsState), view => new TlsState(view));
@@ -151,6 +151,10 @@ public sealed class TlsState
 
     /// <summary>Whether a server has no port in the clear.</summary>
     public static bool HasOnlyTls(Member member) => member.Server.Config.GetValueOrDefault("port") == "0";
+
+    /// <summary>A process that the operator has noted did work with the file, whatever has ended it.</summary>
+    bool HasEndedUnheard(PodObservation pod) => pod is { HasEnded: true, Restarts: > 0 }
+        && !_view.Notes.Any(note => note.PodUid == pod.Uid && note.Restarts == pod.Restarts);
 
     /// <summary>The certificate with its roots, and with those of the certificates that are still in use.</summary>
     TlsSettings SettingsFor(string id, ClientCertificates clients)
