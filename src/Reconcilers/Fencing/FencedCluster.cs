@@ -1,5 +1,4 @@
 using Slotwise.Reconcilers.Failover;
-using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Fencing;
@@ -13,7 +12,7 @@ sealed class FencedCluster(ClusterView view)
 
     /// <summary>A paused operator would lift no fence after a replica's crash, so it lifts them all first.</summary>
     public bool IsWanted { get; } =
-        view.Spec is { FencesMasters: true, Paused: false } && InvalidSpec.Of(view).Count == 0;
+        view.Spec is { FencesMasters: true, Paused: false } && !view.Spec.Config.ContainsKey(WriteBar.Directive);
 
     public bool IsBarOfUser { get; } =
         view.Spec.Config.TryGetValue(WriteBar.Directive, out var bar) && $"{bar}" == $"{Fence.Raised}";

@@ -229,6 +229,20 @@ public sealed class NodeLossTests
     });
 
     [Fact]
+    public void A_mistake_elsewhere_in_the_spec_lifts_no_fence() => _run.Run(1, 1, async () =>
+    {
+        var (master, replica) = _run.Shard(0);
+        await _run.ChangeAsync("""{"spec":{"config":{"Max Memory":1}}}""");
+        await _run.WatchAsync(3);
+        Assert.Equal("True", _run.World.ConditionOf("Stalled")!.Status);
+
+        _run.Cut([master.Address]);
+        await _run.WatchAsync(5);
+
+        _run.Expect(Writes(replica), "the replica takes no writes");
+    });
+
+    [Fact]
     public void The_mode_is_switched_off_and_on_without_a_restart() => _run.Run(1, 1, async () =>
     {
         var (master, replica) = _run.Shard(0);
