@@ -113,8 +113,9 @@ public sealed partial class RedisClusterController(
         measure.Conclude(plan, ends);
         var lookAgain = dismissesAgain ? AfterFailure : LookAgain(key, plan, [.. refused, .. outcomes]);
         lookAgain = UsageWatch.FindInterval(view) is { } interval && interval < lookAgain ? interval : lookAgain;
-        lookAgain = KeepFollower.FindInterval(view) is { } telling && telling < lookAgain ? telling : lookAgain;
+        lookAgain = WorkerFiles.FindInterval(view) is { } telling && telling < lookAgain ? telling : lookAgain;
         lookAgain = FencedCondition.FindInterval(view) is { } closed && closed < lookAgain ? closed : lookAgain;
+        lookAgain = ArchiveStatus.FindInterval(view) is { } asking && asking < lookAgain ? asking : lookAgain;
         if (WriteState.Of(view).Now.Stage is FollowStage.Following or FollowStage.Cleaning)
         {
             lookAgain = lookAgain < ReportFollower.LooksEvery ? lookAgain : ReportFollower.LooksEvery;

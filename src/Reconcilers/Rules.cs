@@ -226,6 +226,9 @@ public static class Rules
         plan.Add(ExposeServers.Plan(view));
         plan.Add(Autoscale.Plan(view, plan.Build().IsSettled));
         plan.Add(ReportFullServers.Plan(view));
+
+        // Last, so that not even autoscaling waits for an archiver.
+        plan.Add(KeepArchiver.Plan(view));
         return plan.Build();
     }
 

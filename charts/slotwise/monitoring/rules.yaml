@@ -26,6 +26,10 @@ groups:
         expr: |
           max by (namespace, rediscluster) (slotwise_cluster_load_skew_percent)
           or max by (namespace, rediscluster) (last_over_time(slotwise_cluster_load_skew_percent[2m]))
+      - record: rediscluster:slotwise_cluster_archive_lag_seconds:last
+        expr: |
+          max by (namespace, rediscluster) (slotwise_cluster_archive_lag_seconds)
+          or max by (namespace, rediscluster) (last_over_time(slotwise_cluster_archive_lag_seconds[2m]))
       - record: rediscluster:slotwise_cluster_follow_lag_seconds:last
         expr: |
           max by (namespace, rediscluster) (slotwise_cluster_follow_lag_seconds)
@@ -162,6 +166,15 @@ groups:
         annotations:
           summary: "The last good backup of {{ $labels.namespace }}/{{ $labels.rediscluster }} is too old."
           runbook_url: docs/operations.md#slotwisebackupoverdue
+
+      - alert: SlotwiseArchiveBehind
+        expr: rediscluster:slotwise_cluster_archive_lag_seconds:last > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The archive of {{ $labels.namespace }}/{{ $labels.rediscluster }} is {{ $value }} s behind."
+          runbook_url: docs/operations.md#slotwisearchivebehind
 
       - alert: SlotwiseFollowerBehind
         expr: rediscluster:slotwise_cluster_follow_lag_seconds:last > 60

@@ -44,7 +44,7 @@
     verbs: [create, patch]
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
-    verbs: [create, get, list, patch, watch]
+    verbs: [create, delete, get, list, patch, watch]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [create, delete, get, list, patch, watch]

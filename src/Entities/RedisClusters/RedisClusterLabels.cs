@@ -24,6 +24,12 @@ public static class RedisClusterLabels
     /// <summary>Beside <see cref="Job"/>, on a pod that lends a store to <c>slotwise backup</c>.</summary>
     public const string Relay = "slotwise.dev/relay";
 
+    /// <summary>Beside <see cref="Job"/>, on the pods of spec.backup.continuous: the cluster's name.</summary>
+    public const string Archiver = "slotwise.dev/archiver";
+
+    /// <summary>On pods that share a node because of a PVC with backups: a hash of the PVC's name.</summary>
+    public const string Store = "slotwise.dev/store";
+
     /// <summary>On the pods of spec.follow, instead of <see cref="Cluster"/>: the cluster's name.</summary>
     public const string Follower = "slotwise.dev/follower";
 

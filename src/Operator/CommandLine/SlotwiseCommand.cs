@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Objects;
 using Slotwise.Tools.Backups;
 using Slotwise.Tools.Check;
 using Slotwise.Tools.CommandLine;
@@ -20,10 +21,12 @@ static class SlotwiseCommand
     public static async Task<int> RunAsync(string[] args)
     {
         var gateway = GatewayCommand.Build();
+        var archiver = ArchiverCommand.Build();
         var root = new RootCommand("Runs Redis Clusters on Kubernetes.")
         {
             RunCommand.Build(),
             gateway,
+            archiver,
             StatusCommand.Build(),
             PlanCommand.Build(),
             CheckCommand.Build(),
@@ -43,7 +46,9 @@ static class SlotwiseCommand
         try
         {
             var parsed = root.Parse(CommandFirst(args));
-            var endsWithin = parsed.CommandResult.Command == gateway ? GatewayCommand.LongestDelay + EndsWithin : EndsWithin;
+            var endsWithin = parsed.CommandResult.Command == gateway ? GatewayCommand.LongestDelay + EndsWithin
+                : parsed.CommandResult.Command == archiver ? ArchiverObjects.Lingers + EndsWithin
+                : EndsWithin;
             return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = endsWithin });
         }
         catch (OperationCanceledException)

@@ -14,7 +14,7 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
     const string ShardLabel = "shard";
 
     /// <summary>More than a status has.</summary>
-    const int MaxConditions = 22;
+    const int MaxConditions = 24;
 
     static readonly (string Cause, MasterChange Change)[] Failovers =
         [("process_ended", MasterChange.ProcessEnded), ("pod_deleted", MasterChange.PodDeleted), ("unreachable", MasterChange.Unreachable)];
@@ -52,6 +52,8 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         new("slotwise.cluster.not_whole", "s",
             "Time since all slots were served and all servers were ready; 0 while they are.", (cluster, now) =>
             [(null, cluster.NotWholeSince is { } since ? Math.Max(1, (long)(now - since).TotalSeconds) : 0)]),
+        new("slotwise.cluster.archive_lag", "s", "Age of the newest second that is known to be in the store.",
+            (cluster, _) => cluster.ArchiveLag is { } lag ? [(null, (long)lag.Length.TotalSeconds)] : []),
         new("slotwise.cluster.backup_age", "s", "Time since the last good backup was taken.", (cluster, now) =>
             cluster.LastBackupTime is { } taken ? [(null, (long)(now - taken).TotalSeconds)] : []),
         new("slotwise.cluster.keys_lost_age", "s", "Time since a shard last lost keys.", (cluster, now) =>

@@ -10,9 +10,6 @@ namespace Slotwise.Reconcilers.Following;
 /// <summary>Keeps the follower's Deployment and its orders as the <see cref="WriteRecord"/> says.</summary>
 public static class KeepFollower
 {
-    /// <summary>A kubelet may look at the pod a moment before it hears of the new Secret.</summary>
-    static readonly TimeSpan TellsAgainAfter = TimeSpan.FromSeconds(2);
-
     public static RuleResult Plan(ClusterView view)
     {
         var (seen, state) = (view.Observation, WriteState.Of(view));
@@ -48,7 +45,7 @@ public static class KeepFollower
         if (seen.Follower.Pods is { } followers && (follow.Image ?? seen.Jobs?.OperatorImage) is { } image)
         {
             var deployment = FollowerObjects.BuildDeployment(seen.Cluster, task, image);
-            steps.AddRange(followers.SelectMany(pod => Tell(pod, live!, seen.At)));
+            steps.AddRange(followers.SelectMany(pod => WorkerFiles.Tell(pod, live!, seen.At)));
             steps.AddRange(ObjectApplier.IsApplied(deployment, seen.Follower.Deployment)
                 ? []
                 : [new ApplyObject<V1Deployment>(deployment, seen.Cluster.Metadata.Uid!)]);
@@ -65,15 +62,6 @@ public static class KeepFollower
             or { Phase: FollowPhase.Decided, Reason: null or "Interrupted" }
             ? new Wait("Copying", "changes wait for the follower's copy or switchover", TimeSpan.FromSeconds(2))
             : null;
-
-    /// <summary>When to look again for a pod that was told only once; null if there is none.</summary>
-    public static TimeSpan? FindInterval(ClusterView view)
-    {
-        var notes = from pod in view.Observation.Follower.Pods ?? []
-                    where pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
-                    select FileRequest.Files.Read(pod);
-        return notes.Any(note => note?.At is not null) ? TellsAgainAfter : null;
-    }
 
     static FollowOrders OrdersOf(ClusterView view)
     {
@@ -96,19 +84,5 @@ public static class KeepFollower
                 Generation = view.Observation.Cluster.Metadata.Generation ?? 0,
                 HandedOver = record.IsUnchanged ? record.OwnToken : null,
             };
-    }
-
-    /// <summary>A kubelet updates a pod's files once a minute, or at once when the pod changes.</summary>
-    static IStep[] Tell(V1Pod pod, V1Secret secret, DateTimeOffset now)
-    {
-        var version = secret.Metadata.ResourceVersion ?? "";
-        var what = $"refresh the files of {pod.Metadata.Name}";
-        var told = FileRequest.Files.Read(pod);
-        var note = told?.Stamp != version ? new FileRequest(version, now)
-            : (now - told.At)?.Duration() >= TellsAgainAfter ? new FileRequest(version)
-            : null;
-        return note is null || pod is not { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
-            ? []
-            : [new AnnotatePod(ObjectReference.Of(pod), FileRequest.Files.To(note), what, new(StepResult.Done, what))];
     }
 }

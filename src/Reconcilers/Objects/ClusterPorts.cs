@@ -18,6 +18,12 @@ public static class ClusterPorts
     /// </summary>
     public const int Gate = 6380;
 
+    /// <summary>Where an archiver's pod gives its report.</summary>
+    public const int ArchiveReport = 6382;
+
+    /// <summary>An archiver's pod opens it once it has stored a second. Only then does its predecessor end.</summary>
+    public const int ArchiverReady = 6383;
+
     const int FirstBusPort = 20000;
     const int BusPorts = 10000;
 

@@ -15,6 +15,9 @@ public static class Credentials
     /// <summary>The user of the exporters. Only clusters with exporters have it.</summary>
     public const string ExporterUser = "slotwise-exporter";
 
+    /// <summary>The user of the archiver. Only clusters with <c>spec.backup.continuous</c> have it.</summary>
+    public const string ArchiverUser = "slotwise-archiver";
+
     /// <summary>The user of backups. Only clusters with <c>spec.backup</c> have it.</summary>
     public const string BackupUser = "slotwise-backup";
 
@@ -96,6 +99,7 @@ public static class Credentials
     [
         new(ExporterUser, "", ExporterRules), new(GatewaySettings.User, "", GatewayRules),
         new(BackupUser, "", BackupRules), new(RestoreUser, "", RestoreRules), new(FollowerUser, "", FollowerRules),
+        new(ArchiverUser, "", ArchiveUser.Rules),
     ];
 
     /// <summary>The Secret with these passwords, generated now or taken from the existing Secret.</summary>

@@ -25,7 +25,13 @@ public static class FollowerObjects
     const string Application = "redis-follower";
 
     /// <summary>Kubernetes would wait five minutes before it replaces a pod on a lost host.</summary>
-    const int LeavesLostHostAfterSeconds = 30;
+    internal static V1Toleration LeavesLostHost { get; } = new()
+    {
+        Key = "node.kubernetes.io/unreachable",
+        OperatorProperty = "Exists",
+        Effect = "NoExecute",
+        TolerationSeconds = 30,
+    };
 
     public static string NameOf(string cluster) => $"{cluster}-slotwise-follower";
 
@@ -88,17 +94,10 @@ public static class FollowerObjects
             Env = [JobObjects.Text(JobTask.Variable, JsonSerializer.Serialize(task, JobJson.Default.FollowTask))],
             Resources = task.Follow.Resources ?? JobObjects.Resources("250m", "256Mi"),
         };
-        var leaving = new V1Toleration
-        {
-            Key = "node.kubernetes.io/unreachable",
-            OperatorProperty = "Exists",
-            Effect = "NoExecute",
-            TolerationSeconds = LeavesLostHostAfterSeconds,
-        };
         var pod = JobObjects.BuildPod(cluster.Spec, container, [.. VolumesOf(task)], user: null) with
         {
             PriorityClassName = cluster.Spec.Scheduling.PriorityClassName,
-            Tolerations = [.. cluster.Spec.Scheduling.Tolerations ?? [], leaving],
+            Tolerations = [.. cluster.Spec.Scheduling.Tolerations ?? [], LeavesLostHost],
         };
         return PodAdditions.Apply(task.Follow, labels, pod);
     }

@@ -16,7 +16,7 @@ public static class JobObjects
     public const string NewerImageOption = "--needs-a-newer-job-image-for";
 
     /// <summary>The user of the operator's image.</summary>
-    const int UserId = 1654;
+    internal const int UserId = 1654;
 
     /// <summary>One name for all backups of a cluster, so that the API server allows only one at a time.</summary>
     public static string BackupName(string cluster) => $"{cluster}-slotwise-backup";
@@ -32,7 +32,7 @@ public static class JobObjects
     {
         var labels = LabelsOf(task, settings);
         var pod = BuildPod(cluster, task, settings, isOpenShift ? null : UserId);
-        var template = PodAdditions.Apply(settings, labels, pod);
+        var template = StoreAffinity.ForJob(PodAdditions.Apply(settings, labels, pod), task, cluster.Spec);
         var controller = ClusterMetadata.Owner(cluster) with
         {
             Kind = owner.Kind,
@@ -65,7 +65,7 @@ public static class JobObjects
             BuildContainer(task, settings, shards: 0) with { Args = arguments },
             [.. VolumesOf(task).Where(one => one.Volume.Name is "store" or "roots")],
             isOpenShift ? null : UserId);
-        var template = PodAdditions.Apply(settings, labels, pod);
+        var template = StoreAffinity.ForJob(PodAdditions.Apply(settings, labels, pod), task, spec);
         return new V1Pod
         {
             Metadata = template.Metadata! with { NamespaceProperty = task.Namespace },
@@ -131,7 +131,7 @@ public static class JobObjects
         };
     }
 
-    static SortedDictionary<string, string> LabelsOf(JobTask task, JobSettings settings)
+    internal static SortedDictionary<string, string> LabelsOf(JobTask task, JobSettings settings)
     {
         var given = settings.PodLabels?.ToDictionary() ?? [];
         var labels = new SortedDictionary<string, string>(given, StringComparer.Ordinal)
@@ -148,7 +148,7 @@ public static class JobObjects
         return labels;
     }
 
-    static V1Container BuildContainer(JobTask task, JobSettings settings, int shards) => new()
+    internal static V1Container BuildContainer(JobTask task, JobSettings settings, int shards) => new()
     {
         Name = Container,
         Image = settings.Image,
@@ -172,7 +172,7 @@ public static class JobObjects
         _ => task.Source?.NewField,
     };
 
-    static IEnumerable<(string Path, V1Volume Volume)> VolumesOf(JobTask task)
+    internal static IEnumerable<(string Path, V1Volume Volume)> VolumesOf(JobTask task)
     {
         yield return (SecretDirectory, new() { Name = "job", Secret = new(JobSecret.NameOf(task.Cluster)) });
         if (task.Store.Volume is { ClaimName: var claim })

@@ -22,13 +22,7 @@ public static class Policies
         var search = hasModules || ModuleLines.Of(cluster.Spec.Modules) != "" ? ClusterPorts.Search : [];
         var given = cluster.Spec.NetworkPolicy;
         var members = PodsWith(ClusterMetadata.Selector(cluster));
-        var operators = PodsWith(Label(RedisClusterLabels.Name, OperatorName)) with
-        {
-            NamespaceSelector = new()
-            {
-                MatchLabels = Label(NamespaceLabel, operatorNamespace ?? cluster.Metadata.NamespaceProperty!),
-            },
-        };
+        var operators = Operators(cluster, operatorNamespace);
         V1NetworkPolicyPeer[] jobs =
             cluster.Spec is { Backup: null, RestoreFrom: null } ? [] : [PodsWith(JobObjects.Selector(cluster))];
         var followers = new[] { RedisClusterLabels.Follower, RedisClusterLabels.Follows }
@@ -52,6 +46,22 @@ public static class Policies
             },
         };
     }
+
+    /// <summary>Lets the operator ask the archiver, also in a namespace that denies by default.</summary>
+    public static V1NetworkPolicy BuildForArchiver(RedisCluster cluster, string? operatorNamespace) => new()
+    {
+        Metadata = ClusterMetadata.Owned(cluster, ArchiverObjects.NameOf(cluster.Metadata.Name!)),
+        Spec = new V1NetworkPolicySpec
+        {
+            PodSelector = new V1LabelSelector { MatchLabels = ArchiverObjects.Selector(cluster.Metadata.Name!) },
+            PolicyTypes = ["Ingress"],
+            Ingress = Admit(
+                cluster.Spec.NetworkPolicy?.Clients is { } named
+                    ? [Operators(cluster, operatorNamespace), .. named]
+                    : null,
+                [ClusterPorts.ArchiveReport]),
+        },
+    };
 
     /// <summary>The namespace from which a policy of ours admits the operator; null if it names none.</summary>
     public static string? OperatorNamespaceOf(V1NetworkPolicy? policy) =>
@@ -80,6 +90,15 @@ public static class Policies
     static V1NetworkPolicyIngressRule[] Admit(IReadOnlyList<V1NetworkPolicyPeer>? peers, int[] ports) =>
         peers is [] || ports is [] ? []
         : [new() { FromProperty = peers, Ports = [.. ports.Select(port => new V1NetworkPolicyPort(port, "TCP"))] }];
+
+    static V1NetworkPolicyPeer Operators(RedisCluster cluster, string? operatorNamespace) =>
+        PodsWith(Label(RedisClusterLabels.Name, OperatorName)) with
+        {
+            NamespaceSelector = new()
+            {
+                MatchLabels = Label(NamespaceLabel, operatorNamespace ?? cluster.Metadata.NamespaceProperty!),
+            },
+        };
 
     static V1NetworkPolicyPeer PodsWith(SortedDictionary<string, string> labels) =>
         new() { PodSelector = new V1LabelSelector { MatchLabels = labels } };

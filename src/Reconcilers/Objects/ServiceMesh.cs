@@ -52,6 +52,19 @@ public sealed record ServiceMesh(
     public static ServiceMesh? Of(RedisCluster cluster, V1Pod pod) =>
         Array.Find(All, mesh => mesh.IsIn(pod) && !mesh.ExcludesPorts(cluster, pod.Metadata));
 
+    /// <summary>Adds the annotations by which meshes leave these inbound ports alone. The given ones win.</summary>
+    public static SortedDictionary<string, string> ExcludeInbound(
+        IReadOnlyDictionary<string, string>? given, string ports)
+    {
+        var annotations = new SortedDictionary<string, string>(given?.ToDictionary() ?? [], StringComparer.Ordinal);
+        foreach (var name in All.SelectMany(mesh => mesh.Exclusions.Take(1)))
+        {
+            annotations.TryAdd(name, ports);
+        }
+
+        return annotations;
+    }
+
     /// <summary>Whether the mesh leaves the servers of this pod template alone.</summary>
     public bool IsKeptOutBy(RedisCluster cluster, V1ObjectMeta template) =>
         (OptOut.IsLabel ? template.Labels : template.Annotations)?.GetValueOrDefault(OptOut.Key) == OptOut.Value

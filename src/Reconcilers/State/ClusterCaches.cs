@@ -42,6 +42,9 @@ public sealed record ClusterCaches
     /// <summary>The Deployment and the pods of a cluster's follower. Only the operator reads them.</summary>
     public Func<NamespacedName, FollowerObservation> Followers { get; init; } = _ => new();
 
+    /// <summary>The objects of a cluster's archiver; null while they have not been read.</summary>
+    public Func<RedisCluster, ArchiverObservation?> Archivers { get; init; } = _ => null;
+
     public EndedPods EndedPods { get; init; } = new();
 
     /// <summary>The cluster that an object names in its label; null if it names none.</summary>
@@ -72,6 +75,29 @@ public sealed record ClusterCaches
     public static IEnumerable<NamespacedName> GatewaysOf(RedisCluster cluster) => cluster.Spec.IsExposed
         ? [new(cluster.Metadata.NamespaceProperty!, ClusterNames.Gateway(cluster.Metadata.Name!))]
         : [];
+
+    public static IEnumerable<NamespacedName> ArchiversOf(RedisCluster cluster) => cluster.Spec.IsArchived
+        ? [new(cluster.Metadata.NamespaceProperty!, ArchiverObjects.NameOf(cluster.Metadata.Name!))]
+        : [];
+
+    public static IEnumerable<NamespacedName> ArchiveClaimsOf(RedisCluster cluster) =>
+        cluster.Spec is { IsArchived: true, Backup.Store.Volume: { } volume }
+            ? [new(cluster.Metadata.NamespaceProperty!, volume.ClaimName)]
+            : [];
+
+    /// <summary>The <see cref="Archivers"/> of these caches.</summary>
+    public static Func<RedisCluster, ArchiverObservation?> ArchiversIn(
+        INamedObjects<V1Deployment> deployments,
+        INamedObjects<V1PersistentVolumeClaim> claims,
+        Func<NamespacedName, IReadOnlyList<V1Pod>?> podsOf) => cluster =>
+        {
+            V1PersistentVolumeClaim? claim = null;
+            return deployments.TryGet(ArchiversOf(cluster).Single(), out var deployment)
+                && podsOf(NamespacedName.Of(cluster)) is { } pods
+                && ArchiveClaimsOf(cluster).All(name => claims.TryGet(name, out claim))
+                    ? new ArchiverObservation(deployment, pods) { Claim = claim }
+                    : null;
+        };
 
     /// <summary>The <see cref="NamedSecrets"/> of a cache that holds them whole.</summary>
     public static Func<RedisCluster, IReadOnlyDictionary<string, V1Secret?>> SecretsIn(INamedObjects<V1Secret> cache) =>

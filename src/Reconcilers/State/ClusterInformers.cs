@@ -53,6 +53,16 @@ public sealed class ClusterInformers
         var followerPods = AddNamed<V1Pod>(
             IfFollowing,
             key => new() { Namespace = key.Namespace, LabelSelector = FollowerObjects.SelectorOf(key.Name) });
+        var archivers = AddNamed<V1Deployment>(ClusterCaches.ArchiversOf);
+        var archiveClaims = AddNamed<V1PersistentVolumeClaim>(ClusterCaches.ArchiveClaimsOf);
+        var archiverPods = AddNamed<V1Pod>(
+            cluster => cluster.Spec.IsArchived ? [NamespacedName.Of(cluster)] : [],
+            cluster => new()
+            {
+                Namespace = cluster.Namespace,
+                LabelSelector = $"{RedisClusterLabels.Archiver}={cluster.Name}",
+                Transform = Trim,
+            });
         var endedPods = new EndedPods();
         Caches = new ClusterCaches
         {
@@ -75,6 +85,7 @@ public sealed class ClusterInformers
             Certificates = certificates,
             Gateways = gateways,
             GatewayPods = gatewayPods.List,
+            Archivers = ClusterCaches.ArchiversIn(archivers, archiveClaims, archiverPods.List),
             Followers = key => followers.List(key) is { } found
                 ? new() { Deployment = found.SingleOrDefault(), Pods = followerPods.List(key) }
                 : new(),

@@ -90,6 +90,9 @@ public sealed record ClusterObservation
 
     public FollowerObservation Follower { get; init; } = new();
 
+    /// <summary>Null without <c>spec.backup.continuous</c>, and while its objects have not been read.</summary>
+    public ArchiverObservation? Archiver { get; init; }
+
     /// <summary>Only for a new cluster: see <see cref="InheritedFence.FindSuccessorToken"/>.</summary>
     public int? SuccessorToken { get; init; }
 
@@ -98,6 +101,10 @@ public sealed record ClusterObservation
 
     /// <summary>The Secret with the passwords of the operator and of replication; null if there is none yet.</summary>
     public V1Secret? CredentialsSecret => FindCredentials(Cluster, Objects);
+
+    /// <summary>Whoever owns it: a restored one has no owner yet.</summary>
+    public V1Secret? ArchiverSecret =>
+        Objects.Secrets.FirstOrDefault(secret => secret.Metadata.Name == ArchiverObjects.NameOf(Key.Name));
 
     public static V1Secret? FindCredentials(RedisCluster cluster, ClusterObjects objects) =>
         objects.Secrets.FirstOrDefault(secret =>

@@ -24,6 +24,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
 
     public GatewayObserver Gateways { get; init; } = new(caches);
 
+    public ArchiverObserver Archivers { get; init; } = new(caches, redis, time);
+
     public JobInformers? Jobs { get; init; }
 
     public ServiceChecks Services { get; init; } = new();
@@ -44,6 +46,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
     {
         var watchedSince = WatchedSince;
         var key = NamespacedName.Of(cluster);
+        var archiver = await Archivers.ObserveAsync(cluster, cancellationToken);
         var objects = caches.Read(key);
         var askedShards = cluster.Spec.Shards;
         cluster = AutoscaledShards.ApplyTo(cluster, objects);
@@ -101,6 +104,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             Hosts = FindHosts(notes, pods),
             Doors = doors,
             Published = published,
+            Archiver = archiver,
             Gateway = Gateways.Observe(cluster, published),
             Jobs = Jobs?.Read(key, cluster.Spec),
             SuccessorToken = secret is null ? InheritedFence.FindSuccessorToken(caches, key) : null,
@@ -135,6 +139,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
     public void Forget(NamespacedName cluster)
     {
         Gateways.Forget(cluster);
+        Archivers.Forget(cluster);
         _strayKeys.Forget(cluster);
         Services.Forget(cluster);
         Usage?.Forget(cluster);

@@ -62,7 +62,7 @@ public sealed class JobInformers
         return new JobObservation([.. _backups.OwnedBy(key).OrderBy(one => one.Metadata.CreationTimestamp)], image)
         {
             Jobs = _jobs.OwnedBy(key),
-            Pods = _pods.OwnedBy(key),
+            Pods = [.. _pods.OwnedBy(key).Where(pod => !pod.Metadata.Labels!.ContainsKey(RedisClusterLabels.Archiver))],
             Source = spec?.RestoreFrom?.Backup is { } name ? _backups.Get(new(key.Namespace, name)) : null,
         };
     }

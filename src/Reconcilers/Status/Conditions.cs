@@ -26,6 +26,7 @@ public static class Conditions
     public const string CertificateExpiring = "CertificateExpiring";
     public const string Exposed = "Exposed";
     public const string SpecWarning = "SpecWarning";
+    public const string Archiving = "Archiving";
     public const string BackupOverdue = "BackupOverdue";
     public const string BackupHeld = "BackupHeld";
     public const string Restored = "Restored";
@@ -65,6 +66,7 @@ public static class Conditions
             .. SpecWarnings.Judge(view),
             .. JudgeVolumes(view),
             .. SecurityConditions.Judge(view),
+            .. ArchiveStatus.Judge(view),
             .. BackupConditions.Judge(view),
             .. WriteConditions.Judge(view),
             .. CapacityConditions.Judge(view),

@@ -54,6 +54,7 @@ public static class StatusBuilder
                 : null,
             Binding = PublishBinding.Find(view) is { } secret ? new() { Name = secret.Metadata.Name! } : null,
             LastBackupTime = BackupConditions.LastTime(view),
+            History = ArchiveStatus.BuildHistory(view),
             Operation = BuildOperation(view),
         };
     }

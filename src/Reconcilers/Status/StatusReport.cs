@@ -54,6 +54,12 @@ public static class StatusReport
             }
         }
 
+        if (Find(after, Conditions.Archiving) is { Status: "False", Reason: not ArchiveStatus.Starting } archiving
+            && Find(before, Conditions.Archiving)?.Reason != archiving.Reason)
+        {
+            yield return (EventType.Warning, archiving.Reason!, archiving.Message!);
+        }
+
         var (followed, follows) = (Find(before, Conditions.Following), Find(after, Conditions.Following));
         var record = WriteState.Of(view).Now;
         var promotion = ReleasedWords.ResultOf(record);

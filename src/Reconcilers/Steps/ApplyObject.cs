@@ -77,6 +77,8 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
                 action with { Reason = "spec.backup" },
             _ when Desired.Metadata.Name == FollowerObjects.NameOf(view.Observation.Key.Name) =>
                 action with { Reason = "spec.follow" },
+            _ when Desired.Metadata.Name == ArchiverObjects.NameOf(view.Observation.Key.Name) =>
+                action with { Reason = "spec.backup.continuous" },
             V1PodDisruptionBudget or V1Secret or V1Deployment => action with { Reason = "spec.access" },
             V1Certificate => action with { Reason = "spec.tls" },
             _ => action,

@@ -37,6 +37,8 @@ public sealed record ClusterFigures
     /// <summary>Since when slots or nodes are missing; null while none are.</summary>
     public required DateTimeOffset? NotWholeSince { get; init; }
 
+    public ArchiveLag? ArchiveLag { get; init; }
+
     public DateTimeOffset? LastBackupTime { get; init; }
 
     public DateTimeOffset? KeysLostAt { get; init; }
@@ -85,6 +87,7 @@ public sealed record ClusterFigures
             NotWholeSince = isWhole ? null
                 : before is null ? NotReadySince(status) ?? view.Observation.At
                 : before.NotWholeSince ?? view.Observation.At,
+            ArchiveLag = ArchiveLag.After(before?.ArchiveLag, view, status),
             LastBackupTime = status.LastBackupTime,
             KeysLostAt = LossNote.Of(view.Observation.CredentialsSecret)?.At,
             FollowLag = writes is { Report: null } && before?.Follower?.SyncedAt is { } known

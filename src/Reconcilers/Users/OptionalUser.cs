@@ -22,6 +22,7 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
         Of(view, Credentials.RestoreUser, RestoreState.Of(view).IsClosed, () => ""),
         Of(view, Credentials.FollowerUser, WriteState.Of(view).Next?.Follow is not null,
             () => Credentials.FollowingRules(WriteState.Of(view).Now)),
+        Of(view, Credentials.ArchiverUser, view.Spec.IsArchived, () => ""),
     ];
 
     static OptionalUser Of(ClusterView view, string name, bool isWanted, Func<string> moreRules)

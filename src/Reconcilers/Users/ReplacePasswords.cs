@@ -91,6 +91,7 @@ public static class ReplacePasswords
             : isUnused ? null
             : login.User == Credentials.ExporterUser ? FindOldExporter(view, login)
             : login.User == GatewaySettings.User ? FindOldGateway(view, login)
+            : login.User == Credentials.ArchiverUser ? FindOldArchiver(view.Observation, login)
             : null;
     }
 
@@ -119,6 +120,12 @@ public static class ReplacePasswords
         where ExporterSidecar.IsIn(pod.Pod.Metadata)
         where ExporterSidecar.ReplacementsOf(pod.Pod.Metadata) != login.Replacements
         select $"the rolling update has replaced {pod.Name}, whose exporter has it").FirstOrDefault();
+
+    static string? FindOldArchiver(ClusterObservation seen, OwnLogin login) =>
+        seen is { Jobs: not null, Archiver.Pods: var pods, ArchiverSecret: { } secret }
+        && (Credentials.Read(secret, login.User) != login.InUse || pods.Any(pod => WorkerFiles.MayLack(pod, secret)))
+            ? "the archiver has the new one"
+            : null;
 
     static string? FindOldGateway(ClusterView view, OwnLogin login)
     {

@@ -31,20 +31,47 @@ sealed class BackupCommand
         StorePod.BuildCommand(),
     };
 
-    Command List() => WithSource(
-        new("list", "Lists the complete backups in a store, the oldest first") { _store },
-        (result, source, token) =>
+    Command List()
+    {
+        var history = new Option<bool>("--history") { Description = "Only the seconds that can be restored" };
+        var command = new Command("list", "Lists the complete backups and the history in a store") { _store, history };
+        return WithSource(command, (result, source, token) =>
         {
-            var broken = new List<TransferException>();
-            var whole = BackupListing.Read(source, broken.Add, token);
-            broken.ForEach(error => result.InvocationConfiguration.Error.WriteLine(error.Message));
-            _options.Print(result, whole, ManifestJson.Default.ManifestArray, Show);
+            var isBroken = false;
+            if (result.GetValue(history))
+            {
+                _options.Print(result, ReadHistories(), BackupJson.Default.HistoryListingArray, ShowHistories);
+            }
+            else
+            {
+                var backups = BackupListing.Read(source, Warn, token);
+                _options.Print(result, backups, ManifestJson.Default.ManifestArray, ShowAll);
+            }
+
             return Task.CompletedTask;
 
-            string Show(Manifest[] all) => all is not [] ? BackupListing.Table(all)
-                : broken is not [] ? $"There are no backups in {source.Store.Place} that can be read."
-                : BackupListing.DescribeNone(source, place => _options.Open(result, place), token);
+            HistoryListing[] ReadHistories() => HistoryListing.Read(source, Warn, token);
+
+            string ShowHistories(HistoryListing[] all) => all is []
+                ? $"There is no history in {source.Store.Place} that can be read."
+                : string.Join("\n\n", all.Select(one => one.Describe()));
+
+            string ShowAll(Manifest[] backups) => (backups, ReadHistories()) switch
+            {
+                ([], []) when isBroken => $"There are no backups in {source.Store.Place} that can be read.",
+                ([], []) => BackupListing.DescribeNone(source, place => _options.Open(result, place), token),
+                (_, []) => BackupListing.Table(backups),
+                ([], var histories) => ShowHistories(histories),
+                (_, var histories) => $"{BackupListing.Table(backups)}\n\n{ShowHistories(histories)}",
+            };
+
+            void Warn(TransferException error)
+            {
+                isBroken = true;
+                result.InvocationConfiguration.Error.WriteLine(error.Message);
+            }
         });
+    }
 
     Command Verify() => WithSource(
         new("verify", "Reads a backup back: its checksums and every record") { _store, _id },
@@ -131,6 +158,7 @@ sealed class BackupCommand
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]
 [JsonSerializable(typeof(ExportResult))]
+[JsonSerializable(typeof(HistoryListing[]))]
 [JsonSerializable(typeof(DeleteResult))]
 [JsonSerializable(typeof(OrderedResult))]
 sealed partial class BackupJson : JsonSerializerContext;

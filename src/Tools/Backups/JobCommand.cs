@@ -177,7 +177,7 @@ static class JobCommand
             : new JobReport(JobReport.Restored, "a pod finished the restore, but its figures and warnings are unknown");
     }
 
-    static EncryptionKey? FindKey(BackupStore store) => store.EncryptionSecret is not { } secret ? null
+    public static EncryptionKey? FindKey(BackupStore store) => store.EncryptionSecret is not { } secret ? null
         : File.Exists(JobObjects.KeyFile) ? new EncryptionKey(File.ReadAllBytes(JobObjects.KeyFile))
         : throw new TransferException(
             Failure.WrongKey,

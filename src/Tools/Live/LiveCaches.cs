@@ -19,6 +19,11 @@ static class LiveCaches
         var certificates = FindAsync<V1Certificate>(ClusterCaches.CertificatesOf(cluster));
         var gateways = FindAsync<V1Deployment>(ClusterCaches.GatewaysOf(cluster));
         var gatewayPods = cluster.Spec.IsExposed ? await api.ListAsync<V1Pod>(name, RedisClusterLabels.Gateway, cancellationToken) : [];
+        var archivers = await FindAsync<V1Deployment>(ClusterCaches.ArchiversOf(cluster));
+        var archiveClaims = await FindAsync<V1PersistentVolumeClaim>(ClusterCaches.ArchiveClaimsOf(cluster));
+        var archiverPods = cluster.Spec.IsArchived
+            ? await api.ListAsync<V1Pod>(name, RedisClusterLabels.Archiver, cancellationToken)
+            : [];
         await Task.WhenAll(sets, secrets, maps, services, claims, policies, budgets, named, certificates, gateways);
 
         var noted = (await sets).List().SelectMany(MemberNote.ReadAll).Select(note => note.Host);
@@ -38,6 +43,7 @@ static class LiveCaches
             Certificates = await certificates,
             Gateways = await gateways,
             GatewayPods = _ => gatewayPods,
+            Archivers = ClusterCaches.ArchiversIn(archivers, archiveClaims, _ => archiverPods),
             Hosts = await FindAsync<V1Node>(hosts.Select(host => new NamespacedName("", host!))),
         };
 

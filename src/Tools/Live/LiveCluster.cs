@@ -55,7 +55,9 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     {
         var caches = await LiveCaches.ReadAsync(Api, cluster, cancellationToken);
         ClusterObservation? last = null;
-        return new ClusterView(await AskAsync(caches.Pods.List(), LookAsync) with { UnsearchedMasters = [] });
+        var archiver = cluster.Spec.IsArchived ? caches.Archivers(cluster) : null;
+        IReadOnlyList<V1Pod> pods = [.. caches.Pods.List(), .. archiver?.Pods ?? []];
+        return new ClusterView(await AskAsync(pods, LookAsync) with { UnsearchedMasters = [] });
 
         async Task<(ClusterObservation, bool?)> LookAsync()
         {
@@ -77,6 +79,7 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
                 WatchedSince = cluster.Metadata.CreationTimestamp ?? DateTimeOffset.UnixEpoch,
                 TriesServices = false,
                 Usage = null,
+                Archivers = new(caches, Redis, TimeProvider.System) { Patience = ArchiverObserver.AnswersWithin },
                 Gateways = new GatewayObserver(caches, findOperatorImage: FindGatewayImage),
             }.ObserveAsync(cluster, cancellationToken);
 

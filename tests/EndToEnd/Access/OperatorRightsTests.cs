@@ -13,6 +13,7 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
     static readonly SortedDictionary<string, string> NotNeeded = new(StringComparer.Ordinal)
     {
         ["create /persistentvolumeclaims"] = "asked only about a pod that stays missing, as in AdmissionTests",
+        ["delete networking.k8s.io/networkpolicies"] = "only when an archiver is switched off, as in HistoryTests",
         ["patch events.k8s.io/events"] = "the same event is only counted for ten minutes",
         ["update redis.slotwise.dev/redisclusters/finalizers"] = "no request: admission asks for it where OwnerReferencesPermissionEnforcement is on",
         ["update redis.slotwise.dev/redisbackups/finalizers"] = "the same",

@@ -298,6 +298,22 @@ tests:
               runbook_url: docs/operations.md#slotwisebackupoverdue
       - {eval_time: 40m, alertname: SlotwiseBackupOverdue, exp_alerts: []}
 
+  - name: The store is away, and the archive catches up
+    interval: 1m
+    input_series:
+      - series: slotwise_cluster_archive_lag_seconds{namespace="shop", rediscluster="orders"}
+        values: 0+60x9 4x5
+    alert_rule_test:
+      - {eval_time: 6m, alertname: SlotwiseArchiveBehind, exp_alerts: []}
+      - eval_time: 8m
+        alertname: SlotwiseArchiveBehind
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, severity: warning}
+            exp_annotations:
+              summary: The archive of shop/orders is 480 s behind.
+              runbook_url: docs/operations.md#slotwisearchivebehind
+      - {eval_time: 11m, alertname: SlotwiseArchiveBehind, exp_alerts: []}
+
   - name: a follower falls behind, and catches up
     interval: 1m
     input_series:

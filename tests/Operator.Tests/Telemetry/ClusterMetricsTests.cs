@@ -35,6 +35,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
     static readonly ClusterFigures Following = Figures with
     {
         FollowLag = TimeSpan.FromSeconds(17),
+        ArchiveLag = new(TimeSpan.FromSeconds(23), default),
         Follower = new("run") { LagBytes = 18, TotalKeys = 20, CopiedKeys = 1, Recopies = 21 },
     };
 
@@ -65,7 +66,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
             $$"""failovers_total{cause="process_ended",{{Orders}}} 14""", $$"""failovers_total{cause="pod_deleted",{{Orders}}} 15""", $$"""failovers_total{cause="unreachable",{{Orders}}} 16""",
             $$"""follow_lag_seconds{{{Orders}}} 17""", $$"""follow_pending_bytes{{{Orders}}} 18""",
             $$"""follow_keys_left{{{Orders}}} 19""", $$"""follow_recopies_total{{{Orders}}} 21""",
-            $$"""follow_phase{{{Orders}}} 0""",
+            $$"""follow_phase{{{Orders}}} 0""", $$"""archive_lag_seconds{{{Orders}}} 23""",
             $$"""memory_skew_percent{{{Orders}}} 41""", $$"""load_skew_percent{{{Orders}}} 22""",
         ];
         Assert.Equal(expected.Select(line => $"slotwise_cluster_{line}").Order(StringComparer.Ordinal), (await ClusterLinesAsync()).Order(StringComparer.Ordinal));

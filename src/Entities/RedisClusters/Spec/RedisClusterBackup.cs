@@ -19,7 +19,10 @@ public sealed record RedisClusterBackup
     /// <summary>A backup stays while either limit keeps it, and the newest always. Without limits, all stay.</summary>
     public BackupsToKeep? Keep { get; init; }
 
-    /// <summary>The pod that makes a backup.</summary>
+    /// <summary>Archives every write to the store, so that any second can be restored.</summary>
+    public ContinuousBackup? Continuous { get; init; }
+
+    /// <summary>The pod that makes a backup, and that of the archiver.</summary>
     public JobSettings? Job { get; init; }
 
     /// <summary>The schedule's first time after that one; null without a valid schedule.</summary>
@@ -28,6 +31,17 @@ public sealed record RedisClusterBackup
         && TimeZoneInfo.TryFindSystemTimeZoneById(TimeZone ?? "UTC", out var zone)
             ? cron.GetNextOccurrence(time, zone)?.ToUniversalTime()
             : null;
+}
+
+/// <summary>The history of a cluster's writes.</summary>
+public sealed record ContinuousBackup
+{
+    /// <summary>Whether an archiver runs. Switching it off deletes no file.</summary>
+    public required bool Enabled { get; init; }
+
+    /// <summary>For how many days a second can be restored. By default 7.</summary>
+    [Range(1, 365)]
+    public int? Days { get; init; }
 }
 
 /// <summary>Which backups stay.</summary>

@@ -179,6 +179,10 @@ public sealed record RedisClusterSpec
     [JsonIgnore]
     public bool IsExposed => Access is { Type: not AccessType.Internal };
 
+    /// <summary>Whether every write shall be archived.</summary>
+    [JsonIgnore]
+    public bool IsArchived => Backup?.Continuous is { Enabled: true };
+
     /// <summary>Whether every server shall announce the address of a Service.</summary>
     [JsonIgnore]
     public bool AnnouncesServices => Announce == AnnouncedAddresses.ServiceAddresses;

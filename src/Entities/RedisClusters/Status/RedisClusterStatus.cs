@@ -14,7 +14,8 @@ public sealed record RedisClusterStatus
     /// and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed.
     /// In a service mesh also Meshed. With backup also BackupOverdue and BackupHeld, and with restoreFrom also
     /// Restored. With follow also Following and Promotable, and while writes are refused also ReadOnly. With
-    /// autoscaling also Autoscaled, and while the shards carry unequal parts also Skewed.
+    /// autoscaling also Autoscaled, and while the shards carry unequal parts also Skewed. With backup.continuous also
+    /// Archiving.
     /// </summary>
     [ListMap("type")]
     public IReadOnlyList<V1Condition> Conditions { get; init => field = value ?? []; } = [];
@@ -62,6 +63,9 @@ public sealed record RedisClusterStatus
 
     /// <summary>When the last good backup was taken.</summary>
     public DateTimeOffset? LastBackupTime { get; init; }
+
+    /// <summary>The seconds that can be restored; absent while no archiver answers.</summary>
+    public RedisClusterHistory? History { get; init; }
 
     /// <summary>What is being done; absent when nothing is.</summary>
     public RedisClusterOperation? Operation { get; init; }

@@ -22,7 +22,8 @@ static class PodSettingsRules
         .. CheckLabels($"{field}.podLabels", job?.PodLabels),
         .. from key in job?.PodLabels?.Keys ?? []
            where key is RedisClusterLabels.Cluster or RedisClusterLabels.Job or RedisClusterLabels.Gateway
-               or RedisClusterLabels.Follower or RedisClusterLabels.Relay
+               or RedisClusterLabels.Follower or RedisClusterLabels.Relay or RedisClusterLabels.Archiver
+               or RedisClusterLabels.Store
            select new FieldError($"{field}.podLabels", key, "the operator finds its pods by this label: remove it"),
     ];
 

@@ -15,6 +15,7 @@ public static class Checks
         (PersistenceCheck.Find, false),
         (VolumeCheck.Find, false),
         (BackupAgeCheck.Find, false),
+        (ArchiveCheck.Find, false),
         (KeyLossCheck.Find, false),
         (MemoryUseCheck.Find, false),
         (SkewCheck.Find, true),

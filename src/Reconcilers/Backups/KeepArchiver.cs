@@ -1,0 +1,75 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Backups;
+
+/// <summary>Keeps the objects of <c>spec.backup.continuous</c>. It never makes the cluster wait.</summary>
+public static class KeepArchiver
+{
+    public static RuleResult Plan(ClusterView view)
+    {
+        var seen = view.Observation;
+        var live = seen.ArchiverSecret;
+        var isOurs = live is not null && (view.IsOurs(live) || live.Metadata.IsOrphanOf(seen.Key.Name));
+
+        // The empty seconds before a restore's first key must not become the newest history.
+        if (!view.Spec.IsArchived || RestoreState.Of(view).WasClosed || seen.Archiver is { IsStoreForOnePod: true })
+        {
+            return isOurs ? RuleResult.Of([new RemoveArchiver(seen.Cluster)]) : RuleResult.Nothing;
+        }
+
+        if (!seen.WasFormed || view.Members.Count == 0
+            || ServeJobs.FindLogin(view, Credentials.ArchiverUser, live) is not { } login)
+        {
+            return RuleResult.Nothing;
+        }
+
+        var servers = ServeJobs.ListServers(view);
+        var orders = new ArchiveOrders
+        {
+            Days = view.Spec.Backup!.Continuous!.Days,
+            IsOfStandby = servers.IsStandby,
+            LostAt = LossNote.Of(seen.CredentialsSecret)?.At,
+            Released = BackupJob.ReleasedBy(seen.Cluster),
+        };
+        var identity = JobSecret.IdentityOf(seen.Cluster, JobSecret.Find(seen.Key.Name, seen.Objects.Secrets));
+        var secret = ArchiverObjects.BuildSecret(seen.Cluster, identity, orders, servers, login.Password);
+
+        // The Secret comes first and goes last, as only it tells of the others once the field is gone.
+        return RuleResult.Of(Apply(seen, secret, live) is [var step]
+            ? [step]
+            : [.. KeepPolicy(seen), .. KeepPods(seen, live!)]);
+    }
+
+    static IStep[] KeepPolicy(ClusterObservation seen)
+    {
+        var name = ArchiverObjects.NameOf(seen.Key.Name);
+        var live = seen.Objects.NetworkPolicies.FirstOrDefault(policy => policy.Metadata.Name == name);
+        var operatorNamespace = seen.Place?.Namespace ?? Policies.OperatorNamespaceOf(live);
+        return Apply(seen, Policies.BuildForArchiver(seen.Cluster, operatorNamespace), live);
+    }
+
+    static IStep[] KeepPods(ClusterObservation seen, V1Secret secret)
+    {
+        if (seen is not { Archiver: { } archiver, Jobs: { } jobs })
+        {
+            return [];
+        }
+
+        IStep[] tellings = [.. archiver.Pods.SelectMany(pod => WorkerFiles.Tell(pod, secret, seen.At))];
+        if (jobs.Complete(seen.Cluster.Spec.Backup!.Job) is not { } settings)
+        {
+            return tellings;
+        }
+
+        var isOpenShift = seen.Place?.IsOpenShift == true;
+        var deployment = ArchiverObjects.BuildDeployment(seen.Cluster, settings, archiver.Claim, isOpenShift);
+        return [.. tellings, .. Apply(seen, deployment, archiver.Deployment)];
+    }
+
+    static IStep[] Apply<T>(ClusterObservation seen, T desired, T? live)
+        where T : KubernetesObject<T>, IKubernetesObject<T> =>
+        ObjectApplier.IsApplied(desired, live) ? [] : [new ApplyObject<T>(desired, seen.Cluster.Metadata.Uid!)];
+}

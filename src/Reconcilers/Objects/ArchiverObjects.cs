@@ -1,0 +1,111 @@
+using System.Text.Json;
+
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>The archiver's Deployment and Secret. Its pod reaches servers and the store as a backup's does.</summary>
+public static class ArchiverObjects
+{
+    public const string Command = "archiver";
+    public const string OrdersKey = "orders.json";
+
+    /// <summary>
+    /// The cluster's uid, with which a question for the report has to come. Whoever can read it can read the status.
+    /// </summary>
+    public const string UidKey = "uid";
+
+    /// <summary>A deleted pod goes on for so long, so that its successor starts without a gap.</summary>
+    public static readonly TimeSpan Lingers = TimeSpan.FromSeconds(20);
+
+    const int LastUploadSeconds = 30;
+    const long Memory = 256 << 20;
+    const int ShardsInMemory = 30;
+
+    public static string NameOf(string cluster) => $"{cluster}-slotwise-archiver";
+
+    public static SortedDictionary<string, string> Selector(string cluster) =>
+        new(StringComparer.Ordinal) { [RedisClusterLabels.Archiver] = cluster };
+
+    public static V1Secret BuildSecret(
+        RedisCluster cluster, string identity, ArchiveOrders orders, JobServers servers, string password) => new()
+        {
+            Metadata = ClusterMetadata.Owned(cluster, NameOf(cluster.Metadata.Name!)),
+            Type = "Opaque",
+            Data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
+            {
+                [Credentials.ArchiverUser] = Encoding.UTF8.GetBytes(password),
+                [JobSecret.IdentityKey] = Encoding.UTF8.GetBytes(identity),
+                [JobSecret.ServersKey] = JsonSerializer.SerializeToUtf8Bytes(servers, JobJson.Default.JobServers),
+                [OrdersKey] = JsonSerializer.SerializeToUtf8Bytes(orders, ArchiveJson.Default.ArchiveOrders),
+                [UidKey] = Encoding.UTF8.GetBytes(cluster.Metadata.Uid!),
+            },
+        };
+
+    /// <param name="claim">The PVC that is the store, if it exists.</param>
+    public static V1Deployment BuildDeployment(
+        RedisCluster cluster, JobSettings settings, V1PersistentVolumeClaim? claim, bool isOpenShift)
+    {
+        var (ns, name) = NamespacedName.Of(cluster);
+        var task = new JobTask(ns, name, cluster.Spec.Backup!.Store)
+        {
+            ClusterCreatedAt = cluster.Metadata.CreationTimestamp!.Value,
+        };
+        var labels = JobObjects.LabelsOf(task, settings);
+        labels[RedisClusterLabels.Archiver] = name;
+        var annotations = ServiceMesh.ExcludeInbound(
+            settings.PodAnnotations, $"{ClusterPorts.ArchiveReport},{ClusterPorts.ArchiverReady}");
+        var pod = BuildPod(cluster.Spec, task, settings, isOpenShift ? null : JobObjects.UserId);
+        var template = PodAdditions.Apply(settings with { PodAnnotations = annotations }, labels, pod);
+        return new V1Deployment
+        {
+            Metadata = ClusterMetadata.Owned(cluster, NameOf(name)),
+            Spec = new V1DeploymentSpec
+            {
+                Replicas = 1,
+                RevisionHistoryLimit = 1,
+                Strategy = new V1DeploymentStrategy("RollingUpdate", new(MaxSurge: 1, MaxUnavailable: 0)),
+                Selector = new V1LabelSelector { MatchLabels = Selector(name) },
+                Template = StoreAffinity.ForArchiver(template, task.Store, claim),
+            },
+        };
+    }
+
+    static V1PodSpec BuildPod(RedisClusterSpec spec, JobTask task, JobSettings settings, long? user)
+    {
+        var container = JobObjects.BuildContainer(task, settings, spec.Shards) with
+        {
+            Args = [Command, $"{JobObjects.NewerImageOption}=backup.continuous"],
+            Resources = ResourcesOf(settings.Resources, spec.Shards),
+            ReadinessProbe = new(TcpSocket: new() { Port = ClusterPorts.ArchiverReady }, PeriodSeconds: 5),
+        };
+        (string, V1Volume)[] volumes =
+        [
+            (JobObjects.SecretDirectory, new() { Name = "job", Secret = new(NameOf(task.Cluster)) }),
+            ("/tmp", new() { Name = "spool", EmptyDir = new() }),
+            .. JobObjects.VolumesOf(task).Where(one => one.Path != JobObjects.SecretDirectory),
+        ];
+        return JobObjects.BuildPod(spec, container, volumes, user) with
+        {
+            ServiceAccountName = settings.ServiceAccountName,
+            TerminationGracePeriodSeconds = (long)Lingers.TotalSeconds + LastUploadSeconds,
+            PriorityClassName = spec.Scheduling.PriorityClassName,
+            Tolerations = [.. spec.Scheduling.Tolerations ?? [], FollowerObjects.LeavesLostHost],
+        };
+    }
+
+    /// <summary>A limit that suits a backup may be too low for an archiver.</summary>
+    static V1ResourceRequirements ResourcesOf(V1ResourceRequirements? given, int shards)
+    {
+        var needed = Memory * (1 + ((shards - 1) / ShardsInMemory));
+        var memory = $"{needed >> 20}Mi";
+        if (given is null || RedisConfig.MemoryLimit(given) is not { } limit || limit >= needed)
+        {
+            return given ?? JobObjects.Resources("100m", memory);
+        }
+
+        var limits = new SortedDictionary<string, Quantity>(given.Limits!.ToDictionary(), StringComparer.Ordinal)
+        {
+            ["memory"] = new(memory),
+        };
+        return given with { Limits = limits };
+    }
+}

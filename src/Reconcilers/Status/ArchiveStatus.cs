@@ -1,0 +1,119 @@
+using Slotwise.Reconcilers.State;
+using static Slotwise.Reconcilers.Status.Conditions;
+
+namespace Slotwise.Reconcilers.Status;
+
+/// <summary>What the status says of <c>spec.backup.continuous</c>. The growing range has no end there.</summary>
+public static class ArchiveStatus
+{
+    public const string Starting = "ArchiverStarting";
+
+    /// <summary>How many ranges and flushes a status has.</summary>
+    public const int MostListed = 10;
+
+    static readonly TimeSpan NotableLag = TimeSpan.FromSeconds(15);
+    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
+
+    /// <summary>No watch tells of a new report.</summary>
+    public static TimeSpan? FindInterval(ClusterView view) => view.Spec.IsArchived
+        ? TimeSpan.FromSeconds(Advise(view) is { Reason: Starting } ? 2 : 15)
+        : null;
+
+    public static IEnumerable<Condition> Judge(ClusterView view) => !view.Spec.IsArchived ? []
+        : FindStanding(view) is { } last ? [new(Archiving, last.Status == bool.TrueString, last.Reason!, last.Message!)]
+        : Advise(view) is { } advice ? [new(Archiving, false, advice.Reason, $"{advice.Problem}; {advice.Remedy}")]
+        : [new(Archiving, true, "Archiving", Describe(view.Observation.Archiver!))];
+
+    public static RedisClusterHistory? BuildHistory(ClusterView view)
+    {
+        if (view.Observation.Archiver?.Answer is not { Report.History: var history } answer)
+        {
+            return FindStanding(view) is null ? null : view.Observation.Cluster.Status?.History;
+        }
+
+        var growing = KeepsUp(answer) ? history.Ranges[^1] : null;
+        return new RedisClusterHistory
+        {
+            Ranges =
+            [
+                .. from range in history.Ranges.TakeLast(MostListed)
+                   select new RestorableRange { From = range.From, To = range == growing ? null : range.To },
+            ],
+            Flushes =
+            [
+                .. from flush in history.Flushes.TakeLast(MostListed)
+                   select new RecordedFlush { At = flush.At, Before = flush.Before },
+            ],
+        };
+    }
+
+    /// <summary>Why writes do not reach the store; null if they do.</summary>
+    public static Advice? Advise(ClusterView view)
+    {
+        var seen = view.Observation;
+        var logs = $"see kubectl logs -n {seen.Key.Namespace} -l {RedisClusterLabels.Archiver}={seen.Key.Name}";
+        return seen.Archiver switch
+        {
+            { Answer: { Report: { } report } answer } => KeepsUp(answer) ? null : AdviseOnLag(report, logs),
+            { IsStoreForOnePod: true, Claim.Metadata.Name: var claim } => new(
+                "StoreNotShared",
+                $"spec.backup.store: PVC {claim} is ReadWriteOncePod, so an archiver would lock backups out",
+                "name a ReadWriteOnce or ReadWriteMany PVC, or a bucket"),
+            _ when seen.Jobs is { } jobs && jobs.Complete(view.Spec.Backup!.Job) is null => new(
+                "JobImageUnknown", "the operator runs in no pod", "name an image of Slotwise in spec.backup.job.image"),
+            { Deployment: not null } archiver => AdviseOnSilence(archiver, seen.At, logs),
+            _ when seen.ArchiverSecret is null => new(Starting, "the archiver waits for the cluster", "see Ready"),
+            _ => new(Starting, "the archiver is being set up", "if this lasts, see Stalled and the operator's log"),
+        };
+    }
+
+    static bool KeepsUp(ArchiverAnswer answer) => answer.Lag <= NotableLag && answer.Report!.History.Ranges.Count > 0;
+
+    static Advice AdviseOnLag(ArchiveReport report, string logs)
+    {
+        var cause = report.Problem is null ? "" : $": {report.Problem}";
+        if (report.History.ArchivedUntil is { } until)
+        {
+            return new("ArchiveBehind", $"the history ends at {HistoryTime.Format(until)}{cause}", logs);
+        }
+
+        return report.Reason is null or "NeedsBase"
+            ? new(Starting, "the archiver has stored no second yet", $"if this lasts, {logs}")
+            : new("ArchiveBehind", $"the archiver has stored no second{cause}", logs);
+    }
+
+    static Advice AdviseOnSilence(ArchiverObservation archiver, DateTimeOffset now, string logs)
+    {
+        var since = archiver.Pods.Select(pod => pod.Metadata.CreationTimestamp)
+            .Append(archiver.Deployment!.Metadata.CreationTimestamp)
+            .Max();
+        var events = $"see the events of Deployment {archiver.Deployment.Metadata.Name} and of its pod";
+        return archiver.Trouble is { } trouble ? new("ArchiverSilent", $"the archiver does not run: {trouble}", events)
+            : now - since < StartsWithin ? new(Starting, "the archiver has not reported yet", $"if this lasts, {logs}")
+            : archiver.Speaker is null ? new("ArchiverSilent", "the archiver does not run", events)
+            : new(
+                "ArchiverSilent",
+                $"the archiver does not answer on port {ClusterPorts.ArchiveReport}, so its lag is unknown",
+                $"check its node and network policies, and {logs}");
+    }
+
+    static string Describe(ArchiverObservation archiver)
+    {
+        var history = archiver.Answer!.Report!.History;
+        var flush = history.Flushes is [.., { Before: { } before }]
+            ? $"; the second before the last flush is {HistoryTime.Format(before)}"
+            : "";
+        var successor = archiver.Trouble is { } trouble ? $"; the next archiver does not run: {trouble}" : "";
+        return $"every second since {HistoryTime.Format(history.Ranges[^1].From)} is archived{flush}{successor}";
+    }
+
+    /// <summary>The last verdict stands while a new operator waits for its first answer.</summary>
+    static V1Condition? FindStanding(ClusterView view)
+    {
+        var seen = view.Observation;
+        var isAwaited = seen.Archiver is null
+            ? view.Spec.IsArchived && (seen.At - seen.WatchedSince).Duration() < NotableLag
+            : seen.Archiver is { Speaker: not null, Answer: null };
+        return isAwaited ? seen.Cluster.Status?.Conditions.FirstOrDefault(one => one.Type == Archiving) : null;
+    }
+}

@@ -1,0 +1,46 @@
+using Slotwise.Data;
+using Slotwise.Data.History.Reading;
+
+namespace Slotwise.Tools.Backups;
+
+/// <summary>One cluster's history, as <c>slotwise backup list</c> shows it.</summary>
+sealed record HistoryListing(
+    string Id,
+    string Cluster,
+    string Namespace,
+    bool Encrypted,
+    IReadOnlyList<HistoryRange> Ranges,
+    IReadOnlyList<HistoryGap> Gaps,
+    IReadOnlyList<HistoryFlush> Flushes,
+    IReadOnlyList<HistoryHold> Held)
+{
+    /// <summary>A RedisBackup stands for one backup, and has no history.</summary>
+    public static HistoryListing[] Read(
+        BackupSource source, Action<TransferException> onBroken, CancellationToken token) =>
+        source.Named?.Id is null
+            ? [.. new HistoryCatalogue(source.Store, token).List(source.Named?.Owner, onBroken).Select(Of)]
+            : [];
+
+    public string Describe()
+    {
+        IEnumerable<(DateTimeOffset At, string Text)> lines =
+        [
+            .. Ranges.Select(range => (range.From, $"range  {Show(range.From)} to {Show(range.To)}")),
+            .. Gaps.Select(gap => (gap.From, $"gap    {Show(gap.From)} to {Show(gap.To)}: {gap.Cause}")),
+            .. Flushes.Select(flush => (flush.At, $"flush  {Show(flush.At)}{Undo(flush)}")),
+            .. Held.Select(one => (one.At, $"held   {Show(one.At)}: {Plural.Grouped(one.Keys, "key")} as {one.Id}")),
+        ];
+        var texts = lines.OrderBy(line => line.At).Select(line => line.Text).DefaultIfEmpty("no second yet");
+        return string.Join("\n  ", texts.Prepend($"History {Id} in {Namespace}{(Encrypted ? ", encrypted" : "")}"));
+    }
+
+    static HistoryListing Of(ClusterHistory history)
+    {
+        var (ranges, gaps, flushes, held) = history.Outline;
+        return new(history.Id, history.Owner.Name, history.Namespace, history.Encrypted, ranges, gaps, flushes, held);
+    }
+
+    static string Undo(HistoryFlush flush) => flush.Before is { } before ? $": undo with --time {Show(before)}" : "";
+
+    static string Show(DateTimeOffset time) => HistoryTime.Format(time);
+}

@@ -1,0 +1,114 @@
+using System.Buffers;
+using System.Net;
+using System.Net.Sockets;
+using Slotwise.Reconcilers.Status;
+
+namespace Slotwise.Tools.Backups;
+
+/// <summary>
+/// Where an archiver gives its report. It speaks RESP, so the operator and the commands reach it as they reach servers.
+/// </summary>
+sealed class ReportPort : IAsyncDisposable
+{
+    const int MostConnections = 32;
+    const int LongestQuestion = 1024;
+
+    readonly CancellationTokenSource _end = new();
+    readonly TcpListener _listener;
+    readonly Func<string, ArchiveReport?> _reportFor;
+    readonly Task _serving;
+
+    /// <param name="reportFor">Gets the uid in the question. Null for that of another cluster.</param>
+    public ReportPort(TcpListener listener, Func<string, ArchiveReport?> reportFor)
+    {
+        _listener = listener;
+        _reportFor = reportFor;
+        listener.Start();
+        _serving = ServeAsync();
+    }
+
+    public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
+
+    public async ValueTask DisposeAsync()
+    {
+        await _end.CancelAsync();
+        await _serving;
+        _listener.Dispose();
+        _end.Dispose();
+    }
+
+    static ArchiveReport Shorten(ArchiveReport report) => report with
+    {
+        History = report.History with
+        {
+            Ranges = [.. report.History.Ranges.TakeLast(ArchiveStatus.MostListed)],
+            Gaps = [.. report.History.Gaps.TakeLast(1)],
+            Flushes = [.. report.History.Flushes.TakeLast(ArchiveStatus.MostListed)],
+        },
+    };
+
+    /// <summary>The oldest connection gives way, so forgotten ones never keep the operator out.</summary>
+    async Task ServeAsync()
+    {
+        List<(Socket Socket, Task Talking)> open = [];
+        while (!_end.IsCancellationRequested)
+        {
+            try
+            {
+                var socket = await _listener.AcceptSocketAsync(_end.Token);
+                open.RemoveAll(one => one.Talking.IsCompleted);
+                open.Add((socket, Task.Run(() => TalkAsync(socket))));
+            }
+            catch (Exception error) when (error is SocketException or OperationCanceledException)
+            {
+                await Task.WhenAny(Task.Delay(100, _end.Token));
+            }
+
+            if (open.Count > MostConnections)
+            {
+                open[0].Socket.Dispose();
+                await open[0].Talking;
+            }
+        }
+
+        await Task.WhenAll(open.Select(one => one.Talking));
+    }
+
+    async Task TalkAsync(Socket socket)
+    {
+        var reader = new RespReader(new RespLimits(LongestQuestion, MaxDepth: 2, LongestQuestion / 2));
+        var buffer = new byte[LongestQuestion];
+        var kept = 0;
+        try
+        {
+            while (await socket.ReceiveAsync(buffer.AsMemory(kept), _end.Token) is > 0 and var count)
+            {
+                var unread = new ReadOnlySequence<byte>(buffer, 0, kept + count);
+                while (reader.TryRead(ref unread, out var question))
+                {
+                    var reply = new ArrayBufferWriter<byte>();
+                    RespWriter.WriteReply(reply, Answer(question), isResp3: false);
+                    await socket.SendAsync(reply.WrittenMemory, _end.Token);
+                }
+
+                kept = (int)unread.Length;
+                unread.CopyTo(buffer);
+            }
+        }
+        catch (Exception error) when (error
+            is SocketException or ObjectDisposedException or OperationCanceledException or RedisProtocolException)
+        {
+            // Whoever asked sees a connection that ended.
+        }
+        finally
+        {
+            socket.Dispose();
+        }
+    }
+
+    RespValue Answer(RespValue question) =>
+        question.Items is not [var name, var uid] || name.AsText() != ArchiverObserver.Question
+            ? RespValue.Error("ERR unknown command")
+        : _reportFor(uid.AsText() ?? "") is { } report ? RespValue.Text(Shorten(report).ToJson())
+        : RespValue.Error("ERR this is the archiver of another cluster");
+}

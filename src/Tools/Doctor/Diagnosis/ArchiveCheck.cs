@@ -1,0 +1,60 @@
+using Slotwise.Reconcilers.Status;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>Every write reaches the store within seconds.</summary>
+static class ArchiveCheck
+{
+    const string Name = "archive";
+
+    static readonly TimeSpan Recent = TimeSpan.FromDays(1);
+
+    public static IEnumerable<Finding> Find(Examination exam)
+    {
+        var seen = exam.View.Observation;
+        if (exam.View.Spec.IsArchived && FindLag(exam) is { } lag)
+        {
+            yield return lag;
+        }
+
+        var history = seen.Archiver?.Answer?.Report?.History;
+        if (history?.Gaps is [.., var gap] && seen.At - gap.To < Recent)
+        {
+            yield return new(
+                Urgency.Note,
+                Name,
+                $"the history has a gap from {HistoryTime.Format(gap.From)} to {HistoryTime.Format(gap.To)}: "
+                + gap.Cause,
+                $"slotwise backup list {seen.Key.Name} shows what can be restored");
+        }
+
+        if (history?.Flushes is [.., { Before: { } before } flush] && seen.At - flush.At < Recent)
+        {
+            yield return new(
+                Urgency.Note,
+                Name,
+                $"keys were flushed at {HistoryTime.Format(flush.At)}",
+                $"if you miss them, run slotwise restore {seen.Key.Name} -n {seen.Key.Namespace} "
+                + $"--time {HistoryTime.Format(before)}");
+        }
+    }
+
+    /// <summary>The operator's word counts where this terminal cannot ask the archiver.</summary>
+    static Finding? FindLag(Examination exam)
+    {
+        var seen = exam.View.Observation;
+        if (seen.Archiver?.Deployment is null || seen.IsOutOfReach)
+        {
+            return exam.Condition(Conditions.Archiving) is { Status: "False" } reported
+                ? new(UrgencyOf(reported.Reason), Name, reported.Message ?? "", "see the condition Archiving")
+                : null;
+        }
+
+        var behind = seen.Archiver.Answer?.Lag is { } lag ? $"the archive is {lag.TotalSeconds:0} s behind; " : "";
+        return ArchiveStatus.Advise(exam.View) is { } advice
+            ? new(UrgencyOf(advice.Reason), Name, behind + advice.Problem, advice.Remedy)
+            : null;
+    }
+
+    static Urgency UrgencyOf(string? reason) => reason == ArchiveStatus.Starting ? Urgency.Note : Urgency.Warning;
+}
