@@ -41,6 +41,7 @@ nav:
       - Rehearse a failover: drills.md
       - Back up: backups.md
       - Restore: restore.md
+      - Undo a FLUSHALL: undo.md
       - Disaster recovery: disaster-recovery.md
       - Will my application work?: applications.md
       - Migrate: moving-in.md

@@ -51,7 +51,7 @@ public static class OperatorRights
         new("batch", "jobs", ["create", "delete", .. Read]),
         new("cert-manager.io", "certificates", Apply),
         new("events.k8s.io", "events", ["create", "patch"]),
-        new("networking.k8s.io", "networkpolicies", [.. Apply, "delete"]),
+        new("networking.k8s.io", "networkpolicies", ["delete", .. Apply]),
         new("policy", "poddisruptionbudgets", ["create", "delete", "get", "list", "patch", "watch"]),
         .. ResourceKind.All.SelectMany(resource => ForOwn(resource.Kind.Group, resource.Kind.Plural)),
     ];

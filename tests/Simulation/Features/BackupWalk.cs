@@ -33,7 +33,13 @@ static class BackupWalk
     public static void AddBackups(Draft draft)
     {
         var schedule = draft.Pick("", ",'schedule':'* * * * *','timeZone':'UTC'");
-        var more = draft.Pick("", ",'keep':{'last':1}", $",'keep':{{'last':1,'days':1}},{Job}");
+        var more = draft.Pick(
+            "",
+            ",'continuous':{'enabled':true}",
+            ",'keep':{'last':1}",
+            ",'keep':{'last':1},'continuous':{'enabled':true}",
+            $",'keep':{{'last':1,'days':1}},{Job}",
+            $",'continuous':{{'enabled':true,'days':2}},{Job}");
         draft.BeginOrChange($"'backup':{{{draft.Pick(Stores)}{schedule}{more}}}");
         var at = draft.Beside();
         draft.Add(at, new BackupRequest("first", IsPinned: draft.OneIn(2)));
@@ -66,6 +72,7 @@ static class BackupWalk
         var source = draft.Pick(
             "'backup':'earlier'",
             $"{store},'id':'latest','cluster':'former'",
+            $"{store},'time':'2026-01-12T09:41:07Z'",
             $"{store},'id':'latest','cluster':'{PlayedRestore.WithoutBackups}','startEmptyIfNoBackup':true",
             $"{store},'files':['dump.rdb'],'database':1,'keys':['restored-*'],{Job}");
         draft.Begin($"'restoreFrom':{{{source}}}");

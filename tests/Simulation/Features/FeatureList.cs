@@ -17,6 +17,7 @@ static class FeatureList
         new("spec.backup.schedule", "a scheduled backup is completed", world =>
             Completed(world).Any(backup => backup.Metadata.Labels?.ContainsKey(RedisClusterLabels.Scheduled) == true)),
         new("spec.backup.keep", "a backup is deleted", world => world.Backups.Deleted.Count > 0),
+        new("spec.backup.continuous", "writes are archived", Says("Archiving", "Archiving")),
         new("RedisBackup.pinned", "a pinned backup is completed", world =>
             Completed(world).Any(backup => backup.Spec.Pinned == true)),
         new("spec.restoreFrom", "the restore ends", Says("Restored", "Restored")),

@@ -16,6 +16,7 @@ sealed class JobsAreLeftAlone() : Law("backups", "no update disturbs a Job")
         var hasJob = World.Kubernetes.Store.List<V1Job>().Any();
         var isRunning = hasJob && World.Kubernetes.Caches.Pods.List().Any(pod =>
             pod is { Metadata.DeletionTimestamp: null, Status.ContainerStatuses: [{ State.Running: not null }] }
+            && pod.Metadata.Labels?.ContainsKey(RedisClusterLabels.Archiver) != true
             && pod.Metadata.Labels?.ContainsKey(RedisClusterLabels.Job) == true);
         _since = isRunning && World.FindBroken() is null ? _since ?? World.Simulator.Now : null;
     }

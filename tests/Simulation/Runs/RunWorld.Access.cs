@@ -72,6 +72,7 @@ public sealed partial class RunWorld
         Credentials.BackupUser => spec.Backup is not null,
         Credentials.ExporterUser => spec.Metrics is { Enabled: true } || Outcome.IsRefused,
         Credentials.FollowerUser => spec.Follow is not null || Outcome.IsRefused,
+        Credentials.ArchiverUser => spec.IsArchived,
         _ => false,
     };
 

@@ -24,6 +24,7 @@ public sealed partial class RunWorld
         }
 
         Containers.StartWorker = start => Worker.Start(this, start);
+        Redis.FindArchiver = FindArchiver;
         Kubernetes.RefreshesAnnotatedPods = true;
         Kubernetes.Store.CanResize = Scenario.Seed % 3 == 0 ? _ => true : null;
         Kubernetes.Caches.ConfigMaps.AddHandler((_, _) => NoteWish());
@@ -59,5 +60,5 @@ public sealed partial class RunWorld
 
     string? FindUnfinishedFeature() => !HasFeatures ? null
         : FindUnfinishedJob() ?? FindUnfinishedFollowing() ?? FindWrongModule() ?? FindWrongShards()
-            ?? FindUntoldSkew();
+            ?? FindUntoldSkew() ?? FindWrongArchiver();
 }

@@ -8,8 +8,8 @@ using Slotwise.Simulation.World;
 namespace Slotwise.Simulation.Workers;
 
 /// <summary>
-/// The container of a Job or a follower. It reaches servers only by what the operator has put into its Secret: their
-/// names, the port, the certificates and a password.
+/// The container of a Job, a follower or an archiver. It reaches servers only by what the operator has put into its
+/// Secret: their names, the port, the certificates and a password.
 /// </summary>
 abstract class Worker : IContainer
 {
@@ -42,6 +42,11 @@ abstract class Worker : IContainer
             return null;
         }
 
+        if (start.Container.Args is [ArchiverObjects.Command, ..])
+        {
+            return new PlayedArchiver(world, start);
+        }
+
         if (start.Container.Args is ["follower", ..])
         {
             return new PlayedFollower(world, start, JsonSerializer.Deserialize(text, JobJson.Default.FollowTask)!);
@@ -53,13 +58,13 @@ abstract class Worker : IContainer
 
     public void RunPreStop(Action done) => done();
 
-    public void Terminate() => Exit(143, "");
+    public virtual void Terminate() => Exit(143, "");
 
     public void Kill() => Exit(137, "");
 
     public void LosePower() => Kill();
 
-    public bool Probe(string question) => true;
+    public virtual bool Probe(string question) => true;
 
     /// <summary>The work of one second.</summary>
     protected abstract void Work();

@@ -1,9 +1,10 @@
+using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
 using Slotwise.Simulation.Redis.Server;
 
 namespace Slotwise.Simulation.Redis.Clients;
 
-/// <summary>What answers where a server may not start yet: only what it waits for.</summary>
+/// <summary>What answers in place of a server: a gate with what it waits for, or an archiver with its report.</summary>
 sealed class GateNode(RedisWorld world, string from, RedisEndpoint endpoint, RedisCredentials? login) : IRedisNode
 {
     static readonly TimeSpan ThereAndBack = TimeSpan.FromMilliseconds(1);
@@ -13,6 +14,7 @@ sealed class GateNode(RedisWorld world, string from, RedisEndpoint endpoint, Red
     public Task<IReadOnlyList<RespValue>> ExecuteAsync(IReadOnlyList<RedisCommand> commands, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var replies = new TaskCompletionSource<IReadOnlyList<RespValue>>();
+        var find = endpoint.Port == ClusterPorts.Gate ? world.FindGate : world.FindArchiver;
         var isReached = world.Network.Reaches(from, endpoint.Host) && world.Network.Reaches(endpoint.Host, from);
         world.Simulator.After(isReached ? ThereAndBack : timeout, () =>
         {
@@ -20,7 +22,7 @@ sealed class GateNode(RedisWorld world, string from, RedisEndpoint endpoint, Red
             {
                 replies.SetException(new RedisTimeoutException(endpoint, "no connection"));
             }
-            else if (world.FindGate?.Invoke(endpoint.Host) is { } gate)
+            else if (find?.Invoke(endpoint.Host) is { } gate)
             {
                 replies.SetResult([.. commands.Select(command => gate(login, command))]);
             }

@@ -20,7 +20,7 @@ public sealed class SimulatedNodes : IRedisNodes
     /// <inheritdoc/>
     public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials)
     {
-        if (endpoint.Port == ClusterPorts.Gate)
+        if (endpoint.Port is ClusterPorts.Gate or ClusterPorts.ArchiveReport)
         {
             return new GateNode(_world, _from, endpoint, credentials);
         }

@@ -27,6 +27,9 @@ public sealed class RedisWorld(Simulator simulator, Network network)
     /// <summary>What answers at an address whose server may not start yet; null where none waits.</summary>
     public Func<string, Func<RedisCredentials?, RedisCommand, RespValue>?>? FindGate { get; set; }
 
+    /// <summary>The same for the port of an archiver's reports.</summary>
+    public Func<string, Func<RedisCredentials?, RedisCommand, RespValue>?>? FindArchiver { get; set; }
+
     /// <summary>The cores that the clients of each slot keep busy.</summary>
     public SortedDictionary<int, double> Traffic { get; } = [];
 

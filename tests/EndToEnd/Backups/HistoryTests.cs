@@ -1,0 +1,98 @@
+using System.Text.Json.Nodes;
+using Slotwise.EndToEnd.Clusters;
+using Slotwise.Entities;
+using Slotwise.Redis;
+
+namespace Slotwise.EndToEnd.Backups;
+
+public sealed class HistoryTests(KubernetesFixture kubernetes) : BackupTest(kubernetes)
+{
+    const int Counters = 50;
+
+    int _rounds;
+
+    [Fact]
+    public async Task History_outlasts_every_change_and_a_second_comes_back_in_place_and_into_other_shards()
+    {
+        var ns = await CreateNamespaceAsync("history");
+        var cluster = ns.Cluster("orders");
+        await CreateClaimAsync(cluster);
+        await cluster.ApplyAsync(
+            2, 1, $"backup: {{store: {Claim}, continuous: {{enabled: true}} }}", "storage: {size: 1Gi}");
+        await cluster.WaitUntilReadyAsync();
+        await cluster.WaitForConditionAsync("Archiving", "Archiving");
+        await CountAsync(cluster);
+
+        var master = $"{(await cluster.GetAsync())["status"]!["shards"]![0]!["master"]}";
+        await Kubernetes.LocalkubeAsync("kill", master, "-n", ns.Name);
+        await cluster.ChangeAsync("\"podTemplate\": {\"metadata\": {\"annotations\": {\"rolled\": \"yes\"}}}");
+        await cluster.WaitUntilShapedAsync(2, 1, 2 * Patience);
+        var rolled = await CountAsync(cluster);
+
+        await cluster.ChangeAsync("\"shards\": 3");
+        await cluster.WaitUntilShapedAsync(3, 1, Patience);
+        var grown = await CountAsync(cluster);
+
+        await ns.KubectlAsync("delete", "pods", "-l", RedisClusterLabels.Archiver);
+        var replaced = await CountAsync(cluster);
+        var ranges = await ListRangesAsync(cluster);
+        Assert.Contains(ranges, range => range.From <= grown.Time && replaced.Time <= range.To);
+
+        foreach (var address in await cluster.AddressesAsync())
+        {
+            // Replicas refuse it.
+            await cluster.CliAsync(["-h", address, "FLUSHALL"]);
+        }
+
+        await cluster.WaitForConditionAsync("Archiving", "Archiving", "before the last flush");
+        Assert.Contains("keys were flushed", $"{await Kubernetes.SlotwiseAsync("doctor", "orders", "-n", ns.Name)}");
+
+        var copy = ns.Cluster("copy");
+        await copy.ApplyAsync(1, 0, $"restoreFrom: {{store: {Claim}, time: '2020-01-01T00:00:00Z'}}");
+        await copy.WaitForConditionAsync("Stalled", "NoSuchBackup", HistoryTime.Format(ranges[0].From));
+        await copy.ChangeAsync($"\"restoreFrom\": {{\"time\": \"{HistoryTime.Format(replaced.Time)}\"}}");
+        await SlotwiseAsync(
+            "restore", "orders", "--time", HistoryTime.Format(rolled.Time), "--mode", "Exact", "--yes", "-n", ns.Name);
+        await copy.WaitUntilReadyAsync();
+
+        await AssertAnswersAsync(cluster, "GET", rolled.Count);
+        await AssertAnswersAsync(copy, "GET", replaced.Count);
+
+        await cluster.ChangeAsync("\"backup\": {\"continuous\": null}");
+        await EventuallyAsync("the archiver is gone", async () =>
+            await ns.KubectlAsync("get", "deployments,secrets,networkpolicies", "-o", "name") is var names
+            && names.Contains("archiver") ? names : null);
+    }
+
+    static async Task AssertAnswersAsync(TestCluster cluster, string command, int expected)
+    {
+        var input = string.Concat(Enumerable.Range(0, Counters).Select(index => $"{command} counter:{index}\n"));
+        var result = await cluster.CliAsync(["-c", "-h", (await cluster.AddressesAsync())[0]], input);
+        Assert.True(result.Output.Split('\n').Count(line => line == $"{expected}") == Counters, $"{result}");
+    }
+
+    /// <summary>Raises all counters, and waits for a later second in the store.</summary>
+    async Task<(DateTimeOffset Time, int Count)> CountAsync(TestCluster cluster)
+    {
+        await AssertAnswersAsync(cluster, "INCR", ++_rounds);
+        var written = DateTimeOffset.UtcNow;
+        var newest = written;
+        await EventuallyAsync($"round {_rounds} is archived", async () =>
+        {
+            newest = (await ListRangesAsync(cluster))[^1].To;
+            return newest > written ? null : $"{(await cluster.ConditionsAsync())["Archiving"]}";
+        });
+        return (newest, _rounds);
+    }
+
+    async Task<HistoryRange[]> ListRangesAsync(TestCluster cluster)
+    {
+        var listed = await SlotwiseAsync(
+            "backup", "list", $"rediscluster/{cluster.Name}", "--history", "-o", "json", "-n", cluster.Namespace);
+        return
+        [
+            .. from range in JsonNode.Parse(listed)![0]!["ranges"]!.AsArray()
+               select new HistoryRange((DateTimeOffset)range!["from"]!, (DateTimeOffset)range["to"]!),
+        ];
+    }
+}
