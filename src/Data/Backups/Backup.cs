@@ -24,6 +24,9 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
     /// <summary>Whether its RedisBackup is pinned from the start. Unlike a terminal's pin, that can end.</summary>
     public bool PinsItself { get; init; }
 
+    /// <summary>See <see cref="Manifest.BeforeRestore"/>.</summary>
+    public string? BeforeRestore { get; init; }
+
     /// <summary>Whether the cluster follows a source.</summary>
     public bool IsOfStandby { get; init; }
 
@@ -114,6 +117,7 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
             WhyInconsistent = ofStandby ?? cut.WhyInexact,
             PauseMilliseconds = Math.Round(cut.LongestPause.TotalMilliseconds, 1),
             Encrypted = Key is not null,
+            BeforeRestore = BeforeRestore,
             Shards = await copying,
         };
 

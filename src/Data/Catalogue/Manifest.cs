@@ -26,6 +26,9 @@ public sealed record Manifest
 
     public bool Encrypted { get; init; }
 
+    /// <summary>The RedisRestore that has made this backup, as the way to undo it.</summary>
+    public string? BeforeRestore { get; init; }
+
     public required IReadOnlyList<ShardFile> Shards { get; init; }
 
     /// <summary>Null in a backup from a terminal, and in one of commit f3a98a99.</summary>
