@@ -36,7 +36,9 @@ public sealed class RedisBackupController(
         seen = seen with
         {
             MayBeRead = cluster?.Spec.Backup?.Keep is not null
-                && caches.Clusters.List().Any(other => BackupPlan.MayRestoreFrom(other, cluster, now)),
+                && (caches.Clusters.List().Any(other => BackupPlan.MayRestoreFrom(other, cluster, now))
+                    || jobs.OpenRestores.Any(restore => BackupPlan.MayRestoreFrom(restore, cluster, now))),
+            IsRestoring = secrets.Any(secret => WriteRecord.Read(secret)?.IsRestoring == true),
             KeysLostAt = secrets.Max(secret => LossNote.Of(secret)?.At),
         };
         var plan = new BackupPlan(key.Name, cluster, JobSecret.Find(key.Name, secrets), seen, now, place.IsOpenShift);

@@ -99,6 +99,9 @@ public static class Rules
         // Late, because such a move can take long or be refused until the user decides.
         OpenSlots.Finish,
 
+        // After every repair, and before slots move to such a master.
+        RemoveHalfMark.Plan,
+
         // These only say what will not be done. They are reported whatever else is wrong.
         RefuseImage.Plan,
         RefuseUpdate.Plan,
@@ -217,6 +220,7 @@ public static class Rules
         // After all others, so that what these refuse or wait for holds none of the others back.
         plan.Add(RestoreCluster.NoteOnClaims(view));
         plan.Add(RestoreCluster.Plan(view, isSettled: plan.Build() is { Steps: [], Waits: [] }));
+        plan.Add(RestoreInPlace.Plan(view));
         plan.Add(ServeJobs.Plan(view));
         plan.Add(KeepFollower.Plan(view));
         plan.Add(ReportFollower.Plan(view));

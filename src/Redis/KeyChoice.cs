@@ -18,6 +18,9 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
 
     public IReadOnlyList<string> Patterns { get; } = patterns ?? [];
 
+    /// <summary>Null for all. Only a restore in place chooses slots.</summary>
+    public SlotSet? Slots { get; init; }
+
     /// <summary>The database that is read.</summary>
     public int SourceDatabase => database ?? 0;
 
@@ -33,6 +36,11 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
 
     public bool Matches(ReadOnlySpan<byte> key)
     {
+        if (Slots?.Contains(SlotHash.Of(key)) == false)
+        {
+            return false;
+        }
+
         foreach (var pattern in _patterns)
         {
             if (KeyPattern.Matches(pattern, key))

@@ -26,7 +26,10 @@ public sealed class Import(ServerList servers)
 
     public Loader? Loader { get; init; }
 
-    public TransferProgress Progress { get; } = new();
+    public TransferProgress Progress { get; init; } = new();
+
+    /// <summary>Whether the caller deletes the chosen keys first. It then checks patterns and memory itself.</summary>
+    internal bool FollowsDeletion { get; init; }
 
     internal ServerList Servers => servers;
 
@@ -85,8 +88,9 @@ public sealed class Import(ServerList servers)
             OfChoice = choice.Warnings,
             Gaps = choice.Gaps,
         };
-        KeyTally.AssertFits(Choice, [.. found.Surveys.Select(survey => survey.Tally)]);
-        foreach (var shard in AllowsEviction ? [] : cluster.Shards)
+        var needed = FollowsDeletion ? new KeyChoice(Choice.Database, patterns: null) : Choice;
+        KeyTally.AssertFits(needed, [.. found.Surveys.Select(survey => survey.Tally)]);
+        foreach (var shard in AllowsEviction || FollowsDeletion ? [] : cluster.Shards)
         {
             await MemoryFit.AssertAsync(shard, found, Replaces, token);
         }
@@ -98,9 +102,7 @@ public sealed class Import(ServerList servers)
             try
             {
                 var survey = file.ReadKeys(reader => Survey.Read(file, reader, target), Progress, stop);
-                using var writer = new ClusterWriter(cluster, target, replaces: false, stop);
-                return survey.FirstOfModule.Count > 0
-                    && file.ReadKeys(reader => writer.FindRefusedModule(survey, reader), null, stop) is { } type
+                return survey.FirstOfModule.Count > 0 && FindRefusedModule(cluster, target, survey, stop) is { } type
                     ? throw new TransferException(
                         Failure.UnsupportedData,
                         $"{file.Stored.Name} has values of the module type {type}, which these servers cannot load: "
@@ -160,7 +162,23 @@ public sealed class Import(ServerList servers)
         }
     }
 
-    bool MayEvict(Shard shard, CheckedFiles files) => AllowsEviction || MemoryFit.IsNewCache(shard, files);
+    /// <summary>What a master evicts that gets no key is not the import's doing.</summary>
+    bool MayEvict(Shard shard, CheckedFiles files) =>
+        AllowsEviction || MemoryFit.IsNewCache(shard, files) || !files.HaveKeysIn(shard.Node.Slots);
+
+    string? FindRefusedModule(ConnectedCluster cluster, Target target, Survey survey, CancellationToken token)
+    {
+        try
+        {
+            using var writer = new ClusterWriter(cluster, target, replaces: false, token);
+            return survey.File.ReadKeys(reader => writer.FindRefusedModule(survey, reader), null, token);
+        }
+        catch (TransferException error) when (error.Reason == Failure.DoesNotFit && FollowsDeletion)
+        {
+            // A full server tries no value, and the restore may be what frees it.
+            return null;
+        }
+    }
 
     async Task LoadFunctionsAsync(Server master, List<byte[]> functions, CancellationToken token)
     {

@@ -70,5 +70,5 @@ sealed class KeyTally(KeyChoice choice)
 
     public bool Includes(ulong database, ReadOnlySpan<byte> key) => database == _chosen && choice.Matches(key);
 
-    bool Lacks(string pattern) => _unmatched.Exists(one => one.Patterns[0] == pattern);
+    public bool Lacks(string pattern) => _unmatched.Exists(one => one.Patterns[0] == pattern);
 }

@@ -8,12 +8,25 @@ namespace Slotwise.Data.Restores;
 static class LatestBackup
 {
     /// <summary>A schedule goes on after its cluster has lost all keys.</summary>
-    public static Manifest Find(BackupCatalogue catalogue, string? cluster)
+    public static Manifest Find(BackupCatalogue catalogue, string? cluster) =>
+        RefuseEmpty(catalogue, catalogue.Find(BackupCatalogue.Latest, cluster));
+
+    /// <summary>For a running cluster. A backup that a restore has made holds what its user wanted to undo.</summary>
+    /// <param name="lostAt">Only earlier backups count; null if all do.</param>
+    public static Manifest FindForUndo(BackupCatalogue catalogue, string? cluster, string? ns, DateTimeOffset? lostAt)
     {
-        var latest = catalogue.Find(BackupCatalogue.Latest, cluster);
-        return latest.Keys == 0 && catalogue.WarnOfFuller(latest) is { } fuller
-            ? throw new TransferException(Failure.NoSuchBackup, $"the latest backup is empty ({fuller}): name an id")
-            : latest;
+        var latest = catalogue.Find(BackupCatalogue.Latest, cluster, ns);
+        var suitable =
+            from folder in catalogue.Folders($"{latest.Cluster}-").Where(BackupCatalogue.HasManifest).Reverse()
+            where folder.Key.Owner.Name == latest.Cluster
+            let backup = catalogue.Read($"{folder.Key}")
+            where backup.Namespace == latest.Namespace && backup.BeforeRestore is null && !(backup.TakenAt >= lostAt)
+            select backup;
+        var when = lostAt is null ? "" : $" from before the loss at {lostAt:yyyy-MM-dd HH:mm:ss} UTC";
+        return RefuseEmpty(catalogue, suitable.FirstOrDefault() ?? throw new TransferException(
+            Failure.NoSuchBackup,
+            $"{latest.Cluster} has no backup{when}, apart from any that restores have made: name an id that slotwise "
+            + "backup list shows"));
     }
 
     /// <summary>
@@ -32,4 +45,9 @@ static class LatestBackup
             select file.Name;
         return traces.FirstOrDefault();
     }
+
+    static Manifest RefuseEmpty(BackupCatalogue catalogue, Manifest latest) =>
+        latest.Keys == 0 && catalogue.WarnOfFuller(latest) is { } fuller
+            ? throw new TransferException(Failure.NoSuchBackup, $"the latest backup is empty ({fuller}): name an id")
+            : latest;
 }

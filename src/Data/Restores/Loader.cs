@@ -102,6 +102,16 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         return writers.Finish();
     }
 
+    internal async Task ListKeysAsync(Survey survey, Action<byte[]> take, CancellationToken token)
+    {
+        await using var server = await ConnectAsync(token);
+        await LoadAsync(server, survey.File, null, token);
+        await foreach (var (_, keys) in ScanAsync(server, survey.SlotOf, token))
+        {
+            keys.ForEach(take);
+        }
+    }
+
     static async Task<long?> MeasurePayloadAsync(Server server, byte[] key, CancellationToken token) =>
         (await server.SendAsync([new("DEBUG", "OBJECT", key)], Server.AnswerWithin, token))[0].AsText()
             ?.Split("serializedlength:") is [_, var rest] && long.TryParse(rest.Split(' ')[0], out var length)

@@ -15,15 +15,22 @@ static class MemoryFit
 
     public static async Task AssertAsync(Shard shard, CheckedFiles files, bool replaces, CancellationToken token)
     {
-        var (info, needed) = (shard.Master.Info, 0.0);
+        var needed = 0.0;
         foreach (var survey in files.Surveys)
         {
             var share = files.FillNewCluster ? 1 : await FindMissingShareAsync(shard, survey, replaces, token);
             needed += share * shard.Node.Slots.Sum(survey.Memory.GetValueOrDefault);
         }
 
+        AssertRoom(shard, files, needed, files.FillNewCluster ? 0 : shard.Master.Info.UsedMemory);
+    }
+
+    /// <param name="used">What the master needs without the keys of the files.</param>
+    public static void AssertRoom(Shard shard, CheckedFiles files, double needed, long used)
+    {
+        var info = shard.Master.Info;
         var limit = info.MaxMemory > 0 ? info.MaxMemory : shard.Master.Address.MemoryLimit;
-        if (limit - (files.FillNewCluster ? 0 : info.UsedMemory) is { } room
+        if (files.HaveKeysIn(shard.Node.Slots) && limit - used is { } room
             && needed > room * (IsNewCache(shard, files) ? CacheOverflow : 1))
         {
             throw NoRoom($"{shard.Master} would get about {ByteText.Of((long)needed)}, and has room for "
@@ -32,7 +39,7 @@ static class MemoryFit
 
         // A server holds a command while it builds the value, and once more for its replicas or its file.
         var longest = files.Surveys.Max(survey => shard.Node.Slots.Max(survey.LongestPayload.GetValueOrDefault));
-        var peak = (long)needed + (files.FillNewCluster ? 0 : info.UsedMemory) + (2 * longest);
+        var peak = (long)needed + used + (2 * longest);
         if (longest > 0 && peak > shard.Master.Address.MemoryLimit)
         {
             throw NoRoom($"{shard.Master} would need about {ByteText.Of(peak)} while it takes a value of "

@@ -1,7 +1,6 @@
 using System.IO.Hashing;
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.Files;
-using Slotwise.Data.Replays;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Stores;
 
@@ -11,7 +10,7 @@ namespace Slotwise.Data.Restores;
 /// Fills a new cluster, once. Every master has a <see cref="RestoreMark"/> from before its first key until after the
 /// last. So keys without a mark are never written to, and half a restore goes on only with its own source.
 /// </summary>
-public sealed class Restore(Import import, IStore store, EncryptionKey? key)
+public sealed class Restore(Import import, RestoreSource origin)
 {
     /// <summary>Begins the source in a mark where the user has named the backup.</summary>
     const string ById = "id=";
@@ -26,26 +25,22 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
     /// </summary>
     string? _begun;
 
-    /// <summary>The backup, or <c>latest</c>. Null for plain files.</summary>
-    public string? Id { get; init; }
-
-    /// <summary>The backup that <see cref="Id"/> has led to.</summary>
+    /// <summary>The backup that the id has led to.</summary>
     public Manifest? Found { get; private set; }
 
     /// <summary>See <see cref="BackupCatalogue.WarnOfFuller"/>.</summary>
     public string? Fuller { get; private set; }
 
-    /// <summary>Whose latest backup is meant.</summary>
-    public string? Cluster { get; init; }
-
-    public IReadOnlyList<string> Files { get; init; } = [];
-
-    public IReadOnlyList<IReplayHost> ReplayHosts { get; init; } = [];
-
     /// <summary>The cluster's name, if it may stay empty where the store has no backup.</summary>
     public string? MayStartEmptyAs { get; init; }
 
     public bool HasStartedEmpty { get; private set; }
+
+    IStore Store => origin.Store;
+
+    string? Id => origin.Id;
+
+    string? Cluster => origin.Cluster;
 
     /// <returns>Null if the cluster was left alone: it has keys of its own, or starts empty.</returns>
     public Task<ImportResult?> RunAsync(CancellationToken token) =>
@@ -66,11 +61,10 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
             return null;
         }
 
-        Fuller = backup is null ? null : new BackupCatalogue(store, token).WarnOfFuller(backup);
-        using var input = new InputFiles(key, import.Progress, token);
-        var files = await import.CheckAsync(
-            backup is null ? OpenFiles(input) : RdbFile.AllOf(store, backup, key, token), isNewCluster: true, token);
-        var source = (backup?.Id ?? $"files-{files.Checksum:x16}") + DescribeChoice();
+        Fuller = backup is null ? null : new BackupCatalogue(Store, token).WarnOfFuller(backup);
+        using var input = new InputFiles(origin.Key, import.Progress, token);
+        var files = await import.CheckAsync(origin.Open(input, backup, token), isNewCluster: true, token);
+        var source = RestoreSource.NameOf(backup, files) + DescribeChoice();
 
         // Again, as the check may have taken an hour.
         (hasKeys, begun) = await LookAsync(token);
@@ -90,16 +84,6 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
             : result;
     }
 
-    IReadOnlyList<RdbFile> OpenFiles(InputFiles input)
-    {
-        foreach (var name in Files)
-        {
-            input.Add(store, name);
-        }
-
-        return input.Finish(ReplayHosts);
-    }
-
     /// <summary>Half a restore must not go on with another database, or other patterns.</summary>
     string DescribeChoice()
     {
@@ -112,7 +96,7 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
     /// <returns>Null if the cluster starts empty.</returns>
     Manifest? FindBackup(string id, string? half, bool isUntouched, CancellationToken token)
     {
-        var catalogue = new BackupCatalogue(store, token);
+        var catalogue = new BackupCatalogue(Store, token);
         var begun = half?.Split(WithChoice)[0] ?? "";
         return id != BackupCatalogue.Latest ? catalogue.Find(id)
             : BackupId.Parse(begun)?.Owner.Name is { } name && name == (Cluster ?? name) ? catalogue.Find(begun)
@@ -128,7 +112,7 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
         }
         catch (TransferException error) when (error.Reason == Failure.NoSuchBackup && isUntouched)
         {
-            var hint = LatestBackup.FindTrace(store, Cluster, token) is null
+            var hint = LatestBackup.FindTrace(Store, Cluster, token) is null
                 ? $". For a first install, set {StartEmpty}: true"
                 : "";
             throw new TransferException(error.Reason, error.Message + hint, error);
@@ -138,8 +122,8 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
     Manifest? FindLatestIfAny(BackupCatalogue catalogue, CancellationToken token)
     {
         // The cluster's own backups count too, as the other name may be mistyped.
-        var trace = LatestBackup.FindTrace(store, Cluster, token)
-            ?? LatestBackup.FindTrace(store, MayStartEmptyAs, token);
+        var trace = LatestBackup.FindTrace(Store, Cluster, token)
+            ?? LatestBackup.FindTrace(Store, MayStartEmptyAs, token);
         if (trace is null)
         {
             return null;
@@ -162,7 +146,7 @@ public sealed class Restore(Import import, IStore store, EncryptionKey? key)
         // On its first day, a cluster would get the keys of its neighbour in the store.
         return latest.Cluster == (Cluster ?? MayStartEmptyAs) ? latest : throw new TransferException(
             Failure.NoSuchBackup,
-            $"{store.Place} has only backups of {latest.Cluster}: set spec.restoreFrom.cluster to {latest.Cluster} to "
+            $"{Store.Place} has only backups of {latest.Cluster}: set spec.restoreFrom.cluster to {latest.Cluster} to "
             + $"restore those, or to {MayStartEmptyAs} to start empty");
     }
 

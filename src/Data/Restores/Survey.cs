@@ -29,6 +29,9 @@ sealed class Survey(RdbFile file, KeyChoice choice)
 
     public long Expired { get; private set; }
 
+    /// <summary>So many keys cannot vanish by themselves: they have no TTL, and are no empty collections.</summary>
+    public long Lasting { get; private set; }
+
     public ulong Checksum { get; set; }
 
     /// <summary>An estimate of the memory that each slot will take.</summary>
@@ -79,6 +82,7 @@ sealed class Survey(RdbFile file, KeyChoice choice)
             }
 
             survey.NoteLength(reader, length, target);
+            survey.Lasting += reader.Times.Expiry is null && !reader.Value.HasFieldTtls && length > 2 ? 1 : 0;
             survey.Count(reader.Key, Estimate(reader, length));
             memory[slot] += Estimate(reader, length);
         }

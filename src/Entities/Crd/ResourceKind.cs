@@ -44,7 +44,21 @@ public sealed record ResourceKind(KubernetesKind Kind, JsonTypeInfo Json, string
         ],
     };
 
-    public static readonly IReadOnlyList<ResourceKind> All = [Clusters, Backups];
+    public static readonly ResourceKind Restores = new(
+        KubernetesKind.Of<RedisRestore>(), RedisRestore.JsonTypeInfo, "rdr")
+    {
+        Columns =
+        [
+            ("Cluster", "string", ".spec.cluster"),
+            ("Mode", "string", ".spec.mode"),
+            ("State", "string", ".status.state"),
+            ("Added", "integer", ".status.added"),
+            ("Changed", "integer", ".status.changed"),
+            ("Deleted", "integer", ".status.deleted"),
+        ],
+    };
+
+    public static readonly IReadOnlyList<ResourceKind> All = [Clusters, Backups, Restores];
 
     public IReadOnlyList<ValidationRule> Rules { get; init; } = [];
 

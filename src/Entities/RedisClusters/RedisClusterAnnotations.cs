@@ -20,6 +20,10 @@ public static class RedisClusterAnnotations
     public static readonly Annotation<string> ReplaceKeys =
         new("slotwise.dev/replace-keys", Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
+    /// <summary>The word from the reason HalfRestored opens a cluster with the keys that it has.</summary>
+    public static readonly Annotation<string> AcceptHalfRestore =
+        new("slotwise.dev/accept-half-restore", Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
+
     /// <summary>Ids of backups, with commas, that retention is to hold no more.</summary>
     public static readonly Annotation<IReadOnlyList<string>> ReleaseBackups = new(
         "slotwise.dev/release-backups",

@@ -32,6 +32,7 @@ public enum Carrier
     Credentials = 1 << 10,
     PodService = 1 << 11,
     Job = 1 << 12,
+    RedisRestore = 1 << 13,
 }
 
 /// <summary>What ends a <see cref="StoredValue"/>.</summary>

@@ -7,6 +7,7 @@ using Slotwise.Tools.Following;
 using Slotwise.Tools.Load;
 using Slotwise.Tools.Plan;
 using Slotwise.Tools.PortForward;
+using Slotwise.Tools.Restores;
 using Slotwise.Tools.Status;
 
 namespace Slotwise.Operator.CommandLine;
@@ -32,6 +33,7 @@ static class SlotwiseCommand
             FailoverCommand.Build(),
             PortForwardCommand.Build(),
             BackupCommand.Build(),
+            RestoreCommand.Build(),
             ImportCommand.Build(),
             JobCommand.Build(),
             CompareCommand.Build(),

@@ -43,7 +43,7 @@ sealed partial class OperatorLoops(
     /// its rights. Its controller then waits for its caches, and all others work.
     /// </summary>
     public static readonly IReadOnlyList<Func<KindServices, HostedKind>> AllKinds =
-        [RedisClusterHosting.Host, RedisBackupHosting.Host];
+        [RedisClusterHosting.Host, RedisBackupHosting.Host, RedisRestoreHosting.Host];
 
     public IReadOnlyList<Func<KindServices, HostedKind>> Kinds { get; init; } = AllKinds;
 

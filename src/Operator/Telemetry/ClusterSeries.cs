@@ -14,7 +14,7 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
     const string ShardLabel = "shard";
 
     /// <summary>More than a status has.</summary>
-    const int MaxConditions = 22;
+    const int MaxConditions = 23;
 
     static readonly (string Cause, MasterChange Change)[] Failovers =
         [("process_ended", MasterChange.ProcessEnded), ("pod_deleted", MasterChange.PodDeleted), ("unreachable", MasterChange.Unreachable)];
@@ -55,7 +55,10 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         new("slotwise.cluster.backup_age", "s", "Time since the last good backup was taken.", (cluster, now) =>
             cluster.LastBackupTime is { } taken ? [(null, (long)(now - taken).TotalSeconds)] : []),
         new("slotwise.cluster.keys_lost_age", "s", "Time since a shard last lost keys.", (cluster, now) =>
-            cluster.KeysLostAt is { } lost ? [(null, (long)(now - lost).TotalSeconds)] : []),
+            cluster.KeysLostAt is { } lost ? [($"{cluster.LostSlots}", (long)(now - lost).TotalSeconds)] : [])
+        {
+            Label = "slots",
+        },
         new("slotwise.cluster.follow_lag", "s", "Age of the oldest write of the source that may be missing.",
             (cluster, _) => cluster.FollowLag is { } lag ? [(null, (long)lag.TotalSeconds)] : []),
         OfFollower("pending", "Writes of the source that are not applied.", one => one.LagBytes) with { Unit = Bytes },

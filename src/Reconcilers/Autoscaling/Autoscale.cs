@@ -32,7 +32,8 @@ public static class Autoscale
         }
 
         // A restore has checked that its keys fit, and must not meet new shards.
-        if (Demand.Of(view) is not { } demand || RestoreState.Of(view).WasClosed)
+        if (Demand.Of(view) is not { } demand || RestoreState.Of(view).WasClosed
+            || WriteState.Of(view).Now.IsRestoring)
         {
             return null;
         }

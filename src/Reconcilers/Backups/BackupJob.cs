@@ -20,7 +20,7 @@ public static class BackupJob
             KeepBesidePins = spare.Pinned is [] ? null : keep,
             Spare = spare,
             IsPinned = backup.Spec.Pinned == true,
-            Remark = seen.MayBeRead ? "spec.backup.keep was suspended, as a new cluster may restore from here" : null,
+            Remark = seen.MayBeRead ? "spec.backup.keep was suspended, as a restore may read from here" : null,
         };
         var job = JobObjects.Build(cluster, backup, task, seen.Complete(spec.Job)!, isOpenShift);
         var pod = JsonSerializer.SerializeToNode(job.Spec!.Template!, KubernetesJson.Default.V1PodTemplateSpec)!;

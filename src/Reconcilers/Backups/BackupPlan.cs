@@ -73,18 +73,28 @@ public sealed class BackupPlan
     public bool HasExpired(StoredBackup backup) => _backups.Exists(later => later.Report?.Kept?.Lack(backup) == true);
 
     /// <summary>Only on its first day, as a stalled restore must not fill the store.</summary>
-    public static bool MayRestoreFrom(RedisCluster other, RedisCluster source, DateTimeOffset now)
+    public static bool MayRestoreFrom(RedisCluster other, RedisCluster source, DateTimeOffset now) =>
+        other is { Spec.RestoreFrom: { } from } and not { Status.Binding: not null }
+        && MayRead(other.Metadata, from.Store, ConditionOf(other, "Stalled")?.Status == "True", source, now);
+
+    /// <summary>The same for a RedisRestore that has not ended.</summary>
+    public static bool MayRestoreFrom(RedisRestore restore, RedisCluster source, DateTimeOffset now)
     {
-        var isNeighbour = other.Metadata.NamespaceProperty == source.Metadata.NamespaceProperty;
+        var isStalled = restore.Status?.Conditions.Any(condition => condition.Type == "Stalled") == true;
+        return MayRead(restore.Metadata, restore.Spec.From.Store, isStalled, source, now);
+    }
+
+    static bool MayRead(V1ObjectMeta reader, BackupStore? read, bool isStalled, RedisCluster source, DateTimeOffset now)
+    {
+        var isNeighbour = reader.NamespaceProperty == source.Metadata.NamespaceProperty;
         var own = source.Spec.Backup!.Store;
-        return other is { Spec.RestoreFrom: { } from } and not { Status.Binding: not null }
-            && now - other.Metadata.CreationTimestamp < TimeSpan.FromDays(1)
-            && (from.Store is { } read ? MayReach(read) && (IsInside(read, own) || IsInside(own, read)) : isNeighbour);
+        return now - reader.CreationTimestamp < TimeSpan.FromDays(1)
+            && (read is not null ? MayReach(read) && (IsInside(read, own) || IsInside(own, read)) : isNeighbour);
 
         // A claim's name means nothing in another namespace, and a restore that fails there may have no access.
         bool MayReach(BackupStore store) =>
             (store.S3 is null, store.Azure is null) == (own.S3 is null, own.Azure is null)
-            && (isNeighbour || (own.Volume is null && ConditionOf(other, "Stalled")?.Status != "True"));
+            && (isNeighbour || (own.Volume is null && !isStalled));
 
         static bool IsInside(BackupStore inner, BackupStore outer) =>
             FolderOf(inner).StartsWith(FolderOf(outer), StringComparison.Ordinal);
@@ -152,6 +162,7 @@ public sealed class BackupPlan
             { } mistake => mistake,
             _ when Credentials.Read(secret, Credentials.BackupUser) is null =>
                 $"RedisCluster {name} is not ready for its first backup: see its conditions",
+            _ when _seen.IsRestoring => $"RedisCluster {name} is being restored: see its condition Restoring",
             _ when isPartial => $"RedisCluster {name} has only a part of its source's keys: see its conditions",
             _ => _seen.HasLivePod(_now) ? "the pod of an earlier Job is still ending" : null,
         };

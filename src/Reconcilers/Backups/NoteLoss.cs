@@ -12,6 +12,9 @@ public static class NoteLoss
     /// <summary>A step that gives slots away empty may have to be repeated.</summary>
     static readonly TimeSpan SameLossWithin = TimeSpan.FromSeconds(10);
 
+    /// <summary>For how long the alert fires.</summary>
+    static readonly TimeSpan SameAlertWithin = TimeSpan.FromHours(1);
+
     /// <param name="steps">What this pass does. Notes are written before servers are changed.</param>
     public static RuleResult Plan(ClusterView view, IReadOnlyList<IStep> steps)
     {
@@ -19,23 +22,36 @@ public static class NoteLoss
         var noted = LossNote.Of(secret);
         var losers = view.Members.Select(member => member.Server)
             .Where(server => server.Start is StartDecision.Emptied or StartDecision.Resigned or StartDecision.Restored)
-            .Select(server => server.Info)
             .ToList();
-        var lostAt = steps.Any(step => IsLoss(view, step)) && !(now - noted?.At < SameLossWithin)
-            ? now
-            : losers.ExceptBy(noted?.Processes ?? [], one => one.RunId).Max(one => (DateTimeOffset?)now - one.Uptime);
+        var fresh = losers.ExceptBy(noted?.Processes ?? [], one => one.Info.RunId).ToList();
+        var givenUp = steps.Where(step => IsLoss(view, step)).Select(step => SlotsOf(view, step)).ToList();
+        var isRepeated = now - noted?.At < SameLossWithin
+            && SlotSet.UnionOf(givenUp).IsSubsetOf(noted!.Lost?.Slots ?? SlotSet.Full);
+        var lostAt = givenUp.Count > 0 && !isRepeated ? now : fresh.Max(one => (DateTimeOffset?)now - one.Info.Uptime);
         if (secret is null || lostAt is not { } at)
         {
             return RuleResult.Nothing;
         }
 
-        var note = new LossNote(noted?.At > at ? noted.At : at, [.. losers.Select(one => one.RunId)]);
+        var earlier = at - noted?.At < SameAlertWithin ? noted!.Lost : null;
+        var slots = SlotSet.UnionOf([.. givenUp, .. fresh.Select(ShardSlotsOf), earlier?.Slots ?? SlotSet.Empty]);
+        var note = new LossNote(noted?.At > at ? noted.At : at, [.. losers.Select(one => one.Info.RunId)])
+        {
+            Lost = slots.IsEmpty ? null : new(earlier?.Since ?? at, slots),
+        };
         return RuleResult.Of(
         [
             new WriteNote<V1Secret>(
                 ObjectReference.Of(secret), LossNote.Annotation.To(note), "record the loss of keys"),
         ]);
     }
+
+    static SlotSet SlotsOf(ClusterView view, IStep loss) => loss is PromoteReplica promotion
+        ? ShardSlotsOf(view.Members.First(member => member.Pod.Name == promotion.Candidate.Server.Pod).Server)
+        : ((RecoverSlots)loss).Slots;
+
+    static SlotSet ShardSlotsOf(ServerObservation server) =>
+        server.Myself.MasterId is { } master ? server.Nodes.Find(master)?.Slots ?? SlotSet.Empty : server.Slots;
 
     /// <summary>A replica that has restarted without files is promoted empty where nobody has more.</summary>
     static bool IsLoss(ClusterView view, IStep step) => step switch

@@ -56,12 +56,7 @@ public static class RestoreCluster
         var key = view.Observation.Key;
         var task = new JobTask(key.Namespace, key.Name, source.Store ?? backup!.Backup!.Store)
         {
-            Source = new JobSource(source.Id ?? backup?.Backup!.Id, source.Cluster, source.Files ?? [])
-            {
-                Database = source.Database,
-                Keys = source.Keys,
-                StartEmptyIfNoBackup = source.StartEmptyIfNoBackup,
-            },
+            Source = JobSource.Of(source, backup?.Backup),
             AllowsEviction = view.AllowsEviction,
         };
         return jobs.Complete(source.Job) is { } settings

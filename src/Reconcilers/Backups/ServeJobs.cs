@@ -22,13 +22,15 @@ public static class ServeJobs
         var user = RestoreState.Of(view).WasClosed ? Credentials.RestoreUser
             : view.Spec.Backup is not null ? Credentials.BackupUser
             : null;
-        if ((user is null && live is null) || !seen.WasFormed || view.Members.Count == 0)
+        var restorer = WriteState.Of(view).Now.Restore is { NeedsJob: true } ? RestoreGrant.User : null;
+        var users = new[] { user, restorer }.OfType<string>().ToList();
+        if ((users is [] && live is null) || !seen.WasFormed || view.Members.Count == 0)
         {
             return RuleResult.Nothing;
         }
 
         var servers = ListServers(view);
-        var secret = JobSecret.Build(seen.Cluster, live, servers, user is null ? null : FindLogin(view, user, live));
+        var secret = JobSecret.Build(seen.Cluster, live, servers, users.Select(one => FindLogin(view, one, live)));
         return ObjectApplier.IsApplied(secret, live) ? RuleResult.Nothing
             : RuleResult.Of([new ApplyObject<V1Secret>(secret, seen.Cluster.Metadata.Uid!)]);
     }
@@ -37,7 +39,7 @@ public static class ServeJobs
     /// Why no slot may move and no working pod be replaced now; null if they may. Healing never waits.
     /// </summary>
     public static Wait? FindHold(ClusterView view) =>
-        RestoreState.Of(view).Runs.Any(run => run.IsRunning)
+        RestoreState.Of(view).Runs.Any(run => run.IsRunning) || RestoreInPlace.HoldsChanges(view)
             ? new Wait("Restoring", "changes wait for the restore", TimeSpan.FromSeconds(5))
         : view.Observation.Jobs?.Find(JobObjects.BackupName(view.Observation.Key.Name)) is { IsRunning: true } backup
             && view.Observation.At - backup.Job.Metadata.CreationTimestamp < BackupHoldsFor

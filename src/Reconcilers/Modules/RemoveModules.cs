@@ -58,7 +58,7 @@ public static class RemoveModules
     /// <summary>Why a client could still make a key on this pod, now or after a restart of its container.</summary>
     static string? WhyStillOpen(ClusterView view, PodObservation pod)
     {
-        if (!CredentialFiles.HaveArrived(view, pod))
+        if (!FileArrival.HaveArrived(view, pod))
         {
             return $"{pod.Name} has not got the file that disables the commands";
         }

@@ -56,7 +56,8 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     public static bool AreManaged(RedisClusterSpec spec, ClientUsers? before) =>
         spec.Auth is not null
         || spec.Users.Count > 0
-        || before is { Modules.Text.Length: > 0 } or { RestoreResult: not null } or { Writes: not null }
+        || before is { Modules.Text.Length: > 0 } or { RestoreResult: not null }
+            or { Writes.WasAlwaysOpen: false }
         || (before is not null && (before.OldLogins.Count > 0 || !before.Users.SequenceEqual(Open.Users)));
 
     /// <summary>The same with a password for a new cluster, whose clients have none yet.</summary>

@@ -9,13 +9,19 @@ public static class ClosedWrites
     /// <summary>Marks a user to whom the writing commands of modules are denied by name.</summary>
     const string ModuleMark = "(~slotwise-module-reads";
 
+    /// <summary>Marks a user who may not read either, as the keys are half a restore.</summary>
+    const string HiddenMark = "(~slotwise-restoring";
+
     public static bool Holds(AclUser reported) => Has(reported, Mark);
+
+    public static bool HidesKeys(AclUser reported) => Has(reported, HiddenMark);
 
     /// <summary>Whether a server has closed the user exactly as the record says.</summary>
     public static bool Fit(AclUser reported, WriteRecord record, ModuleStages modules) =>
         Credentials.IsOwn(reported)
         || (Holds(reported) == record.IsReadOnly
             && Has(reported, WriteBar.HandedOverMark) == record.IsHandedOver
+            && HidesKeys(reported) == (record.Half is not null)
             && Has(reported, ModuleMark) == HasModules(record, modules));
 
     /// <summary>Whether the Secret with the credentials closes this user.</summary>
@@ -37,12 +43,15 @@ public static class ClosedWrites
             return user;
         }
 
-        var marks = MarksOf(WriteRecord.Read(secret)!);
-        var indexing = ofModules.Where(one => ModuleCommands.DefinesIndex(one.Name.ToUpperInvariant())).ToList();
-        var denied = ofModules.Except(indexing).Where(one => one.MayWrite).Select(one => $"-{one.Name}");
+        var record = WriteRecord.Read(secret)!;
+        var marks = MarksOf(record);
+        var hides = record.Half is not null;
+        var indexing =
+            ofModules.Where(one => !hides && ModuleCommands.DefinesIndex(one.Name.ToUpperInvariant())).ToList();
+        var denied = ofModules.Except(indexing).Where(one => hides || one.MayWrite).Select(one => $"-{one.Name}");
         var allowed = indexing.Where(user.MayCall).Select(one => $"+{one.Name}");
         return user.Deny(
-            string.Join(' ', denied.Prepend("-@write")),
+            string.Join(' ', denied.Prepend(DenialOf(record))),
             ConcernModules(secret) ? [.. allowed, .. marks, $"{ModuleMark})"] : marks);
     }
 
@@ -65,14 +74,22 @@ public static class ClosedWrites
     static AclUser Close(AclUser user, WriteRecord record, ModuleStages modules)
     {
         var words = HasModules(record, modules) ? user.RuleWords.Select(ForReading) : user.RuleWords;
-        return (user with { Rules = string.Join(' ', words) }).Deny("-@write", MarksOf(record));
+        return (user with { Rules = string.Join(' ', words) }).Deny(DenialOf(record), MarksOf(record));
     }
 
     static bool HasModules(WriteRecord record, ModuleStages modules) =>
         record.IsReadOnly && (record.HasVectorSets || modules != ModuleStages.None);
 
-    static string[] MarksOf(WriteRecord record) =>
-        record.IsHandedOver ? [$"{Mark})", $"{WriteBar.HandedOverMark})"] : [$"{Mark})"];
+    /// <summary>Standbys and backups from a terminal read by PSYNC, with the login of a client.</summary>
+    static string DenialOf(WriteRecord record) =>
+        record.Half is null ? "-@write" : "resetkeys -@write -@read -psync -sync";
+
+    static string[] MarksOf(WriteRecord record)
+    {
+        string?[] marks =
+            [Mark, record.IsHandedOver ? WriteBar.HandedOverMark : null, record.Half is null ? null : HiddenMark];
+        return [.. marks.OfType<string>().Select(mark => $"{mark})")];
+    }
 
     static bool Has(AclUser user, string mark) => user.RuleWords.Any(word => word.TrimEnd(')') == mark);
 

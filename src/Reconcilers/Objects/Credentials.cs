@@ -95,7 +95,8 @@ public static class Credentials
     public static readonly IReadOnlyList<AclUser> OptionalUsers =
     [
         new(ExporterUser, "", ExporterRules), new(GatewaySettings.User, "", GatewayRules),
-        new(BackupUser, "", BackupRules), new(RestoreUser, "", RestoreRules), new(FollowerUser, "", FollowerRules),
+        new(BackupUser, "", BackupRules), new(RestoreUser, "", RestoreRules),
+        new(RestoreGrant.User, "", InPlaceRights.Reading), new(FollowerUser, "", FollowerRules),
     ];
 
     /// <summary>The Secret with these passwords, generated now or taken from the existing Secret.</summary>

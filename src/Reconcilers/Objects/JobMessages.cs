@@ -29,6 +29,22 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
     public bool AllowsEviction { get; init; }
 
     public bool HasLoader { get; init; }
+
+    public InPlaceTask? InPlace { get; init; }
+}
+
+/// <summary>What a RedisRestore adds to a restore's task.</summary>
+/// <param name="Run">See <see cref="RestoreRun.Id"/>.</param>
+public sealed record InPlaceTask(string Name, string Run, bool IsExact, string? Slots)
+{
+    /// <summary>Where the pinned backup goes; null if none is made.</summary>
+    public BackupStore? UndoStore { get; init; }
+
+    /// <summary>Whether the latest backup has to be of the cluster's own namespace.</summary>
+    public bool IsOwnBackup { get; init; }
+
+    /// <summary>The latest backup has to be older.</summary>
+    public DateTimeOffset? LostAt { get; init; }
 }
 
 /// <summary>What retention has to know besides its limits: ids of backups, and the last loss of keys.</summary>
@@ -54,6 +70,15 @@ public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string
         : Keys is [_, ..] ? "restoreFrom.keys"
         : StartEmptyIfNoBackup == true ? "restoreFrom.startEmptyIfNoBackup"
         : null;
+
+    /// <param name="backup">That of the RedisBackup which the source names.</param>
+    public static JobSource Of(RedisClusterRestore source, StoredBackup? backup) =>
+        new(source.Id ?? backup?.Id, source.Cluster, source.Files ?? [])
+        {
+            Database = source.Database,
+            Keys = source.Keys,
+            StartEmptyIfNoBackup = source.StartEmptyIfNoBackup,
+        };
 }
 
 /// <summary>The last words of a Job's container, which may have 4 KiB. A RedisBackup keeps them as a note.</summary>

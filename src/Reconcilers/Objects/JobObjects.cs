@@ -15,6 +15,9 @@ public static class JobObjects
     /// <summary>An image that would ignore a field refuses this option, and quotes it with the field's name.</summary>
     public const string NewerImageOption = "--needs-a-newer-job-image-for";
 
+    /// <summary>An image that knows no RedisRestore refuses this option.</summary>
+    public const string InPlaceOption = "--in-place";
+
     /// <summary>The user of the operator's image.</summary>
     const int UserId = 1654;
 
@@ -23,6 +26,8 @@ public static class JobObjects
 
     public static string RestoreName(string cluster, bool hasLoader) =>
         $"{cluster}-slotwise-{(hasLoader ? "loader" : "restore")}";
+
+    public static string InPlaceName(string cluster) => $"{cluster}-slotwise-inplace";
 
     public static SortedDictionary<string, string> Selector(RedisCluster cluster) =>
         new(StringComparer.Ordinal) { [RedisClusterLabels.Job] = cluster.Metadata.Name! };
@@ -44,7 +49,9 @@ public static class JobObjects
         {
             Metadata = new V1ObjectMeta
             {
-                Name = task.Source is null ? BackupName(task.Cluster) : RestoreName(task.Cluster, task.HasLoader),
+                Name = task.Source is null ? BackupName(task.Cluster)
+                    : task.InPlace is not null ? InPlaceName(task.Cluster)
+                    : RestoreName(task.Cluster, task.HasLoader),
                 NamespaceProperty = task.Namespace,
                 Labels = labels,
                 OwnerReferences = [controller],
@@ -140,7 +147,7 @@ public static class JobObjects
             [RedisClusterLabels.ManagedBy] = RedisClusterLabels.ManagedByValue,
         };
         labels.Remove(RedisClusterLabels.Cluster);
-        if (task.Store.Azure?.Endpoint is not null)
+        if ((task.Store.Azure?.Endpoint ?? task.InPlace?.UndoStore?.Azure?.Endpoint) is not null)
         {
             labels.TryAdd("azure.workload.identity/use", "true");
         }
@@ -152,8 +159,10 @@ public static class JobObjects
     {
         Name = Container,
         Image = settings.Image,
-        Args = FindNewField(task) is { } field ? ["job", $"{NewerImageOption}={field}"] : ["job"],
-        Env = [Text(JobTask.Variable, JsonSerializer.Serialize(task, JobJson.Default.JobTask)), .. Logins(task.Store)],
+        Args = task.InPlace is not null ? ["job", InPlaceOption]
+            : FindNewField(task) is { } field ? ["job", $"{NewerImageOption}={field}"]
+            : ["job"],
+        Env = [Text(JobTask.Variable, JsonSerializer.Serialize(task, JobJson.Default.JobTask)), .. Logins(task)],
         Resources = settings.Resources ?? Resources("100m", $"{128 + (12 * Math.Max(0, shards - 3))}Mi"),
     };
 
@@ -175,25 +184,34 @@ public static class JobObjects
     static IEnumerable<(string Path, V1Volume Volume)> VolumesOf(JobTask task)
     {
         yield return (SecretDirectory, new() { Name = "job", Secret = new(JobSecret.NameOf(task.Cluster)) });
-        if (task.Store.Volume is { ClaimName: var claim })
+        var ofUndo = task.InPlace?.UndoStore is { } undo ? VolumesOf(undo, StoreMount.ForUndo(task)) : [];
+        foreach (var volume in VolumesOf(task.Store, StoreMount.First).UnionBy(ofUndo, one => one.Path))
         {
-            var source = new V1PersistentVolumeClaimVolumeSource { ClaimName = claim };
-            yield return (StoreDirectory, new() { Name = "store", PersistentVolumeClaim = source });
-        }
-
-        if (task.Store.EncryptionSecret is { } key)
-        {
-            yield return FileOf(KeyFile, key.Name, key.Key);
-        }
-
-        if (task.Store.S3?.CaSecret is { } roots)
-        {
-            yield return FileOf(RootsFile, roots.Name, ServerCertificate.AuthoritiesKey);
+            yield return volume;
         }
 
         if (task.HasLoader || task.Source is { Files.Count: > 0 })
         {
             yield return (LoaderDirectory, new() { Name = "loader", EmptyDir = new() });
+        }
+    }
+
+    static IEnumerable<(string Path, V1Volume Volume)> VolumesOf(BackupStore store, StoreMount mount)
+    {
+        if (store.Volume is { ClaimName: var claim })
+        {
+            var source = new V1PersistentVolumeClaimVolumeSource { ClaimName = claim };
+            yield return (mount.Directory, new() { Name = mount.Directory[1..], PersistentVolumeClaim = source });
+        }
+
+        if (store.EncryptionSecret is { } key)
+        {
+            yield return FileOf(mount.KeyFile, key.Name, key.Key);
+        }
+
+        if (store.S3?.CaSecret is { } roots)
+        {
+            yield return FileOf(mount.RootsFile, roots.Name, ServerCertificate.AuthoritiesKey);
         }
     }
 
@@ -204,7 +222,11 @@ public static class JobObjects
         return (string.Join('/', parts[..^1]), new() { Name = parts[^2], Secret = new(secret, null, true, items) });
     }
 
-    static IEnumerable<V1EnvVar> Logins(BackupStore store)
+    static IEnumerable<V1EnvVar> Logins(JobTask task) => Logins(task.Store).Concat(
+        from login in task.InPlace?.UndoStore is { } undo ? Logins(undo) : []
+        select login with { Name = StoreMount.ForUndo(task).Prefix + login.Name });
+
+    internal static IEnumerable<V1EnvVar> Logins(BackupStore store)
     {
         if (store.S3?.CredentialsSecret is { } s3)
         {

@@ -25,13 +25,14 @@ public static class JobSecret
             ? known
             : $"{cluster.Metadata.NamespaceProperty}/{cluster.Metadata.Uid}";
 
-    public static V1Secret Build(RedisCluster cluster, V1Secret? live, JobServers servers, RedisCredentials? login)
+    public static V1Secret Build(
+        RedisCluster cluster, V1Secret? live, JobServers servers, params IEnumerable<RedisCredentials?> logins)
     {
         var data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
         {
             [IdentityKey] = Encoding.UTF8.GetBytes(IdentityOf(cluster, live)),
         };
-        if (login is not null)
+        foreach (var login in logins.OfType<RedisCredentials>())
         {
             data[login.User] = Encoding.UTF8.GetBytes(login.Password);
             data[ServersKey] = JsonSerializer.SerializeToUtf8Bytes(servers, JobJson.Default.JobServers);

@@ -17,7 +17,7 @@ public static class Policies
     /// <param name="operatorNamespace">Where the operator runs; null for the cluster's namespace.</param>
     /// <param name="hasModules">Whether servers still have modules, whatever the spec says.</param>
     public static V1NetworkPolicy BuildNetworkPolicy(
-        RedisCluster cluster, string? operatorNamespace = null, bool hasModules = false)
+        RedisCluster cluster, string? operatorNamespace = null, bool hasModules = false, bool isRestoring = false)
     {
         var search = hasModules || ModuleLines.Of(cluster.Spec.Modules) != "" ? ClusterPorts.Search : [];
         var given = cluster.Spec.NetworkPolicy;
@@ -30,7 +30,9 @@ public static class Policies
             },
         };
         V1NetworkPolicyPeer[] jobs =
-            cluster.Spec is { Backup: null, RestoreFrom: null } ? [] : [PodsWith(JobObjects.Selector(cluster))];
+            cluster.Spec is { Backup: null, RestoreFrom: null } && !isRestoring
+                ? []
+                : [PodsWith(JobObjects.Selector(cluster))];
         var followers = new[] { RedisClusterLabels.Follower, RedisClusterLabels.Follows }
             .Select(label => PodsWith(Label(label, cluster.Metadata.Name!)));
         IReadOnlyList<V1NetworkPolicyPeer>? clients = given?.Clients is { } named

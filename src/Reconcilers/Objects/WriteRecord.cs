@@ -46,6 +46,18 @@ public sealed record WriteRecord
     /// <summary>Whether that token keeps the cluster closed, whatever the spec says or is reverted to.</summary>
     public bool IsHandedOver { get; init; }
 
+    /// <summary>The RedisRestore that runs, or else the last one.</summary>
+    public RestoreRun? Restore { get; init; }
+
+    public HalfRestore? Half { get; init; }
+
+    /// <summary>Whether the record is there for restores that closed nothing, so users are left as they are.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WasAlwaysOpen { get; init; }
+
+    [JsonIgnore]
+    public bool IsRestoring => Half is not null || Restore is { Stage: not RestoreStage.Ended };
+
     /// <summary>Null for a cluster that has always been open. A record that cannot be read opens nothing.</summary>
     public static WriteRecord? Read(V1Secret? secret) => CredentialKeys.Writes.Read(secret);
 

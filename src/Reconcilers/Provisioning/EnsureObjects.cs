@@ -101,8 +101,9 @@ public static class EnsureObjects
         var operatorNamespace = seen.Place?.Namespace
             ?? Policies.OperatorNamespaceOf(Find(live, ClusterNames.NetworkPolicy(seen.Key.Name)));
         var hasModules = ModuleState.Of(view).Files.Count > 0;
-        var policy = Policies.BuildNetworkPolicy(seen.Cluster, operatorNamespace, hasModules);
-        AddIfDifferent(steps, view, policy, live, $"{operatorNamespace} {hasModules}");
+        var isRestoring = WriteState.Of(view).Now.IsRestoring;
+        var policy = Policies.BuildNetworkPolicy(seen.Cluster, operatorNamespace, hasModules, isRestoring);
+        AddIfDifferent(steps, view, policy, live, $"{operatorNamespace} {hasModules} {isRestoring}");
     }
 
     static void AddDisruptionBudget(List<IStep> steps, ClusterView view, int shard, List<V1PodDisruptionBudget> live)

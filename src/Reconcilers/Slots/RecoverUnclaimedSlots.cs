@@ -212,8 +212,14 @@ public static class RecoverUnclaimedSlots
                let refusal = item.Decision.Refusal
                where refusal is not null
                orderby refusal.Reason == "SlotConflict"
-               select refusal with { Message = $"slots {item.Slots} {refusal.Message}" },
+               let offer = Offer(view, refusal, item.Slots)
+               select refusal with { Message = $"slots {item.Slots} {refusal.Message}{offer}" },
         ]);
+
+    static string Offer(ClusterView view, Refusal refusal, SlotSet slots) =>
+        refusal.Reason != "SlotsLost" ? ""
+        : $". To refill them from a backup{(view.Spec.Backup is null ? ", set spec.backup.store and" : ",")} then run "
+            + RestoreCommands.AfterLoss(view.Observation.Key, slots);
 
     /// <summary>What to do about some slots: give them to a master, wait, or ask the user.</summary>
     sealed record Decision

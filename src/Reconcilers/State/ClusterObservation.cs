@@ -131,6 +131,12 @@ public sealed record ClusterObservation
     /// <summary>The marks of half a restore; null unless a restore runs and the masters have answered.</summary>
     public IReadOnlyList<RestoreMark>? RestoreMarks { get; init; }
 
+    /// <summary>The masters with a <see cref="HalfMark"/>; null if they were not asked, or one is silent.</summary>
+    public IReadOnlyList<NodeId>? HalfMarked { get; init; }
+
+    /// <summary>What the Job of a RedisRestore says; null if it says nothing.</summary>
+    public RestoreSignal? RestoreSignal { get; init; }
+
     /// <summary>Nodes that members know and that run in none of the cluster's pods.</summary>
     public IReadOnlyList<UnknownNode> UnknownNodes { get; init; } = [];
 

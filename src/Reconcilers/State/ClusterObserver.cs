@@ -124,6 +124,12 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             Usage = await (Usage?.Of(key).LookAsync(observation, details.Ask, cancellationToken)
                 ?? new UsageWatch(time).GlanceAsync(observation, details.Ask, cancellationToken)),
             RestoreMarks = clients is { AwaitRestore: true } ? await details.ReadRestoreMarksAsync() : null,
+            HalfMarked = clients?.Writes is { Half: not null } or { Restore: not null }
+                ? await details.FindHalfMarkedAsync(asksAll: clients.Writes.Half is not null)
+                : null,
+            RestoreSignal = clients?.Writes?.Restore is { NeedsJob: true } restore
+                ? await details.ReadSignalAsync(restore.Id, Credentials.InUse(secret, RestoreGrant.User))
+                : null,
             Follower = clients?.Writes is { Follow: not null, Run: { } run }
                 ? await details.AddReportAsync(caches.Followers(key), run)
                 : observation.Follower,

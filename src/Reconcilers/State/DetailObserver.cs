@@ -205,6 +205,46 @@ sealed class DetailObserver(
         }
     }
 
+    /// <summary>Null if a master does not answer.</summary>
+    /// <param name="asksAll">Whether a master that had no library a moment ago may have the mark now.</param>
+    public async Task<IReadOnlyList<NodeId>?> FindHalfMarkedAsync(bool asksAll)
+    {
+        try
+        {
+            var masters =
+                _members.FindAll(one => one.Server.IsMaster && (asksAll || one.Server.Info.FunctionLibraries > 0));
+            var marks = await Task.WhenAll(
+                masters.Select(master => Ask(master).ExecuteAsync(HalfMark.Read, CountTimeout, cancellationToken)));
+            return [.. masters.Where((_, index) => marks[index]).Select(master => master.Id)];
+        }
+        catch (RedisException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>With the Job's own login, as the operator may not list clients. The newest pod counts.</summary>
+    public async Task<RestoreSignal?> ReadSignalAsync(string run, string? password)
+    {
+        var owner = _members.Where(one => one.Server.Slots.Contains(0)).MaxBy(one => one.Server.Myself.ConfigEpoch);
+        if (password is null || owner?.Server.Users?.Any(user => user.Name == RestoreGrant.User) != true)
+        {
+            return null;
+        }
+
+        try
+        {
+            await using var session = await redis.OpenAsync(
+                owner.Reference.Endpoint, new(RestoreGrant.User, password), CountTimeout, cancellationToken);
+            var replies = await session.ExecuteAsync([RestoreSignal.Read], CountTimeout, cancellationToken);
+            return RestoreSignal.Read.Read(replies[0]).LastOrDefault(signal => signal.Run == run);
+        }
+        catch (RedisException)
+        {
+            return null;
+        }
+    }
+
     public async Task<FollowerObservation> AddReportAsync(FollowerObservation follower, string run)
     {
         try

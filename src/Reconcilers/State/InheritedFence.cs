@@ -24,7 +24,7 @@ public static class InheritedFence
         var noted = seen.Objects.Claims.Where(claim => !VolumeClaims.WillBeDeleted(claim, seen.Cluster))
             .Select(Annotation.Read)
             .OfType<WriteRecord>()
-            .MaxBy(record => (record.IsHandedOver, record.Stage));
+            .MaxBy(record => (record.Half is not null, record.IsHandedOver, record.Stage));
         return seen.SuccessorToken is { } token && token != noted?.OwnToken
             ? (noted ?? new WriteRecord()) with { IsHandedOver = true, OwnToken = token }
             : noted;
@@ -35,13 +35,14 @@ public static class InheritedFence
     /// may have gone back to.
     /// </summary>
     public static NoteChange NoteFor(WriteRecord record) => Annotation.To(
-        record.Stage == FollowStage.Following ? record with { IsUnchanged = false }
-        : record.OwnToken is null ? null
+        record.Stage == FollowStage.Following ? record with { IsUnchanged = false, Restore = null }
+        : record is { OwnToken: null, Half: null } ? null
         : new WriteRecord
         {
             OwnToken = record.OwnToken,
             IsHandedOver = record.IsHandedOver,
             HasVectorSets = record.HasVectorSets,
+            Half = record.Half is { } half ? half with { HasBegun = true } : null,
         });
 
     /// <summary>The token of a successor, unless the successor and so its keys are known to be gone.</summary>

@@ -10,7 +10,9 @@ namespace Slotwise.Reconcilers.State;
 public sealed class JobInformers
 {
     readonly List<IInformer> _all = [];
+    readonly List<IInformer> _ofRestores = [];
     readonly CombinedCache<RedisBackup> _backups;
+    readonly CombinedCache<RedisRestore> _restores;
     readonly CombinedCache<V1Job> _jobs;
     readonly CombinedCache<V1Pod> _pods;
 
@@ -23,6 +25,7 @@ public sealed class JobInformers
             Add<V1Job>(Label, job => job.Metadata.Labels?.GetValueOrDefault(Label), job => job with { Spec = null });
         _pods =
             Add<V1Pod>(Label, pod => pod.Metadata.Labels?.GetValueOrDefault(Label), pod => pod with { Spec = null });
+        _restores = Add<RedisRestore>(selector: null, restore => restore.Spec.Cluster, transform: null);
 
         CombinedCache<T> Add<T>(string? selector, Func<T, string?> clusterOf, Func<T, T>? transform)
             where T : class, IKubernetesObject<T>
@@ -37,7 +40,7 @@ public sealed class JobInformers
                 .Select(ns => new Informer<T>(api, options with { Namespace = ns }, time, random, logger))
                 .ToList();
             informers.ForEach(one => one.AddHandler((old, now) => Changed?.Invoke(one.OwnerOf((now ?? old)!)!.Value)));
-            _all.AddRange(informers);
+            (typeof(T) == typeof(RedisRestore) ? _ofRestores : _all).AddRange(informers);
             return new CombinedCache<T>(informers);
         }
     }
@@ -49,11 +52,19 @@ public sealed class JobInformers
 
     public IReadOnlyList<IInformer> All => _all;
 
+    /// <summary>Apart from the others, so that backups go on without the CRD of restores.</summary>
+    public IReadOnlyList<IInformer> OfRestores => _ofRestores;
+
+    /// <summary>Those of all clusters that have not ended.</summary>
+    public IEnumerable<RedisRestore> OpenRestores => _restores.List().Where(RestoreRun.IsOpen);
+
     /// <summary>Null while the caches are incomplete.</summary>
     public JobObservation? Read(NamespacedName key, RedisClusterSpec? spec)
     {
         string? image = null;
-        var needsImage = spec is { Backup: not null } or { RestoreFrom: not null } or { Follow: not null };
+        var restores = _ofRestores.TrueForAll(informer => informer.HasSynced) ? ReadRestores(key) : null;
+        var needsImage = restores is [_, ..]
+            || spec is { Backup: not null } or { RestoreFrom: not null } or { Follow: not null };
         if (!_all.TrueForAll(informer => informer.HasSynced) || (needsImage && !FindImage(key, out image)))
         {
             return null;
@@ -64,6 +75,15 @@ public sealed class JobInformers
             Jobs = _jobs.OwnedBy(key),
             Pods = _pods.OwnedBy(key),
             Source = spec?.RestoreFrom?.Backup is { } name ? _backups.Get(new(key.Namespace, name)) : null,
+            Restores = restores,
         };
     }
+
+    List<RestoreOrder> ReadRestores(NamespacedName key) =>
+    [
+        .. from restore in _restores.OwnedBy(key)
+           orderby restore.Metadata.CreationTimestamp
+           let name = restore.Spec.From.Backup
+           select new RestoreOrder(restore, name is null ? null : _backups.Get(new(key.Namespace, name))),
+    ];
 }

@@ -12,6 +12,12 @@ public sealed record JobObservation(IReadOnlyList<RedisBackup> Backups, string? 
     /// <summary>The RedisBackup that <c>spec.restoreFrom</c> names.</summary>
     public RedisBackup? Source { get; init; }
 
+    /// <summary>The cluster's RedisRestores, the oldest first; null while they cannot be listed.</summary>
+    public IReadOnlyList<RestoreOrder>? Restores { get; init; }
+
+    /// <summary>See <see cref="WriteRecord.IsRestoring"/>.</summary>
+    public bool IsRestoring { get; init; }
+
     /// <summary>Whether another cluster may be restoring one of these backups, which must stay then.</summary>
     public bool MayBeRead { get; init; }
 
@@ -63,6 +69,8 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
         { Terminated.Reason: "OOMKilled" } => "its pod ran out of memory: raise job.resources.limits.memory",
         { Terminated.Message: { } log } when log.Split($"{JobObjects.NewerImageOption}=") is [_, var quoted, ..] =>
             $"its image is too old for {quoted.Split('\'')[0]}: remove job.image, or name a newer one",
+        { Terminated.Message: { } log } when log.Contains($"'{JobObjects.InPlaceOption}'", StringComparison.Ordinal) =>
+            "its image is too old for a RedisRestore: name a newer one in spec.from.job.image",
         { Terminated: { } end } => $"its pod ended with exit code {end.ExitCode} {end.Message?.Split('\n')[0]}".Trim(),
         { Waiting: { } wait } => wait.Message ?? "its pod is still being created: check the pod's events and volumes",
         _ => End?.Message

@@ -17,11 +17,14 @@ public sealed class WriteState
         var stored = WriteRecord.Read(view.Observation.CredentialsSecret);
         Now = stored ?? Open;
         var next = Advance(NoteHandover(stored ?? InheritedFence.Find(view.Observation) ?? Open));
-        var isClosed = view.Spec.ReadOnly == true || next.IsHandedOver || next.Stage == FollowStage.Following;
+        next = new RestoreCourse(view, next).Advance();
+        var isClosed = view.Spec.ReadOnly == true || next.IsHandedOver || next.Stage == FollowStage.Following
+            || next is { Half: not null } or { Restore.ClosesWrites: true };
         next = next with
         {
             IsReadOnly = isClosed,
-            IsUnchanged = next.IsUnchanged && isClosed,
+            IsUnchanged = next.IsUnchanged && isClosed && next.Restore?.Stage != RestoreStage.Writing,
+            WasAlwaysOpen = !isClosed && (stored?.WasAlwaysOpen ?? next.Restore is not null),
             HasVectorSets = isClosed
                 && (next.HasVectorSets || view.Members.Any(one => one.Server.Info.Modules.Contains("vectorset"))),
         };
@@ -130,7 +133,7 @@ public sealed class WriteState
     /// promote a cluster that was made again.
     /// </summary>
     bool MayBegin(WriteRecord record, RedisClusterFollow wanted) =>
-        wanted.Promote is null && !RestoreState.Of(_view).WasClosed
+        wanted.Promote is null && !RestoreState.Of(_view).WasClosed && !record.IsRestoring
         && (record.IsHandedOver || _view.Observation is { CredentialsSecret: null, WasFormed: false }
             || (_view.Spec.ReadOnly == true && wanted.SourceName != record.Follow?.SourceName));
 

@@ -23,6 +23,15 @@ public static class BackupConditions
             yield return holds;
         }
 
+        if (RestoreInPlace.DescribeStall(view) is { } stall)
+        {
+            yield return new(Restoring, true, RestoreInPlace.HalfRestored, stall);
+        }
+        else if (WriteState.Of(view).Now.Restore is { Stage: not RestoreStage.Ended } run)
+        {
+            yield return new(Restoring, true, "Running", RestoreInPlace.Describe(view, run));
+        }
+
         var restore = RestoreState.Of(view);
         if (restore.WasClosed)
         {
@@ -66,7 +75,8 @@ public static class BackupConditions
         var password = view.Spec.Auth is { Enabled: true, PasswordSecret: null } ? " (its password changes)" : "";
         var lacksFiles = source.Backup is not null && view.Observation.Jobs is { } jobs
             && (jobs.Source is null || JobReport.Of(jobs.Source)?.Backup is null);
-        var remedy = "To keep the present keys, remove spec.restoreFrom. " + (lacksFiles
+        var remedy = "To keep the present keys, remove spec.restoreFrom. "
+            + "To restore into the running cluster, use slotwise restore. " + (lacksFiles
             ? $"RedisBackup {source.Backup} has no files, so a restore needs a store and an id"
             : "To delete them and restore instead, check the backup with slotwise backup verify, then run "
                 + $"kubectl delete rediscluster {name} -n {ns}{claims}, and apply the manifest again{password}");

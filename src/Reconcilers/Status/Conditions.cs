@@ -29,6 +29,7 @@ public static class Conditions
     public const string BackupOverdue = "BackupOverdue";
     public const string BackupHeld = "BackupHeld";
     public const string Restored = "Restored";
+    public const string Restoring = "Restoring";
     public const string Following = "Following";
     public const string Promotable = "Promotable";
     public const string ReadOnly = "ReadOnly";

@@ -41,6 +41,9 @@ public sealed record ClusterFigures
 
     public DateTimeOffset? KeysLostAt { get; init; }
 
+    /// <summary>Null where they are unknown.</summary>
+    public SlotSet? LostSlots { get; init; }
+
     /// <summary>Null unless the cluster follows.</summary>
     public TimeSpan? FollowLag { get; init; }
 
@@ -87,6 +90,7 @@ public sealed record ClusterFigures
                 : before.NotWholeSince ?? view.Observation.At,
             LastBackupTime = status.LastBackupTime,
             KeysLostAt = LossNote.Of(view.Observation.CredentialsSecret)?.At,
+            LostSlots = LossNote.Of(view.Observation.CredentialsSecret)?.Lost?.Slots,
             FollowLag = writes is { Report: null } && before?.Follower?.SyncedAt is { } known
                 ? view.Observation.At - known
                 : writes?.Lag,

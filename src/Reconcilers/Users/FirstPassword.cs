@@ -18,7 +18,7 @@ public static class FirstPassword
             return RuleResult.Nothing;
         }
 
-        var late = held.FirstOrDefault(pod => !CredentialFiles.HaveArrived(view, pod)) ?? held[0];
+        var late = held.FirstOrDefault(pod => !FileArrival.HaveArrived(view, pod)) ?? held[0];
         var message = $"servers demand the password once all pods have it in their files, and {late.Name} has not "
             + "yet: that takes seconds, and two minutes for a silent server or with the scripts of earlier releases";
         var wait = new Wait("AwaitingFiles", message, Soon) { IsLocal = true };
@@ -42,14 +42,14 @@ public static class FirstPassword
         if (view.Members.Any(member => IsOpen(member.Server.Users) == false))
         {
             // Beside servers that demand the password, this one was opened by hand. No proof of its files would come.
-            open.RemoveAll(pod => CredentialFiles.ReportOf(pod) is null && CredentialFiles.AskedAt(view, pod) is null);
+            open.RemoveAll(pod => FileArrival.ReportOf(pod) is null && FileArrival.AskedAt(view, pod) is null);
         }
         else if (open.Count > 0)
         {
             open.AddRange(view.Observation.Pods.Where(pod => MayStartOpen(view, pod)));
         }
 
-        return IsInSecret(view) && open.TrueForAll(pod => CredentialFiles.HaveArrived(view, pod)) ? [] : open;
+        return IsInSecret(view) && open.TrueForAll(pod => FileArrival.HaveArrived(view, pod)) ? [] : open;
     }
 
     /// <summary>A server that is about to restart, or that loads its data. A lost host is not waited for.</summary>

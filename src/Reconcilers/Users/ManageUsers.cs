@@ -26,7 +26,7 @@ public static class ManageUsers
 
         // A server that refuses has no exporter, so only clients, gateway, backups and fences need this.
         var steps = new List<IStep>();
-        var needsUsers = access.IsManaged
+        var needsUsers = access.IsManaged || WriteState.Of(view).Now.IsRestoring
             || view.Spec is { IsExposed: true } or { Backup: not null } or { FencesMasters: true };
         foreach (var member in view.Members.Where(member => needsUsers && member.Server.RefusesUsers))
         {

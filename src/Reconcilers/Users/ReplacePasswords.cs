@@ -86,7 +86,7 @@ public static class ReplacePasswords
         return !IsWritten(view) ? "the ACL file has the new one"
             : view.Members.FirstOrDefault(member => member.Server.Users is null || Lacks(member, login)) is { } server
                 ? $"{server} has the new one"
-            : view.Members.FirstOrDefault(member => !CredentialFiles.HaveArrived(view, member.Pod)) is { } late
+            : view.Members.FirstOrDefault(member => !FileArrival.HaveArrived(view, member.Pod)) is { } late
                 ? $"the kubelet has updated the files of {late}"
             : isUnused ? null
             : login.User == Credentials.ExporterUser ? FindOldExporter(view, login)

@@ -27,7 +27,8 @@ public sealed class UserState
         Readings = RuleReadings.Of(secret);
         var restore = RestoreState.Of(view);
         var writes = WriteState.Of(view).Next;
-        IsManaged = restore.IsClosed || writes is not null || ClientUsers.AreManaged(view.Spec, _before);
+        IsManaged = restore.IsClosed || writes is { WasAlwaysOpen: false }
+            || ClientUsers.AreManaged(view.Spec, _before);
         var optional = OptionalUser.AllOf(view);
         (Users, Surplus) = ([.. optional.SelectMany(one => one.Users)], [.. optional.SelectMany(one => one.Surplus)]);
         OptionalLogins = [.. optional.Select(one => one.Kept).OfType<string>()];
@@ -35,7 +36,7 @@ public sealed class UserState
         {
             // A server of an earlier release lacks the operator's rights for fences.
             Users = view.Spec.FencesMasters ? [.. Credentials.OwnUsers(secret).Take(1), .. Users] : Users;
-            File = ClientUsers.Open;
+            File = ClientUsers.Open with { Writes = writes };
             return;
         }
 

@@ -16,6 +16,20 @@ sealed record BackupUses(
     /// <summary>A directory may be a mounted PVC.</summary>
     public bool IsDirectory { get; init; }
 
+    public IReadOnlyList<RedisRestore> Restores { get; init; } = [];
+
+    /// <summary>A RedisRestore that has not ended, and may read the backup or need it as its way back.</summary>
+    public RedisRestore? OpenRestore => Restores.Where(RestoreRun.IsOpen).FirstOrDefault(restore =>
+        restore.Status?.Source == $"{Id}" || restore.Status?.UndoBackup == $"{Id}"
+        || (restore.Status?.Source is null && Clusters.Any(cluster =>
+            NamespacedName.Of(cluster) == NamespacedName.Of(restore) with { Name = restore.Spec.Cluster }
+            && MayRead(cluster, restore.Spec.ToRestoreFrom(cluster.Spec.Backup?.Store)))));
+
+    /// <summary>A cluster whose way back the backup may be, also when its RedisRestore is gone.</summary>
+    public RedisCluster? Unfinished => Clusters.FirstOrDefault(cluster =>
+        Id.IsPinned && cluster.Metadata.Name == Id.Owner.Name && MayBeHere(cluster.Spec.Backup?.Store, cluster)
+        && cluster.Status?.Conditions.Any(condition => condition.Type == Conditions.Restoring) == true);
+
     /// <summary>The RedisBackups that claim the files.</summary>
     public IEnumerable<RedisBackup> Claimants => Backups.Where(one => IsHere(StoreOf(one), one));
 

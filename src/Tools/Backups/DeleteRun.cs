@@ -38,6 +38,12 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
                 + "that cluster");
         }
 
+        if (uses.OpenRestore is { } restore)
+        {
+            throw new UserErrorException(
+                $"RedisRestore {NamespacedName.Of(restore)} may need {id}: wait for its end, or delete it");
+        }
+
         var ns = home ?? uses.Claimants.FirstOrDefault()?.Metadata.NamespaceProperty ?? source.Named?.Namespace ?? "";
         List<string> objections = [.. ListObjections(uses, ns), .. await AskRetentionAsync(uses, ns)];
         if (!isForced && objections is not [])
@@ -105,6 +111,11 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         if (source.Named is { } named && (named.Cluster, named.Namespace) != (id.Owner.Name, ns))
         {
             yield return $"{id} is a backup of {ns}/{id.Owner.Name}: name that cluster";
+        }
+
+        if (uses.Unfinished is { } cluster)
+        {
+            yield return $"{id} may be the way back from the restore of {NamespacedName.Of(cluster)}: finish that";
         }
 
         foreach (var twin in uses.Doubtful)
@@ -204,11 +215,30 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
             {
                 Clusters = [.. uses.Clusters, .. clusters.Items],
                 Backups = [.. uses.Backups, .. backups.Items],
+                Restores = [.. uses.Restores, .. await ListRestoresAsync(ns)],
             };
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {
             return null;
+        }
+    }
+
+    /// <summary>An installation or a role of an earlier release does not know the kind.</summary>
+    async Task<IReadOnlyList<RedisRestore>> ListRestoresAsync(string? ns)
+    {
+        try
+        {
+            return (await source.Api.Client.ListAsync<RedisRestore>(ns, new() { Limit = null }, token)).Items;
+        }
+        catch (KubernetesApiException error) when (error.IsNotFound)
+        {
+            return [];
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            await Console.Error.WriteLineAsync("Warning: you may not list redisrestores, so they were not checked.");
+            return [];
         }
     }
 

@@ -21,6 +21,7 @@ static class JobCommand
     {
         var command = new Command("job", "Runs a backup or a restore for the operator") { Hidden = true };
         command.Add(new Option<string>(JobObjects.NewerImageOption));
+        command.Add(new Option<bool>(JobObjects.InPlaceOption));
         command.SetAction(async (result, token) =>
         {
             var text = Environment.GetEnvironmentVariable(JobTask.Variable)
@@ -50,8 +51,8 @@ static class JobCommand
             }
 
             using var store = JobStores.AddressOf(task.Store, Environment.GetEnvironmentVariable).Open();
-            return task.Source is null
-                ? await BackUpAsync(task, store, token)
+            return task.Source is null ? await BackUpAsync(task, store, token)
+                : task.InPlace is not null ? await InPlaceWork.RunAsync(task, SourceOf(task, store), loader, token)
                 : await RestoreAsync(task, store, loader, token);
         }
         catch (TransferException error)
@@ -148,17 +149,11 @@ static class JobCommand
             Choice = new KeyChoice(source.Database, source.Keys),
             Loader = loader,
         };
-        var restore = new Restore(import, store, FindKey(task.Store))
+        var restore = new Restore(import, SourceOf(task, store))
         {
-            Id = source.Id,
-            Cluster = source.Cluster,
-            Files = source.Files,
-            ReplayHosts = task.HasLoader ? [new SidecarHost(JobObjects.LoaderDirectory)] : [],
             MayStartEmptyAs = source.StartEmptyIfNoBackup == true ? task.Cluster : null,
         };
 
-        // For the copy of a zip archive. The pod can write nowhere else.
-        Environment.SetEnvironmentVariable("TMPDIR", JobObjects.LoaderDirectory);
         var result = await TransferView.ShowAsync(import.Progress, () => restore.RunAsync(token));
         if (restore.HasStartedEmpty)
         {
@@ -177,8 +172,22 @@ static class JobCommand
             : new JobReport(JobReport.Restored, "a pod finished the restore, but its figures and warnings are unknown");
     }
 
-    static EncryptionKey? FindKey(BackupStore store) => store.EncryptionSecret is not { } secret ? null
-        : File.Exists(JobObjects.KeyFile) ? new EncryptionKey(File.ReadAllBytes(JobObjects.KeyFile))
+    static RestoreSource SourceOf(JobTask task, IStore store)
+    {
+        // For the copy of a zip archive. The pod can write nowhere else.
+        Environment.SetEnvironmentVariable("TMPDIR", JobObjects.LoaderDirectory);
+        return new(store, FindKey(task.Store))
+        {
+            Id = task.Source!.Id,
+            Cluster = task.Source.Cluster,
+            Files = task.Source.Files,
+            ReplayHosts = task.HasLoader ? [new SidecarHost(JobObjects.LoaderDirectory)] : [],
+        };
+    }
+
+    public static EncryptionKey? FindKey(BackupStore store, string file = JobObjects.KeyFile) =>
+        store.EncryptionSecret is not { } secret ? null
+        : File.Exists(file) ? new EncryptionKey(File.ReadAllBytes(file))
         : throw new TransferException(
             Failure.WrongKey,
             $"store.encryptionSecret: there is no key {secret.Key} in a Secret {secret.Name}: add it");

@@ -9,12 +9,15 @@ static class JobStores
         "the bucket keeps deleted files as versions, so only a lifecycle rule frees their space";
 
     public static StoreAddress AddressOf(BackupStore store, Func<string, string?> environment) =>
-        new($"{UrlOf(store) ?? JobObjects.StoreDirectory}/{store.Prefix}")
+        AddressOf(store, StoreMount.First, environment);
+
+    public static StoreAddress AddressOf(BackupStore store, StoreMount mount, Func<string, string?> environment) =>
+        new($"{UrlOf(store) ?? mount.Directory}/{store.Prefix}")
         {
             IsPathStyle = store.S3?.PathStyle,
             ServerSideEncryption = store.S3?.ServerSideEncryption,
             KmsKeyId = store.S3?.KmsKeyId,
-            Environment = name => Find(store, name) ?? environment(name),
+            Environment = name => Find(store, mount, name) ?? environment(name),
         };
 
     /// <summary>For messages, and to tell whether two stores may have the same files.</summary>
@@ -34,14 +37,14 @@ static class JobStores
         : store.Azure is { } azure ? $"azure://{azure.Container}"
         : null;
 
-    static string? Find(BackupStore store, string variable) => variable switch
+    static string? Find(BackupStore store, StoreMount mount, string variable) => variable switch
     {
         "AWS_ENDPOINT_URL_S3" => store.S3?.Endpoint,
 
         // MinIO and Ceph are their own STS. An endpoint of Amazon's S3 is not.
         "AWS_ENDPOINT_URL" when !IsOfAmazon(store.S3?.Endpoint) => store.S3?.Endpoint,
         "AWS_REGION" => store.S3?.Region,
-        "AWS_CA_BUNDLE" when store.S3?.CaSecret is not null => JobObjects.RootsFile,
+        "AWS_CA_BUNDLE" when store.S3?.CaSecret is not null => mount.RootsFile,
         "AZURE_STORAGE_SERVICE_ENDPOINT" => store.Azure?.Endpoint,
         _ => null,
     };

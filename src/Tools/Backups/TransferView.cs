@@ -60,7 +60,7 @@ static class TransferView
         async Task<bool> IsRunningAsync() => await Task.WhenAny(work, Task.Delay(200)) != work;
     }
 
-    static string Describe(TransferProgress progress) => progress.Phase
+    public static string Describe(TransferProgress progress) => progress.Phase
         + (progress.Bytes > 0 ? $": {ByteText.Of(progress.Bytes)}" : "")
         + (progress.TimeLeft is { } left ? $" of {ByteText.Of(progress.TotalBytes)}, {left.TotalSeconds:0} s left" : "")
         + (progress.TotalKeys > 0 ? $", {progress.Keys:N0} of {Plural.Grouped(progress.TotalKeys, "key")}" : "");

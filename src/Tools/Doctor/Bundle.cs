@@ -26,6 +26,7 @@ sealed class Bundle(LiveApi api, Visit visit)
         AddServers();
         var operators = FindOperatorsAsync(cancellationToken);
         await Task.WhenAll(operators, AddEventsAsync(cancellationToken), AddServerLogsAsync(cancellationToken));
+        await AddRestoresAsync(cancellationToken);
         await Task.WhenAll([AddVersionsAsync(await operators, cancellationToken), .. (await operators).Select(pod => AddOperatorAsync(pod, cancellationToken))]);
         if (_missing.Count > 0)
         {
@@ -71,6 +72,20 @@ sealed class Bundle(LiveApi api, Visit visit)
             var directives = answers.Facts.Config.OrderBy(directive => directive.Key, StringComparer.Ordinal);
             Add($"servers/{pod.Name}/config.txt", Lines(directives.Select(directive => $"{directive.Key} {DirectiveSecrets.Show(directive.Key, directive.Value)}")));
         }
+    }
+
+    async Task AddRestoresAsync(CancellationToken cancellationToken)
+    {
+        if (WriteState.Of(visit.Examination.View).Now is { Restore: null, Half: null })
+        {
+            return;
+        }
+
+        var all = await TryAsync(
+            "redisrestores",
+            (client, token) => client.ListAsync<RedisRestore>(_seen.Key.Namespace, new() { Limit = null }, token),
+            cancellationToken);
+        AddYaml("objects/redisrestores.yaml", (all?.Items ?? []).Where(one => one.Spec.Cluster == _seen.Key.Name));
     }
 
     async Task AddEventsAsync(CancellationToken cancellationToken)

@@ -12,4 +12,5 @@ namespace Slotwise.Entities.Json;
     Converters = [typeof(TimeConverter)])]
 [JsonSerializable(typeof(RedisCluster))]
 [JsonSerializable(typeof(RedisBackup))]
+[JsonSerializable(typeof(RedisRestore))]
 public sealed partial class RedisClusterJson : JsonSerializerContext;

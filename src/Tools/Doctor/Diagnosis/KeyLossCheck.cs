@@ -23,7 +23,7 @@ static class KeyLossCheck
                 Urgency.Note,
                 Name,
                 $"a shard lost keys at {loss.At:yyyy-MM-dd HH:mm} UTC",
-                "slotwise import adds the missing keys from an earlier backup");
+                $"to add them from a backup, run {RestoreCommands.AfterLoss(seen.Key, loss.Lost?.Slots)}");
         }
 
         var holds = seen.Cluster.Status?.Conditions.FirstOrDefault(one => one.Type == Conditions.BackupHeld);

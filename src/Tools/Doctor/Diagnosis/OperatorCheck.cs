@@ -46,7 +46,7 @@ static class OperatorCheck
         if (reported is { Reason: { } reason, Message: { } message }
             && (exam.View.Observation.IsOutOfReach || !exam.Plan.Refusals.Any(refusal => refusal.Reason == reason)))
         {
-            yield return Describe(reason, message, hidesKeys: false);
+            yield return Describe(reason, message, hidesKeys: reason == "HalfRestored");
         }
     }
 

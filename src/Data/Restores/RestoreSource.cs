@@ -1,0 +1,40 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Files;
+using Slotwise.Data.Replays;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.Restores;
+
+/// <summary>What <c>spec.restoreFrom</c> or a RedisRestore reads.</summary>
+public sealed record RestoreSource(IStore Store, EncryptionKey? Key)
+{
+    /// <summary>The backup, or <c>latest</c>. Null for plain files.</summary>
+    public string? Id { get; init; }
+
+    /// <summary>Whose latest backup is meant.</summary>
+    public string? Cluster { get; init; }
+
+    public IReadOnlyList<string> Files { get; init; } = [];
+
+    public IReadOnlyList<IReplayHost> ReplayHosts { get; init; } = [];
+
+    /// <summary>One word that is the same whenever the same keys are read.</summary>
+    internal static string NameOf(Manifest? backup, CheckedFiles files) => backup?.Id ?? $"files-{files.Checksum:x16}";
+
+    /// <param name="input">The files can be read until it ends.</param>
+    /// <param name="backup">What <see cref="Id"/> has led to.</param>
+    internal IReadOnlyList<RdbFile> Open(InputFiles input, Manifest? backup, CancellationToken token)
+    {
+        if (backup is not null)
+        {
+            return RdbFile.AllOf(Store, backup, Key, token);
+        }
+
+        foreach (var name in Files)
+        {
+            input.Add(Store, name);
+        }
+
+        return input.Finish(ReplayHosts);
+    }
+}

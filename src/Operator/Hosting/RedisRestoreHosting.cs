@@ -1,0 +1,24 @@
+using Microsoft.Extensions.Logging;
+using Slotwise.Entities;
+using Slotwise.Kubernetes.Controllers;
+using Slotwise.Reconcilers;
+
+namespace Slotwise.Operator.Hosting;
+
+static class RedisRestoreHosting
+{
+    public static HostedKind Host(KindServices services)
+    {
+        var (clusters, jobs) = (services.Clusters, services.Jobs);
+        var passes = new RedisRestoreController(
+            clusters.Caches, jobs, services.Kubernetes, services.Events, services.Time);
+        var controller = new Controller<RedisRestore>(
+            passes,
+            RedisClusterController.Options with { Workers = 4 },
+            services.Time,
+            services.Loggers.CreateLogger<Controller<RedisRestore>>());
+        jobs.Changed += cluster => controller.Queue.Add(cluster);
+        controller.WaitFor([.. clusters.All, .. jobs.All, .. jobs.OfRestores]);
+        return new HostedKind(nameof(RedisRestore), jobs.OfRestores, controller.Queue, controller.RunAsync);
+    }
+}

@@ -1,0 +1,84 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Backups;
+
+/// <summary>Runs the Job of a RedisRestore, and says how far it is. <see cref="RestoreCourse"/> decides.</summary>
+public static class RestoreInPlace
+{
+    public const string HalfRestored = "HalfRestored";
+
+    const string Closed = "the cluster holds half a restore, so clients can neither read nor write";
+
+    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
+
+    public static RuleResult Plan(ClusterView view)
+    {
+        var record = WriteState.Of(view).Now;
+        var steps = InPlaceJob.Keep(view, record.Restore);
+        Refusal[] refusals =
+            DescribeStall(view) is { } stall ? [new Refusal(HalfRestored, stall) { HidesKeys = true }] : [];
+        if (record.Restore is not { Stage: not RestoreStage.Ended } run)
+        {
+            return new(steps, [], refusals);
+        }
+
+        var isClosed = record.Half is not null || run.ClosesWrites || WriteState.Of(view).IsOpening;
+        var again = TimeSpan.FromSeconds(isClosed && refusals is [] ? 0.3 : 1);
+        var wait = new Wait("Restoring", $"RedisRestore {run.Name}: {Describe(view, run)}", again);
+        return new(steps, [wait with { HoldsReady = isClosed }], refusals);
+    }
+
+    /// <summary>Between the attempts of a restore that fails, the cluster can get more memory or shards.</summary>
+    public static bool HoldsChanges(ClusterView view) =>
+        WriteState.Of(view).Now.Restore is { Stage: not RestoreStage.Ended } run
+        && (run.Stage != RestoreStage.Writing || new RestoreFacts(view, run).Job is not { IsRunning: false });
+
+    /// <summary>What the run does or waits for.</summary>
+    public static string Describe(ClusterView view, RestoreRun run)
+    {
+        var seen = view.Observation;
+        var facts = new RestoreFacts(view, run);
+        var work = facts.Obstacle ?? seen.RestoreSignal?.Progress ?? DescribeJob(facts.Job, seen.At);
+        return run.Stage switch
+        {
+            RestoreStage.AwaitingApproval when !facts.IsApproved => "waiting for its approval",
+            RestoreStage.ClosingWrites => $"stopping the writes of clients: {work}",
+            RestoreStage.ClosingReads => $"stopping the reads of clients: {work}",
+            RestoreStage.Ending => facts.Obstacle ?? "ending",
+            _ => work,
+        };
+    }
+
+    /// <summary>Why half a restore does not go on, with the ways out; null if there is none, or it goes on.</summary>
+    public static string? DescribeStall(ClusterView view)
+    {
+        var seen = view.Observation;
+        var record = WriteState.Of(view).Now;
+        if (record.Half is not { } half)
+        {
+            return null;
+        }
+
+        if (record.Restore is not { Stage: not RestoreStage.Ended } run)
+        {
+            return $"{Closed}. {half.DescribeWaysOut(seen.Key)}";
+        }
+
+        var facts = new RestoreFacts(view, run);
+        var hasFailed = facts.Job is { IsRunning: false, Report: not { Reason: JobReport.Restored } } job
+            && (job.Report is { MayPass: false } || job.EndedAt is not null || facts.Idle > StartsWithin);
+        var lacksJob = seen.Jobs is not null && facts.Job is null && facts.Idle > StartsWithin;
+        return run.Stage == RestoreStage.Writing && half.HasBegun && (hasFailed || lacksJob)
+            ? $"{Closed}; {DescribeJob(facts.Job, seen.At)}. {half.DescribeWaysOut(seen.Key, run.Name)}"
+            : null;
+    }
+
+    static string DescribeJob(JobRun? job, DateTimeOffset now) => job switch
+    {
+        null => "waiting for the restore Job",
+        { IsRunning: true } or { Report.Reason: JobReport.Restored } => "the restore Job is running",
+        { Report: { } failed } => $"the Job tries again, after: {failed.Message}",
+        _ => job.DescribeWait("restore", now),
+    };
+}

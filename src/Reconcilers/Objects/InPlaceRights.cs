@@ -1,0 +1,38 @@
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>The ACL rules of a RedisRestore's Job. Only running servers get more than those for reading.</summary>
+public static class InPlaceRights
+{
+    public const string Reading =
+        "~* resetchannels -@all +ping +info +cluster|nodes +cluster|info +cluster|countkeysinslot +config|get "
+        + "+acl|list +client|setname +client|list +function|list +function|dump +wait +exists +scan +dump "
+        + "+pexpiretime +memory|usage";
+
+    /// <summary>The check has a server load one expired value of each module.</summary>
+    const string Probing = "(~slotwise-probe:* +restore)";
+
+    const string BackingUp = "+client|pause +client|unpause +replconf +psync";
+
+    const string Adding =
+        "+function|load +restore +multi +exec +append +rpush +sadd +hset +zadd +strlen +llen +scard +hlen +zcard "
+        + "+expire +pexpireat +persist +renamenx +unlink";
+
+    const string Replacing = $"{Adding} +function|delete +client|kill +config|set";
+
+    /// <summary>What follows <see cref="Reading"/> in the run's present stage.</summary>
+    public static string During(RestoreRun? run)
+    {
+        if (run is not { NeedsJob: true })
+        {
+            return "";
+        }
+
+        var rights = run.Stage switch
+        {
+            RestoreStage.BackingUp or RestoreStage.ClosingReads => $"{BackingUp} {Probing}",
+            RestoreStage.Writing => run.IsExact ? Replacing : Adding,
+            _ => Probing,
+        };
+        return $" {rights} {new RestoreGrant(run.Id, run.Stage, run.Preview?.Source ?? "").Selector}";
+    }
+}

@@ -1,0 +1,25 @@
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>The commands that messages offer, ready for a shell.</summary>
+public static class RestoreCommands
+{
+    /// <summary>The options that choose the same keys, each after a space. Empty for all keys.</summary>
+    public static string ChoiceOf(RedisRestoreSpec spec) => spec.Slots is { } slots
+        ? $" --slots {SlotSet.Parse(slots)}"
+        : string.Concat((spec.Keys ?? []).Select(pattern => $" --keys {Quote(pattern)}"));
+
+    public static string Exact(NamespacedName cluster, string id, string choice) =>
+        $"{From(cluster, id)}{choice} --mode Exact";
+
+    public static string AfterLoss(NamespacedName cluster, SlotSet? slots) =>
+        From(cluster, RedisRestoreSource.BeforeLoss) + (slots is { IsEmpty: false } ? $" --slots {slots}" : "");
+
+    public static string Approve(NamespacedName restore, string approval) =>
+        $"kubectl annotate redisrestore {restore.Name} -n {restore.Namespace} --overwrite "
+        + $"{RedisRestore.Approve}={approval}";
+
+    static string From(NamespacedName cluster, string id) =>
+        $"slotwise restore {cluster.Name} -n {cluster.Namespace} --id {id}";
+
+    static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}

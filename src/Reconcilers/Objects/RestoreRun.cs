@@ -1,0 +1,92 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Slotwise.Entities.Json;
+using Slotwise.Kubernetes.Apply;
+
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>
+/// One run of a RedisRestore. It is a part of the <see cref="WriteRecord"/>, so a cluster has one at a time. At its
+/// end, the RedisRestore gets a copy as a note.
+/// </summary>
+/// <param name="Order">See <see cref="OrderOf"/>.</param>
+/// <param name="Id">No other run has it, not even of the same resource.</param>
+/// <param name="Since">When the stage began.</param>
+public sealed record RestoreRun(string Name, string Uid, string Order, string Id, DateTimeOffset Since)
+{
+    public static readonly Annotation<RestoreRun> Annotation = new(
+        "slotwise.dev/restore-result",
+        Carrier.RedisRestore,
+        Lasts.WithObject,
+        new(Parse, run => JsonSerializer.Serialize(run, JobJson.Default.RestoreRun)));
+
+    public RestoreStage Stage { get; init; }
+
+    public bool IsExact { get; init; }
+
+    /// <summary>That of <c>spec.from.backup</c>, as the RedisBackup may be deleted meanwhile.</summary>
+    public StoredBackup? Backup { get; init; }
+
+    public bool HasLoader { get; init; }
+
+    /// <summary>Raised when the reports of earlier Jobs count no more.</summary>
+    public int Attempt { get; init; }
+
+    public RestorePreview? Preview { get; init; }
+
+    public string? UndoBackup { get; init; }
+
+    public JobReport? Result { get; init; }
+
+    [JsonIgnore]
+    public bool NeedsJob => Stage < RestoreStage.Ending;
+
+    [JsonIgnore]
+    public bool ClosesWrites => IsExact && NeedsJob && Stage >= RestoreStage.ClosingWrites;
+
+    /// <summary>Not a number in YAML, whatever the hash.</summary>
+    [JsonIgnore]
+    public string Approval => $"yes-{ContentHash.Of($"{Id} {Preview?.Source}")[..10]}";
+
+    public static RestoreRun Begin(RedisRestore restore, RedisCluster cluster, DateTimeOffset now)
+    {
+        var id = ContentHash.Of($"{cluster.Metadata.Uid} {restore.Metadata.Uid} {OrderOf(restore)} {now:O}");
+        return new(restore.Metadata.Name!, restore.Metadata.Uid!, OrderOf(restore), id, now)
+        {
+            IsExact = restore.Spec.Mode == RestoreMode.Exact,
+        };
+    }
+
+    /// <summary>Null until the restore has ended. The note comes back with a restored namespace.</summary>
+    public static RestoreRun? EndOf(RedisRestore restore) =>
+        Annotation.Read(restore) is { Stage: RestoreStage.Ended, Result: not null } run
+        && run.Name == restore.Metadata.Name && run.Order == OrderOf(restore)
+            ? run
+            : null;
+
+    public static bool IsOpen(RedisRestore restore) =>
+        restore.Metadata.DeletionTimestamp is null && EndOf(restore) is null;
+
+    public bool IsOf(RedisRestore restore) => Uid == restore.Metadata.Uid && Order == OrderOf(restore);
+
+    public bool IsApprovedBy(RedisRestore? restore) => RedisRestore.Approve.Read(restore) == Approval;
+
+    /// <summary>A hash of the spec, without the settings of the pod, which may be corrected at any time.</summary>
+    static string OrderOf(RedisRestore restore)
+    {
+        var spec = restore.Spec with { From = restore.Spec.From with { Job = null } };
+        return ContentHash.Of(JsonSerializer.SerializeToNode(spec, RedisClusterJson.Default.RedisRestoreSpec)!);
+    }
+
+    static RestoreRun? Parse(string text)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(text, JobJson.Default.RestoreRun);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,88 @@
+using System.Text.Json;
+using Slotwise.Entities.Json;
+using Slotwise.Kubernetes.Controllers;
+using Slotwise.Kubernetes.Events;
+using Slotwise.Reconcilers.Backups;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Status;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers;
+
+/// <summary>
+/// One pass over all RedisRestores of the cluster that its key names. It refuses and reports. The cluster's own pass
+/// carries a restore out, as only that one changes servers.
+/// </summary>
+public sealed class RedisRestoreController(
+    ClusterCaches caches, JobInformers jobs, IKubernetesApi api, IEventRecorder events, TimeProvider time)
+    : IEntityController<RedisRestore>
+{
+    static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(0.5);
+
+    static readonly ApplyOptions OfStatus =
+        new() { FieldManager = RedisClusterLabels.FieldManager, Subresource = "status" };
+
+    public async Task<ReconcileResult> ReconcileAsync(NamespacedName key, CancellationToken cancellationToken)
+    {
+        var cluster = caches.Clusters.Get(key) is { Metadata.DeletionTimestamp: null } found ? found : null;
+        if (jobs.Read(key, spec: null) is not { Restores: { } orders } seen)
+        {
+            return new ReconcileResult(LooksEvery);
+        }
+
+        var now = time.GetUtcNow();
+        var turns = cluster is not null && orders.Count > 0
+            && ClusterObservation.FindCredentials(cluster, caches.Read(key)) is { } secret
+                ? new RestoreTurns(cluster, secret, seen, now)
+                : null;
+        foreach (var order in orders)
+        {
+            var run = RestoreRun.EndOf(order.Resource) ?? turns?.Find(order);
+            var status = RestoreStatus.Of(order, run, cluster, now);
+            try
+            {
+                if (order.IsOpen && run is { Stage: RestoreStage.Ended })
+                {
+                    var note = RestoreRun.Annotation.To(run);
+                    await ObjectReference.Of(order.Resource).NoteAsync<RedisRestore>(api, note, cancellationToken);
+                    Announce(cluster!, run, status);
+                }
+
+                await ReportAsync(order.Resource, status, cancellationToken);
+            }
+            catch (KubernetesApiException e) when (e.IsNotFound || e.IsConflict)
+            {
+                // It was deleted meanwhile.
+            }
+        }
+
+        return new ReconcileResult(orders.Any(order => order.IsOpen) ? LooksEvery : null);
+    }
+
+    static string ToJson(RedisRestoreStatus? status) =>
+        JsonSerializer.Serialize(status!, RedisClusterJson.Default.RedisRestoreStatus);
+
+    void Announce(RedisCluster cluster, RestoreRun run, RedisRestoreStatus status)
+    {
+        var note = $"RedisRestore {run.Name}: {status.Conditions[0].Message}";
+        if (status.State == RestoreStatus.Failed)
+        {
+            events.Record(cluster, EventType.Warning, "RestoreFailed", "Restore", note);
+        }
+        else
+        {
+            events.Record(cluster, EventType.Normal, "RestoreCompleted", "Restore", note);
+        }
+    }
+
+    async Task ReportAsync(RedisRestore restore, RedisRestoreStatus status, CancellationToken cancellationToken)
+    {
+        if (ToJson(status) != ToJson(restore.Status))
+        {
+            var (ns, name, uid) = ObjectReference.Of(restore);
+            var metadata = new V1ObjectMeta { Name = name, NamespaceProperty = ns, Uid = uid };
+            await api.ApplyAsync(
+                new RedisRestore { Metadata = metadata, Spec = null!, Status = status }, OfStatus, cancellationToken);
+        }
+    }
+}

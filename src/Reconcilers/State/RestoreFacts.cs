@@ -1,0 +1,73 @@
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>What one pass sees of a run of a RedisRestore.</summary>
+public sealed class RestoreFacts(ClusterView view, RestoreRun run)
+{
+    readonly ClusterObservation _seen = view.Observation;
+
+    /// <summary>Null if it was deleted or changed, or cannot be listed.</summary>
+    public RestoreOrder? Order { get; } =
+        view.Observation.Jobs?.Restores?.FirstOrDefault(order => order.IsOpen && run.IsOf(order.Resource));
+
+    /// <summary>Begins the note <see cref="JobNotes.MadeFrom"/> of the Jobs whose reports count.</summary>
+    public string JobStamp => $"{run.Id}-{run.Attempt}";
+
+    public JobRun? Job =>
+        _seen.Jobs?.Find(JobObjects.InPlaceName(_seen.Key.Name)) is { } found && view.IsOurs(found.Job)
+        && JobNotes.MadeFrom.Read(found.Job)?.Split(' ')[0] == JobStamp
+            ? found
+            : null;
+
+    /// <summary>For how long no pod has been at work in this stage.</summary>
+    public TimeSpan Idle => Job is { IsRunning: true } || _seen.RestoreSignal is not null
+        ? TimeSpan.Zero
+        : _seen.At - new[] { Job?.ChangedAt, run.Since, _seen.WatchedSince }.Max()!.Value;
+
+    public bool IsApproved => run.IsApprovedBy(Order?.Resource);
+
+    /// <summary>What the cluster lacks for the next stage; null for nothing.</summary>
+    public string? Obstacle => run.Stage switch
+    {
+        _ when !view.MastersAgree => "not every slot has a master that answers",
+        RestoreStage.AwaitingApproval when run.IsExact => FindSilent() ?? FindBackup() ?? FindHandMade(),
+        RestoreStage.ClosingWrites => FindOpen(ClosedWrites.Holds),
+        RestoreStage.ClosingReads => FindOpen(ClosedWrites.HidesKeys) ?? FindUnnotedClaim(),
+        _ => null,
+    };
+
+    string? FindSilent() => view.Unreachable is [var pod, ..] ? $"{pod} does not answer" : null;
+
+    string? FindBackup() =>
+        _seen.Jobs?.Find(JobObjects.BackupName(_seen.Key.Name)) is null ? null : "a backup is still running";
+
+    /// <summary>The operator cannot close these.</summary>
+    string? FindHandMade() => (
+        from member in view.Members
+        from user in ClientsOf(member)
+        where user.Name != AclUser.Default && view.Spec.Users.All(known => known.Name != user.Name)
+        select $"{member} has the user {user}, which spec.users lacks: add or delete that user").FirstOrDefault();
+
+    /// <summary>A container that restarts in place must find its users closed too.</summary>
+    string? FindOpen(Func<AclUser, bool> isClosed)
+    {
+        var users =
+            from member in view.Members
+            from user in ClientsOf(member)
+            where !isClosed(user)
+            select $"{member} has not closed the user {user} yet";
+        var files =
+            from member in view.Members
+            where member.Server.Info.IsLoading || !FileArrival.HaveArrived(view, member.Pod)
+            select $"{member} does not have its new ACL file yet";
+        return FindSilent() ?? users.Concat(files).FirstOrDefault();
+    }
+
+    string? FindUnnotedClaim() => (
+        from claim in _seen.Objects.Claims
+        where InheritedFence.Annotation.Read(claim)?.Half is null
+        select $"PVC {claim.Metadata.Name} does not record the restore yet").FirstOrDefault();
+
+    /// <summary>Those that are off count too, as their connections go on.</summary>
+    static IEnumerable<AclUser> ClientsOf(Member member) =>
+        (member.Server.Users ?? ClientUsers.Open.Users).Where(user => !Credentials.IsOwn(user));
+}

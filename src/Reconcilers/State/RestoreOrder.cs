@@ -1,0 +1,63 @@
+using Slotwise.Entities.Validation;
+
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>A RedisRestore, and what keeps it from beginning.</summary>
+/// <param name="Source">The RedisBackup that it names.</param>
+public sealed record RestoreOrder(RedisRestore Resource, RedisBackup? Source)
+{
+    public RedisRestoreSpec Spec => Resource.Spec;
+
+    public bool IsOpen => RestoreRun.IsOpen(Resource);
+
+    public StoredBackup? Backup => Source is null ? null : JobReport.Of(Source)?.Backup;
+
+    public bool AwaitsBackup => Source is not null && JobReport.Of(Source) is null;
+
+    /// <summary>Why it fails before its Job starts; null if it does not.</summary>
+    /// <param name="secret">That with the cluster's credentials.</param>
+    public JobReport? FindMistake(RedisCluster cluster, V1Secret? secret, JobObservation jobs)
+    {
+        var record = WriteRecord.Read(secret);
+        var error = RedisRestoreRules.Check(Spec, cluster.Spec.Backup?.Store).FirstOrDefault() ?? CheckSlots();
+        return Spec switch
+        {
+            _ when record?.Stage is FollowStage.Following or FollowStage.Cleaning => new JobReport(
+                "ClusterFollows",
+                $"spec.cluster: {Spec.Cluster} follows another Redis: restore into that one, or promote it first"),
+            _ when error is not null => new JobReport("InvalidSpec", $"{error}"),
+            { From.Backup: { } name } when Backup is null && !AwaitsBackup => new JobReport(
+                "NoSuchBackup",
+                $"spec.from.backup: RedisBackup {name} {(Source is null ? "does not exist" : "has no files")}: name "
+                + "one that kubectl get redisbackups shows as Completed, or an id"),
+            { From.Id: RedisRestoreSource.BeforeLoss } when LossNote.Of(secret) is null => new JobReport(
+                "NoSuchBackup",
+                $"spec.from.id: {Spec.From.Id}: no loss of keys is recorded: name another id, or wait until the lost "
+                + "slots are served empty"),
+            _ when jobs.Complete(Spec.From.Job ?? cluster.Spec.Backup?.Job) is null => new JobReport(
+                "JobImageUnknown", "the operator runs in no pod: name an image of Slotwise in spec.from.job.image"),
+            _ => record?.Restore is { Stage: not RestoreStage.Ended } ? null : RefuseHalf(record?.Half, cluster),
+        };
+    }
+
+    /// <summary>Only what replaces every key of half a restore makes the cluster whole.</summary>
+    public JobReport? RefuseHalf(HalfRestore? half, RedisCluster cluster) =>
+        half is null || Spec.DryRun == true || half.IsReplacedBy(Spec) ? null : new JobReport(
+            "HalfRestored",
+            "the cluster holds half a restore, which needs the mode Exact with the same keys or with all. "
+            + half.DescribeWaysOut(NamespacedName.Of(cluster)));
+
+    FieldError? CheckSlots()
+    {
+        var error = new FieldError(
+            "spec.slots", string.Concat(Spec.Slots?.Take(100) ?? []), "must be slots from 0 to 16383, as in 0-99,200");
+        try
+        {
+            return Spec.Slots is { } text && SlotSet.Parse(text).IsEmpty ? error : null;
+        }
+        catch (FormatException)
+        {
+            return error;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+using Slotwise.Reconcilers.Backups;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Status;
+
+/// <summary>The status of a RedisRestore.</summary>
+public static class RestoreStatus
+{
+    public const string Failed = "Failed";
+
+    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(10);
+
+    /// <param name="run">Null before it has begun.</param>
+    public static RedisRestoreStatus Of(RestoreOrder order, RestoreRun? run, RedisCluster? cluster, DateTimeOffset now)
+    {
+        var restore = order.Resource;
+        var asks = run is { Stage: RestoreStage.AwaitingApproval } && !run.IsApprovedBy(restore);
+        var verdict = run switch
+        {
+            null => new Outlook("Pending", DescribeWait(order, cluster))
+            {
+                Stall = now - restore.Metadata.CreationTimestamp > StartsWithin ? "Pending" : null,
+            },
+            { Stage: RestoreStage.Ended } => JudgeEnd(restore, run),
+            _ when asks => new Outlook(
+                $"{run.Stage}",
+                $"{run.Preview!.Describe()}. To go on, run "
+                + RestoreCommands.Approve(NamespacedName.Of(restore), run.Approval)),
+            _ => JudgeWork(run, cluster!),
+        };
+        List<V1Condition> conditions = [Stamp(Conditions.Ready, verdict.State == JobReport.Completed)];
+        conditions.AddRange(verdict.Stall is null ? [] : [Stamp(Conditions.Stalled, true)]);
+        conditions.AddRange(run?.Stage == RestoreStage.Ended ? [] : [Stamp(Conditions.Reconciling, true)]);
+        return new RedisRestoreStatus
+        {
+            ObservedGeneration = restore.Metadata.Generation,
+            Conditions = conditions,
+            State = verdict.State,
+            Source = run?.Preview?.Source,
+            Added = run?.Preview?.Added,
+            Changed = run?.Preview?.Changed,
+            Deleted = run?.Preview?.Deleted,
+            Kept = run?.Preview?.Kept,
+            Approval = asks ? run!.Approval : null,
+            UndoBackup = run?.UndoBackup,
+        };
+
+        V1Condition Stamp(string type, bool isTrue) => new()
+        {
+            Type = type,
+            Status = $"{isTrue}",
+            ObservedGeneration = restore.Metadata.Generation,
+            Reason = verdict.Stall ?? verdict.State,
+            Message = verdict.Message,
+            LastTransitionTime = restore.Status?.Conditions
+                .FirstOrDefault(old => old.Type == type && old.Status == $"{isTrue}")?.LastTransitionTime ?? now,
+        };
+    }
+
+    static string DescribeWait(RestoreOrder order, RedisCluster? cluster) =>
+        cluster is null ? $"spec.cluster: there is no RedisCluster {order.Spec.Cluster} in this namespace"
+        : order.AwaitsBackup ? $"RedisBackup {order.Spec.From.Backup} is not complete yet"
+        : FindStandstill(cluster)?.Message
+            ?? (Find(cluster, Conditions.Ready) is { Status: "False" } unready
+                ? $"waiting for the cluster ({unready.Reason})"
+                : "waiting for the cluster");
+
+    /// <summary>Only the cluster's pass hears the Job, so its words are shown.</summary>
+    static Outlook JudgeWork(RestoreRun run, RedisCluster cluster)
+    {
+        var shown = Find(cluster, Conditions.Restoring);
+        var isHalf = shown?.Reason == RestoreInPlace.HalfRestored;
+        var stall = FindStandstill(cluster) ?? (isHalf && run.Stage == RestoreStage.Writing ? shown : null);
+        var message = (stall ?? (isHalf ? null : shown))?.Message ?? "waiting for the cluster";
+        return new(run.Stage == RestoreStage.Checking ? "Checking" : "Running", message) { Stall = stall?.Reason };
+    }
+
+    static Outlook JudgeEnd(RedisRestore restore, RestoreRun run)
+    {
+        var cluster = new NamespacedName(restore.Metadata.NamespaceProperty!, restore.Spec.Cluster);
+        var result = run.Result!;
+        var undo = run.UndoBackup is { } id
+            ? ". For the keys from before, run "
+                + RestoreCommands.Exact(cluster, id, RestoreCommands.ChoiceOf(restore.Spec))
+            : "";
+        return result.Reason switch
+        {
+            JobReport.Completed => new(JobReport.Completed, result.Message),
+            JobReport.Restored => new(JobReport.Completed, $"{run.Preview?.Source}: {result.Message}{undo}"),
+            _ => new(Failed, result.Message + undo) { Stall = result.Reason },
+        };
+    }
+
+    /// <summary>No restore goes on in a cluster that is paused, or whose spec is invalid.</summary>
+    static V1Condition? FindStandstill(RedisCluster cluster) =>
+        cluster.Status?.Conditions.FirstOrDefault(one => one.Reason is "Paused" or "InvalidSpec") is { } found
+            ? found with { Message = $"RedisCluster {cluster.Metadata.Name}: {found.Message}" }
+            : null;
+
+    static V1Condition? Find(RedisCluster cluster, string type) =>
+        cluster.Status?.Conditions.FirstOrDefault(condition => condition.Type == type);
+
+    sealed record Outlook(string State, string Message)
+    {
+        /// <summary>The reason for which the user is needed.</summary>
+        public string? Stall { get; init; }
+    }
+}

@@ -1,0 +1,18 @@
+namespace Slotwise.Redis;
+
+/// <summary>
+/// The function library that every master has from before an exact restore changes a key, until the result is checked
+/// and on the replicas. It is copied and saved with the keys.
+/// </summary>
+public static class HalfMark
+{
+    public const string Library = "slotwise_restoring";
+
+    public static RedisCommand<bool> Read { get; } =
+        new(reply => !reply.Items.IsEmpty, "FUNCTION", "LIST", "LIBRARYNAME", Library);
+
+    public static RedisCommand Write { get; } = new(
+        "FUNCTION", "LOAD", "REPLACE", $"#!lua name={Library}\nredis.register_function('{Library}', function() end)");
+
+    public static RedisCommand Remove { get; } = new("FUNCTION", "DELETE", Library);
+}

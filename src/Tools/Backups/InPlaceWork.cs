@@ -1,0 +1,63 @@
+using Slotwise.Data;
+using Slotwise.Data.Backups;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.InPlace;
+using Slotwise.Data.Restores;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Stores;
+using Slotwise.Entities.Validation;
+
+namespace Slotwise.Tools.Backups;
+
+/// <summary>What runs in the pod of a RedisRestore's Job.</summary>
+static class InPlaceWork
+{
+    public static async Task<JobReport> RunAsync(
+        JobTask task, RestoreSource source, Loader? loader, CancellationToken token)
+    {
+        var order = task.InPlace!;
+        var servers = JobCommand.ServersOf(new(task.Namespace, task.Cluster), RestoreGrant.User);
+        using var undoStore = order.UndoStore is null ? null : OpenUndoStore(task);
+        var restore = new InPlaceRestore(servers, source, order.Run)
+        {
+            IsExact = order.IsExact,
+            Undo = undoStore is null ? null : PrepareUndo(task, servers, undoStore),
+            Choice = new KeyChoice(task.Source!.Database, task.Source.Keys)
+            {
+                Slots = order.Slots is null ? null : SlotSet.Parse(order.Slots),
+            },
+            AllowsEviction = task.AllowsEviction,
+            Loader = loader,
+            Namespace = order.IsOwnBackup ? task.Namespace : null,
+            LostAt = order.LostAt,
+        };
+        try
+        {
+            var result =
+                await TransferView.ShowAsync(restore.Progress, () => restore.RunAsync(TransferView.Describe, token));
+            return new(JobReport.Restored, TransferOptions.Describe(result, "restored"));
+        }
+        catch (TransferException error)
+        {
+            var message = RedisRestoreRules.Rename(error.Message)
+                .Replace("--allow-eviction, or the", "by the RedisCluster's", StringComparison.Ordinal);
+            throw new TransferException(error.Reason, message, error);
+        }
+    }
+
+    static IStore OpenUndoStore(JobTask task) => JobStores.AddressOf(
+        task.InPlace!.UndoStore!,
+        StoreMount.ForUndo(task),
+        name => StoreMount.ReadForUndo(task, name, Environment.GetEnvironmentVariable)).Open();
+
+    static Backup PrepareUndo(JobTask task, ServerList servers, IStore store)
+    {
+        var owner = BackupOwner.Of(task.Cluster, JobCommand.ReadSecret(JobSecret.IdentityKey), task.ClusterCreatedAt);
+        return new Backup(servers, store, task.Namespace, owner)
+        {
+            Key = JobCommand.FindKey(task.InPlace!.UndoStore!, StoreMount.ForUndo(task).KeyFile),
+            IsPinned = true,
+            BeforeRestore = task.InPlace.Name,
+        };
+    }
+}

@@ -1,0 +1,110 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Slotwise.Data.Catalogue;
+using Slotwise.Entities.Json;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Restores;
+
+/// <summary><c>slotwise restore NAME</c></summary>
+sealed class RestoreCommand
+{
+    readonly LiveOptions _where = new();
+    readonly Argument<string> _name = new("NAME") { Description = "The name of the RedisCluster" };
+
+    readonly Option<string?> _backup = new("--backup") { Description = "A RedisBackup", HelpName = "NAME" };
+
+    readonly Option<string?> _id = new("--id")
+    {
+        Description = "A backup in the cluster's store, latest or before-loss [default: latest]",
+        HelpName = "ID",
+    };
+
+    readonly Option<string[]> _keys = new("--keys")
+    {
+        Description = "Only keys that match, as in 'cart:*'; may be repeated",
+        HelpName = "PATTERN",
+    };
+
+    readonly Option<string?> _slots =
+        new("--slots") { Description = "Only the keys of these slots, as in 0-5460,6000", HelpName = "SLOTS" };
+
+    readonly Option<string> _mode = new Option<string>("--mode")
+    {
+        Description = "Missing only adds keys. Exact also overwrites and deletes, and refuses clients meanwhile",
+        DefaultValueFactory = _ => nameof(RestoreMode.Missing),
+    }.AcceptOnlyFromAmong(Enum.GetNames<RestoreMode>());
+
+    readonly Option<bool> _dryRun =
+        new("--dry-run") { Description = "Only count what would be added, changed and deleted" };
+
+    readonly Option<bool> _yes =
+        new("--yes") { Description = "Approve Exact, unless it deletes more keys than its source has" };
+
+    readonly Option<string> _output = new Option<string>("--output", "-o")
+    {
+        Description = "Output format",
+        DefaultValueFactory = _ => "text",
+    }.AcceptOnlyFromAmong("text", "json");
+
+    public static Command Build() => new RestoreCommand().ToCommand();
+
+    Command ToCommand()
+    {
+        var command = new Command("restore", "Brings a backup into a running RedisCluster, by a RedisRestore")
+        {
+            _name, _backup, _id, _keys, _slots, _mode, _dryRun, _yes, _output,
+        };
+        _where.AddTo(command);
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    async Task RunAsync(ParseResult result, CancellationToken token)
+    {
+        RefuseBoth(result, _backup, _id);
+        RefuseBoth(result, _keys, _slots);
+        var (configuration, cluster) = _where.Locate(result, result.GetRequiredValue(_name));
+        using var api = new LiveApi(configuration);
+        await api.GetClusterAsync(cluster, token);
+        using var writer = api.OpenForWriting();
+        var suffix = RandomNumberGenerator.GetHexString(4, lowercase: true);
+        var name = $"{cluster.Name}-{DateTimeOffset.UtcNow:yyyyMMdd-HHmmss}-{suffix}";
+        var restore = new RedisRestore
+        {
+            Metadata = new() { Name = name, NamespaceProperty = cluster.Namespace },
+            Spec = ReadSpec(result, cluster.Name),
+        };
+        var ordered = new OrderedRestore(writer, result.InvocationConfiguration.Error, TimeProvider.System)
+        {
+            IsApproved = result.GetValue(_yes),
+            Answers = Console.IsInputRedirected ? null : Console.In,
+        };
+        var status = await ordered.RunAsync(restore, token);
+
+        // Not wrapped, as it may end with a command.
+        await result.InvocationConfiguration.Output.WriteLineAsync(result.GetValue(_output) == "json"
+            ? JsonSerializer.Serialize(status, RedisClusterJson.Default.RedisRestoreStatus)
+            : status.Conditions[0].Message);
+    }
+
+    static void RefuseBoth(ParseResult result, Option first, Option second)
+    {
+        if (result.GetResult(first) is not null && result.GetResult(second) is not null)
+        {
+            throw new UserErrorException($"{first.Name} and {second.Name} cannot be combined: leave one out");
+        }
+    }
+
+    RedisRestoreSpec ReadSpec(ParseResult result, string cluster) => new()
+    {
+        Cluster = cluster,
+        From = result.GetValue(_backup) is { } backup
+            ? new() { Backup = backup }
+            : new() { Id = result.GetValue(_id) ?? BackupCatalogue.Latest },
+        Keys = result.GetResult(_keys) is null ? null : result.GetValue(_keys),
+        Slots = result.GetValue(_slots),
+        Mode = Enum.Parse<RestoreMode>(result.GetRequiredValue(_mode)),
+        DryRun = result.GetValue(_dryRun) ? true : null,
+    };
+}
