@@ -26,6 +26,9 @@ sealed class RdbInput(Stream stream)
     /// <summary>How many bytes were read.</summary>
     public long Position => _beforeBuffer + _at;
 
+    /// <summary>The next bytes that need no read of the stream.</summary>
+    public ReadOnlySpan<byte> Buffered => _buffer.AsSpan(_at.._end);
+
     public HashTemplates Templates => field ??= new HashTemplates(this);
 
     /// <summary>Gets every byte that is read while it is set.</summary>

@@ -39,15 +39,32 @@ sealed class AofInput(RdbInput input)
     public Span<char> ReadWord(Span<char> buffer)
     {
         var length = ReadLength(RespType.BulkString);
-        var word = length is > 0 and <= LongestWord ? Take((int)length) : throw Damaged();
-        if (word.ContainsAnyExceptInRange((byte)'!', (byte)'~'))
+        var word = ToName(length <= LongestWord ? Take((int)length) : [], buffer);
+        if (word.IsEmpty)
         {
             throw Damaged();
         }
 
-        Ascii.ToUpper(word, buffer, out var written);
         ReadLineEnd();
-        return buffer[..written];
+        return word;
+    }
+
+    /// <summary>
+    /// Passes on, in one piece, the next commands that are ordinary and whole in the buffer. Nearly all are, and
+    /// reading them word by word would take a quarter of the time that a server needs to run them.
+    /// </summary>
+    /// <returns>How many commands that were.</returns>
+    public int CopyOrdinary(Stream to, Span<char> buffer)
+    {
+        var rest = input.Buffered;
+        var count = 0;
+        for (; MeasureOrdinary(rest, buffer) is > 0 and var length; count++)
+        {
+            rest = rest[length..];
+        }
+
+        to.Write(input.Take(input.Buffered.Length - rest.Length));
+        return count;
     }
 
     /// <summary>Passes arguments on as they stand in the file.</summary>
@@ -67,6 +84,53 @@ sealed class AofInput(RdbInput input)
 
         input.Echo = null;
     }
+
+    /// <summary>Empty for bytes that are no name.</summary>
+    static Span<char> ToName(ReadOnlySpan<byte> word, Span<char> buffer)
+    {
+        if (word.Length > LongestWord || word.ContainsAnyExceptInRange((byte)'!', (byte)'~'))
+        {
+            return [];
+        }
+
+        Ascii.ToUpper(word, buffer, out var written);
+        return buffer[..written];
+    }
+
+    /// <returns>The length of the first command; 0 unless it is whole, valid and ordinary.</returns>
+    static int MeasureOrdinary(ReadOnlySpan<byte> bytes, Span<char> buffer)
+    {
+        if (!RespLine.TryRead(bytes, RespLine.LongestWithCount, out var head)
+            || head is not { Type: RespType.Array, Count: > 0 })
+        {
+            return 0;
+        }
+
+        var rest = bytes[head.Length..];
+        for (var index = 0; index < head.Count; index++)
+        {
+            if (!RespLine.TryRead(rest, RespLine.LongestWithCount, out var line)
+                || line is not { Type: RespType.BulkString, Count: >= 0 }
+                || line.Count > rest.Length - line.Length)
+            {
+                return 0;
+            }
+
+            var word = rest.Slice(line.Length, (int)line.Count);
+            if (rest[(line.Length + word.Length)..] is not [(byte)'\r', (byte)'\n', .. var after]
+                || (index == 0 && !IsOrdinary(ToName(word, buffer))))
+            {
+                return 0;
+            }
+
+            rest = after;
+        }
+
+        return bytes.Length - rest.Length;
+    }
+
+    static bool IsOrdinary(ReadOnlySpan<char> name) =>
+        !name.IsEmpty && AofCommands.KindOf(name) == AofCommands.Kind.Ordinary;
 
     long ReadLength(RespType type)
     {

@@ -42,6 +42,7 @@ sealed class ReplayFile(Stream to, RdbVersion version)
         for (; commands.NextCommand() is { } words; count++)
         {
             AddCommand(commands, words, buffer);
+            count += commands.CopyOrdinary(to, buffer);
         }
 
         if (_transaction is { } start)
