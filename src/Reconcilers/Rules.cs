@@ -123,6 +123,7 @@ public static class Rules
 
         // Such a replica may be out of sync, so it cannot wait for a healthy cluster.
         ReplaceMisledReplicas.Plan,
+        ReplacePodsWithoutModules.Plan,
         WaitForNewGate.Plan,
 
         // After healing, and before anything that disturbs: while cluster-node-timeout is still raised for a large key,

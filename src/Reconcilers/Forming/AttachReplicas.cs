@@ -72,6 +72,12 @@ public static class AttachReplicas
             return RuleResult.Refuse("UnexpectedKeys", message);
         }
 
+        if (PodModules.FindLacking(view, master, member) is { } module)
+        {
+            var message = $"{member} cannot copy {master} without {module}: keep that module in spec.modules";
+            return RuleResult.Of(new Wait("AddingModule", message, view.GossipInterval));
+        }
+
         if (MayHoldLastCopy(view, member, master))
         {
             var message = $"{member} follows server {member.Server.Myself.MasterId} instead of {master}: "

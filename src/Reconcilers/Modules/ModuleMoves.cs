@@ -16,6 +16,15 @@ public static class ModuleMoves
             ? SlotMoveMethod.SetSlot
             : member.Server.SafeMoveMethod;
 
+    /// <summary>Kept volumes bring keys of a module before every server has that module.</summary>
+    public static Wait? FindLack(ClusterView view, Member source, Member target) => (
+        from file in PodModules.Of(source).Loaded
+        where ModuleState.Of(view).Stages[file] != ModuleStage.Leaving
+        from member in view.MembersOf(target.Shard)
+        where !PodModules.Of(member).Loaded.Contains(file)
+        let message = $"no slot moves to {target} before {member} has {file}: keep that module in spec.modules"
+        select new Wait("AddingModule", message, view.GossipInterval)).FirstOrDefault();
+
     /// <summary>
     /// Keys that move one by one leave their indexes behind, and searches would miss them (RediSearch #5811). Only the
     /// migration of Redis 8.4 and later carries the definitions.

@@ -105,6 +105,11 @@ public static class RebalanceSlots
         var method = open.IsEmpty && ModuleMoves.MethodOf(source) == ModuleMoves.MethodOf(target)
             ? ModuleMoves.MethodOf(source)
             : SlotMoveMethod.SetSlot;
+        if (ModuleMoves.FindLack(view, source, target) is { } lack)
+        {
+            return RuleResult.Of(lack);
+        }
+
         if (ModuleMoves.Refuse(source, target, method) is { } refusal)
         {
             return RuleResult.Of([refusal]);

@@ -28,4 +28,12 @@ public sealed record PodModules(IReadOnlyList<string> Loaded, IReadOnlyList<stri
     /// <summary>The modules that the pod does not ask for. The server has them only to read its volume.</summary>
     public static IEnumerable<string> LeftOverOn(Member member) =>
         Of(member).Loaded.Except(ModuleLines.Files(ModuleLines.Of(member.Pod.Pod.Spec), Of(member).Brought));
+
+    /// <summary>
+    /// A module of which the holder may have keys that the other server cannot load. That happens in a cluster that
+    /// was recreated on kept volumes, without the module in its spec.
+    /// </summary>
+    public static string? FindLacking(ClusterView view, Member holder, Member other) => LeftOverOn(holder)
+        .Except(Of(other).Loaded)
+        .FirstOrDefault(file => ModuleStages.Read(view.Observation.CredentialsSecret)[file] != ModuleStage.Leaving);
 }

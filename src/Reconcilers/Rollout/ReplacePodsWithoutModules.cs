@@ -1,0 +1,36 @@
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.Modules;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>
+/// Replaces an empty server that cannot become a replica for lack of a module, once the spec has that module again.
+/// The rolling update would wait for this replica for ever.
+/// </summary>
+public static class ReplacePodsWithoutModules
+{
+    public static RuleResult Plan(ClusterView view)
+    {
+        var modules = ModuleState.Of(view);
+        var due =
+            from member in modules.Files.Count == 0 ? [] : view.Members
+            where member is { Pod.IsTerminating: false, Server: { Slots.IsEmpty: true, HoldsKeys: false } }
+            where view.LeaderOf(member.Shard) is { } master
+                && PodModules.FindLacking(view, master, member) is { } file
+                && modules.IsWanted(file)
+            let roll = RollState.Of(view).Find(member.Shard)
+            where roll?.Outdated.Contains(member.Pod) == true
+            select (Shard: roll, member.Pod);
+        if (due.FirstOrDefault() is not ({ } shard, var pod) || view.Spec.Update.Paused
+            || RefuseImage.Refuse(view) is not null || RefuseLessMemory.RefusePods(view) is not null)
+        {
+            return RuleResult.Nothing;
+        }
+
+        return !shard.IsTemplateCurrent ? RuleResult.Of([RollSteps.ChangeTemplate(view, shard)])
+            : shard.IsTemplateObserved ? RuleResult.Of([RollSteps.Replace(view, shard, pod)])
+            : RuleResult.Nothing;
+    }
+}
