@@ -74,6 +74,9 @@ public sealed record JobReport(string Reason, string Message)
 
     public StoredBackup? Backup { get; init; }
 
+    /// <summary>When the backup was taken that <c>slotwise backup delete</c> has deleted.</summary>
+    public DateTimeOffset? DeletedBackupTime { get; init; }
+
     /// <summary>Also of a Job that has failed, as retention comes before the copy.</summary>
     public KeptBackups? Kept { get; init; }
 

@@ -9,7 +9,7 @@ public static class BackupConditions
 {
     /// <summary>The status remembers it for when RedisBackups are deleted. No decision depends on it.</summary>
     public static DateTimeOffset? LastTime(ClusterView view) => view.Spec.Backup is null ? null
-        : new[] { LastGood(view)?.TakenAt, view.Observation.Cluster.Status?.LastBackupTime }.Max();
+        : new[] { LastGood(view)?.TakenAt, RememberedTime(view) }.Max();
 
     public static IEnumerable<Condition> Judge(ClusterView view)
     {
@@ -130,6 +130,14 @@ public static class BackupConditions
     static string DescribeAge(ClusterView view) => LastTime(view) is { } last
         ? $"the last good backup is of {last:yyyy-MM-dd HH:mm} UTC"
         : "no backup has completed yet";
+
+    /// <summary>Null once that backup is known to be deleted. A status has whole seconds.</summary>
+    static DateTimeOffset? RememberedTime(ClusterView view)
+    {
+        var remembered = view.Observation.Cluster.Status?.LastBackupTime;
+        var deleted = view.Observation.Jobs?.Backups.Select(backup => JobReport.Of(backup)?.DeletedBackupTime) ?? [];
+        return deleted.Any(time => time?.ToUnixTimeSeconds() == remembered?.ToUnixTimeSeconds()) ? null : remembered;
+    }
 
     static StoredBackup? LastGood(ClusterView view) => view.Observation.Jobs?.Backups
         .Select(backup => JobReport.Of(backup)?.Backup)

@@ -30,9 +30,9 @@ sealed record BackupUses(
     public RedisCluster? FindOwner(string ns) => Clusters.FirstOrDefault(one =>
         NamespacedName.Of(one) == new NamespacedName(ns, Id.Owner.Name) && MayBeHere(one.Spec.Backup?.Store, one));
 
-    /// <summary>Whether the lastBackupTime of a cluster may be that of the backup.</summary>
+    /// <summary>Whether a lastBackupTime may stay that of the backup, for lack of a RedisBackup.</summary>
     public bool MayBeLastGood(string ns) =>
-        !Id.IsPinned && (Claimants.Any() || FindOwner(ns) is not null) && !BackupsIn(ns).Any(
+        !Id.IsPinned && !Claimants.Any() && FindOwner(ns) is not null && !BackupsIn(ns).Any(
             one => JobReport.Of(one)?.Backup is { } made && made.Id != $"{Id}" && made.TakenAt > Id.StartedAt);
 
     /// <summary>A cluster whose restore has not ended, and may read the backup.</summary>
@@ -70,7 +70,10 @@ sealed record BackupUses(
             var claims = claimants.Contains(backup);
             if (claims || saysHeld)
             {
-                report = claims ? new(JobReport.Expired, $"slotwise backup delete has deleted {Id}") : report!;
+                report = !claims ? report! : new(JobReport.Expired, $"slotwise backup delete has deleted {Id}")
+                {
+                    DeletedBackupTime = report!.Backup!.TakenAt,
+                };
                 yield return new(ObjectReference.Of(backup), report with { Kept = kept });
             }
         }

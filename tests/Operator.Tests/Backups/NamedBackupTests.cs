@@ -71,9 +71,9 @@ public sealed class NamedBackupTests : IDisposable
 
         Fill();
         Describe(api, isPinned: false);
-        await RunAsync(0, "RedisBackup first is marked as Expired.*last good backup", "delete", "first");
+        await RunAsync(0, "RedisBackup first is marked as Expired", "delete", "first");
         Assert.Empty(bucket.List("", default));
-        Assert.Contains(JobReport.Expired, Assert.Single(_patches));
+        Assert.Matches("Expired.*deletedBackupTime", Assert.Single(_patches));
 
         void Fill()
         {

@@ -1,5 +1,7 @@
+using System.Text.Json.Nodes;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Objects;
 
 namespace Slotwise.Simulation.Passes.Backups;
 
@@ -41,6 +43,22 @@ public sealed class BackupJobTests
         Assert.Empty(_world.Kubernetes.Store.List<V1Job>());
         Assert.Equal(servers, _world.Servers);
         Assert.NotNull(_world.Status.LastBackupTime);
+    }
+
+    [Fact]
+    public void A_deleted_backup_is_the_last_good_one_no_more()
+    {
+        Ask("only");
+        _world.RunUntil(() => _world.Status.LastBackupTime is not null, within: 700);
+        var backup = _world.Kubernetes.Store.List<RedisBackup>().Single();
+        var made = JobReport.Of(backup)!;
+
+        var deleted = made with { Reason = JobReport.Expired, Backup = null, DeletedBackupTime = made.Backup!.TakenAt };
+        var annotations = new JsonObject { [JobReport.Annotation.Name] = deleted.ToJson() };
+        _world.Patch<RedisBackup>("only", $$"""{"metadata": {"annotations": {{annotations}} } }""");
+
+        _world.RunUntil(() => _world.Status.LastBackupTime is null);
+        Assert.Contains("no backup", _world.Condition("BackupOverdue").Message);
     }
 
     [Fact]
