@@ -18,7 +18,7 @@ public sealed class Follower(
 
     bool _isReplaced;
     bool _isClean;
-    string? _toldOpen;
+    (string? FoundOpen, SourceCluster? Former) _told;
 
     public required IPorts Ports { get; init; }
 
@@ -33,16 +33,17 @@ public sealed class Follower(
     {
         using var finder = new SourceFinder(ReadSource, Ports, token);
         var guard = new SourceGuard(ReadSource, Log, Ports, token);
+        var recreated = new RecreatedSource(finder, Ports, token);
         var news = new News(Log);
         for (; !token.IsCancellationRequested; Ports.Rest(Second, token))
         {
-            news.Tell(TransferException.Catch(() => Work(finder, guard, token))?.Message);
+            news.Tell(TransferException.Catch(() => Work(finder, guard, recreated, token))?.Message);
         }
     });
 
     SourceAddress ReadSource() => source() with { Choice = Choice };
 
-    void Work(SourceFinder finder, SourceGuard guard, CancellationToken token)
+    void Work(SourceFinder finder, SourceGuard guard, RecreatedSource recreated, CancellationToken token)
     {
         using var target = new FollowTarget(servers, ReportKey.Script, Ports, token);
         var key = new ReportKey(target.Router, token);
@@ -56,13 +57,11 @@ public sealed class Follower(
             return;
         }
 
-        try
+        var failure = TransferException.Catch(() => guard.KeepClosed(finder, over.KeepsClosed, sourceUid: null));
+        Clean(key);
+        if (over is { Former: { } former, KeepsClosed: { } bar })
         {
-            guard.KeepClosed(finder, over.KeepsClosed, sourceUid: null);
-        }
-        finally
-        {
-            Clean(key);
+            recreated.Watch(former, bar, target.Router);
         }
 
         if (over.WatchesSource)
@@ -70,10 +69,19 @@ public sealed class Follower(
             guard.WatchOpen(finder, target.Router);
         }
 
-        if (guard.FoundOpen is { } found && found != _toldOpen)
+        Tell(key, recreated.FoundOpen ?? guard.FoundOpen, recreated.Judged);
+        if (failure is not null)
         {
-            key.TellOpen(run, found);
-            _toldOpen = found;
+            throw failure;
+        }
+    }
+
+    void Tell(ReportKey key, string? foundOpen, SourceCluster? former)
+    {
+        if ((foundOpen, former) != _told)
+        {
+            key.Tell(new FollowReport(run) { Phase = FollowPhase.Promoted, FoundOpen = foundOpen, Former = former });
+            _told = (foundOpen, former);
         }
     }
 

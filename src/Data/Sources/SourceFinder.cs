@@ -35,6 +35,9 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
     /// <summary>Such as <c>sentinel</c>, after the first answer.</summary>
     public string? Mode { get; private set; }
 
+    /// <summary>The RedisCluster of the server that has just answered; null for any other source.</summary>
+    public string? Uid => _asked is { } server ? SourceGate.UidOf(server.Info) : null;
+
     public bool IsSentinel => Mode == "sentinel";
 
     public IReadOnlyList<SourceShard> Find()

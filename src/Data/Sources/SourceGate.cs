@@ -12,6 +12,9 @@ sealed class SourceGate : IDisposable
     const string MaxLag = "min-replicas-max-lag";
 
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> Bar = ServerCommands.ConfigGet("min-replicas-*");
+    static readonly RedisCommand<IReadOnlyDictionary<string, string>> BusPort =
+        ServerCommands.ConfigGet("cluster-port");
+
     static readonly RedisCommand WakeOperator = new("CLIENT", "KILL", "USER", "slotwise-operator");
 
     readonly List<(Server Server, int Value, string Lag)> _servers = [];
@@ -36,16 +39,20 @@ sealed class SourceGate : IDisposable
     public string? FoundOpen { get; private set; }
 
     /// <summary>Of a RedisCluster, whose operator keeps it closed after the token; null for any other source.</summary>
-    public string? Uid =>
-        _servers is [var first, ..] && first.Server.Info.ConfigFile.Split('/') is ["", "run", "slotwise", var uid, ..]
-            ? uid
-            : null;
+    public string? Uid => _servers is [var first, ..] ? UidOf(first.Server.Info) : null;
 
     public IEnumerable<string> RunIds => _servers.Select(one => one.Server.Info.RunId);
 
     public IEnumerable<Server> Servers => _servers.Select(one => one.Server);
 
     bool IsSlotwise => Uid is not null;
+
+    public static string? UidOf(RedisInfo info) =>
+        info.ConfigFile.Split('/') is ["", "run", "slotwise", var uid, ..] ? uid : null;
+
+    /// <summary>Null for a source that is no RedisCluster.</summary>
+    public SourceCluster? IdentifyCluster() =>
+        Uid is { } uid ? new(uid, string.Concat(_servers[0].Server.Ask(BusPort, _token).Values)) : null;
 
     public void AssertComplete()
     {
@@ -235,7 +242,9 @@ sealed class SourceGate : IDisposable
     }
 
     /// <summary>Whether the source's own operator has taken the closing over, and needs the bar no more.</summary>
-    public bool IsKeptClosed() => IsSlotwise && AnyLists(ServerCommands.AclList, WriteBar.HandedOverMark);
+    public bool IsKeptClosed() => IsSlotwise && UsersHave(WriteBar.HandedOverMark);
+
+    public bool UsersHave(string text) => AnyLists(ServerCommands.AclList, text);
 
     public bool KnowsAny(IEnumerable<string> nodes) => nodes.Any(id => AnyLists(ClusterCommands.Nodes, id));
 

@@ -83,7 +83,8 @@ public static class KeepFollower
             {
                 IsOver = true,
                 KeepsClosed = record.SourceToken,
-                WatchesSource = record is { SourceToken: null, WasForced: false, FoundOpen: null },
+                Former = record is { Stage: FollowStage.Promoted, IsReadOnly: false } ? record.Former : null,
+                WatchesSource = record is { SourceToken: null, FoundOpen: null },
             }
             : new()
             {

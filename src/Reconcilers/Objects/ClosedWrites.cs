@@ -3,8 +3,7 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>Takes the right to write from the users of clients. The operator's own users go on moving keys.</summary>
 public static class ClosedWrites
 {
-    /// <summary>A selector that allows no command marks a user who may not write.</summary>
-    const string Mark = "(~slotwise-read-only";
+    const string Mark = WriteBar.ReadOnlyMark;
 
     /// <summary>Marks a user to whom the writing commands of modules are denied by name.</summary>
     const string ModuleMark = "(~slotwise-module-reads";

@@ -37,6 +37,9 @@ public sealed record WriteRecord
     /// <summary>The token with which this cluster has closed its source.</summary>
     public int? SourceToken { get; init; }
 
+    /// <summary>See <see cref="FollowReport.Former"/>.</summary>
+    public SourceCluster? Former { get; init; }
+
     /// <summary>The token with which a follower has last closed this cluster.</summary>
     public int? OwnToken { get; init; }
 

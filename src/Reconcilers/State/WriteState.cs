@@ -78,11 +78,14 @@ public sealed class WriteState
             record = record with { OwnToken = bar, IsHandedOver = true, IsUnchanged = isProof };
         }
 
-        // A master that has restarted before its files were closed may have taken writes.
+        // A follower adds 1 to the token for a server that it finds open, as in a recreated cluster.
         var reopened = RedisClusterAnnotations.Reopen.Read(_view.Observation.Cluster);
+        var isReopened = record.OwnToken - reopened is 0 or 1;
+
+        // A master that has restarted before its files were closed may have taken writes.
         return record with
         {
-            IsHandedOver = record.IsHandedOver && (reopened is null || reopened != record.OwnToken),
+            IsHandedOver = record.IsHandedOver && !isReopened,
             IsUnchanged = record.IsUnchanged
                 && _view.Masters.All(master => BarOf(master) >= WriteBar.Tentative || !WritersOn(master).Any()),
         };
@@ -92,7 +95,14 @@ public sealed class WriteState
     {
         var (seen, wanted) = (_view.Observation, _view.Spec.Follow);
         var follow = wanted is null ? null : wanted with { Promote = null };
-        var ended = record with { Stage = FollowStage.None, Follow = null, SourceToken = null, FoundOpen = null };
+        var ended = record with
+        {
+            Stage = FollowStage.None,
+            Follow = null,
+            SourceToken = null,
+            Former = null,
+            FoundOpen = null,
+        };
         return record.Stage switch
         {
             FollowStage.Following when Report is { Phase: FollowPhase.Promoted } => Promote(record, isForced: false),
@@ -121,6 +131,8 @@ public sealed class WriteState
             FollowStage.Promoted when wanted is null => ended,
             FollowStage.Promoted when Report?.FoundOpen is { } found && found != record.FoundOpen =>
                 record with { FoundOpen = found },
+            FollowStage.Promoted when Report?.Former is { } former && former != record.Former =>
+                record with { Former = former },
             _ => follow?.SourceName == record.Follow?.SourceName ? record with { Follow = follow } : record,
         };
     }
@@ -172,6 +184,7 @@ public sealed class WriteState
             Result = $"promoted at {_view.Observation.At:yyyy-MM-dd HH:mm:ss} UTC: {result}",
             WasForced = isForced,
             SourceToken = Report?.Token,
+            Former = Report?.Former,
             IsHandedOver = false,
             IsUnchanged = false,
         };

@@ -29,9 +29,16 @@ public sealed record FollowOrders
     /// <summary>The token with which the source has to stay closed.</summary>
     public int? KeepsClosed { get; init; }
 
-    /// <summary>Whether the source was left open on the user's word, so that later writes are worth a report.</summary>
+    /// <summary>The RedisCluster that has to stay closed when it is recreated; null while this one is closed.</summary>
+    public SourceCluster? Former { get; init; }
+
+    /// <summary>Whether the source was left open, so that later writes are worth a report.</summary>
     public bool WatchesSource { get; init; }
 }
+
+/// <summary>A source that is a RedisCluster.</summary>
+/// <param name="BusPort">Follows from its namespace and name, so a recreated cluster has the same port.</param>
+public sealed record SourceCluster(string Uid, string BusPort);
 
 /// <summary>What a follower says of itself twice a second, and what its successor has to know.</summary>
 /// <param name="Run">Names the time for which the cluster has refused its clients' writes.</param>
@@ -114,6 +121,9 @@ public sealed record FollowReport(string Run)
 
     /// <summary>Of a source that is a RedisCluster, whose operator keeps it closed.</summary>
     public string? SourceUid { get; init; }
+
+    /// <summary>That RedisCluster; after the promotion, the last of its name that the follower has judged.</summary>
+    public SourceCluster? Former { get; init; }
 
     /// <summary>The processes of the source that an attempt may have closed, until each was opened again.</summary>
     public IReadOnlyList<string>? ClosedServers { get; init; }

@@ -14,6 +14,9 @@ public static class WriteBar
     /// <summary>From here on the server is closed for good, and the number is the switch-over's token.</summary>
     public const int FirstToken = 1_000_000_000;
 
+    /// <summary>A selector that allows no command marks a user of a RedisCluster who may not write.</summary>
+    public const string ReadOnlyMark = "(~slotwise-read-only";
+
     /// <summary>The users of a RedisCluster have this word once its operator keeps it closed without the bar.</summary>
     public const string HandedOverMark = "(~slotwise-handed-over";
 

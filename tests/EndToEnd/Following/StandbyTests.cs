@@ -132,6 +132,26 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
         await EventuallyAsync("the notes are gone", async () =>
             await copy.CountKeysAsync() is not 20 and var n ? $"{n}" : null);
         await copy.WriteKeysAsync(1);
+
+        await source.ApplyAsync(1, 0);
+        await source.WaitForConditionAsync("ReadOnly", "HandedOver");
+    }
+
+    [Fact]
+    public async Task Writes_to_the_source_after_a_forced_switchover_are_reported_and_never_blocked()
+    {
+        var ns = await CreateNamespaceAsync("cloned");
+        var (source, copy) = (ns.Cluster("old"), ns.Cluster("orders"));
+        await copy.ApplyAsync(1, 0, "follow: {cluster: old}");
+        await source.ApplyAsync(1, 0);
+        await copy.WaitForConditionAsync("Following", "Streaming");
+        await using var client = await ConnectAsync(source);
+        await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
+
+        await SlotwiseAsync(copy, "promote", "--force");
+
+        await copy.WaitForConditionAsync("Following", "PromotedByForce", "the source counted new writes");
+        Assert.True(await TakesWritesAsync(client));
     }
 
     [Theory]
@@ -166,6 +186,38 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
         await source.ApplyAsync(1, 0);
         await source.WaitUntilReadyAsync();
         await source.WriteKeysAsync(1);
+    }
+
+    [Fact]
+    public async Task A_former_primary_that_is_recreated_without_any_mark_is_closed_once_by_its_successor()
+    {
+        var ns = await CreateNamespaceAsync("unmarked");
+        var other = await CreateNamespaceAsync("successor");
+        var (source, copy) = (ns.Cluster("old"), other.Cluster("orders"));
+        await copy.ApplyAsync(1, 0, $"follow: {{address: old.{ns.Name}.svc}}");
+        await source.ApplyAsync(1, 0);
+        await copy.WaitForConditionAsync("Following", "Streaming");
+        await SlotwiseAsync(copy, "promote");
+        await source.WaitForConditionAsync("ReadOnly", "HandedOver");
+
+        await source.DeleteAsync();
+        await ns.KubectlAsync("delete", "configmap", "old-slotwise-handover");
+        await source.ApplyAsync(1, 0);
+
+        await source.WaitForConditionAsync("ReadOnly", "HandedOver");
+        await copy.WaitForConditionAsync("Following", "Promoted", "the source was recreated");
+        await using var client = await ConnectAsync(source);
+        Assert.False(await TakesWritesAsync(client));
+        await copy.WriteKeysAsync(1);
+
+        var reopen = Regex.Match((await source.ConditionsAsync())["ReadOnly"].Message, @"slotwise.dev/[-\w=]+").Value;
+        await ns.KubectlAsync("annotate", "rediscluster/old", reopen);
+        await EventuallyAsync("the source takes writes", async () => await TakesWritesAsync(client) ? null : "no");
+        await other.KubectlAsync("delete", "pods", "-l", "slotwise.dev/follower");
+        for (var end = DateTime.UtcNow.AddSeconds(15); DateTime.UtcNow < end; await Task.Delay(20))
+        {
+            Assert.True(await TakesWritesAsync(client));
+        }
     }
 
     [Fact]

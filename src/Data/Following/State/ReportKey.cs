@@ -48,9 +48,8 @@ sealed class ReportKey(SlotRouter target, CancellationToken token)
         SlotSet.Full.Select(slot => (slot, new RedisCommand(["UNLINK", .. FollowKeys.NotesOf(slot)]))), token);
 
     /// <summary>After the promotion. The operator keeps the news, so the key may expire.</summary>
-    public void TellOpen(string run, string found)
+    public void Tell(FollowReport report)
     {
-        var report = new FollowReport(run) { Phase = FollowPhase.Promoted, FoundOpen = found };
         Run(new("HSET", FollowKeys.Report, FollowReport.Field, report.ToJson()));
         Run(new("EXPIRE", FollowKeys.Report, 3600));
     }

@@ -148,10 +148,12 @@ sealed class SwitchoverSteps(
         _leftClosed = left;
         _mayOpenLate = left.Intersect(gate.RunIds).Any();
         var noted = _board.Report.SourceRights?.Where(right => left.Contains(right.Key.Split(' ')[0])) ?? [];
+        var former = gate.IdentifyCluster();
         reporter.Save(report => report with
         {
             Phase = FollowPhase.Closing,
             SourceUid = gate.Uid,
+            Former = former,
             ClosedServers = [.. left.Union(gate.RunIds)],
             SourceRights = noted.UnionBy(_rights, right => right.Key).ToDictionary(),
         });

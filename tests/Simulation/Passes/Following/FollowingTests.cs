@@ -195,6 +195,17 @@ public sealed class FollowingTests
         AssertRests(takesWrites: true);
     }
 
+    [Fact]
+    public void The_annotation_that_has_reopened_a_cluster_also_lifts_the_bar_for_a_recreated_one()
+    {
+        Create(follow: null);
+        _world.Annotate(RedisClusterAnnotations.Reopen.Name, $"yes-{Token}");
+
+        SetBar(Token + 1);
+
+        AssertRests(takesWrites: true);
+    }
+
     [Theory]
     [InlineData(FollowPhase.Promoted, "had come too far", Promotion.CloseSource)]
     [InlineData(FollowPhase.Streaming, "is not promoted, and goes on following", null)]
