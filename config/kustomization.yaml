@@ -4,6 +4,7 @@ resources:
   - manager/namespace.yaml
   - crd/redisclusters.redis.slotwise.dev.yaml
   - crd/redisbackups.redis.slotwise.dev.yaml
+  - crd/redisrestores.redis.slotwise.dev.yaml
   - rbac/service_account.yaml
   - rbac/role.yaml
   - rbac/role_binding.yaml

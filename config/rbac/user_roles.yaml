@@ -9,7 +9,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [redis.slotwise.dev]
-    resources: [redisclusters, redisclusters/scale, redisbackups]
+    resources: [redisclusters, redisclusters/scale, redisbackups, redisrestores]
     verbs: [create, delete, deletecollection, get, list, patch, update, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -21,5 +21,5 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [redis.slotwise.dev]
-    resources: [redisclusters, redisclusters/scale, redisbackups]
+    resources: [redisclusters, redisclusters/scale, redisbackups, redisrestores]
     verbs: [get, list, watch]

@@ -98,7 +98,8 @@ static class BackupBenchmark
     {
         await cluster.FlushAsync();
         var time = Stopwatch.StartNew();
-        await new Restore(new Import(cluster.ListAsync), store, null) { Id = BackupCatalogue.Latest }.RunAsync(token);
+        var latest = new RestoreSource(store, null) { Id = BackupCatalogue.Latest };
+        await new Restore(new Import(cluster.ListAsync), latest).RunAsync(token);
         return await cluster.CountAsync() == keys ? time.Elapsed : throw new InvalidOperationException("keys are lost");
     }
 

@@ -25,6 +25,7 @@ sealed class SettledApi : IAsyncDisposable
     {
         Serve<RedisCluster>();
         Serve<RedisBackup>();
+        Serve<RedisRestore>();
         Serve<V1Job>();
         Serve<V1Pod>();
         Serve<V1Service>();

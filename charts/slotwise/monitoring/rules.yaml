@@ -146,12 +146,13 @@ groups:
 
       # For an hour. The operator keeps the time of the loss in a Secret, so no change of leader hides one.
       - alert: SlotwiseKeysLost
-        expr: min by (namespace, rediscluster) (last_over_time(slotwise_cluster_keys_lost_age_seconds[2m])) < 3600
+        expr: min by (namespace, rediscluster, slots) (last_over_time(slotwise_cluster_keys_lost_age_seconds[2m])) < 3600
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "A shard of {{ $labels.namespace }}/{{ $labels.rediscluster }} has lost keys."
+          description: "To add them from a backup, run: slotwise restore {{ $labels.rediscluster }} -n {{ $labels.namespace }} --id before-loss{{ with $labels.slots }} --slots {{ . }}{{ end }}"
           runbook_url: docs/operations.md#slotwisekeyslost
 
       - alert: SlotwiseBackupOverdue

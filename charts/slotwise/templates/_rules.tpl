@@ -66,4 +66,10 @@
   - apiGroups: [redis.slotwise.dev]
     resources: [redisbackups/status]
     verbs: [patch]
+  - apiGroups: [redis.slotwise.dev]
+    resources: [redisrestores]
+    verbs: [list, patch, watch]
+  - apiGroups: [redis.slotwise.dev]
+    resources: [redisrestores/status]
+    verbs: [patch]
 {{- end }}

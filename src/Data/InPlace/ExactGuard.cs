@@ -12,13 +12,15 @@ sealed class ExactGuard(ConnectedCluster cluster, CancellationToken token)
 
     public async Task BeginAsync()
     {
-        var servers = cluster.Shards.SelectMany(shard => shard.Replicas.Prepend(shard.Master));
+        var servers = cluster.Shards.SelectMany(shard => shard.Replicas.Prepend(shard.Master)).ToList();
+        var endOtherPods = new RedisCommand("CLIENT", "KILL", "USER", RestoreGrant.User);
+        await Task.WhenAll(servers.Select(server => server.RunAsync(endOtherPods, token)));
+        await Task.WhenAll(cluster.Masters.Select(MarkAsync));
         foreach (var server in servers)
         {
-            await EndOtherConnectionsAsync(server);
+            await EndWaitingClientsAsync(server);
         }
 
-        await Task.WhenAll(cluster.Masters.Select(MarkAsync));
         await AwaitReplicasAsync();
     }
 
@@ -33,9 +35,8 @@ sealed class ExactGuard(ConnectedCluster cluster, CancellationToken token)
     /// Rights are checked when a command begins. So a blocked client (b) would still take restored elements, and a
     /// standby (S) would copy half a restore.
     /// </summary>
-    async Task EndOtherConnectionsAsync(Server server)
+    async Task EndWaitingClientsAsync(Server server)
     {
-        await server.RunAsync(new("CLIENT", "KILL", "USER", RestoreGrant.User), token);
         var clients = ListedClient.ReadAll(await server.RunAsync(new("CLIENT", "LIST"), token));
         await Task.WhenAll(
             from client in clients

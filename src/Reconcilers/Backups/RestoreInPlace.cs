@@ -6,8 +6,6 @@ namespace Slotwise.Reconcilers.Backups;
 /// <summary>Runs the Job of a RedisRestore, and says how far it is. <see cref="RestoreCourse"/> decides.</summary>
 public static class RestoreInPlace
 {
-    public const string HalfRestored = "HalfRestored";
-
     const string Closed = "the cluster holds half a restore, so clients can neither read nor write";
 
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
@@ -17,7 +15,7 @@ public static class RestoreInPlace
         var record = WriteState.Of(view).Now;
         var steps = InPlaceJob.Keep(view, record.Restore);
         Refusal[] refusals =
-            DescribeStall(view) is { } stall ? [new Refusal(HalfRestored, stall) { HidesKeys = true }] : [];
+            DescribeStall(view) is { } stall ? [new Refusal("HalfRestored", stall) { HidesKeys = true }] : [];
         if (record.Restore is not { Stage: not RestoreStage.Ended } run)
         {
             return new(steps, [], refusals);

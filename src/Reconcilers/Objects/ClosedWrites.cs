@@ -79,9 +79,7 @@ public static class ClosedWrites
     static bool HasModules(WriteRecord record, ModuleStages modules) =>
         record.IsReadOnly && (record.HasVectorSets || modules != ModuleStages.None);
 
-    /// <summary>Standbys and backups from a terminal read by PSYNC, with the login of a client.</summary>
-    static string DenialOf(WriteRecord record) =>
-        record.Half is null ? "-@write" : "resetkeys -@write -@read -psync -sync";
+    static string DenialOf(WriteRecord record) => record.Half is null ? "-@write" : HalfMark.Denial;
 
     static string[] MarksOf(WriteRecord record)
     {

@@ -44,6 +44,9 @@ public sealed record RestoreRun(string Name, string Uid, string Order, string Id
     [JsonIgnore]
     public bool ClosesWrites => IsExact && NeedsJob && Stage >= RestoreStage.ClosingWrites;
 
+    [JsonIgnore]
+    public string JobRules => InPlaceRights.During(new(Id, Stage, Preview?.Source ?? ""), IsExact);
+
     /// <summary>Not a number in YAML, whatever the hash.</summary>
     [JsonIgnore]
     public string Approval => $"yes-{ContentHash.Of($"{Id} {Preview?.Source}")[..10]}";

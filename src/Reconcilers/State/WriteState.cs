@@ -159,6 +159,9 @@ public sealed class WriteState
         {
             null => "the follower has left no report, so any key may be missing",
             { SyncedAt: null } => "the first copy was not complete, so any key may be missing",
+            _ when Report.SyncedAt < Report.SawRestoreAt =>
+                $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost, and a restore of the source "
+                + "had not arrived, or only in part: repeat it here",
             _ => $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost"
                 + (Report.LagBytes > 0 ? $", and at least {ByteText.Of(Report.LagBytes)} had not arrived" : ""),
         };

@@ -25,7 +25,7 @@ public static class BackupConditions
 
         if (RestoreInPlace.DescribeStall(view) is { } stall)
         {
-            yield return new(Restoring, true, RestoreInPlace.HalfRestored, stall);
+            yield return new(Restoring, true, "HalfRestored", stall);
         }
         else if (WriteState.Of(view).Now.Restore is { Stage: not RestoreStage.Ended } run)
         {

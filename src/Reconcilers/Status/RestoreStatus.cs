@@ -1,4 +1,3 @@
-using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Status;
@@ -23,7 +22,7 @@ public static class RestoreStatus
             },
             { Stage: RestoreStage.Ended } => JudgeEnd(restore, run),
             _ when asks => new Outlook(
-                $"{run.Stage}",
+                "AwaitingApproval",
                 $"{run.Preview!.Describe()}. To go on, run "
                 + RestoreCommands.Approve(NamespacedName.Of(restore), run.Approval)),
             _ => JudgeWork(run, cluster!),
@@ -69,7 +68,7 @@ public static class RestoreStatus
     static Outlook JudgeWork(RestoreRun run, RedisCluster cluster)
     {
         var shown = Find(cluster, Conditions.Restoring);
-        var isHalf = shown?.Reason == RestoreInPlace.HalfRestored;
+        var isHalf = shown?.Reason == "HalfRestored";
         var stall = FindStandstill(cluster) ?? (isHalf && run.Stage == RestoreStage.Writing ? shown : null);
         var message = (stall ?? (isHalf ? null : shown))?.Message ?? "waiting for the cluster";
         return new(run.Stage == RestoreStage.Checking ? "Checking" : "Running", message) { Stall = stall?.Reason };

@@ -21,7 +21,7 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
         Of(view, Credentials.BackupUser, view.Spec.Backup is not null, () => ""),
         Of(view, Credentials.RestoreUser, RestoreState.Of(view).IsClosed, () => ""),
         Of(view, RestoreGrant.User, WriteState.Of(view).Now.Restore is { NeedsJob: true },
-            () => InPlaceRights.During(WriteState.Of(view).Now.Restore)),
+            () => WriteState.Of(view).Now.Restore!.JobRules),
         Of(view, Credentials.FollowerUser, WriteState.Of(view).Next?.Follow is not null,
             () => Credentials.FollowingRules(WriteState.Of(view).Now)),
     ];

@@ -93,6 +93,9 @@ public sealed record FollowReport(string Run)
     /// <summary>The cluster has every write from before this time; null before its first whole copy.</summary>
     public DateTimeOffset? SyncedAt { get; init; }
 
+    /// <summary>When a master of the source last had a <see cref="HalfMark"/>.</summary>
+    public DateTimeOffset? SawRestoreAt { get; init; }
+
     public long LagBytes { get; init; }
 
     public long CopiedKeys { get; init; }

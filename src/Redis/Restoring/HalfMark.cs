@@ -8,6 +8,9 @@ public static class HalfMark
 {
     public const string Library = "slotwise_restoring";
 
+    /// <summary>What clients lose meanwhile. Standbys and backups from a terminal read by PSYNC, as clients.</summary>
+    public const string Denial = "resetkeys -@write -@read -psync -sync";
+
     public static RedisCommand<bool> Read { get; } =
         new(reply => !reply.Items.IsEmpty, "FUNCTION", "LIST", "LIBRARYNAME", Library);
 

@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Objects;
+namespace Slotwise.Redis;
 
 /// <summary>The ACL rules of a RedisRestore's Job. Only running servers get more than those for reading.</summary>
 public static class InPlaceRights
@@ -19,20 +19,15 @@ public static class InPlaceRights
 
     const string Replacing = $"{Adding} +function|delete +client|kill +config|set";
 
-    /// <summary>What follows <see cref="Reading"/> in the run's present stage.</summary>
-    public static string During(RestoreRun? run)
+    /// <summary>What follows <see cref="Reading"/> in the grant's stage.</summary>
+    public static string During(RestoreGrant grant, bool isExact)
     {
-        if (run is not { NeedsJob: true })
-        {
-            return "";
-        }
-
-        var rights = run.Stage switch
+        var rights = grant.Stage switch
         {
             RestoreStage.BackingUp or RestoreStage.ClosingReads => $"{BackingUp} {Probing}",
-            RestoreStage.Writing => run.IsExact ? Replacing : Adding,
+            RestoreStage.Writing => isExact ? Replacing : Adding,
             _ => Probing,
         };
-        return $" {rights} {new RestoreGrant(run.Id, run.Stage, run.Preview?.Source ?? "").Selector}";
+        return $" {rights} {grant.Selector}";
     }
 }
