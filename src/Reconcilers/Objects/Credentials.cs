@@ -98,7 +98,8 @@ public static class Credentials
     public static readonly IReadOnlyList<AclUser> OptionalUsers =
     [
         new(ExporterUser, "", ExporterRules), new(GatewaySettings.User, "", GatewayRules),
-        new(BackupUser, "", BackupRules), new(RestoreUser, "", RestoreRules), new(FollowerUser, "", FollowerRules),
+        new(BackupUser, "", BackupRules), new(RestoreUser, "", RestoreRules),
+        new(RestoreGrant.User, "", InPlaceRights.Reading), new(FollowerUser, "", FollowerRules),
         new(ArchiverUser, "", ArchiveUser.Rules),
     ];
 

@@ -37,6 +37,9 @@ public sealed record WriteRecord
     /// <summary>The token with which this cluster has closed its source.</summary>
     public int? SourceToken { get; init; }
 
+    /// <summary>See <see cref="FollowReport.Former"/>.</summary>
+    public SourceCluster? Former { get; init; }
+
     /// <summary>The token with which a follower has last closed this cluster.</summary>
     public int? OwnToken { get; init; }
 
@@ -45,6 +48,18 @@ public sealed record WriteRecord
 
     /// <summary>Whether that token keeps the cluster closed, whatever the spec says or is reverted to.</summary>
     public bool IsHandedOver { get; init; }
+
+    /// <summary>The RedisRestore that runs, or else the last one.</summary>
+    public RestoreRun? Restore { get; init; }
+
+    public HalfRestore? Half { get; init; }
+
+    /// <summary>Whether the record is there for restores that closed nothing, so users are left as they are.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WasAlwaysOpen { get; init; }
+
+    [JsonIgnore]
+    public bool IsRestoring => Half is not null || Restore is { Stage: not RestoreStage.Ended };
 
     /// <summary>Null for a cluster that has always been open. A record that cannot be read opens nothing.</summary>
     public static WriteRecord? Read(V1Secret? secret) => CredentialKeys.Writes.Read(secret);

@@ -17,11 +17,14 @@ public sealed class WriteState
         var stored = WriteRecord.Read(view.Observation.CredentialsSecret);
         Now = stored ?? Open;
         var next = Advance(NoteHandover(stored ?? InheritedFence.Find(view.Observation) ?? Open));
-        var isClosed = view.Spec.ReadOnly == true || next.IsHandedOver || next.Stage == FollowStage.Following;
+        next = new RestoreCourse(view, next).Advance();
+        var isClosed = view.Spec.ReadOnly == true || next.IsHandedOver || next.Stage == FollowStage.Following
+            || next is { Half: not null } or { Restore.ClosesWrites: true };
         next = next with
         {
             IsReadOnly = isClosed,
-            IsUnchanged = next.IsUnchanged && isClosed,
+            IsUnchanged = next.IsUnchanged && isClosed && next.Restore?.Stage != RestoreStage.Writing,
+            WasAlwaysOpen = !isClosed && (stored?.WasAlwaysOpen ?? next.Restore is not null),
             HasVectorSets = isClosed
                 && (next.HasVectorSets || view.Members.Any(one => one.Server.Info.Modules.Contains("vectorset"))),
         };
@@ -78,11 +81,14 @@ public sealed class WriteState
             record = record with { OwnToken = bar, IsHandedOver = true, IsUnchanged = isProof };
         }
 
-        // A master that has restarted before its files were closed may have taken writes.
+        // A follower adds 1 to the token for a server that it finds open, as in a recreated cluster.
         var reopened = RedisClusterAnnotations.Reopen.Read(_view.Observation.Cluster);
+        var isReopened = record.OwnToken - reopened is 0 or 1;
+
+        // A master that has restarted before its files were closed may have taken writes.
         return record with
         {
-            IsHandedOver = record.IsHandedOver && (reopened is null || reopened != record.OwnToken),
+            IsHandedOver = record.IsHandedOver && !isReopened,
             IsUnchanged = record.IsUnchanged
                 && _view.Masters.All(master => BarOf(master) >= WriteBar.Tentative || !WritersOn(master).Any()),
         };
@@ -92,7 +98,14 @@ public sealed class WriteState
     {
         var (seen, wanted) = (_view.Observation, _view.Spec.Follow);
         var follow = wanted is null ? null : wanted with { Promote = null };
-        var ended = record with { Stage = FollowStage.None, Follow = null, SourceToken = null, FoundOpen = null };
+        var ended = record with
+        {
+            Stage = FollowStage.None,
+            Follow = null,
+            SourceToken = null,
+            Former = null,
+            FoundOpen = null,
+        };
         return record.Stage switch
         {
             FollowStage.Following when Report is { Phase: FollowPhase.Promoted } => Promote(record, isForced: false),
@@ -121,6 +134,8 @@ public sealed class WriteState
             FollowStage.Promoted when wanted is null => ended,
             FollowStage.Promoted when Report?.FoundOpen is { } found && found != record.FoundOpen =>
                 record with { FoundOpen = found },
+            FollowStage.Promoted when Report?.Former is { } former && former != record.Former =>
+                record with { Former = former },
             _ => follow?.SourceName == record.Follow?.SourceName ? record with { Follow = follow } : record,
         };
     }
@@ -130,7 +145,7 @@ public sealed class WriteState
     /// promote a cluster that was made again.
     /// </summary>
     bool MayBegin(WriteRecord record, RedisClusterFollow wanted) =>
-        wanted.Promote is null && !RestoreState.Of(_view).WasClosed
+        wanted.Promote is null && !RestoreState.Of(_view).WasClosed && !record.IsRestoring
         && (record.IsHandedOver || _view.Observation is { CredentialsSecret: null, WasFormed: false }
             || (_view.Spec.ReadOnly == true && wanted.SourceName != record.Follow?.SourceName));
 
@@ -144,6 +159,9 @@ public sealed class WriteState
         {
             null => "the follower has left no report, so any key may be missing",
             { SyncedAt: null } => "the first copy was not complete, so any key may be missing",
+            _ when Report.SyncedAt < Report.SawRestoreAt =>
+                $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost, and a restore of the source "
+                + "had not arrived, or only in part: repeat it here",
             _ => $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost"
                 + (Report.LagBytes > 0 ? $", and at least {ByteText.Of(Report.LagBytes)} had not arrived" : ""),
         };
@@ -172,6 +190,7 @@ public sealed class WriteState
             Result = $"promoted at {_view.Observation.At:yyyy-MM-dd HH:mm:ss} UTC: {result}",
             WasForced = isForced,
             SourceToken = Report?.Token,
+            Former = Report?.Former,
             IsHandedOver = false,
             IsUnchanged = false,
         };

@@ -9,7 +9,7 @@ public static class BackupConditions
 {
     /// <summary>The status remembers it for when RedisBackups are deleted. No decision depends on it.</summary>
     public static DateTimeOffset? LastTime(ClusterView view) => view.Spec.Backup is null ? null
-        : new[] { LastGood(view)?.TakenAt, view.Observation.Cluster.Status?.LastBackupTime }.Max();
+        : new[] { LastGood(view)?.TakenAt, RememberedTime(view) }.Max();
 
     public static IEnumerable<Condition> Judge(ClusterView view)
     {
@@ -21,6 +21,15 @@ public static class BackupConditions
         if (JudgeHolds(view) is { } holds)
         {
             yield return holds;
+        }
+
+        if (RestoreInPlace.DescribeStall(view) is { } stall)
+        {
+            yield return new(Restoring, true, "HalfRestored", stall);
+        }
+        else if (WriteState.Of(view).Now.Restore is { Stage: not RestoreStage.Ended } run)
+        {
+            yield return new(Restoring, true, "Running", RestoreInPlace.Describe(view, run));
         }
 
         var restore = RestoreState.Of(view);
@@ -66,7 +75,8 @@ public static class BackupConditions
         var password = view.Spec.Auth is { Enabled: true, PasswordSecret: null } ? " (its password changes)" : "";
         var lacksFiles = source.Backup is not null && view.Observation.Jobs is { } jobs
             && (jobs.Source is null || JobReport.Of(jobs.Source)?.Backup is null);
-        var remedy = "To keep the present keys, remove spec.restoreFrom. " + (lacksFiles
+        var remedy = "To keep the present keys, remove spec.restoreFrom. "
+            + "To restore into the running cluster, use slotwise restore. " + (lacksFiles
             ? $"RedisBackup {source.Backup} has no files, so a restore needs a store and an id"
             : "To delete them and restore instead, check the backup with slotwise backup verify, then run "
                 + $"kubectl delete rediscluster {name} -n {ns}{claims}, and apply the manifest again{password}");
@@ -130,6 +140,14 @@ public static class BackupConditions
     static string DescribeAge(ClusterView view) => LastTime(view) is { } last
         ? $"the last good backup is of {last:yyyy-MM-dd HH:mm} UTC"
         : "no backup has completed yet";
+
+    /// <summary>Null once that backup is known to be deleted. A status has whole seconds.</summary>
+    static DateTimeOffset? RememberedTime(ClusterView view)
+    {
+        var remembered = view.Observation.Cluster.Status?.LastBackupTime;
+        var deleted = view.Observation.Jobs?.Backups.Select(backup => JobReport.Of(backup)?.DeletedBackupTime) ?? [];
+        return deleted.Any(time => time?.ToUnixTimeSeconds() == remembered?.ToUnixTimeSeconds()) ? null : remembered;
+    }
 
     static StoredBackup? LastGood(ClusterView view) => view.Observation.Jobs?.Backups
         .Select(backup => JobReport.Of(backup)?.Backup)

@@ -16,6 +16,20 @@ sealed record BackupUses(
     /// <summary>A directory may be a mounted PVC.</summary>
     public bool IsDirectory { get; init; }
 
+    public IReadOnlyList<RedisRestore> Restores { get; init; } = [];
+
+    /// <summary>A RedisRestore that has not ended, and may read the backup or need it as its way back.</summary>
+    public RedisRestore? OpenRestore => Restores.Where(RestoreRun.IsOpen).FirstOrDefault(restore =>
+        restore.Status?.Source == $"{Id}" || restore.Status?.UndoBackup == $"{Id}"
+        || (restore.Status?.Source is null && Clusters.Any(cluster =>
+            NamespacedName.Of(cluster) == NamespacedName.Of(restore) with { Name = restore.Spec.Cluster }
+            && MayRead(cluster, restore.Spec.ToRestoreFrom(cluster.Spec.Backup?.Store)))));
+
+    /// <summary>A cluster whose way back the backup may be, also when its RedisRestore is gone.</summary>
+    public RedisCluster? Unfinished => Clusters.FirstOrDefault(cluster =>
+        Id.IsPinned && cluster.Metadata.Name == Id.Owner.Name && MayBeHere(cluster.Spec.Backup?.Store, cluster)
+        && cluster.Status?.Conditions.Any(condition => condition.Type == Conditions.Restoring) == true);
+
     /// <summary>The RedisBackups that claim the files.</summary>
     public IEnumerable<RedisBackup> Claimants => Backups.Where(one => IsHere(StoreOf(one), one));
 
@@ -30,9 +44,9 @@ sealed record BackupUses(
     public RedisCluster? FindOwner(string ns) => Clusters.FirstOrDefault(one =>
         NamespacedName.Of(one) == new NamespacedName(ns, Id.Owner.Name) && MayBeHere(one.Spec.Backup?.Store, one));
 
-    /// <summary>Whether the lastBackupTime of a cluster may be that of the backup.</summary>
+    /// <summary>Whether a lastBackupTime may stay that of the backup, for lack of a RedisBackup.</summary>
     public bool MayBeLastGood(string ns) =>
-        !Id.IsPinned && (Claimants.Any() || FindOwner(ns) is not null) && !BackupsIn(ns).Any(
+        !Id.IsPinned && !Claimants.Any() && FindOwner(ns) is not null && !BackupsIn(ns).Any(
             one => JobReport.Of(one)?.Backup is { } made && made.Id != $"{Id}" && made.TakenAt > Id.StartedAt);
 
     /// <summary>A cluster whose restore has not ended, and may read the backup.</summary>
@@ -70,7 +84,10 @@ sealed record BackupUses(
             var claims = claimants.Contains(backup);
             if (claims || saysHeld)
             {
-                report = claims ? new(JobReport.Expired, $"slotwise backup delete has deleted {Id}") : report!;
+                report = !claims ? report! : new(JobReport.Expired, $"slotwise backup delete has deleted {Id}")
+                {
+                    DeletedBackupTime = report!.Backup!.TakenAt,
+                };
                 yield return new(ObjectReference.Of(backup), report with { Kept = kept });
             }
         }
