@@ -20,7 +20,8 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     public async Task<StepOutcome> RaiseAsync(ServerReference master)
     {
         var answer = await SendAsync(master, 0, SetBar(Fence.Raised), (_, info, cluster) =>
-            !info.IsMaster || !info.Replicas.Any(link => link.State == "online") ? $"{master} has no replica by now"
+            !info.IsMaster || !info.Replicas.Any(link => link is { Port: > 0, State: "online" })
+                ? $"{master} has no replica by now"
             : cluster.HasSlotTasks ? $"{master} is moving slots"
             : null);
         return StepOutcome.Of(answer, $"{master} is not fenced", new(StepResult.Done, $"{master} is fenced"));
