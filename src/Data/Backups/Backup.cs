@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text.Json;
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.Servers;
@@ -123,25 +122,12 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
 
     ShardFile Copy(string id, int index, SlotSet slots, Snapshot snapshot, CancellationToken token)
     {
-        var (file, info, size) = ($"shard-{index}.rdb.zst{(Key is null ? "" : ".enc")}", snapshot.Server.Info, 0L);
-        using var closing = token.Register(snapshot.Dispose);
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        store.Write($"{id}/{file}", info.UsedMemory * 2, Write, token);
-        var server = info.IsValkey ? $"valkey {info.ValkeyVersion}" : $"redis {info.RedisVersion}";
-        var (sha256, (history, offset)) = (Convert.ToHexStringLower(hash.GetCurrentHash()), snapshot.Place);
+        var file = $"shard-{index}.rdb.zst{(Key is null ? "" : ".enc")}";
+        var (size, sha256) = SnapshotUpload.Write(snapshot, store, $"{id}/{file}", Key, Progress, token);
+        var (history, offset) = snapshot.Place;
+        var info = snapshot.Server.Info;
+        var server = CopySources.NameVersion(info);
         return new ShardFile(file, slots.ToString(), server, history!, offset, size, sha256, info.KeyCount);
-
-        void Write(Stream stored)
-        {
-            using var counted = new Sink(bytes =>
-            {
-                stored.Write(bytes);
-                hash.AppendData(bytes);
-                size += bytes.Length;
-                Progress.AddBytes(bytes.Length);
-            });
-            Packing.Pack(new ChunkReader(snapshot.Read()), counted, Key);
-        }
     }
 
     void CleanUp(Func<BackupId, bool> isAbandoned)

@@ -44,6 +44,9 @@ static class CopySources
         }
     }
 
+    public static string NameVersion(RedisInfo info) =>
+        info.IsValkey ? $"valkey {info.ValkeyVersion}" : $"redis {info.RedisVersion}";
+
     public static long Bytes(RedisInfo info, string field) => long.TryParse(info[field], out var bytes) ? bytes : 0;
 
     /// <summary>During an upgrade, an older replica skips commands that it does not know, and seems in sync.</summary>

@@ -42,8 +42,8 @@ static class ForkWatch
 
     static TransferException? FindHarm(Server source, RedisInfo info)
     {
-        // Unlike a replica, the reader names no port.
-        if (!info.Replicas.Any(reader => reader.Port == 0))
+        // Unlike a replica, the reader names no port. One that is online has only the stream.
+        if (!info.Replicas.Any(reader => reader is { Port: 0, State: not "online" }))
         {
             return null;
         }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Slotwise.Data.History.Format;
 using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Catalogue;
@@ -151,7 +152,7 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
 
     internal List<IGrouping<BackupId, StoredFile>> Folders(string start) =>
     [
-        .. from file in store.List(start, token)
+        .. from file in ListBesideHistory(start)
            let id = BackupId.Parse(file.Name)
            where id is not null && file.Name.Contains('/', StringComparison.Ordinal)
            group file by id into folder
@@ -166,6 +167,28 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
         {
             store.Delete(file.Name, token);
         }
+    }
+
+    /// <summary>A week of history fills over a hundred pages. A listing for each first character avoids them.</summary>
+    List<StoredFile> ListBesideHistory(string start)
+    {
+        const string FirstCharacters = "0123456789abcdefghijklmnopqrstuvwxyz";
+        const int MostSkipped = 3000;
+        var files = new List<StoredFile>();
+        var skipped = 0;
+        foreach (var file in store.List(start, token))
+        {
+            if (!file.Name.StartsWith(HistoryNames.Start, StringComparison.Ordinal))
+            {
+                files.Add(file);
+            }
+            else if (++skipped > MostSkipped && start == "" && store.ListsByName)
+            {
+                return [.. FirstCharacters.SelectMany(first => store.List($"{first}", token))];
+            }
+        }
+
+        return files;
     }
 
     /// <summary>Thousands of manifests have to fit into a Job's memory.</summary>

@@ -8,9 +8,9 @@ namespace Slotwise.Data.Catalogue;
 public sealed record RdbFile(IStore Store, StoredFile Stored, EncryptionKey? Key)
 {
     /// <summary>Keys of other slots do not count: they were on their way, or left over from a move.</summary>
-    internal SlotSet Slots { get; private init; } = SlotSet.Full;
+    internal SlotSet Slots { get; init; } = SlotSet.Full;
 
-    string? Sha256 { get; init; }
+    internal string? Sha256 { get; init; }
 
     internal Provenance Provenance { get; init; } = Provenance.Unknown;
 

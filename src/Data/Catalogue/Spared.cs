@@ -31,7 +31,7 @@ public sealed record Spared(
     const int MostFullest = 2;
 
     /// <summary>Fewer keys come and go by chance in a single shard.</summary>
-    const int LeastOfShard = 100;
+    internal const int LeastOfShard = 100;
 
     /// <summary>A script that deletes keys may run through several backups.</summary>
     static readonly TimeSpan FallsWithin = TimeSpan.FromDays(1);

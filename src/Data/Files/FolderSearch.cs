@@ -1,4 +1,5 @@
 using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Format;
 
 namespace Slotwise.Data.Files;
 
@@ -20,6 +21,11 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
         if (FindBackup() is { } backup)
         {
             return OpenBackup(backup);
+        }
+
+        if (_files.Find(file => HistoryNames.FindOwner(file.Name) is not null) is { } history)
+        {
+            throw Refuse($"{history.Name} is part of a history, whose bases are of different times: restore a time");
         }
 
         if (_files.Find(file => FileNames.IsArchive(file.OwnName)) is { } archive)

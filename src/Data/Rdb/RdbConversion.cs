@@ -9,8 +9,7 @@ static class RdbConversion
 
     public static void Copy(RdbReader reader, RdbVersion version, Stream to)
     {
-        to.Write(Encoding.ASCII.GetBytes(
-            version.IsValkey ? $"VALKEY{version.Number:000}" : $"REDIS{version.Number:0000}"));
+        Begin(version, to);
         reader.OnFunction = code =>
         {
             to.WriteByte((byte)Opcode.Function);
@@ -20,22 +19,40 @@ static class RdbConversion
         {
             if (reader.Database != database)
             {
-                to.WriteByte((byte)Opcode.Database);
-                to.WriteNumber(reader.Database);
+                SelectDatabase(reader.Database, to);
             }
 
-            if (reader.Times.Expiry is { } expiry)
-            {
-                to.WriteByte((byte)Opcode.ExpiryInMilliseconds);
-                to.WriteInt64(expiry);
-            }
-
-            var written = RdbPayloads.ChooseType(reader.Type, version);
-            to.WriteByte((byte)written);
-            to.WriteString(reader.Key);
-            RdbPayloads.CopyAs(reader.Value, written, to);
+            CopyKey(reader, version, to);
         }
 
+        End(to);
+    }
+
+    public static void Begin(RdbVersion version, Stream to) => to.Write(
+        Encoding.ASCII.GetBytes(version.IsValkey ? $"VALKEY{version.Number:000}" : $"REDIS{version.Number:0000}"));
+
+    public static void SelectDatabase(ulong database, Stream to)
+    {
+        to.WriteByte((byte)Opcode.Database);
+        to.WriteNumber(database);
+    }
+
+    public static void CopyKey(RdbReader reader, RdbVersion version, Stream to)
+    {
+        if (reader.Times.Expiry is { } expiry)
+        {
+            to.WriteByte((byte)Opcode.ExpiryInMilliseconds);
+            to.WriteInt64(expiry);
+        }
+
+        var written = RdbPayloads.ChooseType(reader.Type, version);
+        to.WriteByte((byte)written);
+        to.WriteString(reader.Key);
+        RdbPayloads.CopyAs(reader.Value, written, to);
+    }
+
+    public static void End(Stream to)
+    {
         to.WriteByte((byte)Opcode.End);
         to.WriteInt64(NoChecksum);
     }

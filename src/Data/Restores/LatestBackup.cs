@@ -1,5 +1,6 @@
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.Files;
+using Slotwise.Data.History.Format;
 using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Restores;
@@ -17,18 +18,19 @@ static class LatestBackup
     }
 
     /// <summary>
-    /// A file that may be of a backup, however damaged, renamed, packed or deep in the store that is. Null only if the
-    /// whole store was listed.
+    /// A file that may be of a backup or a history, however damaged, renamed, packed or deep in the store that is.
+    /// Null only if the whole store was listed.
     /// </summary>
     /// <param name="cluster">The backups of other clusters do not count; null if all count.</param>
     public static string? FindTrace(IStore store, string? cluster, CancellationToken token)
     {
         var traces =
             from file in FileListing.Below(store, "", token)
-            let id = BackupId.Parse(Path.GetFileName(file.Folder.TrimEnd('/')))
-            where id is null
+            let owner = BackupId.Parse(Path.GetFileName(file.Folder.TrimEnd('/')))?.Owner
+                ?? HistoryNames.FindOwner(file.Name)
+            where owner is null
                 ? file.OwnName == Manifest.FileName || FileNames.MayHoldKeys(file.OwnName)
-                : id.Owner.Name == (cluster ?? id.Owner.Name)
+                : owner.Name == (cluster ?? owner.Name)
             select file.Name;
         return traces.FirstOrDefault();
     }

@@ -23,6 +23,8 @@ sealed class AzureStore : IRangeStore
 
     public string Place { get; }
 
+    public bool ListsByName => true;
+
     public IEnumerable<StoredFile> List(string start, CancellationToken token)
     {
         string? next = null;
@@ -73,6 +75,13 @@ sealed class AzureStore : IRangeStore
         blocks.EndChunk();
         _calls.CallPatiently(
             what, limit => blob.CommitBlockListAsync(ids, new CommitBlockListOptions(), limit), token);
+    }
+
+    public void Put(string name, ArraySegment<byte> content, CancellationToken token)
+    {
+        _calls.Call($"write {name} to", limit => Blob(name).UploadAsync(Open(), new BlobUploadOptions(), limit), token);
+
+        MemoryStream Open() => new(content.Array!, content.Offset, content.Count);
     }
 
     public void Delete(string name, CancellationToken token) =>

@@ -1,4 +1,5 @@
 using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Format;
 
 namespace Slotwise.Data.Stores;
 
@@ -11,6 +12,7 @@ sealed class DirectoryStore(string root) : IRangeStore
     [
         .. from folder in ListFolders()
            where folder.Name.StartsWith(start.Split('/')[0], StringComparison.Ordinal)
+           where !start.Contains('/') || start.StartsWith($"{folder.Name}/", StringComparison.Ordinal)
            from file in FilesIn(folder, start)
            let name = $"{folder.Name}/{file.Name}"
            where name.StartsWith(start, StringComparison.Ordinal)
@@ -117,8 +119,9 @@ sealed class DirectoryStore(string root) : IRangeStore
     }
 
     /// <summary>Who lists "orders-" does not mean the backups of orders-eu.</summary>
-    static bool IsForeign(string folder, string start) =>
-        BackupId.Parse(folder) is not { } id || (start.EndsWith('-') && start != $"{id.Owner.Name}-");
+    static bool IsForeign(string folder, string start) => BackupId.Parse(folder) is { } id
+        ? start.EndsWith('-') && start != $"{id.Owner.Name}-"
+        : !start.StartsWith(HistoryNames.Start, StringComparison.Ordinal);
 
     IEnumerable<ReadOnlyMemory<byte>> ReadChunks(string name)
     {

@@ -14,6 +14,9 @@ public interface IStore : IDisposable
     /// <summary>Whether a deletion has shown that the store keeps the file as a version.</summary>
     bool KeepsDeleted => false;
 
+    /// <summary>Whether files with other beginnings cost a listing nothing.</summary>
+    bool ListsByName => false;
+
     /// <summary>The files whose names begin so. A store that cannot be read fails, and never looks empty.</summary>
     IEnumerable<StoredFile> List(string start, CancellationToken token);
 
@@ -24,6 +27,10 @@ public interface IStore : IDisposable
     /// <summary>The file gets its name only once it is whole and durable.</summary>
     /// <param name="largestSize">Decides how large the parts of an upload are.</param>
     void Write(string name, long largestSize, Action<Stream> write, CancellationToken token);
+
+    /// <summary>Writes a small file with one request.</summary>
+    void Put(string name, ArraySegment<byte> content, CancellationToken token) =>
+        Write(name, content.Count, file => file.Write(content), token);
 
     void Delete(string name, CancellationToken token);
 

@@ -34,6 +34,8 @@ sealed class S3Store : IRangeStore
 
     public bool KeepsDeleted { get; private set; }
 
+    public bool ListsByName => !IsDirectoryBucket(_bucket);
+
     /// <summary>A bucket of S3 Express lists only whole folders, and takes no MD5.</summary>
     public static bool IsDirectoryBucket(string bucket) => bucket.EndsWith("--x-s3", StringComparison.Ordinal);
 
@@ -85,7 +87,7 @@ sealed class S3Store : IRangeStore
 
     public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token)
     {
-        var upload = new S3Upload(Connect(token), _calls, _bucket, _prefix + name, $"write {name} to");
+        var upload = NewUpload(name, token);
         upload.Begin(_address, token);
         try
         {
@@ -100,6 +102,9 @@ sealed class S3Store : IRangeStore
             throw;
         }
     }
+
+    public void Put(string name, ArraySegment<byte> content, CancellationToken token) =>
+        NewUpload(name, token).Put(_address, content, token);
 
     public void Delete(string name, CancellationToken token)
     {
@@ -164,6 +169,9 @@ sealed class S3Store : IRangeStore
         HttpRequestException { StatusCode: { } status } => ((int)status, null),
         _ => error.InnerException is { } cause ? Describe(cause) : null,
     };
+
+    S3Upload NewUpload(string name, CancellationToken token) =>
+        new(Connect(token), _calls, _bucket, _prefix + name, $"write {name} to");
 
     bool Begins(string key, string start) => key.StartsWith(_prefix + start, StringComparison.Ordinal);
 

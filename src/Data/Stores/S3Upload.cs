@@ -5,7 +5,7 @@ using Amazon.S3.Model;
 
 namespace Slotwise.Data.Stores;
 
-/// <summary>One file on its way to S3, in parts.</summary>
+/// <summary>One file on its way to S3, in parts or at once.</summary>
 sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, string key, string what)
 {
     static readonly TimeSpan AbortsWithin = TimeSpan.FromSeconds(5);
@@ -14,14 +14,41 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
     string? _id;
     long _size;
 
+    public void Put(StoreAddress address, ArraySegment<byte> content, CancellationToken token)
+    {
+        calls.Call(what, SendAsync, token);
+
+        async Task<string> SendAsync(CancellationToken limit)
+        {
+            var request = new PutObjectRequest
+            {
+                BucketName = bucket,
+                Key = key,
+                ServerSideEncryptionMethod = EncryptionOf(address),
+                ServerSideEncryptionKeyManagementServiceKeyId = address.KmsKeyId,
+                InputStream = new MemoryStream(content.Array!, content.Offset, content.Count),
+                UseChunkEncoding = false,
+                MD5Digest = DigestOf(content),
+            };
+            try
+            {
+                return (await client.PutObjectAsync(request, limit)).ETag
+                    ?? throw new IOException("the answer does not confirm the file");
+            }
+            catch (AmazonS3Exception error) when (error.ErrorCode == "AccessDenied")
+            {
+                throw Denied(address);
+            }
+        }
+    }
+
     public void Begin(StoreAddress address, CancellationToken token)
     {
-        var method = address.ServerSideEncryption ?? (address.KmsKeyId is null ? null : "aws:kms");
         var request = new InitiateMultipartUploadRequest
         {
             BucketName = bucket,
             Key = key,
-            ServerSideEncryptionMethod = method is null ? null : new ServerSideEncryptionMethod(method),
+            ServerSideEncryptionMethod = EncryptionOf(address),
             ServerSideEncryptionKeyManagementServiceKeyId = address.KmsKeyId,
         };
         _id = calls.Call(what, BeginAsync, token);
@@ -35,11 +62,7 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
             }
             catch (AmazonS3Exception error) when (error.ErrorCode == "AccessDenied")
             {
-                throw new TransferException(
-                    Failure.StoreRefused,
-                    $"cannot {what} {address.Place} (403 AccessDenied): check the credentials, their permissions for "
-                    + "the bucket and its KMS key, and which encryption the bucket's policy demands "
-                    + "(s3.serverSideEncryption and s3.kmsKeyId, or --sse and --sse-kms-key-id)");
+                throw Denied(address);
             }
         }
     }
@@ -52,9 +75,7 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
         }
 
         var number = _parts.Count + 1;
-        var digest = S3Store.IsDirectoryBucket(bucket)
-            ? null
-            : Convert.ToBase64String(CryptographicOperations.HashData(HashAlgorithmName.MD5, part));
+        var digest = DigestOf(part);
         _parts.Add(new PartETag(number, calls.Call(what, SendAsync, token)));
         _size += part.Count;
 
@@ -85,6 +106,21 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
         TransferException.Catch(
             () => calls.Call(what, limit => client.AbortMultipartUploadAsync(bucket, key, _id, limit), end.Token));
     }
+
+    static ServerSideEncryptionMethod? EncryptionOf(StoreAddress address) =>
+        (address.ServerSideEncryption ?? (address.KmsKeyId is null ? null : "aws:kms")) is { } method
+            ? new ServerSideEncryptionMethod(method)
+            : null;
+
+    string? DigestOf(ArraySegment<byte> bytes) => S3Store.IsDirectoryBucket(bucket)
+        ? null
+        : Convert.ToBase64String(CryptographicOperations.HashData(HashAlgorithmName.MD5, bytes));
+
+    TransferException Denied(StoreAddress address) => new(
+        Failure.StoreRefused,
+        $"cannot {what} {address.Place} (403 AccessDenied): check the credentials, their permissions for "
+        + "the bucket and its KMS key, and which encryption the bucket's policy demands "
+        + "(s3.serverSideEncryption and s3.kmsKeyId, or --sse and --sse-kms-key-id)");
 
     async Task<bool> CompleteAsync(CancellationToken limit)
     {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using ZstdSharp;
@@ -66,10 +67,19 @@ static class Packing
             _ when first.AsSpan().StartsWith(Lz4Frames.Magic) => Lz4Frames.Open(whole),
             _ => whole,
         };
-        var chunk = new byte[BufferLength];
-        for (int count; (count = ReadChecked(plain, chunk)) > 0;)
+
+        // A history has many small blocks.
+        var chunk = ArrayPool<byte>.Shared.Rent(BufferLength);
+        try
         {
-            yield return chunk.AsMemory(0, count);
+            for (int count; (count = ReadChecked(plain, chunk)) > 0;)
+            {
+                yield return chunk.AsMemory(0, count);
+            }
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(chunk);
         }
     }
 

@@ -1,0 +1,36 @@
+using System.Security.Cryptography;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.Backups;
+
+static class SnapshotUpload
+{
+    /// <summary>Packs a server's copy into the store as it arrives.</summary>
+    /// <returns>The size and the hash of the stored bytes.</returns>
+    public static (long Size, string Sha256) Write(
+        Snapshot snapshot,
+        IStore store,
+        string name,
+        EncryptionKey? key,
+        TransferProgress? progress,
+        CancellationToken token)
+    {
+        var size = 0L;
+        using var closing = token.Register(snapshot.Dispose);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        store.Write(name, snapshot.Server.Info.UsedMemory * 2, Pack, token);
+        return (size, Convert.ToHexStringLower(hash.GetCurrentHash()));
+
+        void Pack(Stream stored)
+        {
+            using var counted = new Sink(bytes =>
+            {
+                stored.Write(bytes);
+                hash.AppendData(bytes);
+                size += bytes.Length;
+                progress?.AddBytes(bytes.Length);
+            });
+            Packing.Pack(new ChunkReader(snapshot.Read()), counted, key);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Sampling;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.History.Archiving;
+
+/// <summary>What all parts of an archiver share.</summary>
+sealed record ArchiveContext(
+    IStore Store,
+    string Namespace,
+    BackupOwner Owner,
+    EncryptionKey? Key,
+    Func<ArchiveOrders> Orders,
+    IPorts Ports,
+    ArchiveLimits Limits,
+    ClusterSampler Sampler,
+    ArchiveTroubles Troubles)
+{
+    public long Second => Sampler.Clock.Second;
+}
+
+/// <summary>Only tests change these.</summary>
+sealed record ArchiveLimits
+{
+    public int SegmentSeconds { get; init; } = 5;
+
+    public long SpoolBytes { get; init; } = 1L << 30;
+
+    /// <summary>A shorter stream replays in seconds, and is not worth a fork.</summary>
+    public long StreamBytes { get; init; } = 256L << 20;
+
+    public TimeSpan RetriesAfter { get; init; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>Files go a little faster than they come, and requests stay under 30 a minute.</summary>
+    public TimeSpan SweepPause { get; init; } = TimeSpan.FromSeconds(4.4);
+}

@@ -1,0 +1,206 @@
+using Slotwise.Data.History.Sampling;
+
+namespace Slotwise.Data.History.Archiving;
+
+/// <summary>
+/// Writes one unbroken row of segments. Where it cannot go on, it leaves the servers and stores what it has. The next
+/// run begins from the store, as another process would.
+/// </summary>
+sealed class ArchiveRun : IDisposable
+{
+    /// <summary>A clock that goes back by less is waited for.</summary>
+    public const int LongestStepBack = 30;
+
+    const int MostLastTries = 3;
+
+    static readonly TimeSpan ArrivesWithin = TimeSpan.FromMilliseconds(300);
+    static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(20);
+
+    readonly ArchiveContext _context;
+    readonly IndexKeeper _keeper;
+    readonly ChainLedger _chains;
+    readonly SecondLedger _seconds;
+    readonly SegmentSpool _spool;
+    readonly BaseLoop _bases;
+    readonly List<StreamTap> _taps = [];
+
+    /// <summary>The second that was sampled last.</summary>
+    long _second;
+
+    public ArchiveRun(ArchiveContext context, IndexKeeper keeper, ForkPace forks)
+    {
+        var index = keeper.Index;
+        _context = context;
+        _keeper = keeper;
+        _second = Math.Max(context.Second, index.Last.Stamp);
+        _chains = new ChainLedger(index.Chains);
+        _seconds = new SecondLedger(index, _chains);
+        _spool = new SegmentSpool(context, index.Run, index.Last);
+        _bases = new BaseLoop(context, _chains, _spool, new BaseCopy(context, _chains, index.Run), forks);
+    }
+
+    public HistoryOutline Outline => _keeper.Index.Outline(_context.Owner);
+
+    public long SpooledBytes => _spool.Bytes;
+
+    /// <param name="whyAway">The cause of the gap before this run.</param>
+    /// <returns>The cause of the gap after it.</returns>
+    public string Run(string whyAway, CancellationToken stop, CancellationToken end)
+    {
+        using var reading = CancellationTokenSource.CreateLinkedTokenSource(end);
+        var sweep = new HistorySweep(_context, _keeper, _chains, reading.Token);
+        Task[] workers =
+        [
+            Workers.Start(() => Upload(end)), Workers.Start(() => _bases.Run(reading.Token)), Workers.Start(sweep.Run),
+        ];
+        _context.Troubles.Set(ArchivePart.Spool, null);
+        _seconds.Miss(_second, _keeper.WhyAnew ?? whyAway);
+        try
+        {
+            TransferException.Catch(() => whyAway = SampleUntilEnd(workers, stop, reading.Token));
+            return whyAway;
+        }
+        finally
+        {
+            reading.Cancel();
+            _spool.Complete();
+            Task.WhenAll([.. workers, .. _taps.Select(tap => tap.Work)]).Await();
+            _taps.ForEach(tap => tap.Dispose());
+        }
+    }
+
+    public void Dispose() => _spool.Dispose();
+
+    string SampleUntilEnd(Task[] workers, CancellationToken stop, CancellationToken token)
+    {
+        FollowMasters(token);
+        string? whyOver = null;
+        var lastTries = 0;
+        while (whyOver is null)
+        {
+            AwaitNextSecond(token);
+
+            // The last second is sampled after the stop, so it has all writes from before.
+            var isStopped = stop.IsCancellationRequested;
+            var hasGoneBack = _context.Second <= _second;
+            if (!hasGoneBack)
+            {
+                Sample(token);
+            }
+
+            var isLast = isStopped && (_seconds.Settle() || ++lastTries == MostLastTries);
+            Array.Find(workers, worker => worker.IsFaulted)?.Await();
+            var obstacle = _spool.FindObstacle();
+            if (obstacle is not null)
+            {
+                var message = $"archiving has stopped for now, as {obstacle}: check the store and the node's disk";
+                _context.Troubles.Set(ArchivePart.Spool, new($"{Failure.StoreUnavailable}", message));
+            }
+
+            whyOver = isLast ? "the archiver was stopped" : hasGoneBack ? "the clock went back" : obstacle;
+            if (whyOver is not null || _second - _spool.Last.Stamp >= _context.Limits.SegmentSeconds)
+            {
+                CloseSegment();
+            }
+        }
+
+        return whyOver;
+    }
+
+    void AwaitNextSecond(CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        while (HistoryTime.Of(_second + 1) - _context.Sampler.Clock.Now is var left
+            && left.TotalSeconds is > 0 and <= LongestStepBack + 1)
+        {
+            _context.Ports.Sleep(left + TimeSpan.FromMilliseconds(1), token);
+        }
+    }
+
+    void Sample(CancellationToken token)
+    {
+        var second = _context.Second;
+        if (second > _second + 1)
+        {
+            _seconds.Miss(_second + 1, "the archiver was held up, or the clock jumped");
+        }
+
+        if (second > _second + LongestStepBack)
+        {
+            // A second is looked for in the segments that closely follow it.
+            CloseSegment();
+        }
+
+        _second = second;
+        var round = _context.Sampler.Sample(second, _context.Orders());
+        _chains.Observe(round.Samples);
+        _seconds.Add(round);
+        FollowMasters(token);
+        while (!_seconds.Settle() && (_context.Sampler.Clock.Now - HistoryTime.Of(second)).Duration() < ArrivesWithin)
+        {
+            _context.Ports.Sleep(Glance, token);
+        }
+
+        _chains.Age(round);
+        ReportTrouble(round);
+    }
+
+    void ReportTrouble(SampleRound round)
+    {
+        var trouble = _seconds.Trouble;
+        var silence = round.Unowned.IsEmpty ? null : ArchiveTrouble.Of(_context.Sampler.Silence);
+        var broken = _taps.Where(tap => round.Masters.Any(master => master.Stream == tap.Stream))
+            .Select(tap => tap.Failure).FirstOrDefault(failure => failure is not null);
+        _context.Troubles.Set(ArchivePart.Samples, trouble is null ? null : silence ?? trouble);
+        _context.Troubles.Set(ArchivePart.Streams, trouble is null ? null : ArchiveTrouble.Of(broken));
+    }
+
+    void FollowMasters(CancellationToken token)
+    {
+        _chains.Observe(_context.Sampler.Latest);
+        foreach (var ended in _taps.FindAll(tap => tap.Work.IsCompleted))
+        {
+            ended.Work.Await();
+            ended.Dispose();
+            _taps.Remove(ended);
+        }
+
+        foreach (var stream in _chains.All.Select(chain => chain.Stream).Except(_taps.ConvertAll(tap => tap.Stream)))
+        {
+            var recorder = new StreamRecorder(stream, _chains, _spool, () => _seconds.NoteFlush(_context.Second));
+            _taps.Add(new StreamTap(_context, _chains, recorder, token));
+        }
+    }
+
+    /// <summary>The notes come first, so the blocks have all that the notes promise.</summary>
+    void CloseSegment()
+    {
+        var notes = _seconds.TakeNotes();
+        _taps.ForEach(tap => tap.Recorder.EndBlock());
+        _spool.Close(notes, _second);
+    }
+
+    void Upload(CancellationToken end)
+    {
+        while (_spool.AwaitOldest(end) is { } segment)
+        {
+            if (_context.Troubles.Try(ArchivePart.Store, () => _keeper.Store(segment, end)))
+            {
+                _spool.RemoveOldest();
+            }
+            else
+            {
+                _context.Ports.Rest(_context.Limits.RetriesAfter, end);
+            }
+        }
+
+        if (!end.IsCancellationRequested)
+        {
+            _context.Troubles.Try(ArchivePart.Store, () => _keeper.Absorb([], end));
+        }
+        else if (_spool.Waiting > 0)
+        {
+            _context.Troubles.Log($"ended with {Plural.Of(_spool.Waiting, "segment")} that the store has not taken");
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Sampling;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.History.Archiving;
+
+/// <summary>Archives the replication streams of a cluster. docs/archiver.md explains how.</summary>
+public sealed class Archiver(ServerList servers, IStore store, string ns, BackupOwner owner)
+{
+    static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(20);
+
+    readonly ArchiveTroubles _troubles = new();
+    ArchiveRun? _run;
+
+    public EncryptionKey? Key { get; init; }
+
+    /// <summary>Is called every second.</summary>
+    public Func<ArchiveOrders> Orders { get; init; } = () => new();
+
+    public Action<string> Log { get => _troubles.Log; init => _troubles = new() { Log = value }; }
+
+    /// <summary>Any thread may read it.</summary>
+    public ArchiveReport Report
+    {
+        get
+        {
+            var trouble = _troubles.Worst;
+            return new ArchiveReport(Ports.Now, _run?.Outline ?? HistoryOutline.Empty)
+            {
+                Reason = trouble?.Reason,
+                Problem = trouble?.Message,
+                SpooledBytes = _run?.SpooledBytes ?? 0,
+            };
+        }
+    }
+
+    internal IPorts Ports { get; init; } = SystemPorts.Instance;
+
+    internal ArchiveLimits Limits { get; init; } = new();
+
+    /// <summary>Outlasts all trouble of servers and store. When stopped, it stores what it has, and returns.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        using var end = new CancellationTokenSource();
+        await using var ending = stop.Register(() => Ports.CancelAfter(EndsWithin, end));
+        await RunAsync(stop, end.Token);
+    }
+
+    /// <param name="end">Ends all work at once, as the death of the process would.</param>
+    internal Task RunAsync(CancellationToken stop, CancellationToken end) => Workers.Start(() =>
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, end);
+        using var sampler = new ClusterSampler(servers, Ports, end);
+        var context = new ArchiveContext(store, ns, owner, Key, Orders, Ports, Limits, sampler, _troubles);
+        var forks = new ForkPace();
+        var whyAway = "no archiver was running";
+        while (Begin(context, either.Token) is { } keeper)
+        {
+            using var run = new ArchiveRun(context, keeper, forks);
+            _run = run;
+            whyAway = run.Run(whyAway, stop, end);
+            Ports.Rest(Limits.RetriesAfter, either.Token);
+        }
+    });
+
+    /// <summary>No stream is read before the store has taken a file. Null if stopped meanwhile.</summary>
+    IndexKeeper? Begin(ArchiveContext context, CancellationToken token)
+    {
+        IndexKeeper? keeper = null;
+        for (; !token.IsCancellationRequested; Ports.Rest(Limits.RetriesAfter, token))
+        {
+            if (_troubles.Try(ArchivePart.Samples, context.Sampler.Prepare)
+                && _troubles.Try(ArchivePart.Store, () => keeper = IndexKeeper.Open(context, token)))
+            {
+                break;
+            }
+        }
+
+        return keeper;
+    }
+}

@@ -1,0 +1,131 @@
+using Slotwise.Data.Backups;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Sampling;
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.History.Archiving;
+
+/// <summary>Copies one shard into the store as a backup does, on a connection that carries no stream.</summary>
+sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
+{
+    static readonly TimeSpan CleansUpWithin = TimeSpan.FromSeconds(5);
+
+    int _number;
+
+    /// <param name="since">The stamp of the last closed segment.</param>
+    public void Take(ServerSample sample, long since, Action onFork, CancellationToken token)
+    {
+        var chain = chains.Find(sample.Stream);
+        using var master = context.Ports.Connect(sample.Address, token);
+        if (!master.Info.IsMaster || master.Info.ReplicationId != sample.Stream)
+        {
+            return;
+        }
+
+        var replicas = new List<Server>();
+        try
+        {
+            var others = context.Sampler.Latest.Where(one => one.Info.IsReplica && one.Stream == sample.Stream);
+            foreach (var other in others)
+            {
+                TransferException.Catch(() => replicas.Add(context.Ports.Connect(other.Address, token)));
+            }
+
+            // A replica keeps the keys that its master has dropped silently.
+            var foreign = sample.AllSlots.Complement().Union(chain?.Stale ?? SlotSet.Empty);
+            var mayDiffer = sample.DropsSilently && !foreign.IsEmpty;
+            var clean = replicas.FindAll(one => !mayDiffer || one.CountKeys(foreign, token) == 0);
+            var shard = new Shard(master, sample.Node, clean);
+            var source = CopySources.Choose(shard);
+
+            // From here on, the source has all that is in closed segments.
+            CopySources.AwaitAsync(shard, source, token).Await();
+            onFork();
+            var made = Store(source, sample, since, token);
+            chains.Change(one => one.WithBase(made, chain?.Losses ?? 0));
+            context.Troubles.Log($"took a base of {ByteText.Of(made.Bytes)} from {source}");
+        }
+        finally
+        {
+            replicas.ForEach(replica => replica.Dispose());
+        }
+    }
+
+    ShardBase Store(Server source, ServerSample master, long since, CancellationToken token)
+    {
+        var name = HistoryNames.OfBase(context.Owner, since, run, ++_number, context.Key is not null);
+        try
+        {
+            return ReadBack(Copy(source, master, name, since, token), token);
+        }
+        catch (Exception error) when (error is TransferException or OperationCanceledException)
+        {
+            // Half a base may have filled a volume that has room for segments.
+            TransferException.Catch(() => Remove(name));
+            throw;
+        }
+    }
+
+    void Remove(string name)
+    {
+        using var limit = new CancellationTokenSource();
+        context.Ports.CancelAfter(CleansUpWithin, limit);
+        context.Store.List(name, limit.Token).ToList().ForEach(file => context.Store.Delete(file.Name, limit.Token));
+    }
+
+    ShardBase Copy(Server source, ServerSample master, string name, long since, CancellationToken token)
+    {
+        using var harmful = CancellationTokenSource.CreateLinkedTokenSource(token);
+        using var reading = source.ConnectAgainAsync(token).Await();
+        using var snapshot = Snapshot.PrepareAsync(reading, harmful.Token).Await();
+        var copying = Workers.RunAsync([snapshot], 1, Fork, harmful.Token);
+        if (ForkWatch.WatchAsync([source], copying, token).Await() is { } harm)
+        {
+            harmful.Cancel();
+            Task.WhenAny(copying).Await();
+            throw harm;
+        }
+
+        return copying.Await()[0];
+
+        ShardBase Fork(Snapshot copy, CancellationToken stop)
+        {
+            copy.Request();
+            copy.AwaitFork();
+            var at = context.Second;
+            var (stream, offset) = copy.Place;
+            if (!master.HasBacklog)
+            {
+                chains.Begin(stream!, offset, master.AllSlots);
+            }
+
+            var (size, sha256) = SnapshotUpload.Write(copy, context.Store, name, context.Key, progress: null, stop);
+            return new ShardBase(name, size, sha256, stream!, offset, since, at, CopySources.NameVersion(master.Info));
+        }
+    }
+
+    ShardBase ReadBack(ShardBase made, CancellationToken token)
+    {
+        var stored = new StoredFile(made.File, made.Bytes);
+        var file = new RdbFile(context.Store, stored, context.Key) { Sha256 = made.Sha256 };
+        return file.Read(Measure, progress: null, token);
+
+        ShardBase Measure(Stream plain)
+        {
+            var length = 0L;
+            using var counted = new Source(buffer =>
+            {
+                var count = plain.Read(buffer);
+                length += count;
+                return count;
+            });
+            using var reader = new RdbReader(counted);
+            reader.ReadOrigin();
+            counted.CopyTo(Stream.Null);
+            return made with { PlainBytes = length, Database = reader.StreamDatabase };
+        }
+    }
+}

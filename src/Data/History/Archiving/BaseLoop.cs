@@ -1,0 +1,87 @@
+using Slotwise.Data.History.Sampling;
+
+namespace Slotwise.Data.History.Archiving;
+
+/// <summary>Takes the bases that are due, one at a time, and none while the store is behind.</summary>
+sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool spool, BaseCopy copy, ForkPace forks)
+{
+    const int MostWaitingSegments = 2;
+
+    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan RestsAfterMove = TimeSpan.FromSeconds(10);
+
+    readonly Dictionary<NodeId, (DateTimeOffset At, TransferException? Failure)> _attempts = [];
+    HashSet<SlotSet>? _layout;
+    DateTimeOffset _movedAt;
+
+    DateTimeOffset Now => context.Ports.Now;
+
+    public void Run(CancellationToken token)
+    {
+        while (!token.IsCancellationRequested)
+        {
+            var due = ListDue();
+            var failures = due.Select(one => _attempts.GetValueOrDefault(one.Master.Node.Id).Failure);
+            context.Troubles.Set(ArchivePart.Bases, ArchiveTrouble.Of(failures.FirstOrDefault(one => one is not null)));
+            var isStoreWell = spool.Waiting <= MostWaitingSegments && !context.Troubles.Has(ArchivePart.Store);
+            if (isStoreWell && due.Find(MayBegin) is { } next)
+            {
+                Take(next, token);
+            }
+            else
+            {
+                context.Ports.Rest(LooksEvery, token);
+            }
+        }
+    }
+
+    /// <summary>The pause also lets the samples show what the last fork has changed.</summary>
+    bool MayBegin(DueBase due) => forks.Allows(due.Master.Node.Id, Now)
+        && Now - _attempts.GetValueOrDefault(due.Master.Node.Id).At > context.Limits.RetriesAfter;
+
+    List<DueBase> ListDue()
+    {
+        var masters = context.Sampler.Latest.Where(sample => sample.LeadsShard).ToList();
+        var layout = masters.Select(master => master.AllSlots).ToHashSet();
+        _movedAt = _layout?.SetEquals(layout) == false ? Now : _movedAt;
+        _layout = layout;
+        var isMoving = Now - _movedAt < RestsAfterMove;
+        return
+        [
+            .. from master in masters
+               let need = BaseNeeds.Of(master, chains.Find(master.Stream), context.Second, isMoving, context.Limits)
+               where need != BaseNeed.None
+               orderby need descending, _attempts.GetValueOrDefault(master.Node.Id).At
+               select new DueBase(master, need),
+        ];
+    }
+
+    void Take(DueBase due, CancellationToken token)
+    {
+        using var givingWay = CancellationTokenSource.CreateLinkedTokenSource(token);
+        var id = due.Master.Node.Id;
+        var hasForked = false;
+        var since = spool.Last.Stamp;
+        var taking = Workers.Start(() => copy.Take(due.Master, since, () => hasForked = true, givingWay.Token));
+        while (Task.WaitAny([taking], LooksEvery) < 0)
+        {
+            if (due.Need == BaseNeed.Routine && ListDue().Exists(IsMoreUrgent))
+            {
+                givingWay.Cancel();
+            }
+        }
+
+        var failure = TransferException.Catch(taking.Await);
+        _attempts[id] = (Now, givingWay.IsCancellationRequested ? null : failure?.In($"the base of {due.Master}"));
+        if (hasForked && (due.Need == BaseNeed.Urgent || !taking.IsCompletedSuccessfully))
+        {
+            forks.Note(id, Now);
+        }
+    }
+
+    /// <summary>A shard whose base keeps failing does not starve the others.</summary>
+    bool IsMoreUrgent(DueBase due) =>
+        due.Need == BaseNeed.Urgent && MayBegin(due) && _attempts.GetValueOrDefault(due.Master.Node.Id).Failure is null;
+
+    sealed record DueBase(ServerSample Master, BaseNeed Need);
+}

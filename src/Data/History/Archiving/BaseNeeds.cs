@@ -1,0 +1,40 @@
+using Slotwise.Data.Backups;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Sampling;
+
+namespace Slotwise.Data.History.Archiving;
+
+enum BaseNeed
+{
+    None,
+
+    /// <summary>Replays would be shorter or surer with a new base.</summary>
+    Routine,
+
+    /// <summary>No second can be offered without one.</summary>
+    Urgent,
+}
+
+static class BaseNeeds
+{
+    /// <param name="isMoving">Whether slots have moved lately. A fork would hold the next move up.</param>
+    public static BaseNeed Of(ServerSample master, StreamChain? chain, long second, bool isMoving, ArchiveLimits limits)
+    {
+        if (chain is null)
+        {
+            // With a backlog, the stream is read first.
+            return master.HasBacklog ? BaseNeed.None : BaseNeed.Urgent;
+        }
+
+        if (chain.Bases is not [.., var last] || chain.Stale.Overlaps(master.AllSlots))
+        {
+            return BaseNeed.Urgent;
+        }
+
+        var lengths = (double)(chain.End - last.Offset) / Math.Max(limits.StreamBytes, 2 * last.PlainBytes);
+        var days = (double)(second - last.At) / HistoryRetention.Day;
+        var isDue = Math.Max(lengths, days) >= (isMoving ? 2 : 1)
+            || (!isMoving && (!chain.Stale.IsEmpty || last.Server != CopySources.NameVersion(master.Info)));
+        return isDue ? BaseNeed.Routine : BaseNeed.None;
+    }
+}

@@ -1,0 +1,132 @@
+using System.Security.Cryptography;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Reading;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.History.Archiving;
+
+/// <summary>Writes a run's segments and indexes, in an order that leaves the store right at every moment.</summary>
+sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
+{
+    const int LargestAtOnce = 8 << 20;
+
+    /// <summary>A run that has stored nothing for so many seconds has ended. If not, it writes a new index.</summary>
+    const int EndedAfter = 600;
+
+    readonly Lock _lock = new();
+    byte[] _buffer = [];
+    long _number;
+    string? _stored;
+
+    /// <summary>What a reader of the store finds.</summary>
+    public HistoryIndex Index { get; private set; } = first;
+
+    /// <summary>Why the run does not go on from its predecessor's bases.</summary>
+    public string? WhyAnew { get; private init; }
+
+    /// <summary>Begins a run where the store's history ends.</summary>
+    public static IndexKeeper Open(ArchiveContext context, CancellationToken token)
+    {
+        var others = StoredRun.ReadAll(context.Store, file => file.Owner == context.Owner, token);
+        var earlier = StoredRun.Merge(others);
+        var whyAnew = earlier is null ? null
+            : !Fits(context.Key, earlier.KeyCheck) ? "the encryption key changed, and earlier times need the former one"
+            : earlier.Last.Stamp > context.Second + ArchiveRun.LongestStepBack ? "the clock went back"
+            : null;
+        var run = RandomNumberGenerator.GetHexString(8, lowercase: true);
+        var now = context.Second;
+        var index = new HistoryIndex(context.Namespace, run, now, new SegmentId(now, run), MakeCheck(context.Key));
+        if (earlier is not null && whyAnew is null)
+        {
+            index = index with { Last = earlier.Last, Chains = earlier.Chains };
+        }
+
+        var keeper = new IndexKeeper(context, index) { WhyAnew = whyAnew };
+        keeper.Absorb(others, token);
+        return keeper;
+    }
+
+    public void Store(SpooledSegment segment, CancellationToken token)
+    {
+        lock (_lock)
+        {
+            if (segment.Id.Stamp - Index.At is < 0 or >= HistoryIndex.ValidFor)
+            {
+                Write(Index with { At = segment.Id.Stamp }, token);
+            }
+
+            var name = HistoryNames.OfSegment(context.Owner, segment.Id, segment.Previous);
+            var file = new StoredFile(name, segment.Size);
+            using var content = segment.Open();
+            if (file.Size > LargestAtOnce)
+            {
+                context.Store.Write(file.Name, file.Size, content.CopyTo, token);
+            }
+            else
+            {
+                var size = (int)file.Size;
+                _buffer = _buffer.Length >= size ? _buffer : new byte[Math.Min(2 * size, LargestAtOnce)];
+                content.ReadExactly(_buffer, 0, size);
+                context.Store.Put(file.Name, new(_buffer, 0, size), token);
+            }
+
+            using var head = segment.Open();
+            Index = Index.With(segment.Id, SegmentFile.ReadNotes(head, file));
+        }
+    }
+
+    /// <summary>Stores an index with what other runs offer, and then deletes the indexes of ended runs.</summary>
+    public void Absorb(List<StoredRun> others, CancellationToken token)
+    {
+        var readable = others.FindAll(other => other.Index is not null);
+        lock (_lock)
+        {
+            var merged = readable.Aggregate(Index, (index, other) => index.Merge(other.Index!));
+            Write(merged with { At = Math.Max(Index.At, Index.Last.Stamp) }, token);
+        }
+
+        var ended = readable.Where(other => Math.Abs(context.Second - other.Index!.At) > EndedAfter);
+        foreach (var index in ended.SelectMany(other => other.Files))
+        {
+            if (!TryDelete(index.File.Name, token))
+            {
+                break;
+            }
+        }
+    }
+
+    static byte[]? MakeCheck(EncryptionKey? key)
+    {
+        using var check = new MemoryStream();
+        Packing.Pack(Stream.Null, check, key);
+        return key is null ? null : check.ToArray();
+    }
+
+    static bool Fits(EncryptionKey? key, byte[]? check)
+    {
+        if (check is null)
+        {
+            return key is null;
+        }
+
+        using var plain = Packing.Unpack(new MemoryStream(check), key);
+        return TransferException.Catch(() => plain.CopyTo(Stream.Null)) is null;
+    }
+
+    /// <summary>Always under a new name, as a request that has failed may still arrive.</summary>
+    void Write(HistoryIndex index, CancellationToken token)
+    {
+        var kept = HistoryRetention.Apply(index, context.Owner, context.Orders());
+        var name = HistoryNames.OfIndex(context.Owner, index.Run, ++_number);
+        context.Store.Put(name, HistoryDocument.Pack(kept, HistoryFormatJson.Default.HistoryIndex), token);
+        Index = kept;
+        if (Interlocked.Exchange(ref _stored, name) is { } former)
+        {
+            TryDelete(former, token);
+        }
+    }
+
+    /// <summary>A store that forbids deletions still gets the history.</summary>
+    bool TryDelete(string name, CancellationToken token) =>
+        context.Troubles.Try(ArchivePart.Indexes, () => context.Store.Delete(name, token));
+}

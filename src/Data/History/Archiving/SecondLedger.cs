@@ -1,0 +1,139 @@
+using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Sampling;
+
+namespace Slotwise.Data.History.Archiving;
+
+/// <summary>
+/// Decides which sampled seconds are offered. A second waits for its streams, a base or a promotion until a later one
+/// is offered, and for a minute at most.
+/// </summary>
+/// <param name="earlier">What the store had when the run began.</param>
+sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains)
+{
+    const int WaitsFor = 60;
+    const int TroubleAfter = 3;
+
+    readonly List<WaitingRound> _waiting = [];
+    readonly List<ArchivedSecond> _offered = [];
+    readonly List<MissedSecond> _missed = [];
+    readonly List<SeenFlush> _flushes = [];
+    readonly Lock _lock = new();
+
+    /// <summary>The last offered second of this row of segments. Another run may have read further.</summary>
+    long? _newest = earlier.Newest?.Run == earlier.Last.Run ? earlier.Newest.Second : null;
+    string? _lastCause;
+
+    /// <summary>Why no second has been offered for a while.</summary>
+    public ArchiveTrouble? Trouble => _waiting.Count >= TroubleAfter && _waiting[^1].Why is { } why
+        ? why with { Message = $"the last seconds cannot be restored, as {why.Message}" }
+        : null;
+
+    public void Add(SampleRound round)
+    {
+        GiveUp(_waiting.Count(one => round.Second - one.Round.Second > WaitsFor));
+        foreach (var (index, one) in _waiting.Index().Where(one => one.Item.Cuts is null).ToList())
+        {
+            _waiting[index] = Judge(one.Round.WithPromoted(round.Samples));
+        }
+
+        var isTaken = round.Second < earlier.KeptFrom || earlier.Offers(round.Second);
+        _waiting.Add(Judge(isTaken ? round with { Veto = "the clock went back" } : round));
+    }
+
+    /// <returns>Whether no second is left waiting.</returns>
+    public bool Settle()
+    {
+        foreach (var one in _waiting.FindAll(one => one.Cuts is not null))
+        {
+            if (TryOffer(one))
+            {
+                GiveUp(_waiting.IndexOf(one));
+                _waiting.Remove(one);
+                _lastCause = null;
+            }
+        }
+
+        return _waiting is [];
+    }
+
+    public void Miss(long second, string cause) => _missed.Add(new MissedSecond(second, cause));
+
+    /// <summary>Is called before the chain grows beyond the flush, so no offered second has it.</summary>
+    public void NoteFlush(long second)
+    {
+        lock (_lock)
+        {
+            if (_flushes is [] || _flushes[^1].At != second)
+            {
+                _flushes.Add(new SeenFlush(second, _newest));
+            }
+        }
+    }
+
+    public SegmentNotes TakeNotes()
+    {
+        lock (_lock)
+        {
+            var notes = new SegmentNotes([.. _offered], [.. _missed], [.. _flushes], chains.All);
+            _offered.Clear();
+            _missed.Clear();
+            _flushes.Clear();
+            return notes;
+        }
+    }
+
+    static WaitingRound Judge(SampleRound round) => round.FindFlaw() is { } flaw
+        ? new WaitingRound(round, cuts: null) { Why = new($"{Failure.ClusterIncomplete}", flaw) }
+        : new WaitingRound(round, round.ListCuts());
+
+    bool TryOffer(WaitingRound one)
+    {
+        var recipes = new List<ShardRecipe>();
+        foreach (var cut in one.Cuts!)
+        {
+            var chain = chains.Find(cut.Stream);
+            var found = chain?.FindBase(cut, one.Round.Second);
+            if (found is null || chain!.End < cut.Offset)
+            {
+                var master = one.Round.Masters.First(master => master.Stream == cut.Stream);
+                one.Why = found is null
+                    ? new("NeedsBase", $"the shard of {master} needed a new base")
+                    : new($"{Failure.Interrupted}", $"the stream of {master} had not arrived");
+                return false;
+            }
+
+            recipes.Add(new ShardRecipe(cut, found, chain.Legs));
+        }
+
+        lock (_lock)
+        {
+            _offered.Add(new ArchivedSecond(one.Round.Second, earlier.Run, recipes));
+            _newest = one.Round.Second;
+            return true;
+        }
+    }
+
+    void GiveUp(int count)
+    {
+        foreach (var one in _waiting.Take(count))
+        {
+            if (one.Why!.Message != _lastCause)
+            {
+                _lastCause = one.Why.Message;
+                Miss(one.Round.Second, _lastCause);
+            }
+        }
+
+        _waiting.RemoveRange(0, count);
+    }
+
+    /// <param name="cuts">Null while the samples have a flaw.</param>
+    sealed class WaitingRound(SampleRound round, List<ShardCut>? cuts)
+    {
+        public SampleRound Round => round;
+
+        public List<ShardCut>? Cuts => cuts;
+
+        public ArchiveTrouble? Why { get; set; }
+    }
+}

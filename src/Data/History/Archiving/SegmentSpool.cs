@@ -1,0 +1,152 @@
+using System.Collections.Concurrent;
+using Slotwise.Data.History.Format;
+
+namespace Slotwise.Data.History.Archiving;
+
+/// <summary>
+/// Segments on their way to the store, packed and encrypted, in temporary files. Adding never waits for the store.
+/// </summary>
+sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : IDisposable
+{
+    /// <summary>Each is an open file. So many last four hours.</summary>
+    const int MostSegments = 2880;
+
+    /// <summary>Each needs a few megabytes.</summary>
+    const int Packers = 3;
+
+    readonly ConcurrentQueue<SpooledSegment> _closed = [];
+    readonly AutoResetEvent _news = new(initialState: false);
+    readonly BlockingCollection<MemoryStream> _buffers =
+        [.. Enumerable.Range(0, Packers).Select(_ => new MemoryStream())];
+    readonly Lock _lock = new();
+    FileStream? _open;
+    long _openBytes;
+    long _bytes;
+    volatile bool _isComplete;
+
+    /// <summary>From then on a block is lacking, so no segment is closed.</summary>
+    string? _diskError;
+
+    /// <summary>The segment that was closed last.</summary>
+    public SegmentId Last { get; private set; } = last;
+
+    public long Bytes => Interlocked.Read(ref _bytes);
+
+    public int Waiting => _closed.Count;
+
+    /// <summary>Why nothing more may be added; null while there is room.</summary>
+    public string? FindObstacle() =>
+        _diskError is not null ? $"the archiver could not write to its disk ({_diskError})"
+        : Bytes > context.Limits.SpoolBytes || Waiting >= MostSegments
+            ? "the store was away or too slow, and the archiver's spool was full"
+        : null;
+
+    public void AddBlock(string stream, long from, MemoryStream plain)
+    {
+        var block = _buffers.Take();
+        try
+        {
+            SegmentFile.PackBlock(stream, from, plain, context.Key, block);
+            lock (_lock)
+            {
+                Append(block.Written());
+            }
+        }
+        finally
+        {
+            _buffers.Add(block);
+        }
+    }
+
+    public void Close(SegmentNotes notes, long second)
+    {
+        lock (_lock)
+        {
+            var blocks = _openBytes;
+            Append(SegmentFile.PackHead(notes, blocks));
+            if (_diskError is not null)
+            {
+                return;
+            }
+
+            var id = new SegmentId(Math.Max(second, Last.Stamp + 1), run);
+            _closed.Enqueue(new SpooledSegment(id, Last, _open!, blocks, _openBytes));
+            Last = id;
+            _open = null;
+            _openBytes = 0;
+            _news.Set();
+        }
+    }
+
+    /// <summary>No more segments will be closed.</summary>
+    public void Complete()
+    {
+        _isComplete = true;
+        _news.Set();
+    }
+
+    /// <summary>Null after the last one, or if cancelled.</summary>
+    public SpooledSegment? AwaitOldest(CancellationToken token)
+    {
+        while (!_isComplete && _closed.IsEmpty)
+        {
+            _news.WaitOne();
+        }
+
+        return !token.IsCancellationRequested && _closed.TryPeek(out var oldest) ? oldest : null;
+    }
+
+    public void RemoveOldest()
+    {
+        if (_closed.TryDequeue(out var oldest))
+        {
+            oldest.File.Dispose();
+            Interlocked.Add(ref _bytes, -oldest.Size);
+        }
+    }
+
+    public void Dispose()
+    {
+        while (!_closed.IsEmpty)
+        {
+            RemoveOldest();
+        }
+
+        _open?.Dispose();
+        _bytes = 0;
+        _news.Dispose();
+        _buffers.Dispose();
+    }
+
+    void Append(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            _open ??= ScratchFile.Create();
+            RandomAccess.Write(_open.SafeFileHandle, bytes, _openBytes);
+            _openBytes += bytes.Length;
+            Interlocked.Add(ref _bytes, bytes.Length);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            _diskError ??= error.Message;
+        }
+    }
+}
+
+/// <param name="File">Has the head after the blocks, as that is known last.</param>
+sealed record SpooledSegment(SegmentId Id, SegmentId Previous, FileStream File, long BytesOfBlocks, long Size)
+{
+    /// <summary>The bytes in the order in which they are stored.</summary>
+    public Stream Open()
+    {
+        var done = 0L;
+        return new Source(buffer =>
+        {
+            var wanted = buffer[..(int)Math.Min(buffer.Length, Size - done)];
+            var count = RandomAccess.Read(File.SafeFileHandle, wanted, (BytesOfBlocks + done) % Size);
+            done += count;
+            return count;
+        });
+    }
+}

@@ -1,0 +1,191 @@
+using Slotwise.Data.Backups;
+using Slotwise.Data.History.Sampling;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.History.Archiving;
+
+/// <summary>Keeps one stream flowing into its recorder: from a replica, and from the master only without one.</summary>
+sealed class StreamTap : IDisposable
+{
+    static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication");
+    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan CatchesUpWithin = TimeSpan.FromSeconds(1);
+
+    /// <summary>A replica that has lost its master may go on answering, and send nothing.</summary>
+    static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan AvoidedFor = TimeSpan.FromSeconds(5);
+
+    readonly ArchiveContext _context;
+    readonly ChainLedger _chains;
+    readonly CancellationToken _token;
+    readonly Dictionary<string, DateTimeOffset> _avoidedUntil = [];
+    int _refusals;
+
+    public StreamTap(ArchiveContext context, ChainLedger chains, StreamRecorder recorder, CancellationToken token)
+    {
+        _context = context;
+        _chains = chains;
+        _token = token;
+        Recorder = recorder;
+        Work = Workers.Start(Run);
+    }
+
+    public StreamRecorder Recorder { get; }
+
+    public string Stream => Recorder.Stream;
+
+    /// <summary>Ends with the chain.</summary>
+    public Task Work { get; }
+
+    /// <summary>Why the stream does not flow.</summary>
+    public TransferException? Failure { get; private set; }
+
+    IPorts Ports => _context.Ports;
+
+    ServerSample? Master => _context.Sampler.Latest.FirstOrDefault(one => one.Leads && one.Stream == Stream);
+
+    public void Dispose() => Recorder.Dispose();
+
+    static TransferException Interrupted(string message) => new(Data.Failure.Interrupted, message);
+
+    void Run()
+    {
+        while (!_token.IsCancellationRequested && _chains.Find(Stream) is { } chain)
+        {
+            TryEachSource(chain.End);
+            Ports.Rest(LooksEvery / 2, _token);
+        }
+
+        Recorder.EndBlock();
+    }
+
+    bool IsAvoided(ServerSample sample) => _avoidedUntil.GetValueOrDefault(sample.Address.Name) > Ports.Now;
+
+    List<ServerSample> ListSources() =>
+    [
+        .. from sample in _context.Sampler.Latest
+           where TapSources.MayServe(sample.Info, Stream)
+           orderby IsAvoided(sample), sample.Info.IsMaster, sample.Offset descending
+           select sample,
+    ];
+
+    void TryEachSource(long end)
+    {
+        var sources = ListSources();
+        if (sources is [] && Master is { Info.GoodReplicas: not null } master)
+        {
+            Failure =
+                Interrupted($"{master} has min-replicas-to-write, and no replica to read from: see slotwise doctor");
+        }
+
+        if (sources.Find(source => !TapSources.HasPassed(source.Info, end)) is { } chosen)
+        {
+            Failure = TransferException.Catch(() => Follow(chosen.Address, end));
+            if (Failure is not null)
+            {
+                _avoidedUntil[chosen.Address.Name] = Ports.Now + AvoidedFor;
+            }
+        }
+        else if (sources is [var first, ..] && Master is not null)
+        {
+            Failure = TransferException.Catch(() => Follow(first.Address, end: null));
+        }
+    }
+
+    /// <param name="end">Null to leave a hole, and go on where the server is.</param>
+    void Follow(ServerAddress address, long? end)
+    {
+        using var watched = Ports.Connect(address, _token);
+        using var reading = watched.ConnectAgainAsync(_token).Await();
+        using var link = Snapshot.PrepareAsync(reading, _token, wantsStream: true).Await();
+        var info = AwaitOffset(watched, end ?? 0);
+        var start = end ?? info.MasterOffset;
+        if (!TapSources.MayServe(info, Stream) || TapSources.HasPassed(info, start) || info.MasterOffset < start)
+        {
+            throw Interrupted($"{watched} cannot continue its stream at offset {start}");
+        }
+
+        if (!link.TryContinue(Stream, start))
+        {
+            // Its backlog has moved on just now, and it forks. That must not become a loop.
+            link.Dispose();
+            Ports.Sleep(ForkPace.DelayAfter(++_refusals), _token);
+            return;
+        }
+
+        if (link.Place.ReplicationId != Stream)
+        {
+            return;
+        }
+
+        if (end is null)
+        {
+            _context.Troubles.Log($"the backlog of {watched} has moved on, so its shard needs a new base");
+            _chains.Change(chain => chain.Stream == Stream ? chain.SkipTo(start) : chain);
+        }
+
+        Failure = null;
+        Record(link, watched, start);
+    }
+
+    RedisInfo AwaitOffset(Server server, long offset)
+    {
+        var info = server.Ask(Info, _token);
+        for (var end = Ports.Now + CatchesUpWithin; info.MasterOffset < offset && Ports.Now < end;)
+        {
+            Ports.Sleep(LooksEvery / 10, _token);
+            info = server.Ask(Info, _token);
+        }
+
+        return info;
+    }
+
+    void Record(Snapshot link, Server watched, long start)
+    {
+        var recording = Workers.Start(() => Recorder.Record(link.Connection.Read, start));
+        try
+        {
+            Watch(link.Connection, watched, recording);
+        }
+        finally
+        {
+            link.Dispose();
+            TransferException.Catch(recording.Await);
+        }
+    }
+
+    /// <summary>Keeps the link alive. Returns when the server should be left.</summary>
+    void Watch(BulkConnection link, Server watched, Task recording)
+    {
+        var began = Ports.Now;
+        var heard = (At: began, Offset: 0L);
+        while (Task.WaitAny([recording], (int)LooksEvery.TotalMilliseconds, _token) < 0)
+        {
+            var info = Info.Read(watched.Check("INFO", watched.SendAsync([Info], SilentFor, _token).Await()[0]));
+            var received = Recorder.Received;
+            var hasReplica = info.IsMaster && _chains.Find(Stream) is { } chain && ListSources().Exists(
+                one => !one.Info.IsMaster && !IsAvoided(one) && !TapSources.HasPassed(one.Info, chain.End));
+            if (hasReplica || !TapSources.MayServe(info, Stream) || _chains.Find(Stream) is null)
+            {
+                return;
+            }
+
+            if (received != heard.Offset || !(Master?.Offset > received))
+            {
+                heard = (Ports.Now, received);
+            }
+            else if (Ports.Now - heard.At > SilentFor)
+            {
+                throw Interrupted($"the stream of {watched} stands still: see slotwise doctor");
+            }
+
+            _refusals = Ports.Now - began > TimeSpan.FromMinutes(10) ? 0 : _refusals;
+
+            // Always offset 0, so that no WAIT and no FAILOVER counts on the archiver.
+            link.WriteCommand("REPLCONF", "ACK", 0);
+            link.Flush();
+        }
+
+        recording.Await();
+    }
+}

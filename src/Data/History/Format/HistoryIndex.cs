@@ -1,0 +1,100 @@
+using Slotwise.Data.Catalogue;
+
+namespace Slotwise.Data.History.Format;
+
+/// <summary>The sum of the notes of all segments up to one. docs/formats.md has each field.</summary>
+/// <param name="At">Segments of this run that the index lacks have stamps from then on.</param>
+/// <param name="KeyCheck">An empty file under the run's key; null without a key.</param>
+sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last, byte[]? KeyCheck)
+{
+    /// <summary>A segment whose stamp is so much after <see cref="At"/> needs a new index first.</summary>
+    public const int ValidFor = 60;
+
+    const int MostNotes = 200;
+
+    /// <summary>Clients flush one master after the other.</summary>
+    const int OneFlushWithin = 2;
+
+    public int Format { get; init; } = HistoryDocument.CurrentFormat;
+
+    public IReadOnlyList<OfferedSpan> Spans { get; init; } = [];
+
+    public IReadOnlyList<MissedSecond> Missed { get; init; } = [];
+
+    public IReadOnlyList<SeenFlush> Flushes { get; init; } = [];
+
+    public IReadOnlyList<HeldSecond> Held { get; init; } = [];
+
+    /// <summary>Of earlier seconds, retention has left only the held ones.</summary>
+    public long KeptFrom { get; init; }
+
+    public ArchivedSecond? Newest { get; init; }
+
+    public IReadOnlyList<StreamChain> Chains { get; init; } = [];
+
+    public bool Offers(long second) => Spans.Any(span => span.Contains(second));
+
+    public HistoryIndex With(SegmentId segment, SegmentNotes notes) => this with
+    {
+        Last = segment,
+        Chains = notes.Chains,
+        Spans = OfferedSpan.Join(Spans.Concat(notes.Seconds.Select(OfferedSpan.Of))),
+        Missed = [.. Missed.Concat(notes.Missed).TakeLast(MostNotes)],
+        Flushes = JoinFlushes(notes.Flushes),
+        Held = HistoryRetention.HoldBeforeFalls(Held, Newest, notes.Seconds),
+        Newest = notes.Seconds is [.., var newest] ? newest : Newest,
+    };
+
+    /// <summary>Adds what another run offers.</summary>
+    public HistoryIndex Merge(HistoryIndex other) => HistoryRetention.DropExpired(this with
+    {
+        Spans = OfferedSpan.Join(Spans.Concat(other.Spans)),
+        Missed = [.. Missed.Union(other.Missed).OrderBy(note => note.Second).TakeLast(MostNotes)],
+        Flushes = JoinFlushes(other.Flushes),
+        Held = HistoryRetention.Limit(Held.Concat(other.Held)),
+        KeptFrom = Math.Max(KeptFrom, other.KeptFrom),
+        Newest = Newest is null || other.Newest?.Second > Newest.Second ? other.Newest : Newest,
+    });
+
+    /// <summary>Without regard to the files that they need.</summary>
+    public List<OfferedSpan> ListRanges() => OfferedSpan.Join(Spans.Select(span => span with { Since = 0 }));
+
+    public HistoryOutline Outline(BackupOwner owner)
+    {
+        var ranges = ListRanges();
+        return new HistoryOutline(
+            [.. ranges.Select(range => new HistoryRange(HistoryTime.Of(range.From), HistoryTime.Of(range.To)))],
+            [.. ranges.Zip(ranges.Skip(1), (before, after) => DescribeGap(before.To + 1, after.From - 1))],
+            [.. Flushes.Select(DescribeFlush)],
+            [.. Held.Select(held => new HistoryHold(held.IdIn(owner), HistoryTime.Of(held.Second), held.Keys))])
+        {
+            ArchivedUntil = Newest is null ? null : HistoryTime.Of(Newest.Second),
+        };
+    }
+
+    HistoryFlush DescribeFlush(SeenFlush flush) =>
+        new(HistoryTime.Of(flush.At), flush.Before is { } before && Offers(before) ? HistoryTime.Of(before) : null);
+
+    HistoryGap DescribeGap(long from, long to)
+    {
+        var causes = Missed.Where(note => note.Second >= from && note.Second <= to).Select(note => note.Cause)
+            .Distinct().Take(2).DefaultIfEmpty("the cause is not on record");
+        var cause = to < KeptFrom ? "retention has removed it" : string.Join("; then ", causes);
+        return new HistoryGap(HistoryTime.Of(from), HistoryTime.Of(to), cause);
+    }
+
+    List<SeenFlush> JoinFlushes(IEnumerable<SeenFlush> more)
+    {
+        var joined = new List<SeenFlush>();
+        foreach (var flush in Flushes.Concat(more).OrderBy(flush => flush.At))
+        {
+            // A successor may read the same flush again.
+            if (joined is not [.., var last] || (flush.At - last.At > OneFlushWithin && !(flush.Before <= last.Before)))
+            {
+                joined.Add(flush);
+            }
+        }
+
+        return [.. joined.TakeLast(MostNotes)];
+    }
+}

@@ -1,0 +1,98 @@
+using System.Text.RegularExpressions;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.History.Format;
+
+/// <summary>The names of a history's files. None is a <see cref="BackupId"/>, or begins as a cluster's name.</summary>
+static partial class HistoryNames
+{
+    public const string Start = "_history";
+    public const string Indexes = $"{Start}/";
+    public const int Hour = 3600;
+
+    const string OwnerPattern = "(?<name>[a-z0-9-]+)-(?<lineage>[0-9a-f]{10})(?<created>[0-9a-f]{8})";
+    const string RunPattern = "(?<run>[0-9a-f]{8})";
+    const string TimeFormat = "yyyyMMdd-HHmmss";
+
+    public static string IdOf(BackupOwner owner) => $"{owner.Name}-{owner.Lineage}{owner.CreatedAt:x8}";
+
+    public static string OfMoment(BackupOwner owner, long second, string run) =>
+        $"{IdOf(owner)}-{HistoryTime.Of(second).ToString(TimeFormat, CultureInfo.InvariantCulture)}-{run}";
+
+    public static string OfIndex(BackupOwner owner, string run, long number) =>
+        $"{Indexes}{IdOf(owner)}.{run}.{number}.json.zst";
+
+    /// <summary>Begins the names of all segments and bases.</summary>
+    public static string OfData(BackupOwner owner) => $"{Start}.{IdOf(owner)}.";
+
+    public static string OfHour(BackupOwner owner, long stamp) =>
+        $"{OfData(owner)}{HistoryTime.Of(stamp):yyyyMMdd-HH}/";
+
+    public static string OfSegment(BackupOwner owner, SegmentId id, SegmentId previous) =>
+        $"{OfHour(owner, id.Stamp)}{id}.after-{previous}.segment";
+
+    public static string OfBase(BackupOwner owner, long since, string run, int number, bool isEncrypted) =>
+        $"{OfHour(owner, since)}{since}-{run}.base-{number}.rdb.zst{(isEncrypted ? ".enc" : "")}";
+
+    /// <summary>Whose history a file is part of, however deep it lies; null for any other file.</summary>
+    public static BackupOwner? FindOwner(string name) =>
+        AnyFile().Match(name) is { Success: true } match ? OwnerIn(match) : null;
+
+    /// <summary>Of a segment or a base, also of half a one; null for any other file.</summary>
+    public static long? FindStamp(string name) =>
+        DataFile().Match(name) is { Success: true } match ? NumberIn(match, "stamp") : null;
+
+    public static ListedSegment? ParseSegment(StoredFile file) =>
+        DataFile().Match(file.Name) is var match && match.Groups["before"].Success && !match.Groups["half"].Success
+            ? new ListedSegment(
+                file,
+                new SegmentId(NumberIn(match, "stamp"), match.Groups["run"].Value),
+                new SegmentId(NumberIn(match, "before"), match.Groups["runBefore"].Value))
+            : null;
+
+    public static ListedIndex? ParseIndex(StoredFile file) => IndexFile().Match(file.Name) is { Success: true } match
+        ? new ListedIndex(file, OwnerIn(match), match.Groups["run"].Value, NumberIn(match, "number"))
+        : null;
+
+    public static (BackupOwner Owner, long Second, string Run)? ParseMoment(string id)
+    {
+        var match = Moment().Match(id);
+        var text = match.Groups["time"].Value;
+        return DateTimeOffset.TryParseExact(
+            text, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? (OwnerIn(match), time.ToUnixTimeSeconds(), match.Groups["run"].Value)
+            : null;
+    }
+
+    static BackupOwner OwnerIn(Match match) => new(
+        match.Groups["name"].Value, match.Groups["lineage"].Value, Convert.ToInt64(match.Groups["created"].Value, 16));
+
+    static long NumberIn(Match match, string group) =>
+        long.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture);
+
+    [GeneratedRegex($@"(^|/){Start}[./]{OwnerPattern}\.")]
+    private static partial Regex AnyFile();
+
+    [GeneratedRegex($@"^{Indexes}{OwnerPattern}\.{RunPattern}\." + @"(?<number>[0-9]{1,11})\.json\.zst\z")]
+    private static partial Regex IndexFile();
+
+    [GeneratedRegex("^[^/]+/(?<stamp>[0-9]{1,11})-" + RunPattern
+        + @"\.(after-(?<before>[0-9]{1,11})-(?<runBefore>[0-9a-f]{8})\.segment|base-[0-9]+\.rdb\.zst(\.enc)?)"
+        + @"(?<half>\.part)?\z")]
+    private static partial Regex DataFile();
+
+    [GeneratedRegex($"^{OwnerPattern}" + "-(?<time>[0-9]{8}-[0-9]{6})-" + RunPattern + @"\z")]
+    private static partial Regex Moment();
+}
+
+/// <param name="Stamp">The second in which the segment was closed. It is later than that of the one before.</param>
+/// <param name="Run">Random for each start of an archiver, so that two never write the same file.</param>
+sealed record SegmentId(long Stamp, string Run)
+{
+    public override string ToString() => $"{Stamp}-{Run}";
+}
+
+sealed record ListedSegment(StoredFile File, SegmentId Id, SegmentId Previous);
+
+sealed record ListedIndex(StoredFile File, BackupOwner Owner, string Run, long Number);

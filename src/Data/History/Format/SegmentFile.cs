@@ -1,0 +1,149 @@
+using System.IO.Hashing;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.History.Format;
+
+/// <summary>A few seconds of all shards: a head with notes, and then blocks of their streams.</summary>
+static class SegmentFile
+{
+    /// <summary>Before packing.</summary>
+    public const int LargestBlock = 512 << 10;
+
+    const int HeadLength = 20;
+    const int StreamIdLength = 40;
+    const int BlockHeadLength = StreamIdLength + 16;
+    const int ChecksumLength = 8;
+
+    /// <summary>Notes are read with one request, unless they are longer than this.</summary>
+    const int UsualNotes = 64 << 10;
+
+    static ReadOnlySpan<byte> Magic => "SLOTHIST"u8;
+
+    public static byte[] PackHead(SegmentNotes notes, long bytesOfBlocks)
+    {
+        var packed = HistoryDocument.Pack(notes, HistoryFormatJson.Default.SegmentNotes);
+        using var head = new MemoryStream();
+        using var writer = new BinaryWriter(head);
+        writer.Write(Magic);
+        writer.Write(packed.Length);
+        writer.Write(bytesOfBlocks);
+        writer.Write(packed);
+        return head.ToArray();
+    }
+
+    /// <param name="block">Gets the block in place of what it had.</param>
+    public static void PackBlock(string stream, long from, MemoryStream plain, EncryptionKey? key, MemoryStream block)
+    {
+        block.SetLength(BlockHeadLength);
+        block.Position = BlockHeadLength;
+        plain.Position = 0;
+        Packing.Pack(plain, block, key);
+
+        using var writer = new BinaryWriter(block, Encoding.ASCII, leaveOpen: true);
+        block.Position = 0;
+        writer.Write(Encoding.ASCII.GetBytes(stream));
+        writer.Write(from);
+        writer.Write((int)plain.Length);
+        writer.Write((int)block.Length - BlockHeadLength);
+        block.Position = block.Length;
+        writer.Write(XxHash3.HashToUInt64(block.Written()));
+    }
+
+    public static SegmentNotes ReadNotes(IStore store, StoredFile file, CancellationToken token)
+    {
+        using var start = store.Read(file with { Size = Math.Min(file.Size, HeadLength + UsualNotes) }, token);
+        var length = ReadHead(start, file);
+        if (length <= UsualNotes)
+        {
+            return Parse(Take(start, length, file), file);
+        }
+
+        using var longer = store.Read(file with { Size = HeadLength + length }, token);
+        return ReadNotes(longer, file);
+    }
+
+    public static SegmentNotes ReadNotes(Stream stored, StoredFile file) =>
+        Parse(Take(stored, ReadHead(stored, file), file), file);
+
+    /// <summary>Checks all of the file. Each block is valid until the next.</summary>
+    public static IEnumerable<StreamBlock> ReadBlocks(IStore store, StoredFile file, CancellationToken token)
+    {
+        using var stored = store.Read(file, token);
+        var notes = Take(stored, ReadHead(stored, file), file);
+        AssertSound(notes, file);
+        var left = file.Size - HeadLength - notes.Length;
+        var buffer = new byte[Math.Clamp(left, BlockHeadLength, 2 * LargestBlock)];
+        while (left > 0)
+        {
+            var block = ReadBlock(stored, buffer, file);
+            left -= BlockHeadLength + block.Packed.Length + ChecksumLength;
+            yield return block;
+        }
+    }
+
+    static StreamBlock ReadBlock(Stream stored, byte[] buffer, StoredFile file)
+    {
+        Fill(stored, buffer.AsSpan(0, BlockHeadLength), file);
+        var numbers = buffer.AsSpan(StreamIdLength);
+        var size = BinaryPrimitives.ReadInt32LittleEndian(numbers[12..]);
+        if (size < 0 || size > buffer.Length - BlockHeadLength - ChecksumLength)
+        {
+            throw Damaged(file);
+        }
+
+        Fill(stored, buffer.AsSpan(BlockHeadLength, size + ChecksumLength), file);
+        var end = BlockHeadLength + size;
+        if (XxHash3.HashToUInt64(buffer.AsSpan(0, end)) != BinaryPrimitives.ReadUInt64LittleEndian(buffer.AsSpan(end)))
+        {
+            throw Damaged(file);
+        }
+
+        return new StreamBlock(
+            Encoding.ASCII.GetString(buffer, 0, StreamIdLength),
+            BinaryPrimitives.ReadInt64LittleEndian(numbers),
+            BinaryPrimitives.ReadInt32LittleEndian(numbers[8..]),
+            buffer.AsMemory(BlockHeadLength, size));
+    }
+
+    /// <returns>The length of the notes.</returns>
+    static int ReadHead(Stream stored, StoredFile file)
+    {
+        var head = Take(stored, HeadLength, file).AsSpan();
+        var notes = BinaryPrimitives.ReadInt32LittleEndian(head[8..]);
+        var blocks = BinaryPrimitives.ReadInt64LittleEndian(head[12..]);
+        var fits = notes is > 0 and < HistoryDocument.Largest && HeadLength + notes + blocks == file.Size;
+        return head.StartsWith(Magic) && fits ? notes : throw Damaged(file);
+    }
+
+    static SegmentNotes Parse(byte[] notes, StoredFile file) =>
+        HistoryDocument.Read(new MemoryStream(notes), HistoryFormatJson.Default.SegmentNotes, file.Name);
+
+    static void AssertSound(byte[] notes, StoredFile file)
+    {
+        using var plain = Packing.Unpack(new MemoryStream(notes), key: null);
+        if (TransferException.Catch(() => plain.CopyTo(Stream.Null)) is not null)
+        {
+            throw Damaged(file);
+        }
+    }
+
+    static byte[] Take(Stream stored, int length, StoredFile file)
+    {
+        var bytes = new byte[length];
+        Fill(stored, bytes, file);
+        return bytes;
+    }
+
+    static void Fill(Stream stored, Span<byte> bytes, StoredFile file)
+    {
+        if (stored.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) < bytes.Length)
+        {
+            throw Damaged(file);
+        }
+    }
+
+    static TransferException Damaged(StoredFile file) => HistoryDocument.Broken(file.Name, "is damaged");
+}
+
+/// <summary>The bytes of a stream after an offset. Blocks may overlap, and may end within a command.</summary>
+readonly record struct StreamBlock(string Stream, long From, int Length, ReadOnlyMemory<byte> Packed);

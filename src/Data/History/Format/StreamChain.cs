@@ -1,0 +1,74 @@
+namespace Slotwise.Data.History.Format;
+
+/// <summary>A shard's stream as far as it is archived without a hole, with the bases that lie on it.</summary>
+/// <param name="Stream">The replication id.</param>
+/// <param name="End">The offset after the last whole command.</param>
+sealed record StreamChain(string Stream, long Start, long End)
+{
+    /// <summary>The streams of former masters, the oldest first. Offsets go on from one to the next.</summary>
+    public IReadOnlyList<StreamLeg> Legs { get; init; } = [];
+
+    /// <summary>The last two, as a failover may abandon the newer one.</summary>
+    public IReadOnlyList<ShardBase> Bases { get; init; } = [];
+
+    /// <summary>The slots that the master had last.</summary>
+    public SlotSet Slots { get; init; } = SlotSet.Empty;
+
+    /// <summary>Slots that have left since the base, and whose keys a replay might still have.</summary>
+    public SlotSet Stale { get; init; } = SlotSet.Empty;
+
+    /// <summary>How often <see cref="Stale"/> has gained slots.</summary>
+    public long Losses { get; init; }
+
+    /// <summary>The chain of a replica that was promoted at an offset.</summary>
+    public StreamChain Branch(string stream, long offset)
+    {
+        var end = Math.Min(End, offset);
+        return this with
+        {
+            Stream = stream,
+            Start = Math.Min(Start, end),
+            End = end,
+            Legs = [.. Legs.Select(leg => leg with { Until = Math.Min(leg.Until, end) }), new(Stream, end)],
+            Bases = [.. Bases.Where(one => one.Offset <= offset)],
+        };
+    }
+
+    /// <summary>The chain after a hole that ends at an offset.</summary>
+    public StreamChain SkipTo(long offset) =>
+        this with { Start = offset, End = offset, Legs = [], Bases = [.. Bases.Where(one => one.Offset >= offset)] };
+
+    /// <param name="dropsSilently">Whether the server deletes a lost slot's keys without a word in its stream.</param>
+    public StreamChain WithSlots(SlotSet slots, bool dropsSilently) => dropsSilently && !Slots.IsSubsetOf(slots)
+        ? this with { Slots = slots, Stale = Stale.Union(Slots.Except(slots)), Losses = Losses + 1 }
+        : this with { Slots = slots };
+
+    /// <summary>Ignores a base that does not lie on the chain.</summary>
+    /// <param name="losses"><see cref="Losses"/> before the fork.</param>
+    public StreamChain WithBase(ShardBase made, long losses)
+    {
+        var isOnStream = made.Stream == Stream
+            || Legs.Any(leg => leg.Stream == made.Stream && made.Offset <= leg.Until);
+        if (!isOnStream || made.Offset < Start)
+        {
+            return this;
+        }
+
+        var cleans = !Stale.IsEmpty && losses == Losses;
+        ShardBase[] bases = [.. Bases.TakeLast(cleans ? 0 : 1), made];
+        return this with
+        {
+            Bases = bases,
+            Legs = [.. Legs.Where(leg => leg.Until > bases.Min(one => one.Offset))],
+            Stale = cleans ? SlotSet.Empty : Stale,
+        };
+    }
+
+    /// <summary>Null if no base leads to the cut.</summary>
+    public ShardBase? FindBase(ShardCut cut, long second) => Stale.Overlaps(cut.AllSlots())
+        ? null
+        : Bases.LastOrDefault(one => one.Offset <= cut.Offset && one.At < second);
+}
+
+/// <summary>The bytes up to an offset are archived under this replication id.</summary>
+sealed record StreamLeg(string Stream, long Until);

@@ -1,0 +1,106 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.History.Reading;
+
+/// <summary>The histories in a store. It needs neither Kubernetes nor the encryption key.</summary>
+public sealed class HistoryCatalogue(IStore store, CancellationToken token)
+{
+    public static bool IsMomentId(string text) => HistoryNames.ParseMoment(text) is not null;
+
+    /// <param name="cluster">A name or a history's id; null for all.</param>
+    /// <param name="onBroken">Gets each damage for which seconds may be left out.</param>
+    public IReadOnlyList<ClusterHistory> List(string? cluster, Action<TransferException> onBroken)
+    {
+        var runs = StoredRun.ReadAll(store, file => IsMeant(file.Owner), token);
+        runs.Select(run => run.Damage).OfType<TransferException>().ToList().ForEach(onBroken);
+        return
+        [
+            .. from run in runs
+               group run by run.Owner into own
+               let index = StoredRun.Merge(own)
+               where index is not null
+               orderby own.Key.CreatedAt
+               select Describe(own.Key, index),
+        ];
+
+        bool IsMeant(BackupOwner owner) =>
+            cluster is null || cluster == owner.Name || cluster == HistoryNames.IdOf(owner);
+    }
+
+    /// <param name="time">Null for the newest second there is.</param>
+    /// <param name="cluster">A name or a history's id; null if the store has the history of one cluster.</param>
+    /// <param name="ns">The namespace of that cluster; null for any.</param>
+    /// <param name="own">The cluster that is meant if it has that second.</param>
+    public HistoryMoment Find(DateTimeOffset? time, string? cluster = null, string? ns = null, BackupOwner? own = null)
+    {
+        TransferException? damage = null;
+        var histories = List(cluster, error => damage ??= error)
+            .Where(history => history.Namespace == (ns ?? history.Namespace) && history.Outline.Ranges.Count > 0)
+            .ToList();
+        if (histories is [])
+        {
+            throw damage ?? new TransferException(
+                Failure.NoSuchBackup,
+                $"{store.Place} has no history{(cluster is null ? "" : $" of {cluster}")}"
+                + $"{(ns is null ? "" : $" in namespace {ns}")}: check the prefix and spec.backup.continuous, and see "
+                + "slotwise backup list");
+        }
+
+        var choice = new MomentChoice(histories, own, damage);
+        var (chosen, at) = time is { } wanted ? choice.ChooseAt(wanted, DateTimeOffset.UtcNow) : choice.ChooseNewest();
+        return Open(chosen, at.ToUnixTimeSeconds(), run: null);
+    }
+
+    /// <summary>A restore that has begun goes on as long as its files are there, whatever retention offers.</summary>
+    public HistoryMoment FindById(string id)
+    {
+        TransferException? damage = null;
+        return HistoryNames.ParseMoment(id) is var (owner, second, run)
+            && List(HistoryNames.IdOf(owner), error => damage ??= error) is [var history]
+                ? Open(history, second, run)
+                : throw damage ?? new TransferException(
+                    Failure.NoSuchBackup, $"{store.Place} has no {id}: check the prefix, and see slotwise backup list");
+    }
+
+    static ClusterHistory Describe(BackupOwner owner, HistoryIndex index) =>
+        new(HistoryNames.IdOf(owner), index.Namespace, owner, index.KeyCheck is not null, index.Outline(owner))
+        {
+            NewestKeys = index.Newest?.CountKeys() ?? 0,
+        };
+
+    HistoryMoment Open(ClusterHistory history, long second, string? run)
+    {
+        var files = new HistoryFiles(store, history.Owner, token);
+        var segments = files.ListSegments(second, second + SegmentNotes.LongestDelay);
+        TransferException? damage = null;
+        foreach (var segment in segments.Where(segment => segment.Id.Run == (run ?? segment.Id.Run)))
+        {
+            try
+            {
+                var notes = SegmentFile.ReadNotes(store, segment.File, token);
+                if (notes.Seconds.FirstOrDefault(one => one.Second == second) is { } found)
+                {
+                    return new HistoryMoment(store, history, segment.Id, found);
+                }
+            }
+            catch (TransferException error) when (error.Reason == Failure.BadFile)
+            {
+                damage ??= error;
+            }
+        }
+
+        throw damage ?? HistoryDocument.Broken(
+            $"the segment with {HistoryTime.Format(second)} in {HistoryNames.OfHour(history.Owner, second)}",
+            "is missing");
+    }
+}
+
+/// <param name="Id">Tells clusters of the same name apart.</param>
+/// <param name="Encrypted">Whether its newest part needs a key.</param>
+public sealed record ClusterHistory(
+    string Id, string Namespace, BackupOwner Owner, bool Encrypted, HistoryOutline Outline)
+{
+    internal long NewestKeys { get; init; }
+}

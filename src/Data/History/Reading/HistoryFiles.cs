@@ -1,0 +1,75 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.History.Reading;
+
+/// <summary>Finds the segments and bases of one history, and lists only the hours that matter.</summary>
+sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken token)
+{
+    /// <summary>Each reader holds up to 5 MiB.</summary>
+    public const int Readers = 12;
+
+    /// <summary>After a long outage, most hours are empty.</summary>
+    const int MostHours = 72;
+
+    /// <summary>Is called before each listing, and these then take turns.</summary>
+    public Action? Pace { get; init; }
+
+    /// <summary>The files with stamps from the first to the last.</summary>
+    public List<StoredFile> List(long first, long last)
+    {
+        var hours = (int)((last / HistoryNames.Hour) - (first / HistoryNames.Hour) + 1);
+        string[] starts = hours > MostHours
+            ? [HistoryNames.OfData(owner)]
+            : [.. Enumerable.Range(0, hours).Select(n => HistoryNames.OfHour(owner, first + (n * HistoryNames.Hour)))];
+        var lists = Workers.RunAsync(starts, Pace is null ? Readers : 1, ListWithin, token).Await();
+        return [.. lists.SelectMany(files => files)];
+
+        List<StoredFile> ListWithin(string start, CancellationToken stop)
+        {
+            Pace?.Invoke();
+            return
+            [
+                .. from file in store.List(start, stop)
+                   let stamp = HistoryNames.FindStamp(file.Name)
+                   where stamp >= first && stamp <= last
+                   select file,
+            ];
+        }
+    }
+
+    /// <summary>Of all runs, the oldest first.</summary>
+    public List<ListedSegment> ListSegments(long first, long last) =>
+    [
+        .. List(first, last).Select(HistoryNames.ParseSegment).OfType<ListedSegment>()
+            .OrderBy(segment => segment.Id.Stamp).ThenBy(segment => segment.Id.Run, StringComparer.Ordinal),
+    ];
+
+    /// <summary>The segments that lead from some bases to a last segment. Fails unless all are in the store.</summary>
+    public List<StoredFile> Trace(IReadOnlyList<ShardBase> bases, SegmentId last)
+    {
+        var since = bases.Min(one => one.Since);
+        var files = List(since, last.Stamp);
+        if (bases.FirstOrDefault(one => !files.Contains(new StoredFile(one.File, one.Bytes))) is { } lacking)
+        {
+            throw HistoryDocument.Broken($"the base {lacking.File}", "is missing, or has another size");
+        }
+
+        var segments = files.Select(HistoryNames.ParseSegment).OfType<ListedSegment>()
+            .Where(segment => segment.Previous.Stamp < segment.Id.Stamp)
+            .ToLookup(segment => segment.Id);
+        var traced = new List<StoredFile>();
+        for (var id = last; id.Stamp > since;)
+        {
+            var segment = segments[id].FirstOrDefault() ?? throw Missing(id);
+            traced.Add(segment.File);
+            id = segment.Previous;
+        }
+
+        return traced;
+    }
+
+    public TransferException Missing(SegmentId id) => HistoryDocument.Broken(
+        $"the segment {HistoryNames.OfHour(owner, id.Stamp)}{id}.* of {HistoryTime.Format(id.Stamp)}", "is missing");
+}

@@ -1,0 +1,80 @@
+using Slotwise.Data.Catalogue;
+
+namespace Slotwise.Data.History.Reading;
+
+/// <summary>Which history and second a user means. It never settles for a nearby second, or another cluster.</summary>
+/// <param name="histories">At least one, each with a range, in the order of their clusters' creation.</param>
+/// <param name="damage">Why the histories may lack seconds.</param>
+sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, TransferException? damage)
+{
+    static readonly TimeSpan StoredWithin = TimeSpan.FromSeconds(12);
+
+    public (ClusterHistory History, DateTimeOffset At) ChooseAt(DateTimeOffset time, DateTimeOffset now)
+    {
+        var second = HistoryTime.Of(time.ToUnixTimeSeconds());
+        var ours = histories.Find(history => history.Owner == own);
+        var line = ours is not null && Has(ours) ? [ours] : FindLine(ours);
+        return line.FindLast(Has) is { } found ? (found, second) : throw Refuse(line, second, now);
+
+        bool Has(ClusterHistory history) => history.Outline.Ranges.Any(one => one.From <= second && second <= one.To);
+    }
+
+    public (ClusterHistory History, DateTimeOffset At) ChooseNewest()
+    {
+        var line = FindLine(histories.Find(history => history.Owner == own));
+        var newest = line[^1];
+        var at = EndOf(newest);
+        if (damage is not null)
+        {
+            throw new TransferException(
+                damage.Reason, $"{damage.Message}. The newest time that is known is {HistoryTime.Format(at)}");
+        }
+
+        var fuller = line.SelectMany(history => history.Outline.Held.Select(held => (held.At, held.Keys)))
+            .Concat(line.Select(history => (At: EndOf(history), Keys: history.NewestKeys)))
+            .MaxBy(one => one.Keys);
+        return newest.NewestKeys > 0 || fuller.Keys == 0 ? (newest, at) : throw new TransferException(
+            Failure.NoSuchBackup,
+            $"the newest time, {HistoryTime.Format(at)}, has no keys, and {HistoryTime.Format(fuller.At)} has "
+            + $"{fuller.Keys:N0}: name a time");
+    }
+
+    static DateTimeOffset EndOf(ClusterHistory history) => history.Outline.ArchivedUntil!.Value;
+
+    static bool Precedes(ClusterHistory earlier, ClusterHistory later) =>
+        earlier.Owner.Name == later.Owner.Name
+        && earlier.Namespace == later.Namespace
+        && EndOf(earlier) < later.Outline.Ranges[0].From;
+
+    /// <summary>A cluster after the earlier ones of its name. Those that ran side by side are rivals.</summary>
+    List<ClusterHistory> FindLine(ClusterHistory? ours)
+    {
+        var line = ours is null ? histories : [.. histories.Where(history => Precedes(history, ours)), ours];
+        return line.Zip(line.Skip(1), Precedes).All(follows => follows) ? line
+            : ours is not null ? [ours]
+            : throw new TransferException(
+                Failure.NoSuchBackup,
+                $"the store has the histories of {line.Count} clusters: name one as the cluster, such as "
+                + string.Join(" or ", line.TakeLast(5).Select(one => $"{one.Id} (namespace {one.Namespace})")));
+    }
+
+    TransferException Refuse(List<ClusterHistory> line, DateTimeOffset time, DateTimeOffset now)
+    {
+        var ranges = line.SelectMany(history => history.Outline.Ranges).ToList();
+        var before = ranges.FindLast(range => range.To < time)?.To;
+        var after = ranges.Find(range => range.From > time)?.From;
+        var gap = line.SelectMany(history => history.Outline.Gaps)
+            .FirstOrDefault(one => one.From <= time && time <= one.To);
+        var isOnItsWay = after is null && time <= now && now - time < StoredWithin;
+        var where = time > now ? "in the future"
+            : before is null ? "before the history"
+            : isOnItsWay ? "not in the store yet"
+            : after is null ? "after the end of the history"
+            : $"in a gap of the history ({gap?.Cause ?? "the cluster was created anew"})";
+        var nearest = new[] { before, after }.OfType<DateTimeOffset>().Select(HistoryTime.Format);
+        return new TransferException(
+            damage?.Reason ?? (isOnItsWay ? Failure.Interrupted : Failure.NoSuchBackup),
+            $"time {HistoryTime.Format(time)} is {where}: use the nearest time that can be restored, "
+            + $"{string.Join(" or ", nearest)}{(damage is null ? "" : $". Also, {damage.Message}")}");
+    }
+}

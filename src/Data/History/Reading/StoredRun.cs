@@ -1,0 +1,75 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.History.Reading;
+
+/// <summary>What one run of an archiver has stored: its newest index, with the segments after that.</summary>
+/// <param name="Files">Its indexes, the newest last.</param>
+/// <param name="Index">Null if it cannot be read.</param>
+/// <param name="Damage">Why there is no index, or why it ends before the run's last segment.</param>
+sealed record StoredRun(IReadOnlyList<ListedIndex> Files, HistoryIndex? Index, TransferException? Damage)
+{
+    const int Attempts = 3;
+
+    public BackupOwner Owner => Files[0].Owner;
+
+    public static List<StoredRun> ReadAll(IStore store, Func<ListedIndex, bool> isWanted, CancellationToken token)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var runs = store.List(HistoryNames.Indexes, token).Select(HistoryNames.ParseIndex).OfType<ListedIndex>()
+                .Where(isWanted)
+                .OrderBy(file => file.Number)
+                .ToLookup(file => (file.Owner, file.Run));
+            try
+            {
+                return [.. runs.Select(files => Read(store, [.. files], token))];
+            }
+            catch (TransferException error) when (error.Reason == Failure.StoreRefused && attempt < Attempts)
+            {
+                // An archiver may have replaced its index since the listing.
+            }
+        }
+    }
+
+    /// <summary>The index of the run that wrote last, with what the others offer; null without any.</summary>
+    public static HistoryIndex? Merge(IEnumerable<StoredRun> runs) => runs
+        .Select(run => run.Index).OfType<HistoryIndex>()
+        .OrderByDescending(index => index.Last.Stamp).ThenByDescending(index => index.At)
+        .Aggregate(default(HistoryIndex), (all, index) => all?.Merge(index) ?? index);
+
+    static StoredRun Read(IStore store, ListedIndex[] files, CancellationToken token)
+    {
+        var (file, owner, run, _) = files[^1];
+        var history = new HistoryFiles(store, owner, token);
+        HistoryIndex? index = null;
+        try
+        {
+            using var stored = store.Read(file, token);
+            index = HistoryDocument.Read(stored, HistoryFormatJson.Default.HistoryIndex, file.Name);
+            var later = history.ListSegments(index.At, index.At + HistoryIndex.ValidFor)
+                .FindAll(segment => segment.Id.Run == run && segment.Id.Stamp > index.Last.Stamp);
+            var read = Workers.RunAsync(later, Workers.Readers, TryReadNotes, token).Await();
+            foreach (var (segment, (notes, failure)) in later.Zip(read))
+            {
+                index = segment.Previous == index.Last
+                    ? index.With(segment.Id, notes ?? throw failure!)
+                    : throw history.Missing(segment.Previous);
+            }
+
+            return new StoredRun(files, index, Damage: null);
+        }
+        catch (TransferException error) when (error.Reason == Failure.BadFile || error.IsArchived)
+        {
+            return new StoredRun(files, index, error);
+        }
+
+        (SegmentNotes?, TransferException?) TryReadNotes(ListedSegment segment, CancellationToken stop)
+        {
+            SegmentNotes? notes = null;
+            var failure = TransferException.Catch(() => notes = SegmentFile.ReadNotes(store, segment.File, stop));
+            return (notes, failure);
+        }
+    }
+}

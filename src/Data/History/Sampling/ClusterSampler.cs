@@ -1,0 +1,150 @@
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.History.Sampling;
+
+/// <summary>Asks all servers where they stand. It pauses nobody, and a silent server holds no other up.</summary>
+sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken token) : IDisposable
+{
+    static readonly TimeSpan EndsWithin = TimeSpan.FromMilliseconds(900);
+    static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
+    static readonly TimeSpan ListsWithin = TimeSpan.FromSeconds(10);
+
+    Dictionary<(string, string), (ServerAddress Address, SampledServer Server)> _servers = [];
+    IReadOnlyList<ServerAddress> _addresses = [];
+    Task _listing = Task.CompletedTask;
+    TransferException? _unlisted;
+
+    /// <summary>The follower removes its report after a promotion, of which the orders may tell later.</summary>
+    bool _isPromoted;
+
+    public ServersClock Clock { get; } = new(ports);
+
+    /// <summary>The last answer of each server that has not failed since. Any thread may read it.</summary>
+    public IReadOnlyList<ServerSample> Latest =>
+        [.. _servers.Values.Select(one => one.Server.Last).OfType<ServerSample>().DistinctBy(one => one.Node.Id)];
+
+    /// <summary>Of some server that does not answer.</summary>
+    public TransferException? Silence =>
+        _unlisted ?? _servers.Values.Select(one => one.Server.Failure).FirstOrDefault(failure => failure is not null);
+
+    /// <summary>Connects and sets the clock. Fails if no server answers.</summary>
+    public void Prepare()
+    {
+        _listing = ListAsync();
+        _listing.Await();
+        UpdateServers();
+        var answers = AskAll(isOfStandby: false, ports.Now + EndsWithin);
+        Clock.Correct(answers);
+        if (answers is [])
+        {
+            throw Silence ?? new(Failure.ClusterUnavailable, "no server answers: see slotwise doctor");
+        }
+    }
+
+    /// <summary>Tries until the samples hold every key, or the second is nearly over.</summary>
+    public SampleRound Sample(long second, ArchiveOrders orders)
+    {
+        UpdateServers();
+        var end = ports.Now + (HistoryTime.Of(second) + EndsWithin - Clock.Now);
+        var round = Try(second, orders, end);
+        while (round is { Veto: null, HasHalfRestore: false } && round.FindFlaw() is not null
+            && ports.Now + (2 * Moment) < end)
+        {
+            ports.Sleep(Moment, token);
+            round = Try(second, orders, end);
+        }
+
+        return round;
+    }
+
+    public void Dispose()
+    {
+        foreach (var (_, server) in _servers.Values)
+        {
+            server.Dispose();
+        }
+    }
+
+    static (string, string) KeyOf(ServerAddress address) => (address.Name, $"{address.Endpoint}");
+
+    static List<ServerSample> Collect(IEnumerable<Task<ServerSample?>> questions) =>
+    [
+        .. questions.Where(one => one.IsCompleted).Select(one => one.Await()).OfType<ServerSample>()
+            .DistinctBy(sample => sample.Node.Id),
+    ];
+
+    SampleRound Try(long second, ArchiveOrders orders, DateTimeOffset end)
+    {
+        var first = new SampleRound(second, AskAll(orders.IsOfStandby, end));
+        var targets = first.Targets.ToList();
+        var again = targets.ConvertAll(
+            one => _servers[KeyOf(one.Address)].Server.AskAsync(one.Address, orders.IsOfStandby));
+        Await(Task.WhenAll(again), end);
+
+        // A target that has become a source meanwhile was asked too late.
+        var later = Collect(again)
+            .Select(one => one with { IsChanging = one.IsChanging || one.Node.Migrating.Count > 0 });
+        var round = first with { Samples = [.. first.Samples.Except(targets), .. later] };
+        return round with
+        {
+            Veto = Clock.Correct(Latest) ? "the clock jumped"
+                : Clock.Second != second ? "the archiver was held up"
+                : IsPartOfSource(round, orders) ? "the standby had only a part of its source's keys"
+                : null,
+        };
+    }
+
+    /// <summary>Waits only briefly for the others, once every slot has a master.</summary>
+    List<ServerSample> AskAll(bool isOfStandby, DateTimeOffset end)
+    {
+        var questions = _servers.Values.Select(one => one.Server.AskAsync(one.Address, isOfStandby)).ToList();
+        var all = Task.WhenAll(questions);
+        do
+        {
+            Await(all, ports.Now + (Moment / 2));
+        }
+        while (!all.IsCompleted && ports.Now < end && !new SampleRound(0, Collect(questions)).Unowned.IsEmpty);
+
+        return Collect(questions);
+    }
+
+    void Await(Task work, DateTimeOffset end) =>
+        work.Wait((int)Math.Max(0, (end - ports.Now).TotalMilliseconds), token);
+
+    bool IsPartOfSource(SampleRound round, ArchiveOrders orders)
+    {
+        var report = round.Masters.Select(master => master.Follower).FirstOrDefault(one => one is not null);
+        _isPromoted = orders.IsOfStandby && (report is null ? _isPromoted : report.Phase >= FollowPhase.Decided);
+        var isWhole = report is { Phase: > FollowPhase.Copying, SyncedAt: { } at } && !(at < orders.LostAt);
+        return orders.IsOfStandby && !isWhole && !_isPromoted;
+    }
+
+    void UpdateServers()
+    {
+        var former = _servers;
+        _servers = _addresses.DistinctBy(KeyOf).ToDictionary(
+            KeyOf,
+            address => (address, former.GetValueOrDefault(KeyOf(address)).Server ?? new SampledServer(ports, token)));
+        foreach (var gone in former.Keys.Except(_servers.Keys))
+        {
+            former[gone].Server.Dispose();
+        }
+
+        _listing = _listing.IsCompleted ? ListAsync() : _listing;
+    }
+
+    async Task ListAsync()
+    {
+        try
+        {
+            _addresses = await Task.Run(() => list(token), token).WaitAsync(ListsWithin, token);
+            _unlisted = null;
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // Listing may fail in any way of its host. The known servers are asked meanwhile.
+            _unlisted =
+                new(Failure.ClusterUnavailable, $"cannot list the servers ({error.Message}): see slotwise doctor");
+        }
+    }
+}

@@ -1,0 +1,89 @@
+using Slotwise.Data.Backups;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.History.Sampling;
+
+/// <summary>
+/// The samples of one second, and whether they hold every key. A master has all keys of a slot that it owns and that
+/// is not open. A key of an open slot reaches the target before it leaves the source, so the target is asked later.
+/// </summary>
+sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
+{
+    /// <summary>Why the second is not offered, whatever the samples say.</summary>
+    public string? Veto { get; init; }
+
+    public IEnumerable<ServerSample> Masters => Samples.Where(sample => sample.Leads);
+
+    public SlotSet Unowned => SlotSet.UnionOf(Masters.Select(master => master.Node.Slots)).Complement();
+
+    /// <summary>The masters that have to be asked again, now that their sources have answered.</summary>
+    public IEnumerable<ServerSample> Targets => Masters.Where(master => !SentTo(master).IsEmpty);
+
+    public bool HasHalfRestore => Masters.Any(master => master.HasHalfRestore);
+
+    /// <summary>Null if <see cref="ListCuts"/> has every key.</summary>
+    public string? FindFlaw() => Veto
+        ?? (HasHalfRestore ? "a restore was under way"
+            : Unowned is { IsEmpty: false } unowned ? $"no master answered for {Plural.Grouped(unowned.Count, "slot")}"
+            : !Masters.All(IsSettled) ? "slots moved in a way that left their keys uncertain"
+            : !HasOneOwnerEach() ? "two masters claimed a slot"
+            : null);
+
+    public List<ShardCut> ListCuts() =>
+    [
+        .. from master in Masters
+           where !master.AllSlots.IsEmpty
+           orderby master.AllSlots.NextSlot(0)
+           let owned = master.Node.Slots.Except(SentTo(master))
+           select new ShardCut(
+               master.Stream,
+               master.Offset,
+               owned,
+               master.AllSlots.Except(owned),
+               master.Info.KeyCount,
+               CopySources.NameVersion(master.Info)),
+    ];
+
+    /// <summary>
+    /// A replica that was promoted at the offset which it had in this second held all that is left of its shard. So it
+    /// stands in for the master that did not answer.
+    /// </summary>
+    public SampleRound WithPromoted(IReadOnlyList<ServerSample> later)
+    {
+        var unowned = Unowned;
+        return unowned.IsEmpty || Samples.Concat(later).Any(sample => Shard.HasOpenSlots(sample.Node))
+            ? this
+            : this with { Samples = [.. Samples.Select(Promote)] };
+
+        ServerSample Promote(ServerSample sample) =>
+            sample.Info.IsReplica
+            && later.FirstOrDefault(one => one.Leads && one.Info.RunId == sample.Info.RunId) is { } promoted
+            && promoted.Parent == (sample.Stream, sample.Offset)
+            && promoted.Node.Slots.IsSubsetOf(unowned)
+                ? sample with { Leads = true, Node = promoted.Node, Stream = promoted.Stream }
+                : sample;
+    }
+
+    static IEnumerable<OpenSlot> ListLeaving(ServerSample master) =>
+        master.Node.Migrating.Where(open => master.Node.Slots.Contains(open.Slot));
+
+    SlotSet SentTo(ServerSample target) => SlotSet.Of(
+        [.. Masters.SelectMany(ListLeaving).Where(open => open.Peer == target.Node.Id).Select(one => one.Slot)]);
+
+    bool HasOneOwnerEach()
+    {
+        var owned = ListCuts().ConvertAll(cut => cut.Slots);
+        return SlotSet.UnionOf(owned).IsFull && owned.Sum(slots => slots.Count) == SlotSet.SlotCount;
+    }
+
+    /// <summary>A target that is also a source was not asked before its own target.</summary>
+    bool IsSettled(ServerSample master)
+    {
+        var sent = SentTo(master);
+        return !master.IsChanging
+            && sent.IsSubsetOf(master.AllSlots)
+            && (sent.IsEmpty || !ListLeaving(master).Any())
+            && ListLeaving(master).All(open => Masters.Any(target => target.Node.Id == open.Peer));
+    }
+}

@@ -1,0 +1,47 @@
+using Slotwise.Data.Backups;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.History.Sampling;
+
+/// <summary>What one server said of itself at one instant.</summary>
+sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo Info)
+{
+    public string Stream { get; init; } = Info.ReplicationId ?? "";
+
+    /// <summary>A master that is cut off, or has just restarted, may have been replaced.</summary>
+    public bool Leads { get; init; }
+
+    /// <summary>Whether its role or its slots changed while it answered.</summary>
+    public bool IsChanging { get; init; }
+
+    public bool HasHalfRestore { get; init; }
+
+    /// <summary>Only from the master of a standby that has the report.</summary>
+    public FollowReport? Follower { get; init; }
+
+    /// <summary>How far its clock is ahead of <see cref="IPorts.Now"/>, at least and at most.</summary>
+    public (TimeSpan Least, TimeSpan Most) Ahead { get; init; }
+
+    public long Offset => Info.MasterOffset;
+
+    /// <summary>Where it left the stream of its former master; null if it remembers none.</summary>
+    public (string Stream, long Offset)? Parent => CopySources.Bytes(Info, "second_repl_offset") is > 0 and var next
+        ? (Info["master_replid2"] ?? "", next - 1)
+        : null;
+
+    /// <summary>Without one, it counts no offsets.</summary>
+    public bool HasBacklog => Info["repl_backlog_active"] == "1";
+
+    public SlotSet Importing => SlotSet.Of([.. Node.Importing.Select(open => open.Slot)]);
+
+    public SlotSet AllSlots => Node.Slots.Union(Importing);
+
+    /// <summary>A new shard is archived before its first slot. A future replica is left alone.</summary>
+    public bool LeadsShard =>
+        Leads && (!AllSlots.IsEmpty || Info.Replicas.Any(replica => replica is { Port: > 0, State: "online" }));
+
+    /// <summary>When a higher epoch takes a slot, Redis 7.0 deletes its keys without a word in the stream.</summary>
+    public bool DropsSilently => Info.RedisVersion.StartsWith("7.0.", StringComparison.Ordinal);
+
+    public override string ToString() => Address.Name;
+}

@@ -1,0 +1,32 @@
+namespace Slotwise.Data.History.Sampling;
+
+/// <summary>The time that most servers have. Their keys expire by it, and one wrong node does not move it.</summary>
+sealed class ServersClock(IPorts ports)
+{
+    static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(100);
+
+    TimeSpan _ahead;
+
+    public DateTimeOffset Now => ports.Now + _ahead;
+
+    public long Second => Now.ToUnixTimeSeconds();
+
+    /// <returns>Whether the clock was wrong.</returns>
+    public bool Correct(IReadOnlyList<ServerSample> samples)
+    {
+        var errors = samples
+            .Select(one => Math.Max(one.Ahead.Least.Ticks, Math.Min(_ahead.Ticks, one.Ahead.Most.Ticks)) - _ahead.Ticks)
+            .Order()
+            .ToList();
+        if (errors is [])
+        {
+            return false;
+        }
+
+        // Half of the servers are no majority.
+        var error = TimeSpan.FromTicks(Math.Clamp(0, errors[(errors.Count - 1) / 2], errors[errors.Count / 2]));
+        var isWrong = error.Duration() > Tolerance;
+        _ahead += isWrong ? error : TimeSpan.Zero;
+        return isWrong;
+    }
+}

@@ -1,0 +1,54 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Slotwise.Redis;
+
+/// <summary>What the operator asks of a running archiver.</summary>
+public sealed record ArchiveOrders
+{
+    public const int DefaultDays = 7;
+
+    /// <summary>How many days of restorable seconds stay.</summary>
+    public int? Days { get; init; }
+
+    public bool IsOfStandby { get; init; }
+
+    /// <summary>When the cluster last lost keys. A standby lacks them until its follower has caught up.</summary>
+    public DateTimeOffset? LostAt { get; init; }
+
+    /// <summary>The ids of the <see cref="HistoryHold"/>s that the user has released.</summary>
+    public IReadOnlyList<string>? Released { get; init; }
+}
+
+/// <summary>What an archiver says of itself.</summary>
+public sealed record ArchiveReport(DateTimeOffset At, HistoryOutline History)
+{
+    public string? Reason { get; init; }
+
+    public string? Problem { get; init; }
+
+    /// <summary>What waits on the archiver's disk for the store.</summary>
+    public long SpooledBytes { get; init; }
+
+    public static ArchiveReport? Parse(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(json, ArchiveJson.Default.ArchiveReport);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public string ToJson() => JsonSerializer.Serialize(this, ArchiveJson.Default.ArchiveReport);
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(ArchiveOrders))]
+[JsonSerializable(typeof(ArchiveReport))]
+public sealed partial class ArchiveJson : JsonSerializerContext;

@@ -1,0 +1,12 @@
+namespace Slotwise.Redis;
+
+public static class HistoryTime
+{
+    /// <summary>As a user writes it in the field <c>time</c>.</summary>
+    public static string Format(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    public static string Format(long second) => Format(Of(second));
+
+    public static DateTimeOffset Of(long second) => DateTimeOffset.FromUnixTimeSeconds(second);
+}
