@@ -2313,8 +2313,23 @@ spec:
                         format: int32
                         minimum: 1
                         maximum: 36500
+                  continuous:
+                    description: Archives every write to the store, so that any second can be restored.
+                    type: object
+                    properties:
+                      enabled:
+                        description: Whether an archiver runs. Switching it off deletes no file.
+                        type: boolean
+                      days:
+                        description: For how many days a second can be restored. By default 7.
+                        type: integer
+                        format: int32
+                        minimum: 1
+                        maximum: 365
+                    required:
+                    - enabled
                   job:
-                    description: The pod that makes a backup.
+                    description: The pod that makes a backup, and that of the archiver.
                     type: object
                     properties:
                       image:
@@ -2651,13 +2666,18 @@ spec:
                     type: string
                     minLength: 1
                     maxLength: 100
-                  cluster:
-                    description: Whose latest backup is meant, where the store has those of several clusters.
+                  time:
+                    description: A second of the history in the store, with its zone, such as 2027-01-12T09:41:07Z. Or latest for the newest second, or the latest backup if that is newer.
                     type: string
                     minLength: 1
                     maxLength: 40
+                  cluster:
+                    description: "Whose latest backup or time is meant, where the store has several: a name, or a history's id."
+                    type: string
+                    minLength: 1
+                    maxLength: 63
                   startEmptyIfNoBackup:
-                    description: 'With the id latest: the cluster starts empty if the store has no backup, so that one manifest serves the first install and a recovery. A store that cannot be read, or that has a damaged backup, never counts as empty.'
+                    description: 'With the id or time latest: the cluster starts empty if the store has no backup and no history, so that one manifest serves the first install and a recovery. A store that cannot be read, or that has a damaged backup, never counts as empty.'
                     type: boolean
                   files:
                     description: RDB files, append-only files and data folders in the store, or tar, tar.gz and zip archives of those. Of a master and its replica, the newer copy counts. Otherwise the first file that has a key wins.
@@ -3208,7 +3228,7 @@ spec:
                 type: integer
                 format: int64
               conditions:
-                description: "Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one node or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed. With backup also BackupOverdue and BackupHeld, and with restoreFrom also Restored. With follow also Following and Promotable, and while writes are refused also ReadOnly. With autoscaling also Autoscaled, and while the shards carry unequal parts also Skewed."
+                description: "Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one node or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed. With backup also BackupOverdue and BackupHeld, and with restoreFrom also Restored. With follow also Following and Promotable, and while writes are refused also ReadOnly. With autoscaling also Autoscaled, and while the shards carry unequal parts also Skewed. With backup.continuous also Archiving."
                 type: array
                 items:
                   description: A condition as kstatus and kubectl wait read it.
@@ -3316,6 +3336,42 @@ spec:
                 description: When the last good backup was taken.
                 type: string
                 format: date-time
+              history:
+                description: The seconds that can be restored; absent while no archiver answers.
+                type: object
+                properties:
+                  ranges:
+                    description: The last ten ranges, the oldest first. slotwise backup list shows all.
+                    type: array
+                    items:
+                      description: Seconds that can all be restored.
+                      type: object
+                      properties:
+                        from:
+                          description: The first second.
+                          type: string
+                          format: date-time
+                        to:
+                          description: The last second; absent while the range grows.
+                          type: string
+                          format: date-time
+                    x-kubernetes-list-type: atomic
+                  flushes:
+                    description: The last ten uses of FLUSHALL or FLUSHDB, the oldest first.
+                    type: array
+                    items:
+                      description: A flush of at least one shard.
+                      type: object
+                      properties:
+                        at:
+                          description: When the archiver saw it.
+                          type: string
+                          format: date-time
+                        before:
+                          description: The time to restore in order to undo it; absent if the history has none.
+                          type: string
+                          format: date-time
+                    x-kubernetes-list-type: atomic
               operation:
                 description: What is being done; absent when nothing is.
                 type: object

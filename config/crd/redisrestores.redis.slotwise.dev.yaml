@@ -67,7 +67,7 @@ spec:
                 minLength: 1
                 maxLength: 40
               from:
-                description: Where the keys come from. Set one of backup, id and files.
+                description: Where the keys come from. Set one of backup, id, time and files.
                 type: object
                 properties:
                   backup:
@@ -76,7 +76,7 @@ spec:
                     minLength: 1
                     maxLength: 253
                   store:
-                    description: Where the id or the files lie. By default, the cluster's spec.backup.store.
+                    description: Where the id, the time or the files lie. By default, the cluster's spec.backup.store.
                     type: object
                     properties:
                       volume:
@@ -216,15 +216,20 @@ spec:
                         required:
                         - name
                   id:
-                    description: A backup in the store, as slotwise backup list shows it. Or latest, or before-loss for the last backup from before the cluster lost a shard's keys. These two skip the backups that restores have made.
+                    description: A backup in the store, as slotwise backup list shows it. Or latest, or before-loss for the last backup or archived second from before the cluster lost a shard's keys. These two skip the backups that restores have made.
                     type: string
                     minLength: 1
                     maxLength: 100
-                  cluster:
-                    description: Whose latest backup is meant. In the cluster's own store, by default its own.
+                  time:
+                    description: A second of the history in the store, with its zone, such as 2027-01-12T09:41:07Z. Or latest for the newest second.
                     type: string
                     minLength: 1
                     maxLength: 40
+                  cluster:
+                    description: Whose latest backup or time is meant. In the cluster's own store, by default its own.
+                    type: string
+                    minLength: 1
+                    maxLength: 63
                   files:
                     description: RDB files, append-only files and data folders in the store, or archives of those.
                     type: array
@@ -490,7 +495,7 @@ spec:
                 description: Pending, Checking, AwaitingApproval, Running, Completed or Failed.
                 type: string
               source:
-                description: The id of the backup that is read, or a checksum of the files.
+                description: The id of the backup or second that is read, or a checksum of the files.
                 type: string
               added:
                 description: The keys that the cluster lacked at the check.

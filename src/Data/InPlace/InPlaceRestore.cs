@@ -1,6 +1,7 @@
 using Slotwise.Data.Backups;
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.Files;
+using Slotwise.Data.History.Reading;
 using Slotwise.Data.Restores;
 using Slotwise.Data.Servers;
 
@@ -31,6 +32,9 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
     /// <summary>Where the latest backup has to be from; null for anywhere.</summary>
     public string? Namespace { get; init; }
 
+    /// <summary>This cluster, if its own history is meant.</summary>
+    public BackupOwner? Owner { get; init; }
+
     /// <summary>The latest backup has to be older; null for any.</summary>
     public DateTimeOffset? LostAt { get; init; }
 
@@ -55,13 +59,18 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
     async Task<ImportResult> PassStagesAsync(CancellationToken token)
     {
         var grant = await RetryAsync(() => _link.AwaitAsync(RestoreStage.Checking, token));
-        var backup = await RetryAsync(() => Task.FromResult(FindBackup(grant, token)));
+        var moment = await RetryAsync(() => Task.FromResult(FindMoment(grant, token)));
+        var backup = moment is null ? await RetryAsync(() => Task.FromResult(FindBackup(grant, token))) : null;
+        var slots = Choice.Slots ?? SlotSet.Full;
+        using var replayed = moment is null
+            ? null
+            : await RetryAsync(() => Task.FromResult(source.Replay(moment, slots, Progress, token)));
         using var input = new InputFiles(source.Key, Progress, token);
-        var opened = source.Open(input, backup, token).Where(file => file.Slots.Overlaps(Choice.Slots ?? SlotSet.Full));
+        var opened = replayed?.Files ?? source.Open(input, backup, token).Where(file => file.Slots.Overlaps(slots));
         var replacesAll = IsExact && ChosenKeys.AreAll(Choice);
         var files = await RetryAsync(() => NewImport().CheckAsync([.. opened], replacesAll, token));
         var functions = RestoredFunctions.TakeFrom(files);
-        var name = RestoreSource.NameOf(backup, files);
+        var name = moment?.Id ?? RestoreSource.NameOf(backup, files);
         if (grant.Stage == RestoreStage.Checking)
         {
             _link.Signal = _link.Signal with { Preview = await RetryAsync(() => PreviewAsync(name, files, token)) };
@@ -100,6 +109,29 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
         FollowsDeletion = IsExact,
     };
 
+    HistoryMoment? FindMoment(RestoreGrant grant, CancellationToken token)
+    {
+        var history = new HistorySearch(source, token) { Namespace = Namespace, Owner = Owner };
+        if (grant.Source is not "")
+        {
+            return history.FindById(grant.Source);
+        }
+
+        if (LostAt is not { } lostAt)
+        {
+            return source.Time is null && !source.WantsNewestSecond
+                ? history.FindById(source.Id)
+                : history.FindAt(source.Time);
+        }
+
+        // Without a second either, the search for the backup is repeated, and says why it fails.
+        Manifest? backup = null;
+        var catalogue = new BackupCatalogue(source.Store, token);
+        var error = TransferException.Catch(() =>
+            backup = LatestBackup.FindForUndo(catalogue, source.Cluster, Namespace, lostAt));
+        return error is { MayPass: true } ? throw error : history.FindBefore(lostAt, backup?.TakenAt);
+    }
+
     Manifest? FindBackup(RestoreGrant grant, CancellationToken token)
     {
         if (source.Id is null)
@@ -113,6 +145,12 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
             ? LatestBackup.FindForUndo(catalogue, source.Cluster, Namespace, LostAt)
             : catalogue.Find(id);
         _warnings.AddRange(id != backup.Id && catalogue.WarnOfFuller(backup) is { } fuller ? [fuller] : []);
+        if (id == BackupCatalogue.Latest && LostAt is null
+            && new HistorySearch(source, token).DescribeNewer(backup) is { } newer)
+        {
+            _warnings.Add($"{newer}: for those, name a time");
+        }
+
         _warnings.AddRange(backup.Consistent ? [] : ["its shards are of different moments"]);
         return backup;
     }

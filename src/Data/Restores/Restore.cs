@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.Files;
+using Slotwise.Data.History.Reading;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Stores;
 
@@ -12,7 +13,7 @@ namespace Slotwise.Data.Restores;
 /// </summary>
 public sealed class Restore(Import import, RestoreSource origin)
 {
-    /// <summary>Begins the source in a mark where the user has named the backup.</summary>
+    /// <summary>Begins the source in a mark where the user has named the backup or the second.</summary>
     const string ById = "id=";
 
     /// <summary>Follows the source in a mark where only some of its keys are chosen.</summary>
@@ -30,6 +31,12 @@ public sealed class Restore(Import import, RestoreSource origin)
 
     /// <summary>See <see cref="BackupCatalogue.WarnOfFuller"/>.</summary>
     public string? Fuller { get; private set; }
+
+    /// <summary>The second that the time has led to.</summary>
+    public HistoryMoment? Moment { get; private set; }
+
+    /// <summary>See <see cref="HistorySearch.DescribeNewer"/>.</summary>
+    public string? NewerHistory { get; private set; }
 
     /// <summary>The cluster's name, if it may stay empty where the store has no backup.</summary>
     public string? MayStartEmptyAs { get; init; }
@@ -54,17 +61,24 @@ public sealed class Restore(Import import, RestoreSource origin)
             return null;
         }
 
-        var backup = Found = Id is null ? null : FindBackup(Id, hasKeys ? begun : null, begun is null, token);
-        HasStartedEmpty = Id is not null && backup is null;
+        var half = hasKeys ? begun : null;
+        var history = new HistorySearch(origin, token);
+        Moment = FindMoment(history, half?.Split(WithChoice)[0]);
+        var id = Moment is null ? Id : null;
+        var backup = Found = id is null ? null : FindBackup(id, half, begun is null, token);
+        HasStartedEmpty = id is not null && backup is null;
         if (HasStartedEmpty)
         {
             return null;
         }
 
         Fuller = backup is null ? null : new BackupCatalogue(Store, token).WarnOfFuller(backup);
+        NewerHistory = id == BackupCatalogue.Latest ? history.DescribeNewer(backup) : null;
         using var input = new InputFiles(origin.Key, import.Progress, token);
-        var files = await import.CheckAsync(origin.Open(input, backup, token), isNewCluster: true, token);
-        var source = RestoreSource.NameOf(backup, files) + DescribeChoice();
+        using var replayed = Moment is null ? null : origin.Replay(Moment, SlotSet.Full, import.Progress, token);
+        var opened = replayed?.Files ?? origin.Open(input, backup, token);
+        var files = await import.CheckAsync(opened, isNewCluster: true, token);
+        var source = (Moment?.Id ?? RestoreSource.NameOf(backup, files)) + DescribeChoice();
 
         // Again, as the check may have taken an hour.
         (hasKeys, begun) = await LookAsync(token);
@@ -76,7 +90,7 @@ public sealed class Restore(Import import, RestoreSource origin)
                 + "restore into a cluster of another name");
         }
 
-        _begun = backup is not null && Id == backup.Id ? ById + source : source;
+        _begun = origin.Time is not null || Id is not (null or BackupCatalogue.Latest) ? ById + source : source;
         var result = await WriteAsync(files, new RestoreMark(_begun, 0, files.Keys, 0, files.Bytes, 0), token);
         var why = backup?.WhyInconsistent is { } cause ? $", as {cause}" : "";
         return backup is { Consistent: false }
@@ -91,6 +105,37 @@ public sealed class Restore(Import import, RestoreSource origin)
         var text = string.Join('\0', choice.Patterns.Order(StringComparer.Ordinal).Prepend($"{choice.Database ?? 0}"));
         return text == "0" ? "" : $"{WithChoice}{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
     }
+
+    /// <summary>Half a restore keeps its second, though the history grows and retention moves on.</summary>
+    HistoryMoment? FindMoment(HistorySearch history, string? half)
+    {
+        var begun = half?.Replace(ById, "", StringComparison.Ordinal);
+        var isOfCluster = begun?.StartsWith(Cluster ?? "", StringComparison.Ordinal) == true;
+        if (origin.Time is { } time)
+        {
+            var kept = isOfCluster ? history.FindById(begun) : null;
+            return kept?.At.ToUnixTimeSeconds() == time.ToUnixTimeSeconds() ? kept : history.FindAt(time);
+        }
+
+        if (!origin.WantsNewestSecond || (isOfCluster && begun == half))
+        {
+            return history.FindById(origin.WantsNewestSecond ? begun : Id);
+        }
+
+        // On its first day, a cluster would get the keys of its neighbour in the store.
+        var newest = history.FindNewest();
+        return newest is null || Cluster is not null || newest.Cluster == (MayStartEmptyAs ?? newest.Cluster)
+            ? newest
+            : throw new TransferException(
+                Failure.NoSuchBackup,
+                $"{Store.Place} has only the history of {newest.Cluster}: set spec.restoreFrom.cluster to "
+                + $"{newest.Cluster} to restore it, or to {MayStartEmptyAs} to start empty");
+    }
+
+    string HintAtHistory(CancellationToken token) => new HistorySearch(origin, token).DescribeNewer(null) is { } newer
+        && !origin.WantsNewestSecond
+        ? $". Or write time: latest in place of the id, as {newer}"
+        : "";
 
     /// <summary>Half a restore keeps the backup that was the latest, unless the user asks for another.</summary>
     /// <returns>Null if the cluster starts empty.</returns>
@@ -114,7 +159,7 @@ public sealed class Restore(Import import, RestoreSource origin)
         {
             var hint = LatestBackup.FindTrace(Store, Cluster, token) is null
                 ? $". For a first install, set {StartEmpty}: true"
-                : "";
+                : HintAtHistory(token);
             throw new TransferException(error.Reason, error.Message + hint, error);
         }
     }
@@ -139,7 +184,7 @@ public sealed class Restore(Import import, RestoreSource origin)
             throw new TransferException(
                 error.Reason,
                 $"{error.Message}. The store is not empty, as it has {trace}: to start empty all the same, remove "
-                + "spec.restoreFrom",
+                + $"spec.restoreFrom{HintAtHistory(token)}",
                 error);
         }
 

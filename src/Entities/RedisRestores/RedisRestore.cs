@@ -29,7 +29,7 @@ public sealed record RedisRestoreSpec
     [StringLength(40, MinimumLength = 1)]
     public required string Cluster { get; init; }
 
-    /// <summary>Where the keys come from. Set one of backup, id and files.</summary>
+    /// <summary>Where the keys come from. Set one of backup, id, time and files.</summary>
     public required RedisRestoreSource From { get; init; }
 
     /// <summary>Only keys that match one of these patterns, such as cart:*. Without keys and slots, all keys.</summary>
@@ -53,6 +53,7 @@ public sealed record RedisRestoreSpec
         Backup = From.Backup,
         Store = From.Store ?? (From.Backup is null ? own : null),
         Id = From.Id == RedisRestoreSource.BeforeLoss ? "latest" : From.Id,
+        Time = From.Time,
         Cluster = From.Cluster ?? (From.Store is null ? Cluster : null),
         Files = From.Files,
         Database = From.Database,
@@ -79,18 +80,25 @@ public sealed record RedisRestoreSource
     [StringLength(253, MinimumLength = 1)]
     public string? Backup { get; init; }
 
-    /// <summary>Where the id or the files lie. By default, the cluster's spec.backup.store.</summary>
+    /// <summary>Where the id, the time or the files lie. By default, the cluster's spec.backup.store.</summary>
     public BackupStore? Store { get; init; }
 
     /// <summary>
-    /// A backup in the store, as slotwise backup list shows it. Or latest, or before-loss for the last backup from
-    /// before the cluster lost a shard's keys. These two skip the backups that restores have made.
+    /// A backup in the store, as slotwise backup list shows it. Or latest, or before-loss for the last backup or
+    /// archived second from before the cluster lost a shard's keys. These two skip the backups that restores have made.
     /// </summary>
     [StringLength(100, MinimumLength = 1)]
     public string? Id { get; init; }
 
-    /// <summary>Whose latest backup is meant. In the cluster's own store, by default its own.</summary>
+    /// <summary>
+    /// A second of the history in the store, with its zone, such as 2027-01-12T09:41:07Z. Or latest for the newest
+    /// second.
+    /// </summary>
     [StringLength(40, MinimumLength = 1)]
+    public string? Time { get; init; }
+
+    /// <summary>Whose latest backup or time is meant. In the cluster's own store, by default its own.</summary>
+    [StringLength(63, MinimumLength = 1)]
     public string? Cluster { get; init; }
 
     /// <summary>RDB files, append-only files and data folders in the store, or archives of those.</summary>
@@ -119,7 +127,7 @@ public sealed record RedisRestoreStatus
     /// <summary>Pending, Checking, AwaitingApproval, Running, Completed or Failed.</summary>
     public string? State { get; init; }
 
-    /// <summary>The id of the backup that is read, or a checksum of the files.</summary>
+    /// <summary>The id of the backup or second that is read, or a checksum of the files.</summary>
     public string? Source { get; init; }
 
     /// <summary>The keys that the cluster lacked at the check.</summary>

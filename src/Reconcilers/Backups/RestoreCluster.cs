@@ -57,6 +57,7 @@ public static class RestoreCluster
         var task = new JobTask(key.Namespace, key.Name, source.Store ?? backup!.Backup!.Store)
         {
             Source = JobSource.Of(source, backup?.Backup),
+            HasLoader = source.Time is not null,
             AllowsEviction = view.AllowsEviction,
         };
         return jobs.Complete(source.Job) is { } settings

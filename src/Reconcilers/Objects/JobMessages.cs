@@ -57,6 +57,8 @@ public sealed record BackupsToSpare(
 /// <summary>As in <see cref="RedisClusterRestore"/>.</summary>
 public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string> Files)
 {
+    public string? Time { get; init; }
+
     public int? Database { get; init; }
 
     public IReadOnlyList<string>? Keys { get; init; }
@@ -66,7 +68,8 @@ public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string
     /// <summary>A field that an image of commit f3a98a99 would ignore.</summary>
     [JsonIgnore]
     public string? NewField =>
-        Database is not null ? "restoreFrom.database"
+        Time is not null ? "restoreFrom.time"
+        : Database is not null ? "restoreFrom.database"
         : Keys is [_, ..] ? "restoreFrom.keys"
         : StartEmptyIfNoBackup == true ? "restoreFrom.startEmptyIfNoBackup"
         : null;
@@ -75,6 +78,7 @@ public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string
     public static JobSource Of(RedisClusterRestore source, StoredBackup? backup) =>
         new(source.Id ?? backup?.Id, source.Cluster, source.Files ?? [])
         {
+            Time = source.Time,
             Database = source.Database,
             Keys = source.Keys,
             StartEmptyIfNoBackup = source.StartEmptyIfNoBackup,
@@ -107,6 +111,9 @@ public sealed record JobReport(string Reason, string Message)
 
     /// <summary>Of a restore: says that an earlier backup has many more keys.</summary>
     public string? Fuller { get; init; }
+
+    /// <summary>Of a restore of the latest backup: says that the history has later writes.</summary>
+    public string? NewerHistory { get; init; }
 
     /// <summary>
     /// The RedisBackup that has this note. A copy of its manifest under another name is a new backup.

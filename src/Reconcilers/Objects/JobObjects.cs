@@ -134,7 +134,8 @@ public static class JobObjects
         {
             RestartPolicy = "Never",
             ServiceAccountName = settings.ServiceAccountName,
-            Containers = task.HasLoader ? [main, LoaderObjects.BuildBeside(main, cluster.Spec)] : [main],
+            Containers =
+                task.HasLoader ? [main, LoaderObjects.BuildBeside(main, cluster.Spec, task, settings)] : [main],
         };
     }
 

@@ -38,12 +38,17 @@ public static class LoaderObjects
         };
     }
 
-    /// <summary>The second container of a Job.</summary>
-    internal static V1Container BuildBeside(V1Container main, RedisClusterSpec spec) =>
-        Fill(main, spec, RedisConfig.MemoryLimit(main.Resources)) with
+    /// <summary>The second container of a Job. One shard of a history may fill all shards of a new cluster.</summary>
+    internal static V1Container BuildBeside(V1Container main, RedisClusterSpec spec, JobTask task, JobSettings settings)
+    {
+        var memory = task is { Source.Time: not null, InPlace: null }
+            ? RedisConfig.MemoryLimit(settings.Resources) ?? RedisConfig.MemoryLimit(spec.Resources) * spec.Shards
+            : RedisConfig.MemoryLimit(main.Resources);
+        return Fill(main, spec, memory) with
         {
             VolumeMounts = [.. main.VolumeMounts!.Where(mount => mount.MountPath == JobObjects.LoaderDirectory)],
         };
+    }
 
     static V1Container Fill(V1Container container, RedisClusterSpec spec, decimal? memory)
     {

@@ -57,6 +57,7 @@ public sealed record RestoreRun(string Name, string Uid, string Order, string Id
         return new(restore.Metadata.Name!, restore.Metadata.Uid!, OrderOf(restore), id, now)
         {
             IsExact = restore.Spec.Mode == RestoreMode.Exact,
+            HasLoader = restore.Spec.From.Time is not null,
         };
     }
 

@@ -22,22 +22,18 @@ static class StoreAffinity
     /// </summary>
     public static V1PodTemplateSpec ForJob(V1PodTemplateSpec pod, JobTask task, RedisClusterSpec? spec)
     {
-        if (task.Store.Volume is not { } volume)
+        if (spec is { IsArchived: true, Backup.Store.Volume: { } archived }
+            && (archived == task.Store.Volume || archived == task.InPlace?.UndoStore?.Volume))
         {
-            return pod;
-        }
-
-        var labels = LabelOf(volume);
-        if (spec is { IsArchived: true } && spec.Backup!.Store.Volume == volume)
-        {
-            var own = LabelOf(volume);
+            var own = LabelOf(archived);
             own[RedisClusterLabels.Job] = task.Cluster;
             pod = Require(pod, own);
         }
 
-        return With(pod, (pod.Spec!.Affinity?.PodAffinity ?? new()) with
+        return task.Store.Volume is not { } volume ? pod : With(pod, (pod.Spec!.Affinity?.PodAffinity ?? new()) with
         {
-            PreferredDuringSchedulingIgnoredDuringExecution = [new() { Weight = 100, PodAffinityTerm = Near(labels) }],
+            PreferredDuringSchedulingIgnoredDuringExecution =
+                [new() { Weight = 100, PodAffinityTerm = Near(LabelOf(volume)) }],
         });
     }
 

@@ -89,6 +89,8 @@ public static class BackupConditions
                 new("RestoreSkipped", $"the cluster was not restored, as {why}", remedy),
             { Fuller: { } fuller } when source.Id is null or "latest" =>
                 new("FullerBackup", fuller, $"{remedy}, naming the right backup in spec.restoreFrom"),
+            { NewerHistory: { } newer } when source.Id == "latest" =>
+                new("NewerHistory", newer, $"{remedy}, with time: latest in place of the id"),
             _ => null,
         };
     }

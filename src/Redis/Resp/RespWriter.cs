@@ -3,7 +3,7 @@ using System.Buffers.Text;
 
 namespace Slotwise.Redis;
 
-static class RespWriter
+public static class RespWriter
 {
     const int LongestLengthLine = 23;
 

@@ -58,7 +58,7 @@ sealed class ArchiverCommand(JobTask task, TextWriter log)
     }
 
     static bool HasStoredSince(ArchiveReport report, DateTimeOffset time) =>
-        report.Reason is null && report.History.ArchivedUntil > time;
+        report.Reason is null && report.History.ArchivedUntil > time.AddSeconds(1);
 
     /// <summary>The time is that of the question, so the lag of an archiver that hangs grows.</summary>
     ReportPort Open(int port, Archiver archiver) => new(

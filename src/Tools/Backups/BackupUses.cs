@@ -119,7 +119,8 @@ sealed record BackupUses(
                 .Any(one => one.Metadata.NamespaceProperty == ns && one.Metadata.Name == source.Backup);
         }
 
-        var mayBeLatest = source.Id == BackupCatalogue.Latest && (source.Cluster ?? Id.Owner.Name) == Id.Owner.Name;
+        var mayBeLatest = (source.Id ?? source.Time) == BackupCatalogue.Latest
+            && (source.Cluster ?? Id.Owner.Name) == Id.Owner.Name;
         var names = source.Files ?? [mayBeLatest ? $"{Id}" : $"{source.Id}"];
         return names.Any(
             name => $"{JobStores.PlaceOf(store, ns)}/{name}/".StartsWith($"{Place}/{Id}/", StringComparison.Ordinal));

@@ -29,6 +29,7 @@ static class InPlaceWork
             AllowsEviction = task.AllowsEviction,
             Loader = loader,
             Namespace = order.IsOwnBackup ? task.Namespace : null,
+            Owner = order.IsOwnBackup ? OwnerOf(task) : null,
             LostAt = order.LostAt,
         };
         try
@@ -50,14 +51,14 @@ static class InPlaceWork
         StoreMount.ForUndo(task),
         name => StoreMount.ReadForUndo(task, name, Environment.GetEnvironmentVariable)).Open();
 
-    static Backup PrepareUndo(JobTask task, ServerList servers, IStore store)
-    {
-        var owner = BackupOwner.Of(task.Cluster, JobCommand.ReadSecret(JobSecret.IdentityKey), task.ClusterCreatedAt);
-        return new Backup(servers, store, task.Namespace, owner)
+    static BackupOwner OwnerOf(JobTask task) =>
+        BackupOwner.Of(task.Cluster, JobCommand.ReadSecret(JobSecret.IdentityKey), task.ClusterCreatedAt);
+
+    static Backup PrepareUndo(JobTask task, ServerList servers, IStore store) =>
+        new(servers, store, task.Namespace, OwnerOf(task))
         {
             Key = JobCommand.FindKey(task.InPlace!.UndoStore!, StoreMount.ForUndo(task).KeyFile),
             IsPinned = true,
             BeforeRestore = task.InPlace.Name,
         };
-    }
 }

@@ -8,6 +8,7 @@ using Slotwise.Data.Restores;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Stores;
 using Slotwise.Data.Streams;
+using Slotwise.Entities.Validation;
 
 namespace Slotwise.Tools.Backups;
 
@@ -161,24 +162,31 @@ static class JobCommand
             return new(JobReport.StartedEmpty, $"{store.Place} had no backup{whose}, so the cluster started empty");
         }
 
+        var found = restore.Moment is { } moment
+            ? $"{moment.Cluster} at {HistoryTime.Format(moment.At)}"
+            : restore.Found?.Id ?? "the files";
+
         // The operator starts no Job on keys without a mark, and no client can write. So an earlier pod wrote those.
         return result is not null
             ? new(
                 JobReport.Restored,
-                $"{restore.Found?.Id ?? "the files"}: {TransferOptions.Describe(result, "restored")}")
+                $"{found}: {TransferOptions.Describe(result, "restored")}")
             {
                 Fuller = restore.Fuller,
+                NewerHistory = restore.NewerHistory,
             }
             : new JobReport(JobReport.Restored, "a pod finished the restore, but its figures and warnings are unknown");
     }
 
     static RestoreSource SourceOf(JobTask task, IStore store)
     {
-        // For the copy of a zip archive. The pod can write nowhere else.
+        // For the copy of a zip archive, and for replayed shards. The pod can write nowhere else.
         Environment.SetEnvironmentVariable("TMPDIR", JobObjects.LoaderDirectory);
         return new(store, FindKey(task.Store))
         {
-            Id = task.Source!.Id,
+            Id = task.Source!.Time == RestoreTime.Latest ? BackupCatalogue.Latest : task.Source.Id,
+            Time = task.Source.Time is { } time ? RestoreTime.Parse(time) : null,
+            WantsNewestSecond = task.Source.Time == RestoreTime.Latest,
             Cluster = task.Source.Cluster,
             Files = task.Source.Files,
             ReplayHosts = task.HasLoader ? [new SidecarHost(JobObjects.LoaderDirectory)] : [],

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Slotwise.Data.Catalogue;
 using Slotwise.Entities.Json;
+using Slotwise.Entities.Validation;
 using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Restores;
@@ -18,6 +19,12 @@ sealed class RestoreCommand
     {
         Description = "A backup in the cluster's store, latest or before-loss [default: latest]",
         HelpName = "ID",
+    };
+
+    readonly Option<string?> _time = new("--time")
+    {
+        Description = "A second of the cluster's history, with its zone, as in 2027-01-12T09:41:07Z",
+        HelpName = "TIME",
     };
 
     readonly Option<string[]> _keys = new("--keys")
@@ -51,9 +58,9 @@ sealed class RestoreCommand
 
     Command ToCommand()
     {
-        var command = new Command("restore", "Brings a backup into a running RedisCluster, by a RedisRestore")
+        var command = new Command("restore", "Brings a backup or an earlier second into a running RedisCluster")
         {
-            _name, _backup, _id, _keys, _slots, _mode, _dryRun, _yes, _output,
+            _name, _backup, _id, _time, _keys, _slots, _mode, _dryRun, _yes, _output,
         };
         _where.AddTo(command);
         command.SetAction(RunAsync);
@@ -64,6 +71,13 @@ sealed class RestoreCommand
     {
         RefuseBoth(result, _backup, _id);
         RefuseBoth(result, _keys, _slots);
+        RefuseBoth(result, _backup, _time);
+        RefuseBoth(result, _id, _time);
+        if (result.GetValue(_time) is { } time && RestoreTime.FindMistake(time) is { } mistake)
+        {
+            throw new UserErrorException($"{_time.Name} \"{time}\" {mistake}");
+        }
+
         var (configuration, cluster) = _where.Locate(result, result.GetRequiredValue(_name));
         using var api = new LiveApi(configuration);
         await api.GetClusterAsync(cluster, token);
@@ -99,8 +113,8 @@ sealed class RestoreCommand
     RedisRestoreSpec ReadSpec(ParseResult result, string cluster) => new()
     {
         Cluster = cluster,
-        From = result.GetValue(_backup) is { } backup
-            ? new() { Backup = backup }
+        From = result.GetValue(_backup) is { } backup ? new() { Backup = backup }
+            : result.GetValue(_time) is { } time ? new() { Time = time }
             : new() { Id = result.GetValue(_id) ?? BackupCatalogue.Latest },
         Keys = result.GetResult(_keys) is null ? null : result.GetValue(_keys),
         Slots = result.GetValue(_slots),

@@ -51,8 +51,10 @@ public sealed class HistoryTests(KubernetesFixture kubernetes) : BackupTest(kube
         await copy.ApplyAsync(1, 0, $"restoreFrom: {{store: {Claim}, time: '2020-01-01T00:00:00Z'}}");
         await copy.WaitForConditionAsync("Stalled", "NoSuchBackup", HistoryTime.Format(ranges[0].From));
         await copy.ChangeAsync($"\"restoreFrom\": {{\"time\": \"{HistoryTime.Format(replaced.Time)}\"}}");
-        await SlotwiseAsync(
-            "restore", "orders", "--time", HistoryTime.Format(rolled.Time), "--mode", "Exact", "--yes", "-n", ns.Name);
+        var time = HistoryTime.Format(rolled.Time);
+        var restored = await Kubernetes.SlotwiseAsync(
+            Patience, "restore", "orders", "--time", time, "--mode", "Exact", "--yes", "-n", ns.Name);
+        Assert.True(restored.ExitCode == 0, $"{restored}");
         await copy.WaitUntilReadyAsync();
 
         await AssertAnswersAsync(cluster, "GET", rolled.Count);

@@ -109,6 +109,21 @@ public sealed class ArchiverTests
     }
 
     [Fact]
+    public void A_time_is_replayed_by_the_image_of_the_cluster_with_the_memory_of_all_shards()
+    {
+        var memory = new V1ResourceRequirements { Limits = new Dictionary<string, Quantity> { ["memory"] = "1Gi" } };
+        var cluster = Given.Cluster(3).MadeFrom(spec => spec with { Resources = memory }).Build().Observation.Cluster;
+        var source = JobSource.Of(new() { Time = "latest" }, backup: null);
+        var task = new JobTask("shop", "orders", Backup.Store) { Source = source, HasLoader = true };
+
+        var containers = JobObjects.Build(cluster, cluster, task, new(), false).Spec!.Template!.Spec!.Containers;
+
+        Assert.Contains($"{JobObjects.NewerImageOption}=restoreFrom.time", containers[0].Args!);
+        Assert.Equal(cluster.Spec.Image, containers[1].Image);
+        Assert.Equal(3L << 30, RedisConfig.MemoryLimit(containers[1].Resources));
+    }
+
+    [Fact]
     public async Task The_port_reports_to_its_own_cluster_only_also_beside_forgotten_connections()
     {
         var token = TestContext.Current.CancellationToken;

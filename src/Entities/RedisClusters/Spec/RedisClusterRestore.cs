@@ -1,6 +1,6 @@
 namespace Slotwise.Entities;
 
-/// <summary>What a new cluster is filled with: backup, or store with id, or store with files.</summary>
+/// <summary>What a new cluster is filled with: backup, or store with one of id, time and files.</summary>
 public sealed record RedisClusterRestore
 {
     /// <summary>A RedisBackup in this namespace.</summary>
@@ -14,13 +14,21 @@ public sealed record RedisClusterRestore
     [StringLength(100, MinimumLength = 1)]
     public string? Id { get; init; }
 
-    /// <summary>Whose latest backup is meant, where the store has those of several clusters.</summary>
+    /// <summary>
+    /// A second of the history in the store, with its zone, such as 2027-01-12T09:41:07Z. Or latest for the newest
+    /// second, or the latest backup if that is newer.
+    /// </summary>
     [StringLength(40, MinimumLength = 1)]
+    public string? Time { get; init; }
+
+    /// <summary>Whose latest backup or time is meant, where the store has several: a name, or a history's id.</summary>
+    [StringLength(63, MinimumLength = 1)]
     public string? Cluster { get; init; }
 
     /// <summary>
-    /// With the id latest: the cluster starts empty if the store has no backup, so that one manifest serves the first
-    /// install and a recovery. A store that cannot be read, or that has a damaged backup, never counts as empty.
+    /// With the id or time latest: the cluster starts empty if the store has no backup and no history, so that one
+    /// manifest serves the first install and a recovery. A store that cannot be read, or that has a damaged backup,
+    /// never counts as empty.
     /// </summary>
     public bool? StartEmptyIfNoBackup { get; init; }
 

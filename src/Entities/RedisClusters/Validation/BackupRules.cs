@@ -44,13 +44,16 @@ static class BackupRules
 
     static IEnumerable<FieldError> CheckSource(RedisClusterRestore source)
     {
-        if (source is not ({ Backup: not null, Store: null, Id: null, Files: null }
-            or { Backup: null, Store: not null, Id: not null, Files: null }
-            or { Backup: null, Store: not null, Id: null, Files.Count: > 0 }))
+        var given = NamesOf(
+            ("backup", source.Backup),
+            ("store", source.Store),
+            ("id", source.Id),
+            ("time", source.Time),
+            ("files", source.Files));
+        if (given is not ("backup" or "store, id" or "store, time" or "store, files") || source.Files is [])
         {
-            var given = NamesOf(
-                ("backup", source.Backup), ("store", source.Store), ("id", source.Id), ("files", source.Files));
-            yield return new("spec.restoreFrom", given, "needs one source: backup, store with id, or store with files");
+            yield return new(
+                "spec.restoreFrom", given, "needs one source: backup, or store with one of id, time and files");
         }
 
         foreach (var (index, file) in (source.Files ?? []).Index())

@@ -7,10 +7,15 @@ static class RestoreRules
 
     public static IEnumerable<FieldError> Check(RedisClusterRestore source)
     {
-        if (source is { StartEmptyIfNoBackup: true, Id: not "latest" })
+        if (source is { StartEmptyIfNoBackup: true, Id: not "latest", Time: not RestoreTime.Latest })
         {
             yield return new(
-                "spec.restoreFrom.startEmptyIfNoBackup", "true", "needs a store and the id latest: set both");
+                "spec.restoreFrom.startEmptyIfNoBackup", "true", "needs a store and the id or time latest: set both");
+        }
+
+        if (source.Time is { } time && RestoreTime.FindMistake(time) is { } mistake)
+        {
+            yield return new("spec.restoreFrom.time", time, mistake);
         }
 
         foreach (var (index, pattern) in (source.Keys ?? []).Index())
