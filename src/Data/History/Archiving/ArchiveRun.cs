@@ -54,6 +54,11 @@ sealed class ArchiveRun : IDisposable
             Workers.Start(() => Upload(end)), Workers.Start(() => _bases.Run(reading.Token)), Workers.Start(sweep.Run),
         ];
         _context.Troubles.Set(ArchivePart.Spool, null);
+        if (_keeper.WhyAnew is not null)
+        {
+            _context.Troubles.Log($"taking new bases, as {_keeper.WhyAnew}");
+        }
+
         _seconds.Miss(_second, _keeper.WhyAnew ?? whyAway);
         try
         {

@@ -24,7 +24,7 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
             var failures = due.Select(one => _attempts.GetValueOrDefault(one.Master.Node.Id).Failure);
             context.Troubles.Set(ArchivePart.Bases, ArchiveTrouble.Of(failures.FirstOrDefault(one => one is not null)));
             var isStoreWell = spool.Waiting <= MostWaitingSegments && !context.Troubles.Has(ArchivePart.Store);
-            if (isStoreWell && due.Find(MayBegin) is { } next)
+            if (isStoreWell && context.Sampler.HasHeardAll && due.Find(MayBegin) is { } next)
             {
                 Take(next, token);
             }

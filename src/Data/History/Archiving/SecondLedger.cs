@@ -25,7 +25,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains)
 
     /// <summary>Why no second has been offered for a while.</summary>
     public ArchiveTrouble? Trouble => _waiting.Count >= TroubleAfter && _waiting[^1].Why is { } why
-        ? why with { Message = $"the last seconds cannot be restored, as {why.Message}" }
+        ? why with { Message = $"the last seconds are not archived, as {why.Message}" }
         : null;
 
     public void Add(SampleRound round)
@@ -82,9 +82,18 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains)
         }
     }
 
-    static WaitingRound Judge(SampleRound round) => round.FindFlaw() is { } flaw
-        ? new WaitingRound(round, cuts: null) { Why = new($"{Failure.ClusterIncomplete}", flaw) }
-        : new WaitingRound(round, round.ListCuts());
+    WaitingRound Judge(SampleRound round)
+    {
+        if (round.FindFlaw() is { } flaw)
+        {
+            return new WaitingRound(round, cuts: null) { Why = new($"{Failure.ClusterIncomplete}", flaw) };
+        }
+
+        var cuts = round.ListCuts();
+        return new WaitingRound(round, cuts) { Doubted = cuts.FindAll(cut => IsStale(cut, chains.Find(cut.Stream))) };
+    }
+
+    static bool IsStale(ShardCut cut, StreamChain? chain) => chain?.Stale.Overlaps(cut.AllSlots()) == true;
 
     bool TryOffer(WaitingRound one)
     {
@@ -92,7 +101,8 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains)
         foreach (var cut in one.Cuts!)
         {
             var chain = chains.Find(cut.Stream);
-            var found = chain?.FindBase(cut, one.Round.Second);
+            var isStale = one.Doubted.Contains(cut) && IsStale(cut, chain);
+            var found = isStale ? null : chain?.FindBase(cut, one.Round.Second);
             if (found is null || chain!.End < cut.Offset)
             {
                 var master = one.Round.Masters.First(master => master.Stream == cut.Stream);
@@ -133,6 +143,9 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains)
         public SampleRound Round => round;
 
         public List<ShardCut>? Cuts => cuts;
+
+        /// <summary>The cuts with a slot that had come back. One that leaves after the second does no harm.</summary>
+        public List<ShardCut> Doubted { get; init; } = [];
 
         public ArchiveTrouble? Why { get; set; }
     }

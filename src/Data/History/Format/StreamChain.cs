@@ -64,10 +64,9 @@ sealed record StreamChain(string Stream, long Start, long End)
         };
     }
 
-    /// <summary>Null if no base leads to the cut.</summary>
-    public ShardBase? FindBase(ShardCut cut, long second) => Stale.Overlaps(cut.AllSlots())
-        ? null
-        : Bases.LastOrDefault(one => one.Offset <= cut.Offset && one.At < second);
+    /// <summary>The newest base from before a cut; null if there is none.</summary>
+    public ShardBase? FindBase(ShardCut cut, long second) =>
+        Bases.LastOrDefault(one => one.Offset <= cut.Offset && one.At < second);
 }
 
 /// <summary>The bytes up to an offset are archived under this replication id.</summary>

@@ -23,6 +23,9 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
     public IReadOnlyList<ServerSample> Latest =>
         [.. _servers.Values.Select(one => one.Server.Last).OfType<ServerSample>().DistinctBy(one => one.Node.Id)];
 
+    /// <summary>Whether each server has answered or failed. Until then, a shard may seem to lack a replica.</summary>
+    public bool HasHeardAll => _servers.Values.All(one => one.Server is not { Last: null, Failure: null });
+
     /// <summary>Of some server that does not answer.</summary>
     public TransferException? Silence =>
         _unlisted ?? _servers.Values.Select(one => one.Server.Failure).FirstOrDefault(failure => failure is not null);
