@@ -36,6 +36,10 @@ public sealed class StoreTests
         Assert.Equal(2, store.Store.List("", default).Count());
         store.Store.AbortUploads("", name => throw new InvalidOperationException($"{name} is left over"), default);
 
+        store.Store.Put("_history/small", new("a key"u8.ToArray(), 2, 3), default);
+        using var small = new StreamReader(store.Store.Read(store.Store.List("_history/", default).Single(), default));
+        Assert.Equal("key", await small.ReadToEndAsync());
+
         store.Store = server.Open("missing");
         await TestStore.FailsAsync(Failure.StoreRefused, "create the bucket", store.BackUpAsync(cluster));
         foreach (var name in server.Variables.Keys)

@@ -149,6 +149,23 @@ public sealed class ProxiedBucketTests : IAsyncLifetime
     }
 
     [Fact(Explicit = true)]
+    public async Task A_history_costs_one_request_for_each_segment_and_is_encrypted_as_the_bucket_demands()
+    {
+        using var bucket = (Address with { KmsKeyId = "alias/shop" }).Open();
+        await using var rig = await History.ArchiveRig.StartAsync("redis 7.0", store: bucket);
+        await rig.Cluster.FillAsync(100);
+        var archiver = rig.Start();
+        var second = await archiver.AwaitSecondAsync();
+        await archiver.StopAsync();
+
+        var segments = bucket.List("", default).Count(file => file.Name.Contains(".segment"));
+        var asked = _proxy.Asked.Where(ask => ask.Target.Contains(".segment")).ToList();
+        Assert.Equal(segments, asked.Count);
+        Assert.All(asked, ask => Assert.Equal("aws:kms", ask["x-amz-server-side-encryption"]));
+        Assert.Equal(100, rig.ReadKeys(second).Count);
+    }
+
+    [Fact(Explicit = true)]
     public void An_endpoint_may_end_in_the_buckets_name()
     {
         _server.Variables["AWS_ENDPOINT_URL"] = $"{_proxy.Url}/backups/";

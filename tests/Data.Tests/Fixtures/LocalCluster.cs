@@ -106,6 +106,33 @@ sealed class LocalCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>Adds a master without slots, or a replica of a node.</summary>
+    /// <returns>Its place among the nodes.</returns>
+    public async Task<int> AddAsync(string server, int? master = null, params string[] directives)
+    {
+        var started = await StartServerAsync(server, directives);
+        var node = await started.ConnectAsync();
+        foreach (var (other, _) in Nodes)
+        {
+            await node.ExecuteAsync(ClusterCommands.Meet("127.0.0.1", other.Endpoint.Port, other.BusPort));
+        }
+
+        lock (Nodes)
+        {
+            Nodes.Add((started, node));
+        }
+
+        await UntilAsync(async () => (await node.ExecuteAsync(ClusterCommands.Info)).IsOk);
+        if (master is { } index)
+        {
+            var id = await Nodes[index].Connection.ExecuteAsync(ClusterCommands.MyId);
+            await UntilAsync(async () => !(await node.ExecuteAsync([ClusterCommands.Replicate(id)]))[0].IsError);
+            await UntilAsync(async () => (await node.ExecuteAsync(ServerCommands.Info())).IsMasterLinkUp);
+        }
+
+        return Nodes.Count - 1;
+    }
+
     public int ShardOf(int slot) => slot * _shards / SlotSet.SlotCount;
 
     /// <summary>Runs a command whose first argument is a key.</summary>

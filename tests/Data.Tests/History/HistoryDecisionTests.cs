@@ -1,0 +1,164 @@
+using Slotwise.Data.History.Archiving;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Reading;
+using Slotwise.Data.History.Sampling;
+using Slotwise.Data.Stores;
+using Slotwise.Redis;
+
+namespace Slotwise.Data.Tests.History;
+
+public sealed class HistoryDecisionTests
+{
+    /// <param name="expected">The cuts as slots+arriving, or words of the flaw.</param>
+    /// <param name="masters">The slots of A, B and C, as CLUSTER NODES has them.</param>
+    [Theory]
+    [InlineData("0-9+ 10-16383+", "0-9", "10-16383", "")]
+    [InlineData("0-9+ 10-16383+9", "0-9 [9->-B]", "10-16383 [9-<-A]")]
+    [InlineData("0-9+ 10-16383+9", "0-9 [9->-B]", "9-16383")]
+    [InlineData("0-9+ 10-16383+9", "0-9", "10-16383 [9-<-A]")]
+    [InlineData("0-8+ 9-16383+", "0-8 [9->-B]", "9-16383")]
+    [InlineData("no master answered for 1 slot", "0-8", "10-16383 [9-<-A]")]
+    [InlineData("two masters", "0-9", "9-16383")]
+    [InlineData("uncertain", "0-9 [9->-B]", "10-16383")]
+    [InlineData("uncertain", "0-9 [9->-C]", "10-16383")]
+    [InlineData("uncertain", "0-9 [9->-B]", "10-16383 [9-<-A] [10->-C]", "[10-<-B]")]
+    public void A_second_is_offered_only_if_its_cuts_have_every_key(string expected, params string[] masters)
+    {
+        var round = new SampleRound(1, [.. masters.Select(Master)]);
+
+        var cuts = round.ListCuts().Select(cut => $"{cut.Slots}+{cut.Arriving}");
+
+        Assert.Contains(expected, round.FindFlaw() ?? string.Join(' ', cuts));
+    }
+
+    [Theory]
+    [InlineData("None", 1, 100, "redis 8.8.0", false)]
+    [InlineData("Routine", 25, 100, "redis 8.8.0", false)]
+    [InlineData("Routine", 1, 300, "redis 8.8.0", false)]
+    [InlineData("Routine", 1, 100, "redis 7.0.15", false)]
+    [InlineData("None", 25, 300, "redis 7.0.15", true)]
+    [InlineData("Routine", 1, 600, "redis 8.8.0", true)]
+    public void Bases_follow_age_size_and_upgrades(string need, int hours, long mebibytes, string server, bool isMoving)
+    {
+        var chain = new StreamChain("a", 0, mebibytes << 20) { Bases = [new("", 0, "", "a", 0, 0, 0, server)] };
+
+        Assert.Equal(need, $"{BaseNeeds.Of(Master("0-16383", 0), chain, hours * 3600, isMoving, new())}");
+    }
+
+    [Fact]
+    public void A_base_of_an_abandoned_branch_or_from_before_a_hole_is_not_used()
+    {
+        var early = new ShardBase("", 0, "", "a", Offset: 10, 0, 0, "");
+        var late = early with { Offset = 60 };
+        var chain = new StreamChain("a", 0, 100) { Bases = [early, late] };
+
+        Assert.Equal([early], chain.Branch("b", 50).WithBase(late, losses: 0).Bases);
+        Assert.Empty(chain.SkipTo(200).WithBase(late, losses: 0).Bases);
+    }
+
+    [Fact]
+    public void On_Redis_7_0_a_slot_that_leaves_spoils_only_the_seconds_after_its_return()
+    {
+        var first = new ShardBase("", 0, "", "", 0, 0, 0, "");
+        var chains = new ChainLedger([new StreamChain("", 0, 0) { Bases = [first], Slots = SlotSet.Full }]);
+        var ledger = new SecondLedger(new HistoryIndex("shop", "run", 0, new(0, "run"), KeyCheck: null), chains);
+
+        ledger.Add(new SampleRound(1, [Master("0-16383", 0)]));
+        chains.Change(chain => chain.WithSlots(SlotSet.Of(0), dropsSilently: true));
+        ledger.Add(new SampleRound(2, [Master("0-16383", 0)]));
+
+        Assert.False(ledger.Settle());
+        Assert.Equal(1, Assert.Single(ledger.TakeNotes().Seconds).Second);
+    }
+
+    [Fact]
+    public void A_base_that_always_fails_forks_a_few_times_an_hour()
+    {
+        var pace = new ForkPace();
+        var forks = 0;
+        for (var second = 0; second < HistoryRetention.Day; second += 5)
+        {
+            if (pace.Allows(default, HistoryTime.Of(second)))
+            {
+                pace.Note(default, HistoryTime.Of(second));
+                forks++;
+            }
+        }
+
+        Assert.InRange(forks, 24, 5 * 24);
+    }
+
+    [Fact]
+    public void A_recreated_cluster_continues_its_name_and_a_rival_has_to_be_named()
+    {
+        var old = HistoryOf(100, 200, keys: 5);
+        var recreated = HistoryOf(300, 400, keys: 1);
+        var rival = HistoryOf(150, 400, keys: 5);
+        var time = HistoryTime.Of(160);
+
+        Assert.Equal(old, new MomentChoice([old, recreated], recreated.Owner, null).ChooseAt(time, time).History);
+        Assert.Equal(recreated, new MomentChoice([old, recreated], null, null).ChooseNewest().History);
+        Assert.Equal(old, new MomentChoice([old, rival], old.Owner, null).ChooseAt(time, time).History);
+        Assert.Contains(rival.Id, Refuse(old, rival));
+        Assert.Contains("has no keys", Refuse(old, recreated with { NewestKeys = 0 }));
+        Assert.Contains("namespace other", Refuse(old, recreated with { Namespace = "other" }));
+
+        static string Refuse(params List<ClusterHistory> all) =>
+            Assert.Throws<TransferException>(() => new MomentChoice(all, null, null).ChooseNewest()).Message;
+    }
+
+    [Fact]
+    public void Backups_are_listed_without_going_through_a_long_history()
+    {
+        var backup = new BackupId(TestStore.Owner, DateTimeOffset.UnixEpoch, IsPinned: false);
+        using var store = new NamesOnly(
+            [.. Enumerable.Repeat("_history.orders/segment", 100_000), $"{backup}/{Manifest.FileName}"]);
+
+        Assert.Equal(backup, Assert.Single(new BackupCatalogue(store, default).Folders("")).Key);
+        Assert.InRange(store.Listed, 1, 4000);
+    }
+
+    static ClusterHistory HistoryOf(long from, long to, long keys)
+    {
+        var owner = TestStore.Owner with { CreatedAt = from };
+        var range = new HistoryRange(HistoryTime.Of(from), HistoryTime.Of(to));
+        var outline = HistoryOutline.Empty with { Ranges = [range], ArchivedUntil = range.To };
+        return new ClusterHistory(HistoryNames.IdOf(owner), "shop", owner, false, outline) { NewestKeys = keys };
+    }
+
+    static ServerSample Master(string slots, int index)
+    {
+        var line = $"{"ABC"[index]} 127.0.0.1:1@2 myself,master - 0 0 1 connected {slots}\n";
+        var text = "ABC".Aggregate(line, (all, id) => all.Replace($"{id}", new(char.ToLowerInvariant(id), 40)));
+        var node = ClusterNodesTable.Parse(text).Myself!;
+        var info = RedisInfo.Parse("redis_version:8.8.0\nrepl_backlog_active:1\n");
+        return new(new($"node-{index}", default, null, null), node, info) { Leads = true };
+    }
+
+    sealed class NamesOnly(List<string> names) : IStore
+    {
+        public int Listed { get; private set; }
+
+        public string Place => "names";
+
+        public bool ListsByName => true;
+
+        public IEnumerable<StoredFile> List(string start, CancellationToken token) =>
+            from name in names
+            where name.StartsWith(start, StringComparison.Ordinal)
+            select new StoredFile(name, ++Listed);
+
+        public long SizeOf(string name, CancellationToken token) => throw new NotSupportedException();
+
+        public Stream Read(StoredFile file, CancellationToken token) => throw new NotSupportedException();
+
+        public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
+            throw new NotSupportedException();
+
+        public void Delete(string name, CancellationToken token) => throw new NotSupportedException();
+
+        public void Dispose()
+        {
+        }
+    }
+}

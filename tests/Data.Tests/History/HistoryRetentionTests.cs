@@ -1,0 +1,159 @@
+using Slotwise.Data.History.Archiving;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Reading;
+using Slotwise.Data.History.Sampling;
+using Slotwise.Redis;
+
+namespace Slotwise.Data.Tests.History;
+
+/// <summary>Days of history without servers: one base a day, and one segment for every six hours.</summary>
+public sealed class HistoryRetentionTests : IDisposable
+{
+    const long Day = HistoryRetention.Day;
+    const long Step = Day / 4;
+    const string Run = "0000000a";
+
+    static readonly BackupOwner Owner = TestStore.Owner;
+    static readonly ArchiveLimits Unpaced = new() { SweepPause = TimeSpan.Zero };
+
+    readonly long _start = DateTimeOffset.UtcNow.ToUnixTimeSeconds() - (6 * Day);
+    readonly TestStore _files = new();
+    readonly ClusterSampler _sampler = new(_ => throw new NotSupportedException(), SystemPorts.Instance, default);
+    ArchiveOrders _orders = new() { Days = 2 };
+
+    ArchiveContext Context =>
+        new(_files.Store, "shop", Owner, Key: null, () => _orders, SystemPorts.Instance, Unpaced, _sampler, new());
+
+    public void Dispose()
+    {
+        _files.Dispose();
+        _sampler.Dispose();
+    }
+
+    [Fact]
+    public void Files_go_one_sweep_after_their_seconds_and_a_held_second_stays_until_it_is_released()
+    {
+        var held = new HeldSecond(_start + Day + Step, Run, Keys: 1000);
+        var (sweep, keeper, _) = Begin(Fill() with { Held = [held] });
+
+        sweep.Sweep();
+        Assert.Equal([0, 1, 2, 3, 4, 5], ListBases());
+        sweep.Sweep();
+        Assert.Equal([1, 3, 4, 5], ListBases());
+        Assert.Equal(
+            [(held.Second, held.Second), (_start + (4 * Day), _start + (6 * Day))],
+            keeper.Index.ListRanges().Select(range => (range.From, range.To)));
+        foreach (var span in keeper.Index.Spans)
+        {
+            var day = (int)((span.From - _start - 1) / Day);
+            Assert.NotEmpty(new HistoryFiles(_files.Store, Owner, default).Trace([BaseOf(day)], new(span.To, Run)));
+        }
+
+        _orders = _orders with { Released = [held.IdIn(Owner)] };
+        sweep.Sweep();
+        Assert.Equal([1, 3, 4, 5], ListBases());
+        sweep.Sweep();
+        Assert.Equal([3, 4, 5], ListBases());
+    }
+
+    [Fact]
+    public void What_another_archiver_may_need_stays()
+    {
+        var index = Fill();
+        var (sweep, _, _) = Begin(index);
+        var name = HistoryNames.OfIndex(Owner, "0000000b", 1);
+        _files.Store.Put(name, new byte[9], default);
+        Assert.Contains(name, Assert.Throws<TransferException>(sweep.Sweep).Message);
+
+        var other = HistoryRetention.Apply(index, Owner, _orders) with { Run = "0000000b", Chains = [ChainOf(2)] };
+        _files.Store.Put(name, HistoryDocument.Pack(other, HistoryFormatJson.Default.HistoryIndex), default);
+        sweep.Sweep();
+        sweep.Sweep();
+
+        Assert.Equal([2, 3, 4, 5], ListBases());
+    }
+
+    [Fact]
+    public void A_base_that_somebody_has_deleted_is_taken_again()
+    {
+        var (sweep, _, chains) = Begin(Fill());
+        _files.Store.Delete(BaseOf(5).File, default);
+
+        Assert.Contains("new bases are taken", Assert.Throws<TransferException>(sweep.Sweep).Message);
+        Assert.Empty(chains.All[0].Bases);
+    }
+
+    [Theory]
+    [InlineData(400)]
+    [InlineData(-400)]
+    public void Neither_an_outage_nor_a_wrong_clock_uses_the_days_up(int daysLater)
+    {
+        var now = _start + (daysLater * Day);
+        var index = new HistoryIndex("shop", Run, now, new(now, Run), KeyCheck: null)
+        {
+            Spans = [new(_start, _start + Day, _start), new(now - 10, now, now - 10)],
+        };
+
+        Assert.True(HistoryRetention.Apply(index, Owner, _orders).Offers(_start));
+    }
+
+    [Fact]
+    public void After_the_servers_clocks_went_back_the_history_stays_and_goes_on_from_new_bases()
+    {
+        var future = _start + (400 * Day);
+        new IndexKeeper(Context, Fill() with { At = future, Last = new(future, Run) }).Absorb([], default);
+
+        var index = IndexKeeper.Open(Context, default).Index;
+
+        Assert.Empty(index.Chains);
+        Assert.True(index.Last.Stamp < future && index.Offers(_start + (5 * Day)));
+        Assert.Single(_files.Store.List(HistoryNames.Indexes, default));
+    }
+
+    [Fact]
+    public void The_seconds_before_the_largest_and_the_last_loss_are_held()
+    {
+        (long Second, long Keys)[] counts =
+            [(1, 900), (2, 0), (100, 50), (101, 0), (200, 300), (201, 100), (202, 0), (203, 0)];
+        var seconds = counts.Select(one => new ArchivedSecond(
+            one.Second, Run, [new(new("a", 0, SlotSet.Full, SlotSet.Empty, one.Keys, ""), BaseOf(0), [])]));
+
+        Assert.Equal([1, 200], HistoryRetention.HoldBeforeFalls([], null, seconds).Select(held => held.Second));
+    }
+
+    ShardBase BaseOf(int day)
+    {
+        var since = _start + (day * Day);
+        return new ShardBase(HistoryNames.OfBase(Owner, since, Run, day, false), 1, "", "a", day, since, since, "");
+    }
+
+    StreamChain ChainOf(int day) => new("a", 0, 9) { Bases = [BaseOf(day)] };
+
+    List<int> ListBases() =>
+        [.. Enumerable.Range(0, 6).Where(day => File.Exists(Path.Combine(_files.Root, BaseOf(day).File)))];
+
+    HistoryIndex Fill()
+    {
+        var end = _start + (6 * Day);
+        for (var stamp = _start; stamp < end; stamp += Step)
+        {
+            var name = HistoryNames.OfSegment(Owner, new(stamp + Step, Run), new(stamp, Run));
+            _files.Store.Put(name, new byte[1], default);
+        }
+
+        var bases = Enumerable.Range(0, 6).Select(BaseOf).ToList();
+        bases.ForEach(one => _files.Store.Put(one.File, new byte[1], default));
+        return new HistoryIndex("shop", Run, end, new(end, Run), KeyCheck: null)
+        {
+            Spans = [.. bases.Select(one => new OfferedSpan(one.Since + 1, one.Since + Day, one.Since))],
+            Chains = [ChainOf(5)],
+        };
+    }
+
+    (HistorySweep, IndexKeeper, ChainLedger) Begin(HistoryIndex index)
+    {
+        var keeper = new IndexKeeper(Context, index);
+        var chains = new ChainLedger(index.Chains);
+        return (new HistorySweep(Context, keeper, chains, default), keeper, chains);
+    }
+}
