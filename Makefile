@@ -16,7 +16,7 @@ SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/
 	conformance end-to-end availability secured families clients backups scenarios simulate mutants walks soak \
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
-	capacity bench-import bench-shards bench-resp release rehearsal endurance
+	capacity bench-history bench-import bench-shards bench-resp release rehearsal endurance
 
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
@@ -209,6 +209,10 @@ bench-backup: setup ## a backup, beside redis-cli
 bench-restore: setup ## a restore, beside redis-cli
 	@build/compile.sh bench/Bench
 	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench restore
+
+bench-history: setup ## archiving beside a replica, and replays beside an AOF; PART=cpu, memory or replay
+	@build/compile.sh bench/Bench
+	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench history $(PART)
 
 bench-import: setup ## the import of an append-only file, beside a server's load and a restore
 	@build/compile.sh bench/Bench

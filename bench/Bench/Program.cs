@@ -7,6 +7,7 @@ using Slotwise.Bench.Form;
 using Slotwise.Bench.Forward;
 using Slotwise.Bench.Gateway;
 using Slotwise.Bench.Growth;
+using Slotwise.Bench.History;
 using Slotwise.Bench.Idle;
 using Slotwise.Bench.Local;
 using Slotwise.Bench.Moves;
@@ -35,6 +36,12 @@ switch (args)
         return 0;
     case ["follow", .. var portsAndPatterns]:
         await FollowBenchmark.FollowAsync(portsAndPatterns, stop.Token);
+        return 0;
+    case ["history"] or ["history", "cpu" or "memory" or "replay", ..]:
+        await HistoryBenchmark.RunAsync(args[1..], stop.Token);
+        return 0;
+    case ["archiver", var folder, .. var ports]:
+        await ArchiverProcess.ServeAsync(folder, ports, stop.Token);
         return 0;
     case ["form"]:
         await FormBenchmark.RunAsync(stop.Token);
@@ -104,7 +111,7 @@ switch (args)
     default:
         Console.Error.WriteLine(
             "usage: Bench backup|restore|import [once]|form|ready|scale|idle [pod]|footprint [one]|shards N|forward"
-            + "|growth|gateway"
+            + "|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|replay [WRITES]]"
             + "|moves [empty|keys|many|big|jobs [PRODUCT VERSION KEYS RUNS]]|outage [cut] [RUNS]|addresses|local|resp");
         return 2;
 }

@@ -62,13 +62,19 @@ static class FollowBenchmark
         await await Task.WhenAny(follower.RunAsync(token), Task.Run(Console.ReadLine, token));
     }
 
-    /// <summary>With the collector's settings of the program in a pod of 256 MiB.</summary>
     static Process Start(LocalCluster source, LocalCluster target, params string[] patterns)
     {
         var ports = target.Masters.Select(master => $"{master.Endpoint.Port}").Prepend($"{source.Endpoint.Port}");
-        return Process.Start(new ProcessStartInfo(Environment.ProcessPath!, ["follow", .. ports, .. patterns])
+        return StartAsInPod(["follow", .. ports, .. patterns]);
+    }
+
+    /// <summary>With the collector's settings of the program in a pod of 256 MiB.</summary>
+    public static Process StartAsInPod(string[] arguments)
+    {
+        return Process.Start(new ProcessStartInfo(Environment.ProcessPath!, arguments)
         {
             RedirectStandardInput = true,
+            RedirectStandardOutput = true,
             Environment =
             {
                 ["DOTNET_GCHeapHardLimit"] = "C000000",
@@ -156,7 +162,7 @@ static class FollowBenchmark
     }
 
     /// <summary>Half of the writes set a TTL.</summary>
-    static async Task WriteAsync(LocalCluster source, int keys, int seconds)
+    public static async Task WriteAsync(LocalCluster source, int keys, int seconds)
     {
         var (random, time) = (new Random(1), Stopwatch.StartNew());
         for (var sent = 0; time.Elapsed.TotalSeconds < seconds; await Task.Delay(10))

@@ -14,7 +14,7 @@ static class ImportBenchmark
     const string Server = "redis 8.8";
     const int Writes = 1_000_000;
 
-    static string Program => ServerPrograms.Find("redis", "8.8").Server[0];
+    public static string Program => ServerPrograms.Find("redis", "8.8").Server[0];
 
     public static async Task RunAsync(int runs, CancellationToken token)
     {
@@ -50,11 +50,11 @@ static class ImportBenchmark
         }
     }
 
-    static void WriteLog(string folder, int keys)
+    public static void WriteLog(string folder, int keys, int writes = Writes)
     {
         var random = new Random(1);
         using var log = new StreamWriter($"{folder}/appendonly.aof");
-        for (var number = 0; number < Writes; number++)
+        for (var number = 0; number < writes; number++)
         {
             var key = $"key:{number % keys}";
             var value = random.GetHexString(40);
@@ -71,7 +71,7 @@ static class ImportBenchmark
     }
 
     /// <summary>From the start of the process until it says that it is ready.</summary>
-    static async Task<TimeSpan> LoadAsync(string folder, CancellationToken token)
+    public static async Task<TimeSpan> LoadAsync(string folder, CancellationToken token)
     {
         var start = new ProcessStartInfo(Program, ["--port", "0", "--unixsocket", "../socket", "--appendonly", "yes"])
         {

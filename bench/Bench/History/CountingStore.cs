@@ -1,0 +1,38 @@
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Bench.History;
+
+/// <summary>Counts the requests that S3 would get for small files.</summary>
+sealed class CountingStore(IStore store) : IStore
+{
+    /// <summary>To begin, to send one part, and to complete.</summary>
+    const int OfUpload = 3;
+
+    int _requests;
+
+    public int Requests => _requests;
+
+    public string Place => store.Place;
+
+    public IEnumerable<StoredFile> List(string start, CancellationToken token) => Count(1).List(start, token);
+
+    public long SizeOf(string name, CancellationToken token) => Count(1).SizeOf(name, token);
+
+    public Stream Read(StoredFile file, CancellationToken token) => Count(1).Read(file, token);
+
+    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
+        Count(OfUpload).Write(name, largestSize, write, token);
+
+    public void Put(string name, ArraySegment<byte> content, CancellationToken token) =>
+        Count(1).Put(name, content, token);
+
+    public void Delete(string name, CancellationToken token) => Count(1).Delete(name, token);
+
+    public void Dispose() => store.Dispose();
+
+    IStore Count(int requests)
+    {
+        Interlocked.Add(ref _requests, requests);
+        return store;
+    }
+}
