@@ -78,6 +78,7 @@ nav:
       - Pods: pods.md
       - Fencing: fencing.md
       - Follower: follower.md
+      - Archiver: archiver.md
       - Formats: formats.md
       - Benchmarks: benchmarks.md
       - Local Kubernetes: local-kubernetes.md
