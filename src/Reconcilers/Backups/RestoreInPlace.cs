@@ -41,6 +41,7 @@ public static class RestoreInPlace
         return run.Stage switch
         {
             RestoreStage.AwaitingApproval when !facts.IsApproved => "waiting for its approval",
+            RestoreStage.Preparing => $"preparing the pods, while clients go on: {work}",
             RestoreStage.ClosingWrites => $"stopping the writes of clients: {work}",
             RestoreStage.ClosingReads => $"stopping the reads of clients: {work}",
             RestoreStage.Ending => facts.Obstacle ?? "ending",
@@ -64,10 +65,12 @@ public static class RestoreInPlace
         }
 
         var facts = new RestoreFacts(view, run);
-        var hasFailed = facts.Job is { IsRunning: false, Report: not { Reason: JobReport.Restored } } job
-            && (job.Report is { MayPass: false } || job.EndedAt is not null || facts.Idle > StartsWithin);
-        var lacksJob = seen.Jobs is not null && facts.Job is null && facts.Idle > StartsWithin;
-        return run.Stage == RestoreStage.Writing && half.HasBegun && (hasFailed || lacksJob)
+        var hasFailed = facts.Job is { Report.MayPass: false } or { EndedAt: not null } || facts.Idle > StartsWithin;
+
+        // Also while a later Job runs, so that the alert for a stalled cluster does not begin anew with each.
+        var isRepeated = (facts.Job?.Job.Metadata.CreationTimestamp ?? seen.At) - run.Since > StartsWithin;
+        return run.Stage == RestoreStage.Writing && half.HasBegun && seen.Jobs is not null
+            && facts.Job?.Report?.Reason != JobReport.Restored && (hasFailed || isRepeated)
             ? $"{Closed}; {DescribeJob(facts.Job, seen.At)}. {half.DescribeWaysOut(seen.Key, run.Name)}"
             : null;
     }

@@ -43,14 +43,14 @@ public static class ClosedWrites
         }
 
         var record = WriteRecord.Read(secret)!;
-        var marks = MarksOf(record);
         var hides = record.Half is not null;
+        var marks = MarksOf(record, hides);
         var indexing =
             ofModules.Where(one => !hides && ModuleCommands.DefinesIndex(one.Name.ToUpperInvariant())).ToList();
         var denied = ofModules.Except(indexing).Where(one => hides || one.MayWrite).Select(one => $"-{one.Name}");
         var allowed = indexing.Where(user.MayCall).Select(one => $"+{one.Name}");
         return user.Deny(
-            string.Join(' ', denied.Prepend(DenialOf(record))),
+            string.Join(' ', denied.Prepend(DenialOf(hides))),
             ConcernModules(secret) ? [.. allowed, .. marks, $"{ModuleMark})"] : marks);
     }
 
@@ -60,7 +60,7 @@ public static class ClosedWrites
     /// </summary>
     public static IEnumerable<AclUser> AtStart(RedisClusterSpec spec, ClientUsers clients) =>
         from user in clients.Users
-        select clients.Writes is not { IsReadOnly: true } ? user
+        select clients.Writes is not { StartsClosed: true } ? user
             : user.Name == AclUser.Default && (spec.Storage is not null || RedisConfig.IsAppendOnly(spec))
                 ? user with { Rules = AclUser.SwitchedOff }
                 : Close(user, clients.Writes, clients.Modules);
@@ -72,19 +72,19 @@ public static class ClosedWrites
     /// <summary>A file cannot name a module's commands, which need no category. So keys close too.</summary>
     static AclUser Close(AclUser user, WriteRecord record, ModuleStages modules)
     {
-        var words = HasModules(record, modules) ? user.RuleWords.Select(ForReading) : user.RuleWords;
-        return (user with { Rules = string.Join(' ', words) }).Deny(DenialOf(record), MarksOf(record));
+        var hides = record.StartsHidden;
+        var words = HasModules(record, modules) && !hides ? user.RuleWords.Select(ForReading) : user.RuleWords;
+        return (user with { Rules = string.Join(' ', words) }).Deny(DenialOf(hides), MarksOf(record, hides));
     }
 
     static bool HasModules(WriteRecord record, ModuleStages modules) =>
         record.IsReadOnly && (record.HasVectorSets || modules != ModuleStages.None);
 
-    static string DenialOf(WriteRecord record) => record.Half is null ? "-@write" : HalfMark.Denial;
+    static string DenialOf(bool hides) => hides ? HalfMark.Denial : "-@write";
 
-    static string[] MarksOf(WriteRecord record)
+    static string[] MarksOf(WriteRecord record, bool hides)
     {
-        string?[] marks =
-            [Mark, record.IsHandedOver ? WriteBar.HandedOverMark : null, record.Half is null ? null : HiddenMark];
+        string?[] marks = [Mark, record.IsHandedOver ? WriteBar.HandedOverMark : null, hides ? HiddenMark : null];
         return [.. marks.OfType<string>().Select(mark => $"{mark})")];
     }
 

@@ -128,7 +128,10 @@ public static class Credentials
         var inUse = string.Concat(logins.Select(login => ClientUsers.Hash(login.InUse)));
         var data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
         CredentialKeys.AclFile.Write(data, users);
-        CredentialKeys.Stamp.Write(data, ContentHash.Of(file + inUse + clients.Modules.Text));
+
+        // The ACL file does not show what the user default gets after loading.
+        var hidden = clients.Writes is { StartsHidden: true } ? HalfMark.Denial : "";
+        CredentialKeys.Stamp.Write(data, ContentHash.Of(file + inUse + clients.Modules.Text + hidden));
         foreach (var login in logins)
         {
             CredentialKeys.PasswordOf(login.User).Write(data, login.Wanted);
@@ -143,7 +146,7 @@ public static class Credentials
         CredentialKeys.Restore.Write(data, clients.RestoreResult);
         CredentialKeys.Writes.Write(data, clients.Writes);
         CredentialKeys.Modules.Write(data, clients.Modules);
-        if (clients.Writes is { IsReadOnly: true })
+        if (clients.Writes is { StartsClosed: true })
         {
             CredentialKeys.OpenUsers.Write(data, clients.Users);
         }

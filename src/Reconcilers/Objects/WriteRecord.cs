@@ -58,6 +58,14 @@ public sealed record WriteRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WasAlwaysOpen { get; init; }
 
+    /// <summary>Whether a server that starts lets no client read, until the operator says otherwise.</summary>
+    [JsonIgnore]
+    public bool StartsHidden =>
+        Half is not null || Restore is { IsExact: true, NeedsJob: true, Stage: >= RestoreStage.Preparing };
+
+    [JsonIgnore]
+    public bool StartsClosed => IsReadOnly || StartsHidden;
+
     [JsonIgnore]
     public bool IsRestoring => Half is not null || Restore is { Stage: not RestoreStage.Ended };
 

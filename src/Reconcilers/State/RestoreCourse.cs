@@ -88,7 +88,8 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
         (RestoreStage.Checking, { Preview: { } preview }) =>
             Enter(RestoreStage.AwaitingApproval, Run with { Preview = preview }),
         (RestoreStage.AwaitingApproval, not null) when facts.IsApproved =>
-            Enter(Run.IsExact ? RestoreStage.ClosingWrites : RestoreStage.Writing, Run),
+            Enter(Run.IsExact ? RestoreStage.Preparing : RestoreStage.Writing, Run),
+        (RestoreStage.Preparing, not null) => Enter(RestoreStage.ClosingWrites, Run),
 
         // No client has written since that backup, and half a restore is not worth one.
         (RestoreStage.ClosingWrites, _) when record.Half?.UndoBackup is { } earlier => CloseReads(spec, earlier),

@@ -30,6 +30,7 @@ public sealed class RestoreFacts(ClusterView view, RestoreRun run)
     {
         _ when !view.MastersAgree => "not every slot has a master that answers",
         RestoreStage.AwaitingApproval when run.IsExact => FindSilent() ?? FindBackup() ?? FindHandMade(),
+        RestoreStage.Preparing => FindSilent() ?? FindOldFile(),
         RestoreStage.ClosingWrites => FindOpen(ClosedWrites.Holds),
         RestoreStage.ClosingReads => FindOpen(ClosedWrites.HidesKeys) ?? FindUnnotedClaim(),
         _ => null,
@@ -48,19 +49,16 @@ public sealed class RestoreFacts(ClusterView view, RestoreRun run)
         select $"{member} has the user {user}, which spec.users lacks: add or delete that user").FirstOrDefault();
 
     /// <summary>A container that restarts in place must find its users closed too.</summary>
-    string? FindOpen(Func<AclUser, bool> isClosed)
-    {
-        var users =
-            from member in view.Members
-            from user in ClientsOf(member)
-            where !isClosed(user)
-            select $"{member} has not closed the user {user} yet";
-        var files =
-            from member in view.Members
-            where member.Server.Info.IsLoading || !FileArrival.HaveArrived(view, member.Pod)
-            select $"{member} does not have its new ACL file yet";
-        return FindSilent() ?? users.Concat(files).FirstOrDefault();
-    }
+    string? FindOldFile() => (
+        from member in view.Members
+        where !FileArrival.HaveArrived(view, member.Pod)
+        select $"{member} has not reported its new ACL file yet").FirstOrDefault();
+
+    string? FindOpen(Func<AclUser, bool> isClosed) => FindSilent() ?? (
+        from member in view.Members
+        from user in ClientsOf(member)
+        where !isClosed(user)
+        select $"{member} has not closed the user {user} yet").FirstOrDefault();
 
     string? FindUnnotedClaim() => (
         from claim in _seen.Objects.Claims

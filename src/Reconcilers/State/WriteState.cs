@@ -24,7 +24,7 @@ public sealed class WriteState
         {
             IsReadOnly = isClosed,
             IsUnchanged = next.IsUnchanged && isClosed && next.Restore?.Stage != RestoreStage.Writing,
-            WasAlwaysOpen = !isClosed && (stored?.WasAlwaysOpen ?? next.Restore is not null),
+            WasAlwaysOpen = !isClosed && !next.StartsHidden && (stored?.WasAlwaysOpen ?? next.Restore is not null),
             HasVectorSets = isClosed
                 && (next.HasVectorSets || view.Members.Any(one => one.Server.Info.Modules.Contains("vectorset"))),
         };

@@ -86,7 +86,7 @@ public static class RestoreStatus
         {
             JobReport.Completed => new(JobReport.Completed, result.Message),
             JobReport.Restored => new(JobReport.Completed, $"{run.Preview?.Source}: {result.Message}{undo}"),
-            _ => new(Failed, result.Message + undo) { Stall = result.Reason },
+            _ => new(Failed, result.Message) { Stall = result.Reason },
         };
     }
 

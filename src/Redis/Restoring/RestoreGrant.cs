@@ -32,12 +32,15 @@ public sealed record RestoreGrant(string Run, RestoreStage Stage, string Source)
             : null;
 }
 
-/// <summary>The stages of a RedisRestore. Only the mode Exact has the three before the writing.</summary>
+/// <summary>The stages of a RedisRestore. Only the mode Exact has the four before the writing.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<RestoreStage>))]
 public enum RestoreStage
 {
     Checking,
     AwaitingApproval,
+
+    /// <summary>Pods get a closed ACL file while clients go on, as its arrival can take a minute.</summary>
+    Preparing,
     ClosingWrites,
     BackingUp,
     ClosingReads,
