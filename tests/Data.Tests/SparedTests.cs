@@ -103,7 +103,7 @@ public sealed class SparedTests : IDisposable
         await cluster.FillAsync(3);
         await _store.NewBackup(cluster, BackupOwner.Of("orders", "new", DateTimeOffset.UtcNow)).RunAsync(default);
         await cluster.FlushAsync();
-        var restore = new Restore(new Import(cluster.ListAsync), _store.Store, key: null) { Id = "latest" };
+        var restore = new Restore(new Import(cluster.ListAsync), new(_store.Store, Key: null) { Id = "latest" });
 
         await restore.RunAsync(default);
 

@@ -46,7 +46,8 @@ public sealed class FirstDayTests : FilesTest
         {
             await cluster.FlushAsync();
             var import = new Import(cluster.ListAsync);
-            var restore = new Restore(import, store, null) { Id = "latest", Cluster = of, MayStartEmptyAs = name };
+            var source = new RestoreSource(store, null) { Id = "latest", Cluster = of };
+            var restore = new Restore(import, source) { MayStartEmptyAs = name };
             await restore.RunAsync(default);
             return restore.HasStartedEmpty;
         }

@@ -65,7 +65,8 @@ public sealed class ImportChoiceTests : FilesTest
         Task RestoreAsync(int database)
         {
             var import = new Import(cluster.ListAsync) { Choice = new KeyChoice(database, null) };
-            return new Restore(import, Store.Store, null) { Files = [name], ReplayHosts = Hosts }.RunAsync(default);
+            var source = new RestoreSource(Store.Store, null) { Files = [name], ReplayHosts = Hosts };
+            return new Restore(import, source).RunAsync(default);
         }
     }
 

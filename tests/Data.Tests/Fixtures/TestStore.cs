@@ -39,7 +39,7 @@ sealed class TestStore : IDisposable
     public Task<Manifest> BackUpAsync(LocalCluster cluster) => NewBackup(cluster).RunAsync(default);
 
     public Task<ImportResult?> RestoreAsync(LocalCluster cluster, string id = "latest", string? of = null) =>
-        new Restore(new Import(cluster.ListAsync), Store, Key) { Id = id, Cluster = of }.RunAsync(default);
+        new Restore(new Import(cluster.ListAsync), new(Store, Key) { Id = id, Cluster = of }).RunAsync(default);
 
     public Retained? Keep(int? last, int? days = null, BackupOwner? owner = null, int daysLater = 0) =>
         new Retention(last, days).Apply(Store, owner ?? Owner, DateTimeOffset.UtcNow.AddDays(daysLater), default);

@@ -18,6 +18,8 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
         ["update redis.slotwise.dev/redisbackups/finalizers"] = "the same",
         ["create redis.slotwise.dev/redisbackups"] = "a schedule takes minutes, as in BackupTests",
         ["delete redis.slotwise.dev/redisbackups"] = "the same",
+        ["patch redis.slotwise.dev/redisrestores"] = "only with a RedisRestore, as in RestoreInPlaceTests",
+        ["patch redis.slotwise.dev/redisrestores/status"] = "the same",
     };
 
     [Fact]

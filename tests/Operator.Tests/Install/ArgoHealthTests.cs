@@ -21,6 +21,9 @@ public sealed class ArgoHealthTests
     [InlineData(2, "Ready=False:Running Reconciling=True:Running", "Progressing", "Running", "RedisBackup")]
     [InlineData(2, "Ready=True:Completed", "Healthy", "Completed", "RedisBackup")]
     [InlineData(2, "Ready=False:WrongKey Stalled=True:WrongKey", "Degraded", "WrongKey", "RedisBackup")]
+    [InlineData(2, "Ready=False:AwaitingApproval", "Suspended", "AwaitingApproval", "RedisRestore")]
+    [InlineData(2, "Ready=True:Completed", "Healthy", "Completed", "RedisRestore")]
+    [InlineData(2, "Ready=False:BadFile Stalled=True:BadFile", "Degraded", "BadFile", "RedisRestore")]
     public async Task Health_follows_the_conditions_of_generation_2(
         int observed, string conditions, string status, string message, string kind = "RedisCluster")
     {
@@ -41,6 +44,7 @@ public sealed class ArgoHealthTests
     [Theory]
     [InlineData("RedisCluster")]
     [InlineData("RedisBackup")]
+    [InlineData("RedisRestore")]
     public async Task A_resource_without_a_status_is_progressing(string kind) =>
         Assert.Equal("Progressing", (await ArgoHealth.OfAsync(Resource(kind))).Status);
 

@@ -53,7 +53,11 @@ public static class OperatorRights
         new("events.k8s.io", "events", ["create", "patch"]),
         new("networking.k8s.io", "networkpolicies", Apply),
         new("policy", "poddisruptionbudgets", ["create", "delete", "get", "list", "patch", "watch"]),
-        .. ResourceKind.All.SelectMany(resource => ForOwn(resource.Kind.Group, resource.Kind.Plural)),
+        .. ResourceKind.All.Except([ResourceKind.Restores]).SelectMany(own => ForOwn(own.Kind.Group, own.Kind.Plural)),
+
+        // A RedisRestore gets its result as a note, and owns nothing.
+        new(ResourceKind.Restores.Kind.Group, "redisrestores", ["patch", .. Read]),
+        new(ResourceKind.Restores.Kind.Group, "redisrestores/status", ["patch"]),
     ];
 
     /// <summary>

@@ -269,16 +269,17 @@ tests:
   - name: A shard loses its keys
     interval: 1m
     input_series:
-      - series: slotwise_cluster_keys_lost_age_seconds{namespace="shop", rediscluster="orders"}
+      - series: slotwise_cluster_keys_lost_age_seconds{namespace="shop", rediscluster="orders", slots="0-5460"}
         values: _x10 0+60x70
     alert_rule_test:
       - {eval_time: 9m, alertname: SlotwiseKeysLost, exp_alerts: []}
       - eval_time: 11m
         alertname: SlotwiseKeysLost
         exp_alerts:
-          - exp_labels: {namespace: shop, rediscluster: orders, severity: critical}
+          - exp_labels: {namespace: shop, rediscluster: orders, slots: 0-5460, severity: critical}
             exp_annotations:
               summary: A shard of shop/orders has lost keys.
+              description: "To add them from a backup, run: slotwise restore orders -n shop --id before-loss --slots 0-5460"
               runbook_url: docs/operations.md#slotwisekeyslost
       - {eval_time: 71m, alertname: SlotwiseKeysLost, exp_alerts: []}
 

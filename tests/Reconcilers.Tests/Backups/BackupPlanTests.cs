@@ -86,7 +86,7 @@ public sealed class BackupPlanTests
     [Fact]
     public void A_restored_namespace_keeps_its_identity_and_a_copy_elsewhere_does_not()
     {
-        var secret = JobSecret.Build(Cluster, null, new(6379, null, []), null) with { Metadata = Named("secret") };
+        var secret = JobSecret.Build(Cluster, null, new(6379, null, [])) with { Metadata = Named("secret") };
         var restored = Cluster with { Metadata = Cluster.Metadata with { Uid = "new" } };
         var copy = restored with { Metadata = restored.Metadata with { NamespaceProperty = "test" } };
 
@@ -229,7 +229,7 @@ public sealed class BackupPlanTests
 
     static string Decide(JobObservation seen, int minutes, RedisClusterBackup? spec = null)
     {
-        var secret = JobSecret.Build(Cluster, null, new(6379, null, []), new(Credentials.BackupUser, "password"));
+        var secret = JobSecret.Build(Cluster, null, new(6379, null, []), [new(Credentials.BackupUser, "password")]);
         secret = secret with { Metadata = Named("secret") };
         var plan = new BackupPlan("orders", With(spec ?? Nightly), secret, seen, Start.AddMinutes(minutes), false);
         return string.Join(", ", plan.Steps.Select(step => step.Description));

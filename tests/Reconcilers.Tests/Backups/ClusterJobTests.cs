@@ -141,7 +141,7 @@ public sealed class ClusterJobTests
             Secrets =
             [
                 Credentials.BuildSecret(seen.Cluster, "a", "b", new([new("default", "", AclUser.SwitchedOff)], [])),
-                JobSecret.Build(seen.Cluster, null, new(6379, null, []), new(Credentials.RestoreUser, "c")),
+                JobSecret.Build(seen.Cluster, null, new(6379, null, []), [new(Credentials.RestoreUser, "c")]),
             ],
         },
     });

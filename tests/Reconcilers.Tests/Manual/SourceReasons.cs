@@ -31,6 +31,8 @@ static partial class SourceReasons
         ("JobSecret.cs", ["Opaque"]),
         ("JobSteps.cs", ["Background"]),
         ("RedisBackupController.cs", ["Backup"]),
+        ("RedisRestoreController.cs", ["Restore"]),
+        ("RestoreStatus.cs", ["Failed", "False"]),
         ("ModuleTypes.cs", ["ReJSON"]),
         ("PodServices.cs", ["None", "ClusterIP"]),
         ("CanonicalTemplate.cs", ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"]),

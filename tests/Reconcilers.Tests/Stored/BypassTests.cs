@@ -45,7 +45,7 @@ public sealed class BypassTests
         // other Secrets
         "OperatorPresence ClusterSecrets:2 CertificateReader:2 JobSecret ExposeServers RestoreCluster ServeJobs",
         "BackupPlan:2 NamedSecretValues GatewayObservation KeepFollower GivenCertificate:2 UserState:3",
-        "PublishBinding:2 BackupSource",
+        "PublishBinding:2 BackupSource InPlaceJob",
         // all keys at once
         "Redaction Bundle NameCollisions ApplyCredentials:2"));
 
@@ -61,7 +61,7 @@ public sealed class BypassTests
         "ClusterWriter BusProtection LastWords UserState ReplacePasswords WaitForPods ReportFullServers ConfigFile:3",
         "ConfigureServers:3 ProjectedNode",
         // only cut into lines, or shortened
-        "JobObservation KeyLossCheck ClusterText PromoteRun"));
+        "JobObservation KeyLossCheck ClusterText PromoteRun OrderedRestore"));
 
     [Theory]
     [InlineData(RawAnnotations, "set.Metadata.Annotations?.ContainsKey(ShardNotes.Formed.Name)")]

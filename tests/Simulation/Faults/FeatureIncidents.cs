@@ -20,6 +20,16 @@ public sealed record BackupDeletion(string Name) : Incident(Kind)
     public override void Happen(IWorld world) => world.DeleteBackup(Name);
 }
 
+/// <summary>The user applies a RedisRestore, whose spec is JSON without spaces.</summary>
+public sealed record RestoreRequest(string Spec) : Incident(Kind)
+{
+    public const string Kind = "restore";
+
+    protected override IEnumerable<string> Arguments => [Spec];
+
+    public override void Happen(IWorld world) => world.ApplyRestore(Spec);
+}
+
 /// <summary>The store of backups refuses every request.</summary>
 public sealed record StoreOutage(TimeSpan Time) : Incident(Kind)
 {

@@ -103,6 +103,9 @@ public interface IWorld
     /// <summary>See <see cref="BackupRequest"/>.</summary>
     void ApplyBackup(string name, bool isPinned);
 
+    /// <summary>See <see cref="RestoreRequest"/>.</summary>
+    void ApplyRestore(string spec);
+
     /// <summary>See <see cref="BackupDeletion"/>.</summary>
     void DeleteBackup(string name);
 

@@ -44,6 +44,7 @@ public static class IncidentText
             [CertificateChange.Kind, var name] => new CertificateChange(name),
             [PasswordRenewal.Kind] => new PasswordRenewal(),
             [BackupRequest.Kind, var name, var pin] => new BackupRequest(name, pin == "pinned"),
+            [RestoreRequest.Kind, var spec] => new RestoreRequest(spec),
             [BackupDeletion.Kind, var name] => new BackupDeletion(name),
             [StoreOutage.Kind, var time] => new StoreOutage(Time(time)),
             [WorkerLoss.Kind, var what] => new WorkerLoss(what == "pods"),

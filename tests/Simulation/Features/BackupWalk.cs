@@ -86,6 +86,24 @@ static class BackupWalk
         }
     }
 
+    public static void AddRestoreInPlace(Draft draft)
+    {
+        var source = draft.Pick(
+            "'backup':'earlier'",
+            "'id':'latest','cluster':'former'",
+            $"{draft.Pick(Stores)},'files':['dump.rdb'],'database':1,{Job}");
+        var choice = draft.Pick("", ",'keys':['restored-*']", ",'slots':'0-99'");
+        var mode = draft.OneIn(4) ? draft.Pick("'dryRun':true", "'mode':'Missing'") : "'mode':'Exact'";
+        var spec = Draft.Parse($"'cluster':'{Runs.RunWorld.Key.Name}','from':{{{source}}},{mode}{choice}");
+        var at = draft.Beside();
+        draft.Add(at, new RestoreRequest(spec.ToJsonString()));
+        draft.Disturb(at + draft.Seconds(0, 20));
+        if (draft.OneIn(4))
+        {
+            draft.Add(at, new UserAnswer("accept-half-restore"));
+        }
+    }
+
     /// <summary>Without volumes its keys are lost, so retention holds a backup.</summary>
     static void KillShard(Draft draft, TimeSpan at)
     {

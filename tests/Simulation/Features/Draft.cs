@@ -62,5 +62,5 @@ sealed class Draft(Scenario world, Random random)
     public Scenario Finish(ulong seed) =>
         new(seed, Shape with { Features = _first.ToJsonString() }, [.. _incidents.OrderBy(incident => incident.At)]);
 
-    static JsonObject Parse(string fields) => JsonNode.Parse($"{{{fields.Replace('\'', '"')}}}")!.AsObject();
+    public static JsonObject Parse(string fields) => JsonNode.Parse($"{{{fields.Replace('\'', '"')}}}")!.AsObject();
 }

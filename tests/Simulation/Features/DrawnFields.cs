@@ -20,6 +20,7 @@ static class DrawnFields
             .. patch["metadata"]?["annotations"]?.AsObject().Select(note => note.Key) ?? [],
         ],
         UserAnswer answer => [$"slotwise.dev/{answer.Annotation}"],
+        RestoreRequest request => Below("RedisRestore", JsonNode.Parse(request.Spec)),
         BackupRequest { IsPinned: true } => ["RedisBackup.cluster", "RedisBackup.pinned"],
         BackupRequest => ["RedisBackup.cluster"],
         _ => [],

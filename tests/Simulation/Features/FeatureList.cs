@@ -19,6 +19,7 @@ static class FeatureList
         new("spec.backup.keep", "a backup is deleted", world => world.Backups.Deleted.Count > 0),
         new("RedisBackup.pinned", "a pinned backup is completed", world =>
             Completed(world).Any(backup => backup.Spec.Pinned == true)),
+        new(RestoreRequest.Kind, "a RedisRestore is completed", world => world.Restore?.Status?.State == "Completed"),
         new("spec.restoreFrom", "the restore ends", Says("Restored", "Restored")),
         new("spec.restoreFrom.startEmptyIfNoBackup", "the cluster starts empty", Says("Restored", "StartedEmpty")),
         new("spec.follow", "keys are copied", OnAServer(PlayedSource.HasKeysOn)),
@@ -66,6 +67,7 @@ static class FeatureList
             world.Backups.Deleted.Contains(world.Backups.Held!)),
         Answer("accept-findings", "the cluster is promoted", Says("Following", "Promoted")),
         Answer("replace-keys", "keys are copied", OnAServer(PlayedSource.HasKeysOn)),
+        Answer("accept-half-restore", "clients may read", OnAServer(server => server.Users!.LetClientsRead)),
         Answer("reopen", "clients may write", OnAServer(server => server.Users!.LetClientsWrite)),
     ];
 

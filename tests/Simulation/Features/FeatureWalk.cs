@@ -41,6 +41,11 @@ public static class FeatureWalk
             OptionWalk.AddTlsOrAccess(draft);
         }
 
+        if (Groups[seed % Round] == BackupWalk.AddBackups && draft.OneIn(2))
+        {
+            BackupWalk.AddRestoreInPlace(draft);
+        }
+
         return draft.Finish(seed);
     }
 }

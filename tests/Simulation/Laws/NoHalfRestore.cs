@@ -8,6 +8,11 @@ sealed class NoHalfRestore() : Law("19", "no client sees half a restore")
 {
     public override void Tick()
     {
+        if (World.OpenDuringRestore is { } master)
+        {
+            Violated(master, "lets clients read while an exact restore writes", "they take a half for the whole");
+        }
+
         if (World.IsHalfRestored
             && World.Servers.Any(server => !World.SlotsOf(server).IsEmpty && PlayedRestore.IsMarked(server))
             && World.Servers.FirstOrDefault(server => server.Users!.IsOn(AclUser.Default)) is { } open)

@@ -35,4 +35,7 @@ public sealed record OperatorWorld
 
     /// <summary>Whether Jobs and RedisBackups are watched. Without, it is an operator that lacks their CRD.</summary>
     public bool HasBackups { get; init; }
+
+    /// <summary>False for an operator that lacks the CRD of restores.</summary>
+    public bool HasRestores { get; init; }
 }

@@ -123,13 +123,26 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
         var recorder = world.WritesEvents ? events.RunAsync(recording.Token) : Task.CompletedTask;
         var work = fences.Beside(controller.RunAsync);
         using var backups = jobs is null ? null : HostBackups(jobs);
+        using var restores = world.HasRestores ? HostRestores(jobs!) : null;
+        var ofJobs = restores is null ? jobs?.All : [.. jobs!.All, .. jobs.OfRestores];
         var elector = BuildElector(api, process, random, log);
-        await new ControllerHost([.. informers.All, .. jobs?.All ?? []], LeadAsync, elector).RunAsync(stop.Token);
+        await new ControllerHost([.. informers.All, .. ofJobs ?? []], LeadAsync, elector).RunAsync(stop.Token);
         recording.Cancel();
         await recorder;
 
         Task LeadAsync(CancellationToken leading) =>
-            backups is null ? work(leading) : Task.WhenAll(work(leading), backups.RunAsync(leading));
+            backups is null ? work(leading)
+            : restores is null ? Task.WhenAll(work(leading), backups.RunAsync(leading))
+            : Task.WhenAll(work(leading), backups.RunAsync(leading), restores.RunAsync(leading));
+
+        Controller<RedisRestore> HostRestores(JobInformers watched)
+        {
+            var passes = new RedisRestoreController(informers.Caches, watched, api, events, time);
+            var hosted = new Controller<RedisRestore>(passes, RedisClusterController.Options, time, log);
+            watched.Changed += cluster => hosted.Queue.Add(cluster);
+            hosted.WaitFor([.. informers.All, .. watched.All, .. watched.OfRestores]);
+            return hosted;
+        }
 
         Controller<RedisBackup> HostBackups(JobInformers watched)
         {

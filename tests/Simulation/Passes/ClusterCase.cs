@@ -180,6 +180,8 @@ sealed partial class ClusterCase
             {
                 await new RedisBackupController(Caches, Jobs, api, new("system"), new ListedEvents([]), process.Time)
                     .ReconcileAsync(Key, CancellationToken.None);
+                await new RedisRestoreController(Caches, Jobs, api, new ListedEvents(Events), process.Time)
+                    .ReconcileAsync(Key, CancellationToken.None);
             }
 
             return await controller.ReconcileAsync(Key, CancellationToken.None);

@@ -162,6 +162,7 @@ public sealed partial class RunWorld
         {
             TryBlamedValuesAgain();
             WithdrawEndlessBackups();
+            WithdrawEndlessRestore();
             await PassAsync(LookAgain);
             if (IsAtRest())
             {

@@ -45,6 +45,7 @@ public sealed partial class RunWorld
         if (HasFeatures && !_isSilenceDue)
         {
             _answers.RemoveAll(TryAnswer);
+            AttendRestore();
             KeepLargeKeys();
             KeepModuleKeys();
         }

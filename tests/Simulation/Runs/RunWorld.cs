@@ -88,6 +88,7 @@ public sealed partial class RunWorld
             ElectsLeaders = scenario.Seed % 8 == 0,
             WritesEvents = true,
             HasBackups = HasFeatures,
+            HasRestores = HasRestores,
         };
         _operator = new SimulatedOperator(_operators, OperatorName) { Starting = process => process.Time.WallClockError = _clockError };
     }

@@ -48,7 +48,9 @@ abstract class Worker : IContainer
         }
 
         var task = JsonSerializer.Deserialize(text, JobJson.Default.JobTask)!;
-        return task.Source is null ? new PlayedBackup(world, start, task) : new PlayedRestore(world, start, task);
+        return task.Source is null ? new PlayedBackup(world, start, task)
+            : task.InPlace is { } inPlace ? new PlayedInPlace(world, start, inPlace)
+            : new PlayedRestore(world, start, task);
     }
 
     public void RunPreStop(Action done) => done();

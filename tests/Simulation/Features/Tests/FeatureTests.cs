@@ -17,6 +17,7 @@ public sealed class FeatureTests
         [
             .. FieldsOf(typeof(RedisClusterSpec), "spec"),
             .. FieldsOf(typeof(RedisBackupSpec), "RedisBackup"),
+            .. FieldsOf(typeof(RedisRestoreSpec), "RedisRestore"),
             .. typeof(RedisClusterAnnotations).GetFields().Select(annotation => $"{annotation.GetValue(null)}"),
             .. declaredElsewhere.Select(name => $"slotwise.dev/{name}"),
         ];
@@ -92,6 +93,21 @@ public sealed class FeatureTests
         Assert.Null(world.Violation);
         Assert.Equal("backup-1", world.Backups.Held);
         Assert.Empty(world.Backups.Deleted);
+    }
+
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void Worlds_with_a_restore_in_place_keep_the_laws()
+    {
+        var worlds = ScenarioGenerator.Draw(FeatureWalk.FirstSeed, 500)
+            .Where(world => DrawnFields.Of(world).Contains("RedisRestore.cluster"));
+
+        var survey = Survey.Of(worlds, enumeratesCrashes: false);
+
+        var report = SurveyReport.Write(survey, "restores", TimeSpan.Zero);
+        TestContext.Current.TestOutputHelper!.WriteLine(report);
+        Assert.Empty(survey.Failures.Select(failure => $"{failure.Violation}"));
+        Assert.Matches(@"a RedisRestore is completed \| \d+ \| [1-9]", report);
     }
 
     /// <summary>A type of Kubernetes counts as one field.</summary>

@@ -14,6 +14,8 @@ sealed class ObjectKind
         [typeof(RedisCluster)] = Define<RedisCluster>((obj, metadata) => obj with { Metadata = metadata }, hasStatus: true, hasGeneration: true),
         [typeof(RedisBackup)] = Define<RedisBackup>(
             (obj, metadata) => obj with { Metadata = metadata }, hasStatus: true, hasGeneration: true),
+        [typeof(RedisRestore)] = Define<RedisRestore>(
+            (obj, metadata) => obj with { Metadata = metadata }, hasStatus: true, hasGeneration: true),
         [typeof(V1Job)] = Define<V1Job>((obj, metadata) => obj with { Metadata = metadata }, hasStatus: true),
         [typeof(V1Pod)] = Define<V1Pod>((obj, metadata) => obj with { Metadata = metadata }, hasStatus: true),
         [typeof(V1StatefulSet)] = Define<V1StatefulSet>((obj, metadata) => obj with { Metadata = metadata }, hasStatus: true, hasGeneration: true),

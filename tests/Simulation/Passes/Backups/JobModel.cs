@@ -7,6 +7,7 @@ using Slotwise.Simulation.Kubernetes.Control;
 using Slotwise.Simulation.Kubernetes.Objects;
 using Slotwise.Simulation.Operators;
 using Slotwise.Simulation.Redis.Data;
+using Slotwise.Simulation.Workers;
 using Slotwise.Simulation.World;
 
 namespace Slotwise.Simulation.Passes.Backups;
@@ -31,7 +32,7 @@ sealed class JobModel
     readonly Store _store;
     readonly HashSet<string> _halfDone = [];
 
-    public JobModel(ClusterCase world)
+    public JobModel(ClusterCase world, bool hasRestores = false)
     {
         (_world, _store) = (world, world.Kubernetes.Store);
         var process = new Process(world.Simulator, "informers");
@@ -40,7 +41,8 @@ sealed class JobModel
         {
             FindImage = (_, out image) => (image = "slotwise") is not null,
         };
-        process.Start(() => Task.WhenAll(world.Jobs.All.Select(informer => informer.RunAsync(default))));
+        var informers = world.Jobs.All.Concat(hasRestores ? world.Jobs.OfRestores : []);
+        process.Start(() => Task.WhenAll(informers.Select(informer => informer.RunAsync(default))));
         Tick();
     }
 
@@ -48,6 +50,9 @@ sealed class JobModel
 
     /// <summary>How many Jobs have done all their work.</summary>
     public int Finished { get; private set; }
+
+    /// <summary>The stage in which the Job of a RedisRestore takes its <see cref="Course"/>.</summary>
+    public RestoreStage TurningPoint { get; set; } = RestoreStage.Writing;
 
     public JobTask? LastTask { get; private set; }
 
@@ -92,6 +97,11 @@ sealed class JobModel
     {
         var text = job.Spec!.Template!.Spec!.Containers[0].Env![0].Value!;
         var task = LastTask = JsonSerializer.Deserialize(text, JobJson.Default.JobTask)!;
+        if (task.InPlace is { } inPlace)
+        {
+            return WorkInPlace(job.Metadata.Uid!, inPlace);
+        }
+
         var isFirstHalf = _halfDone.Add(job.Metadata.Uid!);
         if (!isFirstHalf && Course != JobCourse.EndsWell)
         {
@@ -116,6 +126,32 @@ sealed class JobModel
         return task.Source is null
             ? new JobReport(JobReport.Completed, "") { Backup = stored with { Consistent = true } }
             : new JobReport(JobReport.Restored, "");
+    }
+
+    JobReport? WorkInPlace(string job, InPlaceTask task)
+    {
+        var masters = _world.Servers.Where(server => server.View is { IsMaster: true, Slots.IsEmpty: false }).ToList();
+        if (masters.Sum(master => master.View.Slots.Count) != SlotSet.SlotCount)
+        {
+            return null;
+        }
+
+        var play = new InPlacePlay(task, () => _store.List<V1Pod>()
+            .Any(pod => pod.Metadata.IsControlledBy(job) && pod.Status!.Phase == "Running"));
+        var stage = play.Listen(masters);
+        Assert.False(stage == RestoreStage.BackingUp && _world.Servers.Any(server => server.Users!.LetClientsWrite));
+        if (stage == RestoreStage.Writing && _halfDone.Add(job))
+        {
+            return play.Write(masters, isLast: false);
+        }
+
+        if (stage == TurningPoint && Course != JobCourse.EndsWell)
+        {
+            return Course == JobCourse.EndsBadly ? new JobReport("StoreRefused", "the store refuses") : null;
+        }
+
+        Finished += stage == RestoreStage.Writing ? 1 : 0;
+        return stage == RestoreStage.Writing ? play.Write(masters, isLast: true) : null;
     }
 
     void Restore(bool isHalf)

@@ -1,5 +1,6 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 
 namespace Slotwise.Simulation.Passes.Failover;
@@ -19,6 +20,8 @@ public sealed class LostShardTests
         world.Run(2);
 
         Assert.Equal("SlotsLost", world.Condition("Stalled").Reason);
+        Assert.Contains(
+            $"slotwise restore orders -n default --id before-loss --slots {slots}", world.Condition("Stalled").Message);
         Assert.Contains("spec.recovery.lostSlots to Reassign", world.Condition("Stalled").Message, StringComparison.Ordinal);
         Assert.All(world.Servers, server => Assert.False(server.View.Slots.Overlaps(slots)));
     }
@@ -38,6 +41,7 @@ public sealed class LostShardTests
 
         Assert.Equal(slots, world.Master(1).View.Slots);
         Assert.Contains(world.Events, line => line.StartsWith($"Warning SlotsReassigned: {world.Master(1).Name} was given slots {slots} empty", StringComparison.Ordinal));
+        Assert.Equal(slots, world.Caches.Secrets.List().Select(LossNote.Of).OfType<LossNote>().Single().Lost?.Slots);
         world.Forget(slots);
         world.AssertWhole(3, 1);
     }

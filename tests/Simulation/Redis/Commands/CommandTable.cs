@@ -64,7 +64,8 @@ static class CommandTable
             "ACL LIST" => RespValue.Array([.. server.Users?.List(server.Profile).Select(RespValue.Text) ?? []]),
             "ACL SETUSER" => server.Users?.Set(command.ArgumentText(2), [.. Texts(command, 3)]) is { } error ? RespValue.Error(error) : RespValue.Ok,
             "ACL DELUSER" => RespValue.Integer(server.Users?.Delete(Texts(command, 2)) ?? 0),
-            "CLIENT LIST" => RespValue.Text($"id=1 resp=3 lib-name={server.ClientLibrary}\n"),
+            "CLIENT LIST" =>
+                RespValue.Text($"id=1 resp=3 lib-name={server.ClientLibrary}\n{server.JobClient?.Invoke()}"),
             "CLIENT KILL" => RespValue.Integer(server.Replication.KillMasterLink()),
             "WAIT" => RespValue.Integer(server.Replication.Wait()),
             "ROLE" when server.Replication.IsOff => RespValue.Array(RespValue.Text("master")),
@@ -80,10 +81,17 @@ static class CommandTable
                    select RespValue.Array(RespValue.Text("library_code"), RespValue.Text(code)),
             ]),
             "FUNCTION LIST" => RespValue.Array([.. keys.Functions.Select(library => RespValue.Text(library))]),
+            "FUNCTION DELETE" => DeleteFunctions(server, command.ArgumentText(2)),
             "FUNCTION DUMP" => RespValue.Text(string.Join(',', keys.Functions)),
             "FUNCTION RESTORE" => RestoreFunctions(server, command),
             _ => RespValue.Error($"ERR unknown command '{name}'"),
         };
+    }
+
+    static RespValue DeleteFunctions(ServerProcess server, string library)
+    {
+        server.Data.Write(new(WriteKind.Functions) { Functions = server.Data.Keys.Functions.Remove(library) });
+        return RespValue.Ok;
     }
 
     static IEnumerable<string> Texts(RedisCommand command, int from) => Enumerable.Range(from, command.Arguments.Length - from).Select(command.ArgumentText);

@@ -88,6 +88,9 @@ public sealed class ServerProcess
 
     internal ServerData Data { get; }
 
+    /// <summary>The line of CLIENT LIST for the Job of a RedisRestore, while that runs.</summary>
+    public Func<string?>? JobClient { get; set; }
+
     /// <summary>The library that CLIENT LIST names.</summary>
     internal string ClientLibrary { get; set; } = "";
 

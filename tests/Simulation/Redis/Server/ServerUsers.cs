@@ -60,6 +60,8 @@ public sealed class ServerUsers
     /// <summary>Whether a client with the right password may SET.</summary>
     public bool LetClientsWrite => IsOn(AclUser.Default) && !HasRule(AclUser.Default, "-@write");
 
+    public bool LetClientsRead => IsOn(AclUser.Default) && !HasRule(AclUser.Default, "-@read");
+
     /// <summary>A module's command is in no category, so only its name or its keys close it.</summary>
     public bool LetClientsCall(ServerModule module) =>
         IsOn(AclUser.Default) && !HasRule(AclUser.Default, $"-{module.Command}") && !HasRule(AclUser.Default, "%R~*");

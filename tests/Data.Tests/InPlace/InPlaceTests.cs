@@ -1,0 +1,248 @@
+using Slotwise.Data.Tests.Following;
+using Slotwise.Redis;
+
+namespace Slotwise.Data.Tests.InPlace;
+
+/// <summary>The Job of a RedisRestore on real servers.</summary>
+public sealed class InPlaceTests : IDisposable
+{
+    readonly TestStore _store = new();
+
+    public void Dispose() => _store.Dispose();
+
+    [Theory]
+    [InlineData("redis 7.0")]
+    [InlineData("redis 8.8", Explicit = true)]
+    [InlineData("valkey 9", Explicit = true)]
+    public async Task An_exact_restore_is_counted_made_and_undone(string server)
+    {
+        await using var cluster = await LocalCluster.StartAsync(server, shards: 2, replicas: 1);
+        await Contents.FillAsync(cluster, seed: 1, hasFieldTtls: server != "redis 7.0", keys: 30);
+        await RunAsync(cluster, "SET gone 1", "SET value 1", "SET ttl 1", "SETRANGE large 5000000 x");
+        var backup = await _store.BackUpAsync(cluster);
+        var good = await Contents.DescribeAsync(cluster.Masters);
+        await RunAsync(cluster, "DEL gone", "SET value 2", "EXPIRE ttl 9999", "SET a 1", "SET b 1", "SET  1");
+        await cluster.RunOnAsync(0, "FUNCTION", "LOAD", "REPLACE", Contents.Library.Replace("42", "43"));
+        await using var restore = new PlayedOperator(cluster, _store);
+
+        Assert.Equal(new(backup.Id, Added: 1, Changed: 2, Deleted: 3, Kept: 31), await restore.CheckAsync());
+        await RunAsync(cluster, "SET last 1");
+        var bad = await Contents.DescribeAsync(cluster.Masters);
+        await restore.ApproveAsync();
+
+        Assert.Equal(good, await Contents.DescribeAsync(cluster.Masters));
+        Assert.Equal("42", $"{await cluster.RunOnAsync(0, "FCALL", "answer", 0)}");
+        Assert.DoesNotContain(true, await MarksAsync(cluster.Nodes.Select(node => node.Connection)));
+        Assert.Equal(backup.Id, (await PreviewAsync(new(cluster, _store))).Source);
+        await RestoreAsync(new(cluster, _store) { Source = restore.Source with { Id = restore.UndoBackup } });
+        Assert.Equal(bad, await Contents.DescribeAsync(cluster.Masters));
+    }
+
+    [Fact]
+    public async Task Only_chosen_keys_change_and_Missing_overwrites_none()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0");
+        await RunAsync(cluster, "MSET {a}1 old {a}2 old", "MSET {b}1 old {b}2 old");
+        await _store.BackUpAsync(cluster);
+        await cluster.FlushAsync();
+        await RunAsync(cluster, "MSET {a}2 new {a}3 new", "MSET {b}2 new {b}3 new");
+        var lostAt = (await _store.BackUpAsync(cluster)).TakenAt;
+        var slot = new KeyChoice(null, null) { Slots = SlotSet.Of(SlotHash.Of("a")) };
+
+        await RestoreAsync(new(cluster, _store) { IsExact = false, Choice = slot, LostAt = lostAt });
+        Assert.Equal("old new new - new new", await ValuesAsync());
+        await RestoreAsync(new(cluster, _store) { Choice = new(null, ["{b}*"]), LostAt = lostAt });
+        Assert.Equal("old new new old old -", await ValuesAsync());
+        await RestoreAsync(new(cluster, _store) { Choice = slot });
+        Assert.Equal("- new new old old -", await ValuesAsync());
+
+        async Task<string> ValuesAsync()
+        {
+            var values = await Task.WhenAll(
+                from tag in "ab" from number in "123" select cluster.RunAsync("GET", $"{{{tag}}}{number}"));
+            return string.Join(' ', values.Select(value => value.IsNull ? "-" : value.AsText()));
+        }
+    }
+
+    [Fact]
+    public async Task Bad_input_is_refused_by_the_check_and_a_full_server_is_restored()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0");
+        await RunAsync(cluster, "SET small 1");
+        var small = new RestoreSource(_store.Store, null) { Id = (await _store.BackUpAsync(cluster)).Id };
+        await RunAsync(cluster, "SETRANGE large 9000000 x");
+        var large = await _store.BackUpAsync(cluster);
+        await cluster.RunOnAsync(0, "CONFIG", "SET", "maxmemory", 6_000_000);
+
+        await TestStore.FailsAsync(Failure.DoesNotFit, "has room for", PreviewAsync(new(cluster, _store)));
+        await TestStore.FailsAsync(
+            Failure.DoesNotFit, "has room for", PreviewAsync(new(cluster, _store) { Choice = new(null, ["s*"]) }));
+        await TestStore.FailsAsync(
+            Failure.NothingChosen,
+            "matches no key",
+            PreviewAsync(new(cluster, _store) { IsExact = false, Choice = new(null, ["x*"]) }));
+        await File.AppendAllTextAsync(_store.PathOf(large), "damage");
+        await TestStore.FailsAsync(Failure.BadFile, large.Id, PreviewAsync(new(cluster, _store)));
+        var wiping = await PreviewAsync(new(cluster, _store) { Source = small, Choice = new(null, ["l*"]) });
+        Assert.Contains("delete 1 and keep 0; the source has none of the chosen keys", wiping.Describe());
+        Assert.Equal(2, await cluster.CountAsync());
+
+        await RestoreAsync(new(cluster, _store) { Source = small });
+        Assert.Equal((1, 6_000_000), (await cluster.CountAsync(), (await cluster.InfoAsync(0)).MaxMemory));
+    }
+
+    [Fact]
+    public async Task Half_a_restore_is_marked_and_hidden_and_goes_on_after_a_failover_with_its_own_source()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0", shards: 1, replicas: 1);
+        await RunAsync(cluster, "RPUSH jobs a b");
+        await _store.BackUpAsync(cluster);
+        var good = await Contents.DescribeAsync(cluster.Masters);
+        await RunAsync(cluster, "DEL jobs", "SET bad 1");
+        await using var restore = new PlayedOperator(cluster, _store);
+        await restore.SetUserAsync("app", "on >app ~* +@all");
+        await using var worker = await cluster.Nodes[0].Server.ConnectAsync(new("app", "app"));
+        await using var reader = await cluster.Nodes[0].Server.ConnectAsync(new("app", "app"));
+        var popping = worker.ExecuteAsync([new("BLPOP", "jobs", 0)], TimeSpan.FromMinutes(9), default);
+        await LocalCluster.UntilAsync(async () => (await cluster.InfoAsync(0))["blocked_clients"] == "1");
+
+        await StopHalfwayAsync(restore, cluster);
+
+        await Assert.ThrowsAnyAsync<RedisException>(() => popping);
+        Assert.DoesNotContain(false, await MarksAsync(cluster.Nodes.Select(node => node.Connection)));
+        RedisCommand[] reads =
+            [new("EXISTS", "jobs"), new("DBSIZE"), new("SCAN", 0), new("EVAL", "return redis.call('dbsize')", 0)];
+        var replies = await reader.ExecuteAsync(reads, TimeSpan.FromMinutes(1), default);
+        Assert.All(replies, reply => Assert.True(reply.IsError));
+        await cluster.FailOverAsync(0);
+        await restore.StartPod();
+        Assert.Equal(good, await Contents.DescribeAsync(cluster.Masters));
+        Assert.DoesNotContain(true, await MarksAsync(cluster.Masters));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_standby_keeps_its_keys_during_half_a_restore_and_gets_the_whole()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0");
+        await RunAsync(cluster, "SET good 1");
+        await _store.BackUpAsync(cluster);
+        await RunAsync(cluster, "DEL good", "SET bad 1");
+        await using var restore = new PlayedOperator(cluster, _store);
+        await restore.SetUserAsync("app", "on >app ~* +@all");
+        await using var standby = await Standby.MakeAsync(cluster.Endpoint, shards: 1);
+        standby.Source = standby.Source with { Login = new("app", "app") };
+        await standby.Start().CatchUpAsync();
+
+        await StopHalfwayAsync(restore, cluster);
+
+        await standby.AwaitAsync(report => report.SyncedAt < report.SawRestoreAt);
+        Assert.Equal("1", await standby.GetAsync("bad"));
+        await restore.StartPod();
+        await standby.AwaitAsync(Failure.SourceRefused);
+        await restore.SetUserAsync("app", "~* +@all");
+        await standby.AssertEqualsAsync(cluster);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Files_that_have_changed_since_the_approval_are_not_restored()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0");
+        var expired = new byte[] { 252, 1, 0, 0, 0, 0, 0, 0, 0, 0, 1, (byte)'e', 1, 1 };
+        var name = _store.Add(TestStore.Rdb([.. expired, 0, 1, (byte)'k', 1, (byte)'1'])).Stored.Name;
+        await RunAsync(cluster, "SET e renewed");
+        var source = new RestoreSource(_store.Store, null) { Files = [name] };
+        await using var restore = new PlayedOperator(cluster, _store) { Source = source };
+
+        Assert.EndsWith("delete 1 and keep 0; 1 key has expired since", (await restore.CheckAsync()).Describe());
+        await restore.ApproveAsync();
+        await File.WriteAllBytesAsync(Path.Combine(_store.Root, name), TestStore.Rdb());
+
+        await TestStore.FailsAsync(Failure.SourceChanged, "was approved", restore.StartPod());
+        Assert.Equal((1, "1"), (await cluster.CountAsync(), (await cluster.RunAsync("GET", "k")).AsText()));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Values_of_modules_and_of_unknown_formats_are_restored()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 8.8");
+        await using var spare =
+            await LocalCluster.StartServerAsync("redis 8.8", "--cluster-enabled", "no", "--dir", _store.Root);
+        await RunAsync(cluster, "VADD vectors VALUES 2 1 2 a");
+        var withMetadata = _store.Add(TestStore.Rdb([243, 0, 0, 1, .. "k"u8, 1, .. "1"u8])).Stored.Name;
+        var backup = await _store.BackUpAsync(cluster);
+        var source = new RestoreSource(_store.Store, null) { Files = [backup.Id, withMetadata] };
+        await RunAsync(cluster, "VADD vectors VALUES 2 3 1 b", "SET k 2");
+        await using var restore =
+            new PlayedOperator(cluster, _store) { Source = source, Loader = new(spare.Endpoint, _store.Root) };
+
+        Assert.Equal(2, (await restore.CheckAsync()).Changed);
+        await restore.ApproveAsync();
+
+        Assert.Equal("1 1", $"{await cluster.RunAsync("VCARD", "vectors")} {await cluster.RunAsync("GET", "k")}");
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_full_cache_comes_back_and_so_does_an_empty_one()
+    {
+        await using var cluster = await LocalCluster.StartAsync(
+            "redis 7.0", shards: 1, replicas: 0, "--maxmemory", "12mb", "--maxmemory-policy", "allkeys-lru");
+        var empty = new RestoreSource(_store.Store, null) { Id = (await _store.BackUpAsync(cluster)).Id };
+        await cluster.FillAsync(80_000);
+        var full = await _store.BackUpAsync(cluster);
+
+        await RestoreAsync(new(cluster, _store));
+        Assert.InRange(await cluster.CountAsync(), full.Keys * 8 / 10, full.Keys);
+        await RestoreAsync(new(cluster, _store) { Source = empty });
+        Assert.Equal(0, await cluster.CountAsync());
+    }
+
+    static async Task RunAsync(LocalCluster cluster, params string[] commands)
+    {
+        foreach (var command in commands)
+        {
+            await cluster.RunAsync([.. command.Split(' ')]);
+        }
+    }
+
+    static Task<bool[]> MarksAsync(IEnumerable<RedisConnection> servers) =>
+        Task.WhenAll(servers.Select(server => server.ExecuteAsync(HalfMark.Read)));
+
+    static async Task<RestorePreview> PreviewAsync(PlayedOperator restore)
+    {
+        await using (restore)
+        {
+            return await restore.CheckAsync();
+        }
+    }
+
+    static async Task RestoreAsync(PlayedOperator restore)
+    {
+        await using (restore)
+        {
+            await restore.CheckAsync();
+            await restore.ApproveAsync();
+        }
+    }
+
+    /// <summary>Another backup becomes the latest, and the store fails once the keys are deleted.</summary>
+    async Task StopHalfwayAsync(PlayedOperator restore, LocalCluster cluster)
+    {
+        var isBroken = false;
+        restore.Source = restore.Source with { Store = new WatchedStore(_store.Store, _ => FailIfBroken()) };
+        await restore.CheckAsync();
+        await _store.BackUpAsync(cluster);
+        await restore.SetUserAsync("app", HalfMark.Denial);
+        isBroken = true;
+        await TestStore.FailsAsync(Failure.StoreRefused, "broken", restore.ApproveAsync());
+        isBroken = false;
+        Assert.Equal(0, await cluster.CountAsync());
+
+        void FailIfBroken()
+        {
+            if (isBroken)
+            {
+                throw new TransferException(Failure.StoreRefused, "broken");
+            }
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using Slotwise.Data.Backups;
+using Slotwise.Data.InPlace;
+using Slotwise.Data.Servers;
+using Slotwise.Redis;
+
+namespace Slotwise.Data.Tests.InPlace;
+
+/// <summary>Starts the Job of a RedisRestore, and gives it the operator's very rules of each stage.</summary>
+sealed class PlayedOperator(LocalCluster cluster, TestStore store) : IAsyncDisposable
+{
+    readonly string _run = $"{Guid.NewGuid():N}";
+    readonly CancellationTokenSource _stop = new();
+    string _source = "";
+
+    public RestoreSource Source { get; set; } = new(store.Store, store.Key) { Id = "latest" };
+
+    public bool IsExact { get; init; } = true;
+
+    public KeyChoice Choice { get; init; } = KeyChoice.None;
+
+    public Loader? Loader { get; init; }
+
+    public DateTimeOffset? LostAt { get; init; }
+
+    public Task<ImportResult> Pod { get; private set; } = null!;
+
+    public string? UndoBackup { get; private set; }
+
+    public Task<ImportResult> StartPod()
+    {
+        var undo = new Backup(ListAsync, store.Store, "shop", TestStore.Owner) { IsPinned = true, BeforeRestore = "r" };
+        var restore = new InPlaceRestore(ListAsync, Source, _run)
+        {
+            IsExact = IsExact,
+            Undo = undo,
+            Choice = Choice,
+            Loader = Loader,
+            LostAt = LostAt,
+        };
+        Pod = Task.Run(() => restore.RunAsync(progress => progress.Phase, _stop.Token));
+        return Pod;
+    }
+
+    public async Task<RestorePreview> CheckAsync()
+    {
+        await GrantAsync(RestoreStage.Checking);
+        _ = StartPod();
+        var preview = await HearAsync(signal => signal.Preview);
+        _source = preview.Source;
+        return preview;
+    }
+
+    public async Task<ImportResult> ApproveAsync()
+    {
+        if (IsExact)
+        {
+            await GrantAsync(RestoreStage.BackingUp);
+            UndoBackup = await HearAsync(signal => signal.UndoBackup);
+        }
+
+        await GrantAsync(RestoreStage.Writing);
+        return await Pod;
+    }
+
+    public Task SetUserAsync(string name, string rules) => Task.WhenAll(
+        cluster.Nodes.Select(node => node.Connection.ExecuteAsync(ServerCommands.AclSetUser(name, rules.Split(' ')))));
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await Task.WhenAny(Pod);
+        _stop.Dispose();
+    }
+
+    Task GrantAsync(RestoreStage stage) => SetUserAsync(
+        RestoreGrant.User,
+        $"reset on >secret {InPlaceRights.Reading}{InPlaceRights.During(new(_run, stage, _source), IsExact)}");
+
+    async Task<IReadOnlyList<ServerAddress>> ListAsync(CancellationToken token) =>
+        [.. (await cluster.ListAsync(token)).Select(one => one with { Login = new(RestoreGrant.User, "secret") })];
+
+    async Task<T> HearAsync<T>(Func<RestoreSignal, T?> pick)
+        where T : class
+    {
+        T? heard = null;
+        await LocalCluster.UntilAsync(async () =>
+        {
+            await (Pod.IsCompleted ? Pod : Task.CompletedTask);
+            var signals = await cluster.Masters.First().ExecuteAsync(RestoreSignal.Read);
+            heard = signals.Where(signal => signal.Run == _run).Select(pick).LastOrDefault();
+            return heard is not null;
+        });
+        return heard!;
+    }
+}

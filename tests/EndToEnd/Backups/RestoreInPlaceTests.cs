@@ -1,0 +1,98 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Slotwise.EndToEnd.Clusters;
+
+namespace Slotwise.EndToEnd.Backups;
+
+/// <summary>Restores into running clusters, by the commands that messages give.</summary>
+public sealed class RestoreInPlaceTests(KubernetesFixture kubernetes) : BackupTest(kubernetes)
+{
+    const string Storage = "storage: {size: 1Gi}";
+
+    [Fact]
+    public async Task An_undo_restarts_nothing_and_can_be_undone()
+    {
+        var cluster = await StartAsync("undo", shards: 2, replicas: 1, Storage);
+        var processes = await cluster.ProcessesAsync();
+        await cluster.WriteKeysAsync(110);
+        await RunAsync(cluster, "SET", "key:1", "wrong");
+        await RunAsync(cluster, "DEL", "key:2");
+        string[] exact = ["restore", "orders", "-n", cluster.Namespace, "--backup", "good", "--mode", "Exact"];
+
+        Assert.Contains("add 1 key, change 1, delete 10 and keep 98", await SlotwiseAsync([.. exact, "--dry-run"]));
+        var done = await SlotwiseAsync([.. exact, "--yes"]);
+
+        Assert.Equal(100, await cluster.CountKeysAsync());
+        Assert.Contains("value:1", await RunAsync(cluster, "GET", "key:1"));
+        Assert.Contains("OK", await RunAsync(cluster, "SET", "later", "1"));
+        await SlotwiseAsync([.. FindCommand(done), "--yes"]);
+        Assert.Equal(109, await cluster.CountKeysAsync());
+        Assert.Contains("wrong", await RunAsync(cluster, "GET", "key:1"));
+        await cluster.WaitUntilReadyAsync();
+        Assert.Equal(processes, await cluster.ProcessesAsync());
+    }
+
+    [Fact]
+    public async Task A_lost_shard_is_refilled_from_before_its_loss_and_no_other_key_returns()
+    {
+        var cluster = await StartAsync("refill", shards: 2, replicas: 0);
+        await Kubernetes.LocalkubeAsync("kill", "orders-0-0", "-n", cluster.Namespace);
+        await EventuallyAsync("the loss is reported", async () =>
+            (await cluster.EventsAsync()).Any(line => line.Contains("KeysLost")) ? null : "it is not");
+        await cluster.WaitUntilReadyAsync();
+        await BackUpAsync(cluster, "after");
+        var lost = 100 - await cluster.CountKeysAsync();
+        await cluster.AskAllAsync("FLUSHALL");
+        var doctor = await Kubernetes.SlotwiseAsync("doctor", "orders", "-n", cluster.Namespace);
+
+        var status = JsonNode.Parse(await SlotwiseAsync([.. FindCommand(doctor.Output), "-o", "json"]))!;
+
+        Assert.InRange(lost, 1, 99);
+        Assert.Equal((lost, lost), ((int)status["added"]!, await cluster.CountKeysAsync()));
+    }
+
+    [Fact]
+    public async Task Half_a_restore_stays_hidden_in_a_recreated_cluster_until_it_is_replaced()
+    {
+        var cluster = await StartAsync("half", shards: 1, replicas: 0, Storage);
+        await RunAsync(cluster, "DEL", "key:1");
+        await SlotwiseAsync("restore", "orders", "-n", cluster.Namespace);
+        await RunAsync(cluster, "DEL", "key:2");
+
+        // As if the shard had come back from a file of the middle of a restore. An annotation has the operator look.
+        await RunAsync(cluster, "FUNCTION", "LOAD", Redis.HalfMark.Write.ArgumentText(3));
+        await Kubernetes.KubectlAsync(
+            "annotate", "rdc/orders", "-n", cluster.Namespace, "slotwise.dev/accept-half-restore=yes");
+        await cluster.WaitForConditionAsync("ReadOnly", "Restoring");
+        await cluster.DeleteAsync();
+        await cluster.ApplyAsync(1, 0, ToClaim, Storage);
+        await cluster.WaitForConditionAsync("ReadOnly", "Restoring");
+
+        Assert.Matches("NOPERM|NOAUTH|WRONGPASS", await RunAsync(cluster, "GET", "key:1"));
+        await SlotwiseAsync([.. FindCommand((await cluster.ConditionsAsync())["Restoring"].Message), "--yes"]);
+        await cluster.WaitUntilReadyAsync();
+        Assert.Equal(100, await cluster.CountKeysAsync());
+    }
+
+    static string[] FindCommand(string text)
+    {
+        var command = Regex.Match(
+            Regex.Replace(text, @"\s+", " "), @"slotwise (restore .*? (--mode Exact|--slots [\d,-]+))");
+        Assert.True(command.Success, text);
+        return command.Groups[1].Value.Split(' ');
+    }
+
+    static async Task<string> RunAsync(TestCluster cluster, params string[] command) =>
+        (await cluster.CliAsync(["-c", "-h", (await cluster.AddressesAsync())[0], .. command])).Output;
+
+    async Task<TestCluster> StartAsync(string name, int shards, int replicas, params string[] spec)
+    {
+        var cluster = (await CreateNamespaceAsync(name)).Cluster("orders");
+        await CreateClaimAsync(cluster);
+        await cluster.ApplyAsync(shards, replicas, [ToClaim, .. spec]);
+        await cluster.WaitUntilReadyAsync();
+        await cluster.WriteKeysAsync(100);
+        await BackUpAsync(cluster, "good");
+        return cluster;
+    }
+}

@@ -1,0 +1,96 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Entities;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Kubernetes.Stored;
+using Slotwise.Reconcilers.Backups;
+using Slotwise.Reconcilers.Objects;
+using Slotwise.Redis;
+using Slotwise.Tools.Backups;
+
+namespace Slotwise.Reconcilers.Tests.Backups;
+
+/// <summary>The pod of a RedisRestore, its note, and the backups that it needs.</summary>
+public sealed class InPlaceObjectTests
+{
+    const string Id = "orders-20261228-011358.634-7692c3ad3500000000-pinned";
+
+    static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch;
+    static readonly BackupStore Own = new() { Volume = new() { ClaimName = "backups" } };
+
+    static readonly RedisCluster Cluster = new()
+    {
+        Metadata = new() { Name = "orders", NamespaceProperty = "shop", Uid = "1" },
+        Spec = new() { Shards = 1, Image = "redis:7.0", Backup = new() { Store = Own } },
+    };
+
+    static readonly RedisRestore Restore = new()
+    {
+        Metadata = new() { Name = "undo", NamespaceProperty = "shop", Uid = "2", CreationTimestamp = Now },
+        Spec = new() { Cluster = "orders", From = new() { Id = "latest" } },
+    };
+
+    [Theory]
+    [InlineData("backups", "/store")]
+    [InlineData("other", "/store /undo-store")]
+    public void Each_claim_is_mounted_once(string source, string paths)
+    {
+        var task = TaskOf(new() { Volume = new() { ClaimName = source } }, Own);
+
+        Assert.Equal(paths.Split(' '), ContainerOf(task).VolumeMounts!.Skip(1).Select(mount => mount.MountPath));
+        Assert.Equal(paths.Split(' ')[^1], StoreMount.ForUndo(task).Directory);
+    }
+
+    [Theory]
+    [InlineData("ours")]
+    [InlineData(null)]
+    public void The_pinned_backup_never_uses_the_login_of_the_source(string? own)
+    {
+        var task = TaskOf(BucketWith("theirs"), BucketWith(own));
+        var secrets = ContainerOf(task).Env!.ToDictionary(one => one.Name, one => one.ValueFrom?.SecretKeyRef?.Name);
+
+        Assert.Equal("theirs", secrets["AWS_ACCESS_KEY_ID"]);
+        Assert.Equal(own, StoreMount.ReadForUndo(task, "AWS_ACCESS_KEY_ID", secrets.GetValueOrDefault));
+
+        static BackupStore BucketWith(string? secret) =>
+            new() { S3 = new() { Bucket = "b", CredentialsSecret = secret is null ? null : new() { Name = secret } } };
+    }
+
+    [Fact]
+    public void A_result_comes_back_with_its_namespace_and_an_approval_fits_no_other_cluster()
+    {
+        var run = RestoreRun.Begin(Restore, Cluster, Now) with { Stage = RestoreStage.Ended, Result = new("", "") };
+        var back = Restore with { Metadata = Restore.Metadata.With(RestoreRun.Annotation.To(run)) with { Uid = "3" } };
+        var other = Cluster with { Metadata = Cluster.Metadata with { Uid = "4" } };
+
+        Assert.False(RestoreRun.IsOpen(back));
+        Assert.True(RestoreRun.IsOpen(back with { Spec = back.Spec with { Mode = RestoreMode.Exact } }));
+        Assert.NotEqual(run.Approval, RestoreRun.Begin(Restore, other, Now).Approval);
+    }
+
+    [Fact]
+    public void Retention_and_deletion_spare_the_source_and_the_way_back()
+    {
+        var uses = new BackupUses(BackupId.Parse(Id)!, JobStores.PlaceOf(Own, "shop"), [Cluster], []);
+        var half = Cluster with { Status = new() { Conditions = [new() { Type = "Restoring", Status = "True" }] } };
+
+        Assert.True(BackupPlan.MayRestoreFrom(Restore, Cluster, Now));
+        Assert.True(IsNeededWith(null));
+        Assert.True(IsNeededWith(new() { Source = Id }));
+        Assert.True(IsNeededWith(new() { Source = "other", UndoBackup = Id }));
+        Assert.False(IsNeededWith(new() { Source = "other" }));
+        Assert.Null(uses.Unfinished);
+        Assert.NotNull((uses with { Clusters = [half] }).Unfinished);
+
+        bool IsNeededWith(RedisRestoreStatus? status) =>
+            (uses with { Restores = [Restore with { Status = status }] }).OpenRestore is not null;
+    }
+
+    static JobTask TaskOf(BackupStore source, BackupStore undo) => new("shop", "orders", source)
+    {
+        Source = new("latest", null, []),
+        InPlace = new("undo", "run", IsExact: true, Slots: null) { UndoStore = undo },
+    };
+
+    static V1Container ContainerOf(JobTask task) =>
+        JobObjects.Build(Cluster, Cluster, task, new(), isOpenShift: false).Spec!.Template!.Spec!.Containers[0];
+}
