@@ -52,6 +52,7 @@ nav:
   - Reference:
       - RedisCluster: reference.md
       - RedisBackup: reference-redisbackups.md
+      - RedisRestore: reference-redisrestores.md
       - CLI: cli.md
       - Metrics: metrics.md
       - Guarantees and limits: availability.md
@@ -63,6 +64,7 @@ nav:
       - Networks: reference-networks.md
       - Modules: reference-modules.md
       - Backups: reference-backups.md
+      - Restores in place: reference-restores.md
       - Files of other servers: reference-imports.md
       - Following: following.md
       - Clients: reference-clients.md
