@@ -36,6 +36,7 @@ sealed class PlayedOperator(LocalCluster cluster, TestStore store) : IAsyncDispo
             Choice = Choice,
             Loader = Loader,
             LostAt = LostAt,
+            Owner = TestStore.Owner,
         };
         Pod = Task.Run(() => restore.RunAsync(progress => progress.Phase, _stop.Token));
         return Pod;

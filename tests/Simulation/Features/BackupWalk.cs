@@ -98,6 +98,7 @@ static class BackupWalk
         var source = draft.Pick(
             "'backup':'earlier'",
             "'id':'latest','cluster':'former'",
+            "'time':'2026-01-12T10:41:07+01:00'",
             $"{draft.Pick(Stores)},'files':['dump.rdb'],'database':1,{Job}");
         var choice = draft.Pick("", ",'keys':['restored-*']", ",'slots':'0-99'");
         var mode = draft.OneIn(4) ? draft.Pick("'dryRun':true", "'mode':'Missing'") : "'mode':'Exact'";

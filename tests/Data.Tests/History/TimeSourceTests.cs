@@ -1,0 +1,98 @@
+using Slotwise.Data.Replays;
+using Slotwise.Data.Tests.InPlace;
+using Slotwise.Redis;
+using Slotwise.Testing;
+
+namespace Slotwise.Data.Tests.History;
+
+/// <summary>What restoreFrom and a RedisRestore make of a time, and of latest beside a history.</summary>
+public sealed class TimeSourceTests
+{
+    const string Server = "redis 7.0";
+
+    [Fact]
+    public async Task A_new_cluster_gets_the_newest_keys_or_hears_of_them()
+    {
+        await using var rig = await ArchiveRig.StartAsync(Server);
+        await using var target = await LocalCluster.StartAsync(Server, shards: 2);
+        var byId = SourceOf(rig) with { Id = "latest" };
+        var newest = byId with { WantsNewestSecond = true };
+        Assert.True((await RestoreAsync(newest, "")).HasStartedEmpty);
+        var archiver = rig.Start();
+        var first = await CountAsync(rig, archiver);
+        await AssertRefusedAsync(byId, "write time: latest");
+        await AssertRefusedAsync(newest, "has only the history of orders", name: "carts");
+        await rig.Files.BackUpAsync(rig.Cluster);
+        await CountAsync(rig, archiver);
+        await archiver.StopAsync();
+
+        Assert.Contains("is older than the history", (await RestoreAsync(byId, "1")).NewerHistory);
+        Assert.Null((await RestoreAsync(newest, "2")).NewerHistory);
+        var early = (await RestoreAsync(SourceOf(rig) with { Time = first }, "1")).Moment!;
+        await AssertRefusedAsync(SourceOf(rig) with { Time = first.AddDays(1) }, "in the future");
+        await AssertRefusedAsync(SourceOf(rig) with { Time = first.AddDays(-1) }, "use the nearest time");
+
+        // Half a restore keeps the second that was the newest, and is not mixed with another.
+        await target.RunAsync("SET", "half", 1);
+        await target.Masters.First().ExecuteAsync(new RestoreMark(early.Id, 0, 0, 0, 0, 0).Write);
+        await AssertRefusedAsync(SourceOf(rig) with { Time = rig.Outline.ArchivedUntil }, "is another source");
+        await RestoreAsync(newest, "1");
+
+        await rig.Cluster.RunAsync("INCR", "count");
+        await rig.Files.BackUpAsync(rig.Cluster);
+        Assert.Null((await RestoreAsync(newest, "3")).Moment);
+        await rig.Files.NewBackup(rig.Cluster, TestStore.Owner with { Name = "carts" }).RunAsync(default);
+        await AssertRefusedAsync(newest, "latest is ambiguous");
+
+        async Task<Restore> RestoreAsync(RestoreSource source, string count, string name = "orders")
+        {
+            var restore = new Restore(new Import(target.ListAsync), source) { MayStartEmptyAs = name };
+            await restore.RunAsync(default);
+            Assert.Equal(count, (await target.RunAsync("GET", "count")).AsText() ?? "");
+            await target.FlushAsync();
+            return restore;
+        }
+
+        async Task AssertRefusedAsync(RestoreSource source, string words, string name = "orders") => Assert.Contains(
+            words, (await Assert.ThrowsAsync<TransferException>(() => RestoreAsync(source, "", name))).Message);
+    }
+
+    [Fact]
+    public async Task A_running_cluster_goes_back_to_a_second_while_its_archiver_runs()
+    {
+        await using var rig = await ArchiveRig.StartAsync(Server, shards: 2);
+        var archiver = rig.Start();
+        var first = await CountAsync(rig, archiver);
+        await rig.Files.BackUpAsync(rig.Cluster);
+        var second = await CountAsync(rig, archiver);
+        var latest = SourceOf(rig) with { Id = "latest" };
+        await rig.Cluster.FlushAsync();
+
+        await RestoreAsync(new(rig.Cluster, rig.Files) { Source = latest, LostAt = second.AddSeconds(2) }, "2");
+        await RestoreAsync(new(rig.Cluster, rig.Files) { Source = SourceOf(rig) with { Time = first } }, "1");
+        var preview = await RestoreAsync(new(rig.Cluster, rig.Files) { Source = latest, IsExact = false }, "1");
+
+        Assert.Contains("name a time", preview.Warning);
+        Assert.Equal(["count"], rig.ReadKeys(await archiver.AwaitSecondAsync()));
+
+        async Task<RestorePreview> RestoreAsync(PlayedOperator played, string count)
+        {
+            await using var restore = played;
+            var counted = await restore.CheckAsync();
+            await restore.ApproveAsync();
+            Assert.Equal(count, (await rig.Cluster.RunAsync("GET", "count")).AsText());
+            return counted;
+        }
+    }
+
+    static RestoreSource SourceOf(ArchiveRig rig) => new(rig.Files.Store, rig.Files.Key)
+    {
+        ReplayHosts = [new ProcessHost(ServerPrograms.Find("redis", "7.0").Server[0])],
+    };
+
+    static async Task<DateTimeOffset> CountAsync(ArchiveRig rig, RunningArchiver archiver)
+    {
+        await rig.Cluster.RunAsync("INCR", "count");
+        return await archiver.AwaitSecondAsync();
+    }
+}
