@@ -24,8 +24,8 @@ static class HistoryBenchmark
         Report.Header();
         if (part is [] or ["cpu", ..])
         {
-            await CompareProcessorsAsync(replicas: 1, size ?? 8);
-            await CompareProcessorsAsync(replicas: 0, size ?? 8);
+            await CompareProcessorsAsync(replicas: 1, size ?? 30);
+            await CompareProcessorsAsync(replicas: 0, size ?? 30);
         }
 
         if (part is [] or ["memory", ..])
@@ -39,32 +39,18 @@ static class HistoryBenchmark
         }
     }
 
-    /// <summary>The replicas' turns come first and last, so that a drift of the machine favours neither.</summary>
+    /// <summary>Two clusters take the same writes at the same time, so the machine's moods favour neither.</summary>
     static async Task CompareProcessorsAsync(int replicas, int seconds)
     {
-        await using var cluster = await LocalCluster.StartAsync(Server, shards: 3, replicas, Directives);
-        await cluster.FillAsync(Keys);
-        var first = await MeasureWithReplicasAsync(cluster, seconds);
-        await using var archiver = new ArchiverProcess(cluster);
+        await using var ours = await LocalCluster.StartAsync(Server, shards: 3, replicas, Directives);
+        await using var peer = await LocalCluster.StartAsync(Server, shards: 3, replicas + 1, Directives);
+        await using var archiver = new ArchiverProcess(ours);
+        await Task.WhenAll(ours.FillAsync(Keys), peer.FillAsync(Keys));
         await archiver.CatchUpAsync();
-        var ours = await MeasureMastersAsync(cluster, 2 * seconds);
-        await archiver.StopAsync();
-        var peer = (first + await MeasureWithReplicasAsync(cluster, seconds)) / 2;
-        Report.Line($"masters' CPU with {Plural.Of(replicas, "replica")} each, beside one more", ours, peer, "ms/s");
-    }
-
-    static async Task<double> MeasureWithReplicasAsync(LocalCluster cluster, int seconds)
-    {
-        var more = await Task.WhenAll(cluster.Masters.Select(async master =>
-        {
-            var replica = await LocalCluster.StartSingleAsync(Server);
-            await replica.RunOnAsync(0, "REPLICAOF", "127.0.0.1", master.Endpoint.Port);
-            await LocalCluster.UntilAsync(async () => (await replica.InfoAsync(0)).IsMasterLinkUp);
-            return replica;
-        }));
-        var used = await MeasureMastersAsync(cluster, seconds);
-        await Task.WhenAll(more.Select(replica => replica.DisposeAsync().AsTask()));
-        return used;
+        var used = await Task.WhenAll(MeasureMastersAsync(ours, seconds), MeasureMastersAsync(peer, seconds));
+        await archiver.CatchUpAsync();
+        var name = $"masters' CPU with {Plural.Of(replicas, "replica")} each, beside one more";
+        Report.Line(name, used[0], used[1], "ms/s");
     }
 
     static async Task<double> MeasureMastersAsync(LocalCluster cluster, int seconds)

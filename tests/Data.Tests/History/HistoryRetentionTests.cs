@@ -16,7 +16,7 @@ public sealed class HistoryRetentionTests : IDisposable
     static readonly BackupOwner Owner = TestStore.Owner;
     static readonly ArchiveLimits Unpaced = new() { SweepPause = TimeSpan.Zero };
 
-    readonly long _start = DateTimeOffset.UtcNow.ToUnixTimeSeconds() - (6 * Day);
+    readonly long _start = DateTimeOffset.UtcNow.ToUnixTimeSeconds() / Day * Day - (6 * Day);
     readonly TestStore _files = new();
     readonly ClusterSampler _sampler = new(_ => throw new NotSupportedException(), SystemPorts.Instance, default);
     ArchiveOrders _orders = new() { Days = 2 };
@@ -57,6 +57,15 @@ public sealed class HistoryRetentionTests : IDisposable
     }
 
     [Fact]
+    public void The_oldest_second_moves_in_whole_hours()
+    {
+        var end = _start + (3 * Day) + 1800;
+        var index = new HistoryIndex("shop", Run, end, new(end, Run), null) { Spans = [new(_start, end, _start)] };
+
+        Assert.Equal(_start + Day, HistoryRetention.Apply(index, Owner, _orders).Spans[0].From);
+    }
+
+    [Fact]
     public void What_another_archiver_may_need_stays()
     {
         var index = Fill();
@@ -65,7 +74,12 @@ public sealed class HistoryRetentionTests : IDisposable
         _files.Store.Put(name, new byte[9], default);
         Assert.Contains(name, Assert.Throws<TransferException>(sweep.Sweep).Message);
 
-        var other = HistoryRetention.Apply(index, Owner, _orders) with { Run = "0000000b", Chains = [ChainOf(2)] };
+        var other = HistoryRetention.Apply(index, Owner, _orders) with
+        {
+            Run = "0000000b",
+            At = Context.Second,
+            Chains = [ChainOf(2)],
+        };
         _files.Store.Put(name, HistoryDocument.Pack(other, HistoryFormatJson.Default.HistoryIndex), default);
         sweep.Sweep();
         sweep.Sweep();

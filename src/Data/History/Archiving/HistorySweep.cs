@@ -16,8 +16,8 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
     const int Backlog = 50_000;
     const int MostInOneSweep = 5000;
 
-    /// <summary>By then, a predecessor has ended.</summary>
-    static readonly TimeSpan BeginsAfter = TimeSpan.FromMinutes(1);
+    /// <summary>By then, a predecessor that still runs has stored the seconds before this run.</summary>
+    static readonly TimeSpan BeginsAfter = TimeSpan.FromSeconds(10);
     static readonly TimeSpan Period = TimeSpan.FromHours(1);
 
     /// <summary>The indexes at the sweep before.</summary>

@@ -93,6 +93,11 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
             {
                 joined.Add(flush);
             }
+            else if (flush.Before < last.Before)
+            {
+                // Two archivers sample a second at different instants.
+                joined[^1] = last with { Before = flush.Before };
+            }
         }
 
         return [.. joined.TakeLast(MostNotes)];

@@ -19,7 +19,9 @@ static class HistoryRetention
         {
             if (range.To - range.From >= left)
             {
-                keptFrom = Math.Max(keptFrom, range.To - left);
+                // In whole hours, so that the status of a settled cluster seldom changes.
+                var oldest = range.To - left;
+                keptFrom = Math.Max(keptFrom, oldest - (oldest % HistoryNames.Hour));
                 break;
             }
 
