@@ -41,6 +41,8 @@ sealed class ClusterMetrics : IFigureStore, IDisposable
     {
         lock (_gate)
         {
+            // Other lost slots are another series.
+            _spare -= figures.LostSlots == Find(cluster)?.LostSlots ? 0 : 1;
             var known = Find(cluster)?.Shards ?? [];
             _clusters[cluster] = figures;
             _spare -= figures.Shards.Count(shard => !known.Any(other => other.Index == shard.Index));
