@@ -36,6 +36,9 @@ public sealed class RestoreInPlaceTests(KubernetesFixture kubernetes) : BackupTe
     public async Task A_lost_shard_is_refilled_from_before_its_loss_and_no_other_key_returns()
     {
         var cluster = await StartAsync("refill", shards: 2, replicas: 0);
+
+        // The time of a loss is known to two seconds, and rounded towards the past.
+        await Task.Delay(TimeSpan.FromSeconds(2));
         await Kubernetes.LocalkubeAsync("kill", "orders-0-0", "-n", cluster.Namespace);
         await EventuallyAsync("the loss is reported", async () =>
             (await cluster.EventsAsync()).Any(line => line.Contains("KeysLost")) ? null : "it is not");

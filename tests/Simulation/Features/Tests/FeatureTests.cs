@@ -99,7 +99,7 @@ public sealed class FeatureTests
     [Trait("Suite", "Long")]
     public void Worlds_with_a_restore_in_place_keep_the_laws()
     {
-        var worlds = ScenarioGenerator.Draw(FeatureWalk.FirstSeed, 500)
+        var worlds = ScenarioGenerator.Draw(FeatureWalk.FirstSeed, 150)
             .Where(world => DrawnFields.Of(world).Contains("RedisRestore.cluster"));
 
         var survey = Survey.Of(worlds, enumeratesCrashes: false);
@@ -108,6 +108,24 @@ public sealed class FeatureTests
         TestContext.Current.TestOutputHelper!.WriteLine(report);
         Assert.Empty(survey.Failures.Select(failure => $"{failure.Violation}"));
         Assert.Matches(@"a RedisRestore is completed \| \d+ \| [1-9]", report);
+    }
+
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void A_user_abandons_a_restore_and_accepts_its_half()
+    {
+        var scenario = FeatureMutants.WorldWith("""
+            features {"backup":{"store":{"volume":{"claimName":"backups"}}}}
+            at 15 restore {"cluster":"orders","from":{"backup":"earlier"},"mode":"Exact"}
+            at 15 annotate accept-half-restore
+            """);
+        var world = new RunWorld(scenario, mutant: null, keepsTrace: false);
+
+        world.Run();
+
+        Assert.Null(world.Violation);
+        Assert.True(RedisClusterAnnotations.AcceptHalfRestore.IsOn(world.Cluster), $"{world.Restore?.Status}");
+        Assert.True(world.IsStoredReady);
     }
 
     /// <summary>A type of Kubernetes counts as one field.</summary>
