@@ -22,12 +22,10 @@ static class SlotwiseCommand
     public static async Task<int> RunAsync(string[] args)
     {
         var gateway = GatewayCommand.Build();
-        var archiver = ArchiverCommand.Build();
         var root = new RootCommand("Runs Redis Clusters on Kubernetes.")
         {
             RunCommand.Build(),
             gateway,
-            archiver,
             StatusCommand.Build(),
             PlanCommand.Build(),
             CheckCommand.Build(),
@@ -49,7 +47,7 @@ static class SlotwiseCommand
         {
             var parsed = root.Parse(CommandFirst(args));
             var endsWithin = parsed.CommandResult.Command == gateway ? GatewayCommand.LongestDelay + EndsWithin
-                : parsed.CommandResult.Command == archiver ? ArchiverObjects.Lingers + EndsWithin
+                : parsed.CommandResult.Command.Name == ArchiverObjects.Command ? ArchiverObjects.Lingers + EndsWithin
                 : EndsWithin;
             return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = endsWithin });
         }

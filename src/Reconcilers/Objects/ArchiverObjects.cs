@@ -5,7 +5,9 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>The archiver's Deployment and Secret. Its pod reaches servers and the store as a backup's does.</summary>
 public static class ArchiverObjects
 {
+    /// <summary>Follows <c>job</c>. An earlier image refuses it, and quotes it.</summary>
     public const string Command = "archiver";
+
     public const string OrdersKey = "orders.json";
 
     /// <summary>
@@ -53,7 +55,7 @@ public static class ArchiverObjects
         labels[RedisClusterLabels.Archiver] = name;
         var annotations = ServiceMesh.ExcludeInbound(
             settings.PodAnnotations, $"{ClusterPorts.ArchiveReport},{ClusterPorts.ArchiverReady}");
-        var pod = BuildPod(cluster.Spec, task, settings, isOpenShift ? null : JobObjects.UserId);
+        var pod = BuildPod(cluster, task, settings, isOpenShift ? null : JobObjects.UserId);
         var template = PodAdditions.Apply(settings with { PodAnnotations = annotations }, labels, pod);
         return new V1Deployment
         {
@@ -69,11 +71,12 @@ public static class ArchiverObjects
         };
     }
 
-    static V1PodSpec BuildPod(RedisClusterSpec spec, JobTask task, JobSettings settings, long? user)
+    static V1PodSpec BuildPod(RedisCluster cluster, JobTask task, JobSettings settings, long? user)
     {
+        var spec = cluster.Spec;
         var container = JobObjects.BuildContainer(task, settings, spec.Shards) with
         {
-            Args = [Command, $"{JobObjects.NewerImageOption}=backup.continuous"],
+            Args = ["job", Command, cluster.Metadata.Uid!],
             Resources = ResourcesOf(settings.Resources, spec.Shards),
             ReadinessProbe = new(TcpSocket: new() { Port = ClusterPorts.ArchiverReady }, PeriodSeconds: 5),
         };

@@ -31,7 +31,7 @@ public sealed record ArchiverObservation(V1Deployment? Deployment, IReadOnlyList
         {
             _ when container?.State?.Running is not null => null,
             { Reason: "OOMKilled" } => "it ran out of memory: raise spec.backup.job.resources.limits.memory",
-            { Message: { } log } when log.Contains(JobObjects.NewerImageOption, StringComparison.Ordinal) =>
+            { Message: { } log } when log.Contains($"'{ArchiverObjects.Command}'", StringComparison.Ordinal) =>
                 "its image is too old for spec.backup.continuous: remove spec.backup.job.image, or name a newer one",
             { } end => $"it ended with exit code {end.ExitCode} {end.Message?.Trim().Split('\n')[^1]}".Trim(),
             null => FollowerObservation.TroubleOf(pod),

@@ -7,24 +7,25 @@ using Slotwise.Data.History.Archiving;
 namespace Slotwise.Tools.Backups;
 
 /// <summary>What runs in the archiver's pod.</summary>
-sealed class ArchiverCommand(JobTask task, TextWriter log)
+sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
 {
     static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(0.5);
 
     readonly string _identity = JobCommand.ReadSecret(JobSecret.IdentityKey);
-    readonly string _uid = JobCommand.ReadSecret(ArchiverObjects.UidKey);
     ArchiveOrders _orders = ReadOrders();
 
     public static Command Build()
     {
         var command = new Command(ArchiverObjects.Command, "Archives writes for the operator") { Hidden = true };
-        command.Add(new Option<string>(JobObjects.NewerImageOption));
+        var uid = new Argument<string>("UID");
+        command.Add(uid);
         command.SetAction((result, token) =>
         {
             var text = Environment.GetEnvironmentVariable(JobTask.Variable)
                 ?? throw new UserErrorException("this runs only in the operator's pods: use spec.backup.continuous");
             var task = JsonSerializer.Deserialize(text, JobJson.Default.JobTask)!;
-            return new ArchiverCommand(task, result.InvocationConfiguration.Output).RunAsync(token);
+            var log = result.InvocationConfiguration.Output;
+            return new ArchiverCommand(task, result.GetRequiredValue(uid), log).RunAsync(token);
         });
         return command;
     }
@@ -62,7 +63,8 @@ sealed class ArchiverCommand(JobTask task, TextWriter log)
 
     /// <summary>The time is that of the question, so the lag of an archiver that hangs grows.</summary>
     ReportPort Open(int port, Archiver archiver) => new(
-        TcpListener.Create(port), uid => uid == _uid ? archiver.Report with { At = DateTimeOffset.UtcNow } : null);
+        TcpListener.Create(port),
+        uid => uid == clusterUid ? archiver.Report with { At = DateTimeOffset.UtcNow } : null);
 
     ArchiveOrders RefreshOrders(CancellationTokenSource stop)
     {
@@ -81,7 +83,7 @@ sealed class ArchiverCommand(JobTask task, TextWriter log)
     /// <summary>A pod may outlast its cluster, and get the Secret of the next one of that name.</summary>
     T IfStillOurs<T>(T read, CancellationTokenSource stop)
     {
-        if (JobCommand.ReadSecret(ArchiverObjects.UidKey) == _uid
+        if (JobCommand.ReadSecret(ArchiverObjects.UidKey) == clusterUid
             && JobCommand.ReadSecret(JobSecret.IdentityKey) == _identity)
         {
             return read;

@@ -23,6 +23,7 @@ static class JobCommand
         var command = new Command("job", "Runs a backup or a restore for the operator") { Hidden = true };
         command.Add(new Option<string>(JobObjects.NewerImageOption));
         command.Add(new Option<bool>(JobObjects.InPlaceOption));
+        command.Add(ArchiverCommand.Build());
         command.SetAction(async (result, token) =>
         {
             var text = Environment.GetEnvironmentVariable(JobTask.Variable)

@@ -31,12 +31,14 @@ public sealed class HistoryTests(KubernetesFixture kubernetes) : BackupTest(kube
 
         await cluster.ChangeAsync("\"shards\": 3");
         await cluster.WaitUntilShapedAsync(3, 1, Patience);
-        var grown = await CountAsync(cluster);
+        await CountAsync(cluster);
 
         await ns.KubectlAsync("delete", "pods", "-l", RedisClusterLabels.Archiver);
         var replaced = await CountAsync(cluster);
         var ranges = await ListRangesAsync(cluster);
-        Assert.Contains(ranges, range => range.From <= grown.Time && replaced.Time <= range.To);
+        var listed = await SlotwiseAsync("backup", "list", "rediscluster/orders", "-n", ns.Name);
+        TestContext.Current.TestOutputHelper!.WriteLine(listed);
+        Assert.DoesNotContain("no archiver was running", listed);
 
         foreach (var address in await cluster.AddressesAsync())
         {

@@ -19,6 +19,12 @@ public sealed class HistoryCommandTests
         Assert.NotNull(JsonNode.Parse(history.Output)![0]!["flushes"]![0]!["before"]);
     }
 
+    [Theory]
+    [InlineData("job archiver 1234", "use spec.backup.continuous")]
+    [InlineData("job", "use slotwise backup")]
+    public async Task The_archiver_and_the_Jobs_run_only_in_their_pods(string arguments, string words) =>
+        Assert.Contains(words, (await SlotwiseProcess.RunAsync(arguments.Split(' '))).Errors);
+
     [Fact]
     public async Task A_time_without_a_zone_is_refused_before_Kubernetes_is_asked()
     {

@@ -65,7 +65,7 @@ public sealed class ArchiverTests
     [Fact]
     public void An_archiver_that_cannot_work_is_explained_and_the_cluster_stays_ready()
     {
-        var option = PodOf("ReadWriteOnce").Spec!.Containers[0].Args![^1];
+        var option = PodOf("ReadWriteOnce").Spec!.Containers[0].Args![1];
         (ArchiverObservation Seen, string Words)[] cases =
         [
             (Silent, "does not answer on port 6382"),

@@ -42,6 +42,8 @@ public sealed class BypassTests
         RawSecrets,
         // the declarations' own means
         "CredentialKey:2 Credentials TlsFiles",
+        // the archiver's Secret
+        "ReplacePasswords",
         // other Secrets
         "OperatorPresence ClusterSecrets:2 CertificateReader:2 JobSecret ExposeServers RestoreCluster ServeJobs",
         "BackupPlan:2 NamedSecretValues GatewayObservation KeepFollower GivenCertificate:2 UserState:3",

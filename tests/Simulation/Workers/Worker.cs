@@ -42,7 +42,7 @@ abstract class Worker : IContainer
             return null;
         }
 
-        if (start.Container.Args is [ArchiverObjects.Command, ..])
+        if (start.Container.Args is [_, ArchiverObjects.Command, _])
         {
             return new PlayedArchiver(world, start);
         }

@@ -73,6 +73,20 @@ public sealed class ArchiverWorldTests
         Assert.Null(world.Cluster!.Status!.History);
     }
 
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void Random_worlds_with_an_archiver_keep_the_laws()
+    {
+        var worlds = ScenarioGenerator.Draw(FeatureWalk.FirstSeed, 400)
+            .Where(world => DrawnFields.Of(world).Contains("spec.backup.continuous"));
+
+        var survey = Survey.Of(worlds, enumeratesCrashes: false);
+
+        var report = SurveyReport.Write(survey, "archivers", TimeSpan.Zero);
+        Assert.True(survey.Failures.Count == 0, report);
+        Assert.Matches(@"writes are archived \| \d+ \| [1-9]", report);
+    }
+
     static RunWorld WorldWith(string incidents, string more = "") =>
         new(FeatureMutants.WorldWith($"features {{{Backup}{more}}}\n{incidents}"), mutant: null, keepsTrace: false);
 
