@@ -53,7 +53,7 @@ public sealed class ArchiverObserver(ClusterCaches caches, IRedisNodes redis, Ti
         }
     }
 
-    /// <summary>An unexpected error fails one pass at most, and not all later ones.</summary>
+    /// <summary>A question that has ended with an unexpected error is asked again.</summary>
     Asking? Find(NamespacedName cluster)
     {
         lock (_gate)

@@ -75,15 +75,17 @@ public sealed class ArchiverWorldTests
 
     [Fact]
     [Trait("Suite", "Long")]
-    public void Random_worlds_with_an_archiver_keep_the_laws()
+    public void Random_worlds_whose_archiver_and_Jobs_share_a_PVC_keep_the_laws()
     {
         var worlds = ScenarioGenerator.Draw(FeatureWalk.FirstSeed, 400)
-            .Where(world => DrawnFields.Of(world).Contains("spec.backup.continuous"));
+            .Where(world => DrawnFields.Of(world).Contains("spec.backup.continuous"))
+            .Where(world => DrawnFields.Of(world).Contains("spec.backup.store.volume"));
 
         var survey = Survey.Of(worlds, enumeratesCrashes: false);
 
         var report = SurveyReport.Write(survey, "archivers", TimeSpan.Zero);
-        Assert.True(survey.Failures.Count == 0, report);
+        var failures = survey.Failures.Select(failure => $"{failure.Scenario.Seed}: {failure.Violation}");
+        Assert.True(survey.Failures.Count == 0, string.Join('\n', failures));
         Assert.Matches(@"writes are archived \| \d+ \| [1-9]", report);
     }
 

@@ -74,9 +74,17 @@ sealed class Scheduler(Store store, Caches caches)
         : !TakesPods(host) ? "had untolerated taint(s)"
         : !Labels.Match(pod.Spec!.NodeSelector, host.Metadata.Labels) ? "didn't match Pod's node affinity/selector"
         : ClaimsOf(pod).Any(claim => claim.Metadata.Annotations?.GetValueOrDefault(SelectedNode) is { } home && home != host.Metadata.Name) ? "had volume node affinity conflict"
+        : !IsWithItsCompany(host, pod) ? "didn't match pod affinity rules"
         : Apart(pod).Any(term => CountNear(host, pod, term) > 0) ? "didn't match pod anti-affinity rules"
         : IsKeptOff(host, pod) ? "didn't satisfy existing pods anti-affinity rules"
         : null;
+
+    /// <summary>The first of the pods that require each other may go anywhere.</summary>
+    bool IsWithItsCompany(V1Node host, V1Pod pod) =>
+        (pod.Spec!.Affinity?.PodAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? []).All(term =>
+            CountNear(host, pod, term) > 0
+            || (Labels.Match(term.LabelSelector, pod.Metadata.Labels)
+                && caches.Nodes.List().All(other => CountNear(other, pod, term) == 0)));
 
     /// <summary>Whether a pod that runs wants none like this one near it.</summary>
     bool IsKeptOff(V1Node host, V1Pod pod) => caches.Pods.List().Any(other =>
