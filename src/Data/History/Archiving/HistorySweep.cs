@@ -32,7 +32,13 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
             if (now >= next && !context.Troubles.Has(ArchivePart.Store))
             {
                 next = now + Period;
-                context.Troubles.Try(ArchivePart.Retention, Sweep);
+                var failure = TransferException.Catch(Sweep);
+                context.Troubles.Set(ArchivePart.Retention, ArchiveTrouble.Of(failure));
+                if (failure is { MayPass: true })
+                {
+                    // It is logged. An outage of the store is reported while it lasts, and not until the next sweep.
+                    context.Troubles.Set(ArchivePart.Retention, null);
+                }
             }
         }
     }
