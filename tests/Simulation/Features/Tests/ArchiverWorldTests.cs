@@ -12,6 +12,7 @@ public sealed class ArchiverWorldTests
     const string Backup = "\"backup\":" + """{"store":{"s3":{"bucket":"all"}},"continuous":{"enabled":true}}""";
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_new_image_a_deleted_pod_a_new_operator_and_a_new_password_leave_no_gap()
     {
         var world = WorldWith("""
@@ -34,6 +35,7 @@ public sealed class ArchiverWorldTests
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Without_a_store_the_cluster_is_repaired_grows_and_gets_TLS_and_the_archiver_follows()
     {
         var world = WorldWith("""
