@@ -8,8 +8,8 @@ public static class InPlaceRights
         + "+acl|list +client|setname +client|list +function|list +function|dump +wait +exists +scan +dump "
         + "+pexpiretime +memory|usage";
 
-    /// <summary>The check has a server load one expired value of each module.</summary>
-    const string Probing = "(~slotwise-probe:* +restore)";
+    /// <summary>The check has a server load one expired value of each module; a full one by a script.</summary>
+    const string Probing = "(~slotwise-probe:* +restore +eval)";
 
     const string BackingUp = "+client|pause +client|unpause +replconf +psync";
 
@@ -25,7 +25,7 @@ public static class InPlaceRights
         var rights = grant.Stage switch
         {
             RestoreStage.BackingUp or RestoreStage.ClosingReads => $"{BackingUp} {Probing}",
-            RestoreStage.Writing => isExact ? Replacing : Adding,
+            RestoreStage.Writing => $"{(isExact ? Replacing : Adding)} {Probing}",
             _ => Probing,
         };
         return $" {rights} {grant.Selector}";
