@@ -14,8 +14,9 @@ static class StandbyCheck
         ConnectedCluster cluster, DateTimeOffset? lostAt, CancellationToken token)
     {
         var master = cluster.Shards.First(shard => shard.Node.Slots.Contains(FollowKeys.ReportSlot)).Master;
-        return await master.AskAsync(FollowReport.Read, token) is { Phase: > FollowPhase.Copying, SyncedAt: { } at }
-            && !(at < lostAt)
+        var report = await master.AskAsync(FollowReport.Read, token);
+        return report is { Phase: > FollowPhase.Copying, SyncedAt: { } at }
+            && !(at < lostAt) && !(at < report.SawRestoreAt)
             ? $"it is of a standby, which had all writes until {at:yyyy-MM-dd HH:mm:ss} UTC and maybe some later ones"
             : throw new TransferException(
                 Failure.ClusterIncomplete,

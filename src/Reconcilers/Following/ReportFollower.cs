@@ -150,8 +150,13 @@ public static class ReportFollower
         return verdict with { Message = string.Join("; ", parts.OfType<string>()) };
     }
 
-    static string Since(FollowReport? report) =>
-        report?.SyncedAt is { } at ? $" (the cluster has all writes until {at:yyyy-MM-dd HH:mm} UTC)" : "";
+    static string Since(FollowReport? report) => report switch
+    {
+        { SyncedAt: { } at, MayBeMixed: true } =>
+            $" (the cluster may have a mix of keys from {at:yyyy-MM-dd HH:mm} UTC and later)",
+        { SyncedAt: { } at } => $" (the cluster has all writes until {at:yyyy-MM-dd HH:mm} UTC)",
+        _ => "",
+    };
 
     static FollowVerdict Refuse(string reason, string message) =>
         new(reason, $"spec.follow: {message}", NeedsUser: true);

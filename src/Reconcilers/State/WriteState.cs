@@ -162,6 +162,9 @@ public sealed class WriteState
             _ when Report.SyncedAt < Report.SawRestoreAt =>
                 $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost, and a restore of the source "
                 + "had not arrived, or only in part: repeat it here",
+            { MayBeMixed: true } =>
+                $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost, and an unfinished copy may have "
+                + "left a mix of old and new keys",
             _ => $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost"
                 + (Report.LagBytes > 0 ? $", and at least {ByteText.Of(Report.LagBytes)} had not arrived" : ""),
         };

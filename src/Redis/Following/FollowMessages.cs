@@ -93,8 +93,14 @@ public sealed record FollowReport(string Run)
     /// <summary>The cluster has every write from before this time; null before its first whole copy.</summary>
     public DateTimeOffset? SyncedAt { get; init; }
 
-    /// <summary>When a master of the source last had a <see cref="HalfMark"/>.</summary>
+    /// <summary>When the follower last met a <see cref="HalfMark"/>, on a master or in its stream.</summary>
     public DateTimeOffset? SawRestoreAt { get; init; }
+
+    /// <summary>
+    /// Whether some keys may be older than others. A copy may bring a restore that the follower has never seen.
+    /// </summary>
+    [JsonIgnore]
+    public bool MayBeMixed => SyncedAt < SawRestoreAt || Phase is FollowPhase.Copying or FollowPhase.Scanning;
 
     public long LagBytes { get; init; }
 

@@ -44,7 +44,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         var began = context.Now;
         using var master = context.Connect(state.Shard);
         Safeguards.AssertIsAnother(context, master);
-        Safeguards.AssertIsWhole(context, master);
+        SourceRestore.AssertIsOver(context, master);
         state.NoteProcess(master.Info.RunId);
         var marks = new SlotMarks(context.Target.Router, context.Target.Lineup, master.Choice, _token);
         var slots = _board.Hold(state, master.Slots);

@@ -131,6 +131,11 @@ sealed class Replay : IDisposable
 
     void Apply(Translation translation)
     {
+        if (translation.BeginsRestore)
+        {
+            SourceRestore.Announce(_context, _master);
+        }
+
         _lacksFunctions |= translation.ChangesFunctions;
         if (translation.Writes)
         {

@@ -65,6 +65,9 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
         }
     }
 
+    /// <summary>The last report of this process that the cluster has taken.</summary>
+    public FollowReport? Saved { get; private set; }
+
     public void Change(Func<FollowReport, FollowReport> change)
     {
         lock (_gate)
@@ -148,6 +151,8 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
             _confirmed = _confirmed.Union(slots);
         }
     }
+
+    public void NoteSaved(FollowReport report) => Saved = report;
 
     public void NoteWrite() => WrittenAt = ports.Now;
 

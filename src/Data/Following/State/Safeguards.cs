@@ -75,18 +75,6 @@ static class Safeguards
         }
     }
 
-    /// <summary>An exact restore ends the follower's links, so the cluster keeps the keys from before it.</summary>
-    public static void AssertIsWhole(FollowContext context, SourceMaster master)
-    {
-        if (master.Info.FunctionLibraries > 0
-            && Libraries.Read(master.Server, context.Token).Codes.ContainsKey(HalfMark.Library))
-        {
-            context.Board.Change(report => report with { SawRestoreAt = context.Now });
-            throw new TransferException(
-                Failure.Interrupted, $"{master.Server} holds half a restore: following goes on when that has ended");
-        }
-    }
-
     public static void AssertIsNotOwn(SlotRouter target, SourceMaster master)
     {
         if (target.Masters.Any(own => own.Info.RunId == master.Info.RunId))

@@ -8,6 +8,9 @@ sealed record Translation(
     /// <summary>Whether a key outside the choice has changed.</summary>
     public bool WritesElsewhere { get; init; }
 
+    /// <summary>Whether the source has written a <see cref="HalfMark"/>.</summary>
+    public bool BeginsRestore { get; init; }
+
     public bool ChangesKeys => Batches.Any(batch => batch.Sweep is not null || batch.Changes.Count > 0);
 
     /// <summary>A slot that leaves its master appears in the stream as deletions, or as a sweep.</summary>

@@ -8,6 +8,8 @@ namespace Slotwise.Data.Following.Translating;
 /// </summary>
 sealed class Translator
 {
+    static readonly byte[] StartOfHalfMark = Encoding.ASCII.GetBytes($"#!lua name={HalfMark.Library}\n");
+
     readonly LogContext _context;
     readonly KeyChoice _choice;
     readonly List<Batch> _batches = [];
@@ -19,6 +21,7 @@ sealed class Translator
     bool _writes;
     bool _writesElsewhere;
     bool _changesFunctions;
+    bool _beginsRestore;
 
     Translator(LogContext context, KeyChoice choice)
     {
@@ -43,6 +46,7 @@ sealed class Translator
         return new Translation(_batches, [.. _acrossSlots.Hazards], _writes, _changesFunctions)
         {
             WritesElsewhere = _writesElsewhere,
+            BeginsRestore = _beginsRestore,
         };
     }
 
@@ -67,6 +71,7 @@ sealed class Translator
                 break;
             case "FUNCTION":
                 _changesFunctions = true;
+                _beginsRestore |= command.Arguments[^1].AsSpan().StartsWith(StartOfHalfMark);
                 break;
             case "PING" or "REPLCONF" or "PUBLISH" or "SPUBLISH" or "SCRIPT" or "CLUSTER":
 

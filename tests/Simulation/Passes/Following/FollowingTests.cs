@@ -90,6 +90,22 @@ public sealed class FollowingTests
         Assert.Null(Orders!.KeepsClosed);
     }
 
+    [Theory]
+    [InlineData(FollowPhase.Streaming, 1, "a restore of the source had not arrived")]
+    [InlineData(FollowPhase.Copying, -1, "a mix of old and new keys")]
+    public void A_mix_of_keys_is_never_called_all_writes(FollowPhase phase, int restoredAfter, string words)
+    {
+        Create(Source);
+
+        Report(phase, change: report => report with { SawRestoreAt = report.At.AddSeconds(restoredAfter) });
+
+        Await("Following", "FollowerSilent");
+        Assert.Contains("may have a mix of keys", _world.Condition("Following").Message);
+        Promote(Promotion.Force);
+        AssertRests(takesWrites: true);
+        Assert.Contains(words, _world.Condition("Following").Message);
+    }
+
     [Fact]
     public void A_decided_switchover_holds_changes_and_force_keeps_its_source_closed()
     {
