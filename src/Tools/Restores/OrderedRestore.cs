@@ -9,6 +9,8 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
     static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(0.5);
     static readonly TimeSpan NoticedWithin = TimeSpan.FromMinutes(1);
     static readonly TimeSpan EndsWithin = TimeSpan.FromDays(1);
+    static readonly TimeSpan AnswersWithin = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan WithdrawsWithin = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether the user has agreed before the counts were known.</summary>
     public bool IsApproved { get; init; }
@@ -19,44 +21,63 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
     /// <returns>The status of a completed RedisRestore.</returns>
     public async Task<RedisRestoreStatus> RunAsync(RedisRestore wanted, CancellationToken token)
     {
-        var restore = await CreateAsync(wanted, token);
-        if (restore.Spec.DryRun != true)
+        token.ThrowIfCancellationRequested();
+        var restore = await CreateAsync(wanted);
+        var isDryRun = restore.Spec.DryRun == true;
+        if (!isDryRun)
         {
+            var when = restore.Spec.Mode == RestoreMode.Exact ? "Once approved, it" : "Once begun, it";
             await progress.WriteLineAsync(
-                $"Created RedisRestore {restore.Metadata.Name}. Once approved, it goes on if this command ends.");
-            return await FollowAsync(restore, token);
+                $"Created RedisRestore {restore.Metadata.Name}. {when} goes on if this command ends.");
         }
 
         try
         {
             return await FollowAsync(restore, token);
+        }
+        catch (OperationCanceledException) when (!isDryRun)
+        {
+            await progress.WriteLineAsync($"Interrupted: {await WithdrawAsync(restore)}");
+            throw;
         }
         finally
         {
-            await DeleteAsync(restore);
+            if (isDryRun)
+            {
+                await WithdrawAsync(restore);
+            }
         }
     }
 
-    async Task<RedisRestore> CreateAsync(RedisRestore wanted, CancellationToken token)
+    static string Leave(RedisRestore restore) =>
+        $"RedisRestore {restore.Metadata.Name} may go on: see kubectl describe redisrestore {restore.Metadata.Name} "
+        + $"-n {restore.Metadata.NamespaceProperty}";
+
+    /// <summary>Ctrl-C ends no request that writes, as its outcome would be unknown.</summary>
+    async Task<RedisRestore> CreateAsync(RedisRestore wanted)
     {
         try
         {
-            return await api.CreateAsync(wanted, token);
+            return await api.CreateAsync(wanted, CancellationToken.None);
         }
         catch (KubernetesApiException error) when (error.IsNotFound)
         {
             throw new UserErrorException("Kubernetes knows no RedisRestore: upgrade the operator and its CRDs", error);
         }
+        catch (KubernetesUnreachableException error)
+        {
+            throw new UserErrorException($"{error.Message}. If it was created, {Leave(wanted)}", error);
+        }
     }
 
     async Task<RedisRestoreStatus> FollowAsync(RedisRestore created, CancellationToken token)
     {
-        var (ns, name) = NamespacedName.Of(created);
+        var name = created.Metadata.Name;
         string? shown = null;
         string? approved = null;
         for (var began = time.GetUtcNow(); ; await Task.Delay(LooksEvery, time, token))
         {
-            var status = (await api.GetAsync<RedisRestore>(ns, name, token)).Status ?? new();
+            var status = await ReadAsync(created, token);
             var message = status.Conditions is [var ready, ..] ? ready.Message : null;
             if (status.State == JobReport.Completed)
             {
@@ -68,7 +89,9 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
             if (asksAgain || status.Conditions.Any(condition => condition.Type == Conditions.Stalled)
                 || time.GetUtcNow() - began > (message is null ? NoticedWithin : EndsWithin))
             {
-                var how = status.State == RestoreStatus.Failed ? "has failed" : "is not complete yet";
+                var how = status.State == RestoreStatus.Failed ? "has failed"
+                    : created.Spec.DryRun == true ? "is not complete"
+                    : "is not complete yet, and stays until you delete it";
                 throw new UserErrorException($"RedisRestore {name} {how}: {message ?? "check that the operator runs"}");
             }
 
@@ -85,6 +108,31 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
         }
     }
 
+    /// <summary>Outlasts a restart of the API server.</summary>
+    async Task<RedisRestoreStatus> ReadAsync(RedisRestore restore, CancellationToken token)
+    {
+        var (ns, name) = NamespacedName.Of(restore);
+        for (var began = time.GetUtcNow(); ; await Task.Delay(LooksEvery, time, token))
+        {
+            try
+            {
+                return (await api.GetAsync<RedisRestore>(ns, name, token)).Status ?? new();
+            }
+            catch (KubernetesApiException error) when (error.IsNotFound)
+            {
+                throw new UserErrorException(
+                    $"RedisRestore {name} was deleted: see slotwise status {restore.Spec.Cluster} -n {ns}", error);
+            }
+            catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
+            {
+                if (error is KubernetesApiException { IsForbidden: true } || time.GetUtcNow() - began > AnswersWithin)
+                {
+                    throw new UserErrorException($"{ErrorText.TryDescribe(error)}. {Leave(restore)}", error);
+                }
+            }
+        }
+    }
+
     async Task ApproveAsync(RedisRestore restore, RedisRestoreStatus status, CancellationToken token)
     {
         await progress.WriteLineAsync(status.Conditions[0].Message!.Split(". To go on")[0]);
@@ -94,7 +142,16 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
             await AskAsync(restore, status.Approval!, deletesMost, token);
         }
 
-        await ObjectReference.Of(restore).NoteAsync<RedisRestore>(api, RedisRestore.Approve.To(status.Approval), token);
+        token.ThrowIfCancellationRequested();
+        try
+        {
+            var approval = RedisRestore.Approve.To(status.Approval);
+            await ObjectReference.Of(restore).NoteAsync<RedisRestore>(api, approval, CancellationToken.None);
+        }
+        catch (KubernetesUnreachableException error)
+        {
+            throw new UserErrorException($"{error.Message}. If the approval has arrived, {Leave(restore)}", error);
+        }
     }
 
     async Task AskAsync(RedisRestore restore, string approval, bool deletesMost, CancellationToken token)
@@ -107,26 +164,41 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
         }
 
         await progress.WriteAsync($"Clients of {restore.Spec.Cluster} are refused meanwhile. Type yes to go on: ");
-        string? answer = null;
-        try
-        {
-            // A console's reader ignores the token.
-            answer = (await Task.Run(Answers.ReadLine, token).WaitAsync(token))?.Trim();
-        }
-        finally
-        {
-            await (answer == "yes" ? Task.CompletedTask : DeleteAsync(restore));
-        }
 
-        if (answer != "yes")
+        // A console's reader ignores the token.
+        var answer = await Task.Run(Answers.ReadLine, token).WaitAsync(token);
+        if (answer?.Trim() != "yes")
         {
-            throw new UserErrorException("the restore was not approved, and its RedisRestore is deleted");
+            throw new UserErrorException($"you did not approve. {await WithdrawAsync(restore)}");
         }
     }
 
-    Task<StepOutcome> DeleteAsync(RedisRestore restore)
+    /// <summary>
+    /// Deletes an order that cannot have changed a key, as it holds backups and slot moves up. Somebody else may have
+    /// approved it meanwhile, and deleting it then would leave half a restore.
+    /// </summary>
+    /// <returns>What has become of it.</returns>
+    async Task<string> WithdrawAsync(RedisRestore restore)
     {
         var (ns, name, uid) = ObjectReference.Of(restore);
-        return new DeleteObject<RedisRestore>(ns, name, uid).ExecuteAsync(api, CancellationToken.None);
+        using var limit = new CancellationTokenSource(WithdrawsWithin, time);
+        try
+        {
+            var live = await api.GetAsync<RedisRestore>(ns, name, limit.Token);
+            var awaitsApproval = live.Spec.Mode == RestoreMode.Exact && RedisRestore.Approve.Read(live) is null;
+            if (!awaitsApproval && live.Spec.DryRun != true)
+            {
+                return Leave(restore);
+            }
+
+            await new DeleteObject<RedisRestore>(ns, name, uid).ExecuteAsync(api, limit.Token);
+            return $"RedisRestore {name} is deleted, and has changed no key";
+        }
+        catch (Exception error)
+            when (error is OperationCanceledException or KubernetesApiException or KubernetesUnreachableException)
+        {
+            await progress.WriteLineAsync($"RedisRestore {name} may be left over: {error.Message}");
+            return Leave(restore);
+        }
     }
 }

@@ -56,6 +56,10 @@ sealed class RestoreCommand
 
     public static Command Build() => new RestoreCommand().ToCommand();
 
+    /// <summary>A name that was used before would be taken for a RedisRestore that Git has applied again.</summary>
+    public static string NewName(string cluster, DateTimeOffset now) =>
+        $"{cluster}-{now:yyyyMMdd-HHmmss}-{RandomNumberGenerator.GetHexString(6, lowercase: true)}";
+
     Command ToCommand()
     {
         var command = new Command("restore", "Brings a backup or an earlier second into a running RedisCluster")
@@ -82,8 +86,7 @@ sealed class RestoreCommand
         using var api = new LiveApi(configuration);
         await api.GetClusterAsync(cluster, token);
         using var writer = api.OpenForWriting();
-        var suffix = RandomNumberGenerator.GetHexString(4, lowercase: true);
-        var name = $"{cluster.Name}-{DateTimeOffset.UtcNow:yyyyMMdd-HHmmss}-{suffix}";
+        var name = NewName(cluster.Name, DateTimeOffset.UtcNow);
         var restore = new RedisRestore
         {
             Metadata = new() { Name = name, NamespaceProperty = cluster.Namespace },

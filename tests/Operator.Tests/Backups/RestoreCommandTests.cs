@@ -1,14 +1,19 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Slotwise.Entities;
+using Slotwise.Kubernetes.Client;
+using Slotwise.Kubernetes.Configuration;
+using Slotwise.Kubernetes.Stored;
+using Slotwise.Tools.Restores;
 
 namespace Slotwise.Operator.Tests.Backups;
 
-/// <summary>What <c>slotwise restore</c> approves without a terminal.</summary>
+/// <summary>What <c>slotwise restore</c> approves, and what it leaves behind.</summary>
 public sealed class RestoreCommandTests
 {
     readonly List<string> _writes = [];
     RedisRestore? _ordered;
+    bool _isApproved;
 
     [Theory]
     [InlineData("--keys a* --keys b*", 0, 0, "POST PATCH", "the counts")]
@@ -33,11 +38,91 @@ public sealed class RestoreCommandTests
         Assert.Equal((exitCode, writes), (result.ExitCode, string.Join(' ', _writes)));
     }
 
+    [Theory]
+    [InlineData(" yes", false, "POST PATCH", "Type yes to go on")]
+    [InlineData("y", false, "POST DELETE", "you did not approve. RedisRestore r is deleted")]
+    [InlineData(null, false, "POST DELETE", "you did not approve. RedisRestore r is deleted")]
+    [InlineData("^C", false, "POST DELETE", "Interrupted: RedisRestore r is deleted")]
+    [InlineData("no", true, "POST", "you did not approve. RedisRestore r may go on")]
+    [InlineData("^C", true, "POST", "Interrupted: RedisRestore r may go on")]
+    public async Task The_prompt_takes_only_yes_and_withdraws_only_what_nobody_has_approved(
+        string? answer, bool anotherApproves, string writes, string words)
+    {
+        using var interrupt = new CancellationTokenSource();
+        using var terminal = new TypedAnswer(() =>
+        {
+            _isApproved = anotherApproves;
+            if (answer == "^C")
+            {
+                interrupt.Cancel();
+                return "yes";
+            }
+
+            return answer;
+        });
+
+        var said = await OrderAsync(RestoreMode.Exact, call => AnswerAsync(call, 0), terminal, interrupt.Token);
+
+        Assert.Contains(words, said);
+        Assert.Equal(writes, string.Join(' ', _writes));
+    }
+
+    [Theory]
+    [InlineData(500, "Completed")]
+    [InlineData(403, "RedisRestore r may go on")]
+    [InlineData(404, "RedisRestore r was deleted")]
+    public async Task An_order_that_never_asks_is_followed_through_a_failed_request(int code, string words)
+    {
+        var calls = 0;
+        _isApproved = true;
+
+        var said = await OrderAsync(RestoreMode.Missing, FailOnceAsync, terminal: null, default);
+
+        Assert.Contains(words, said);
+        Assert.Equal(["POST"], _writes);
+
+        Task FailOnceAsync(HttpContext call)
+        {
+            call.Response.StatusCode = ++calls == 2 ? code : 200;
+            return calls == 2 ? Task.CompletedTask : AnswerAsync(call, 0);
+        }
+    }
+
+    [Fact]
+    public void Orders_of_one_second_have_different_names_that_fit_a_label()
+    {
+        var names = Enumerable.Range(0, 2).Select(_ => RestoreCommand.NewName(new('c', 40), default)).ToList();
+
+        Assert.Distinct(names);
+        Assert.InRange(names[0].Length, 41, 63);
+    }
+
+    static async Task<string> OrderAsync(
+        RestoreMode mode, Func<HttpContext, Task> answer, TextReader? terminal, CancellationToken token)
+    {
+        await using var server = await ApiServer.StartAsync();
+        server.Answer = answer;
+        var configuration = KubernetesConfiguration.Load(server.Kubeconfig, null, TimeProvider.System);
+        using var api = new KubernetesClient(configuration, TimeProvider.System);
+        await using var said = new StringWriter();
+        var command = new OrderedRestore(api, said, TimeProvider.System) { Answers = terminal };
+        var wanted = new RedisRestore
+        {
+            Metadata = new() { Name = "r", NamespaceProperty = "shop" },
+            Spec = new() { Cluster = "orders", From = new() { Id = "latest" }, Mode = mode },
+        };
+        RedisRestoreStatus? status = null;
+        var error = await Record.ExceptionAsync(async () => status = await command.RunAsync(wanted, token));
+        return $"{said}{status?.State}{error?.Message}";
+    }
+
     async Task AnswerAsync(HttpContext call, long deleted)
     {
         _ordered ??= await JsonSerializer.DeserializeAsync(call.Request.Body, RedisRestore.JsonTypeInfo);
         _writes.AddRange(call.Request.Method == "GET" ? [] : [call.Request.Method]);
-        var isDone = _ordered!.Spec.DryRun == true || _writes.Contains("PATCH");
+        _isApproved |= call.Request.Method == "PATCH";
+        var isDone = _ordered!.Spec.DryRun == true || _isApproved;
+        var metadata = _isApproved ? _ordered.Metadata.With(RedisRestore.Approve.To("yes-1")) : _ordered.Metadata;
         var status = new RedisRestoreStatus
         {
             Conditions = [new() { Type = "Ready", Status = $"{isDone}", Message = "the counts" }],
@@ -48,7 +133,12 @@ public sealed class RestoreCommandTests
             Deleted = deleted,
             Kept = 0,
         };
-        var json = JsonSerializer.Serialize(_ordered with { Status = status }, RedisRestore.JsonTypeInfo);
-        await call.Response.WriteAsync(json);
+        var restore = _ordered with { Metadata = metadata, Status = status };
+        await call.Response.WriteAsync(JsonSerializer.Serialize(restore, RedisRestore.JsonTypeInfo));
+    }
+
+    sealed class TypedAnswer(Func<string?> type) : TextReader
+    {
+        public override string? ReadLine() => type();
     }
 }
