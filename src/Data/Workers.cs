@@ -44,6 +44,18 @@ static class Workers
     public static Task Start(Action work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
+    /// <inheritdoc cref="RetryAsync{T}"/>
+    public static Task RetryAsync(Func<Task> work, TransferProgress progress, CancellationToken token)
+    {
+        return RetryAsync<bool>(WorkAsync, progress, token);
+
+        async Task<bool> WorkAsync()
+        {
+            await work();
+            return true;
+        }
+    }
+
     /// <summary>Repeats work that a failover or a store's outage has interrupted.</summary>
     public static async Task<T> RetryAsync<T>(Func<Task<T>> work, TransferProgress progress, CancellationToken token)
     {

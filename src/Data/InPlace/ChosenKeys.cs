@@ -31,8 +31,8 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
     /// <returns>The memory that the master needs for the files.</returns>
     public long AssertRoomFor(CheckedFiles files)
     {
-        var needed = files.Surveys.Sum(survey => shard.Node.Slots.Sum(survey.Memory.GetValueOrDefault));
-        var used = AreAll(choice) ? 0 : shard.Master.Info.UsedMemory - AskEach(ServerCommands.MemoryUsage);
+        var needed = files.MemoryOf(shard.Node.Slots);
+        var used = AreAll(choice) ? 0 : shard.Master.Info.UsedMemory - AskEach(Scan(), ServerCommands.MemoryUsage);
         MemoryFit.AssertRoom(shard, files, needed, Math.Max(0, used));
         return needed;
     }
@@ -40,7 +40,8 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
     /// <summary>Key by key, as FLUSHALL would drop search indexes too. It waits until the memory is free.</summary>
     public long Delete()
     {
-        var deleted = AskEach(key => new("UNLINK", key));
+        // Half a large value of an earlier attempt fits no pattern, and would take the room of the whole.
+        var deleted = AskEach(Scan(withDrafts: true), key => new("UNLINK", key));
         var ports = shard.Master.Ports;
         var end = ports.Now + FreesWithin;
         while (shard.Master.Ask(ServerCommands.Info("memory"), token)["lazyfree_pending_objects"] is not (null or "0"))
@@ -56,13 +57,14 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
         return deleted;
     }
 
-    long AskEach(Func<byte[], RedisCommand> command) => Scan()
+    long AskEach(IEnumerable<byte[][]> portions, Func<byte[], RedisCommand> command) => portions
         .SelectMany(keys => shard.Master.Send([.. keys.Select(command)], token))
         .Sum(reply => shard.Master.Check("a key", reply).TryGetInteger(out var number) ? number : 0);
 
-    IEnumerable<byte[][]> Scan() =>
+    IEnumerable<byte[][]> Scan(bool withDrafts = false) =>
         from keys in Slots.IsEmpty ? [] : shard.Master.ScanKeys(1000, token)
-        let chosen = Array.FindAll(keys, key => choice.Matches(key) && shard.Node.Slots.Contains(SlotHash.Of(key)))
+        let chosen = Array.FindAll(keys, key => shard.Node.Slots.Contains(SlotHash.Of(key))
+            && (choice.Matches(key) || (withDrafts && ValueInParts.IsDraft(key))))
         where chosen.Length > 0
         select chosen;
 }

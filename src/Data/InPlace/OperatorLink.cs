@@ -38,31 +38,35 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
     public Task<ConnectedCluster> ConnectAsync(CancellationToken token) =>
         ConnectedCluster.OpenAsync(servers, ports, new TransferProgress(), token);
 
-    /// <summary>Waits until every master grants at least that stage, on connections of its own.</summary>
-    public async Task<RestoreGrant> AwaitAsync(RestoreStage stage, CancellationToken token)
+    /// <summary>Waits on connections of its own.</summary>
+    public async Task<RestoreGrant> AwaitAsync(RestoreStage stage, bool onReplicas, CancellationToken token)
     {
         await using var cluster = await ConnectAsync(token);
-        var waiting = AwaitAsync(cluster, stage, token);
-        await cluster.KeepAliveAsync(waiting, token);
-        return await waiting;
+        return await AwaitAsync(cluster, stage, onReplicas, token);
     }
 
-    public async Task<RestoreGrant> AwaitAsync(ConnectedCluster cluster, RestoreStage stage, CancellationToken token)
+    /// <summary>Waits until every master grants at least that stage.</summary>
+    /// <param name="onReplicas">Whether the work needs its rights there too. They may arrive later.</param>
+    public async Task<RestoreGrant> AwaitAsync(
+        ConnectedCluster cluster, RestoreStage stage, bool onReplicas, CancellationToken token)
     {
+        var replicas = onReplicas ? cluster.Shards.SelectMany(shard => shard.Replicas) : [];
         var grants = new List<RestoreGrant>();
-        foreach (var master in cluster.Masters)
+        foreach (var server in cluster.Masters.Concat(replicas))
         {
-            grants.Add(await AwaitAsync(master, stage, token));
+            var waiting = AwaitAsync(server, stage, token);
+            await cluster.KeepAliveAsync(waiting, token);
+            grants.Add(await waiting);
         }
 
         return grants.MaxBy(grant => grant.Stage)!;
     }
 
-    async Task<RestoreGrant> AwaitAsync(Server master, RestoreStage stage, CancellationToken token)
+    async Task<RestoreGrant> AwaitAsync(Server server, RestoreStage stage, CancellationToken token)
     {
         for (var end = ports.Now + GrantedWithin; ports.Now < end; await ports.DelayAsync(LooksEvery, token))
         {
-            if (await master.AskAsync(RestoreGrant.Read, token) is { } grant && grant.Run == run
+            if (await server.AskAsync(RestoreGrant.Read, token) is { } grant && grant.Run == run
                 && grant.Stage >= stage)
             {
                 return grant;
@@ -71,6 +75,6 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
 
         throw new TransferException(
             Failure.ClusterUnavailable,
-            $"{master} has not let the restore go on for {GrantedWithin.TotalHours} hours: check the operator");
+            $"{server} has not let the restore go on for {GrantedWithin.TotalHours} hours: check the operator");
     }
 }

@@ -20,6 +20,8 @@ sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
     public static string DescribeModuleData(string module) =>
         $"what module {module} keeps outside of keys, such as indexes, is not restored: create it again";
 
+    public long MemoryOf(SlotSet slots) => Surveys.Sum(survey => slots.Sum(survey.Memory.GetValueOrDefault));
+
     public bool HaveKeysIn(SlotSet slots) => Surveys.Any(survey => survey.Memory.Keys.Any(slots.Contains));
 
     /// <summary>In what the cluster may differ from the servers that wrote the files.</summary>

@@ -48,7 +48,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
     /// Has a server load one value of each module's type. With an expiry in the past, no key appears.
     /// </summary>
     /// <returns>The first type that the server refuses; null if it takes all.</returns>
-    public string? FindRefusedModule(Survey survey, RdbReader reader)
+    public string? FindRefusedModule(Survey survey, RdbReader reader, bool ignoresMemory)
     {
         var key = Encoding.ASCII.GetBytes($"slotwise-probe:{Guid.NewGuid():N}");
         foreach (var (module, number) in survey.FirstOfModule.OrderBy(first => first.Value))
@@ -60,7 +60,9 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
 
             try
             {
-                Write(For(SlotHash.Of(key)), key, new KeyTimes(Expiry: 1), survey, reader);
+                var writer = For(SlotHash.Of(key));
+                writer.IgnoresMemory = ignoresMemory;
+                Write(writer, key, new KeyTimes(Expiry: 1), survey, reader);
                 Finish();
             }
             catch (TransferException error) when (error.Message.Contains("Bad data format", StringComparison.Ordinal))
@@ -99,16 +101,20 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
                 writer.End(times);
             }
         }
-        else if (length is { } known)
+        else if (length is not { } known)
+        {
+            new ValueInParts(writer, key.ToArray(), times, reader.Value).Write();
+        }
+        else if (writer.TryKeep(key.ToArray()))
+        {
+            reader.SkipValue();
+        }
+        else
         {
             writer.Begin(key, times, known);
             WriteLongPayload(writer, reader, known);
             writer.End(times);
             writer.Drain();
-        }
-        else
-        {
-            new ValueInParts(writer, key.ToArray(), times, reader.Value).Write();
         }
     }
 

@@ -28,7 +28,10 @@ public sealed class Import(ServerList servers)
 
     public TransferProgress Progress { get; init; } = new();
 
-    /// <summary>Whether the caller deletes the chosen keys first. It then checks patterns and memory itself.</summary>
+    /// <summary>Whether the caller is a RedisRestore, which checks the memory itself.</summary>
+    internal bool IsInPlace { get; init; }
+
+    /// <summary>Whether the caller deletes the chosen keys first. A pattern may then match no key of a file.</summary>
     internal bool FollowsDeletion { get; init; }
 
     internal ServerList Servers => servers;
@@ -90,7 +93,7 @@ public sealed class Import(ServerList servers)
         };
         var needed = FollowsDeletion ? new KeyChoice(Choice.Database, patterns: null) : Choice;
         KeyTally.AssertFits(needed, [.. found.Surveys.Select(survey => survey.Tally)]);
-        foreach (var shard in AllowsEviction || FollowsDeletion ? [] : cluster.Shards)
+        foreach (var shard in AllowsEviction || IsInPlace ? [] : cluster.Shards)
         {
             await MemoryFit.AssertAsync(shard, found, Replaces, token);
         }
@@ -170,13 +173,18 @@ public sealed class Import(ServerList servers)
     {
         try
         {
-            using var writer = new ClusterWriter(cluster, target, replaces: false, token);
-            return survey.File.ReadKeys(reader => writer.FindRefusedModule(survey, reader), null, token);
+            return Probe(ignoresMemory: false);
         }
-        catch (TransferException error) when (error.Reason == Failure.DoesNotFit && FollowsDeletion)
+        catch (TransferException error) when (error.Reason == Failure.DoesNotFit && IsInPlace)
         {
-            // A full server tries no value, and the restore may be what frees it.
-            return null;
+            // The restore may be what frees that master, or may bring it no key.
+            return Probe(ignoresMemory: true);
+        }
+
+        string? Probe(bool ignoresMemory)
+        {
+            using var writer = new ClusterWriter(cluster, target, replaces: false, token);
+            return survey.File.ReadKeys(reader => writer.FindRefusedModule(survey, reader, ignoresMemory), null, token);
         }
     }
 

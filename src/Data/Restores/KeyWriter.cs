@@ -29,13 +29,32 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     /// <summary>Keys that the master had already, and has kept.</summary>
     public long Kept { get; set; }
 
+    /// <summary>Whether RESTORE runs in a script, where a server over its maxmemory takes it too.</summary>
+    public bool IgnoresMemory { get; set; }
+
+    /// <summary>Asks before a long value is sent, as a master may evict keys just to receive it.</summary>
+    /// <returns>Whether the master has the key, and keeps it.</returns>
+    public bool TryKeep(byte[] key)
+    {
+        if (replaces)
+        {
+            return false;
+        }
+
+        Drain();
+        connection.WriteCommand("EXISTS", key);
+        connection.Flush();
+        var exists = connection.ReadNumber("a large value") == 1;
+        Kept += exists ? 1 : 0;
+        return exists;
+    }
+
     /// <param name="length">Of the payload, without its footer.</param>
     public void Begin(ReadOnlySpan<byte> key, KeyTimes times, long length)
     {
         var hasUse = (times.Frequency ?? times.IdleSeconds) is not null;
         sent.Add(key);
-        connection.BeginCommand(4 + (times.Expiry is null ? 0 : 1) + (replaces ? 1 : 0) + (hasUse ? 2 : 0));
-        connection.WriteArgument("RESTORE"u8);
+        BeginRestore(arguments: 3 + (times.Expiry is null ? 0 : 1) + (replaces ? 1 : 0) + (hasUse ? 2 : 0));
         connection.WriteArgument(key);
         connection.WriteArgument(times.Expiry ?? 0);
         connection.BeginArgument(length + FooterLength);
@@ -158,6 +177,22 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     /// <summary>Other errors, such as OOM and MOVED, are not the fault of a key.</summary>
     TransferException Refusal(string error) => connection.Server.Refusal(
         error.StartsWith("ERR", StringComparison.Ordinal) ? sent.DescribeFirst() : "a key", error);
+
+    void BeginRestore(int arguments)
+    {
+        if (IgnoresMemory)
+        {
+            connection.BeginCommand(3 + arguments);
+            connection.WriteArgument("EVAL"u8);
+            connection.WriteArgument("#!lua flags=allow-oom\nreturn redis.pcall('RESTORE', KEYS[1], unpack(ARGV))"u8);
+            connection.WriteArgument("1"u8);
+        }
+        else
+        {
+            connection.BeginCommand(1 + arguments);
+            connection.WriteArgument("RESTORE"u8);
+        }
+    }
 
     void CountCommand()
     {

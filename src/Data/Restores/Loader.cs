@@ -54,12 +54,9 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         {
             survey.LosesRules = survey.LosesRules
                 || (server.Info.Modules.Contains("timeseries") && CompactionRules.MayBeAmong(keys, server, token));
-            var sizes =
-                await server.SendAsync([.. keys.Select(ServerCommands.MemoryUsage)], Server.AnswerWithin, token);
-            foreach (var (key, size) in keys.Zip(sizes))
+            foreach (var (key, bytes) in await MeasureAsync(server, keys, token))
             {
                 var slot = SlotHash.Of(key);
-                size.TryGetInteger(out var bytes);
                 survey.Memory[slot] = survey.Memory.GetValueOrDefault(slot) + bytes;
                 survey.Keys++;
                 if (bytes > Survey.LongestHeld)
@@ -102,14 +99,25 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         return writers.Finish();
     }
 
-    internal async Task ListKeysAsync(Survey survey, Action<byte[]> take, CancellationToken token)
+    /// <param name="take">Gets each key with its memory.</param>
+    internal async Task ListKeysAsync(Survey survey, Action<byte[], long> take, CancellationToken token)
     {
         await using var server = await ConnectAsync(token);
         await LoadAsync(server, survey.File, null, token);
         await foreach (var (_, keys) in ScanAsync(server, survey.SlotOf, token))
         {
-            keys.ForEach(take);
+            foreach (var (key, bytes) in await MeasureAsync(server, keys, token))
+            {
+                take(key, bytes);
+            }
         }
+    }
+
+    static async Task<IEnumerable<(byte[] Key, long Bytes)>> MeasureAsync(
+        Server server, List<byte[]> keys, CancellationToken token)
+    {
+        var sizes = await server.SendAsync([.. keys.Select(ServerCommands.MemoryUsage)], Server.AnswerWithin, token);
+        return keys.Zip(sizes, (key, size) => (key, size.TryGetInteger(out var bytes) ? bytes : 0));
     }
 
     static async Task<long?> MeasurePayloadAsync(Server server, byte[] key, CancellationToken token) =>
@@ -123,6 +131,12 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         var times = new KeyTimes(values.ReadNumber("PEXPIRETIME") is > 0 and var expiry ? expiry : null);
         if (values.ReadNumber("DUMP") - KeyWriter.FooterLength is > 0 and { } length)
         {
+            if (length > Survey.LongestHeld && writer.TryKeep(key))
+            {
+                values.ReadBlob(length + KeyWriter.FooterLength, target: []);
+                return;
+            }
+
             writer.Begin(key, times, length);
             foreach (var piece in values.ReadExactly(length, buffer))
             {

@@ -141,7 +141,7 @@ sealed class Survey(RdbFile file, KeyChoice choice)
     }
 
     /// <summary>Table entries and headers, and the quarter by which the allocator may round sizes up.</summary>
-    static long Estimate(RdbReader reader, long payload)
+    public static long Estimate(RdbReader reader, long payload)
     {
         var sizes = reader.Input.Sizes;
         var perString = reader.Type switch

@@ -27,6 +27,9 @@ sealed class ValueInParts(KeyWriter writer, byte[] key, KeyTimes times, RdbValue
     public static bool Suits(RdbType type, StringSizes sizes) =>
         sizes.Bytes > Large && CommandsOf(type) is not null && (type == RdbType.String || sizes.Longest <= Large);
 
+    public static bool IsDraft(ReadOnlySpan<byte> key) =>
+        key.Length > DraftPrefix.Length && Ascii.Equals(key[..DraftPrefix.Length], DraftPrefix);
+
     /// <summary>Removes the halves of killed writers before they expire.</summary>
     public static async Task RemoveDraftsAsync(Server master, CancellationToken token)
     {
@@ -46,9 +49,8 @@ sealed class ValueInParts(KeyWriter writer, byte[] key, KeyTimes times, RdbValue
     public void Write()
     {
         writer.Drain();
-        if (!writer.Replaces && Run("EXISTS", key) == 1)
+        if (writer.TryKeep(key))
         {
-            writer.Kept++;
             RdbValues.Skip(value.Input, value.Type);
             return;
         }

@@ -1,3 +1,4 @@
+using Slotwise.Data.Backups;
 using Slotwise.Data.Tests.Following;
 using Slotwise.Redis;
 
@@ -23,9 +24,11 @@ public sealed class InPlaceTests : IDisposable
         var good = await Contents.DescribeAsync(cluster.Masters);
         await RunAsync(cluster, "DEL gone", "SET value 2", "EXPIRE ttl 9999", "SET a 1", "SET b 1", "SET  1");
         await cluster.RunOnAsync(0, "FUNCTION", "LOAD", "REPLACE", Contents.Library.Replace("42", "43"));
-        await using var restore = new PlayedOperator(cluster, _store);
+        await using var restore = new PlayedOperator(cluster, _store) { HasLateServer = true };
 
-        Assert.Equal(new(backup.Id, Added: 1, Changed: 2, Deleted: 3, Kept: 31), await restore.CheckAsync());
+        var preview = await restore.CheckAsync();
+        Assert.Equal(new(backup.Id, Added: 1, Changed: 2, Deleted: 3, Kept: 31), preview with { Warning = null });
+        Assert.Equal("the function library shop would be replaced or deleted", preview.Warning);
         await RunAsync(cluster, "SET last 1");
         var bad = await Contents.DescribeAsync(cluster.Masters);
         await restore.ApproveAsync();
@@ -51,7 +54,9 @@ public sealed class InPlaceTests : IDisposable
 
         await RestoreAsync(new(cluster, _store) { IsExact = false, Choice = slot, LostAt = lostAt });
         Assert.Equal("old new new - new new", await ValuesAsync());
+        await RunAsync(cluster, "SET slotwise-draft:{b}:1 half");
         await RestoreAsync(new(cluster, _store) { Choice = new(null, ["{b}*"]), LostAt = lostAt });
+        Assert.Equal(5, await cluster.CountAsync());
         Assert.Equal("old new new old old -", await ValuesAsync());
         await RestoreAsync(new(cluster, _store) { Choice = slot });
         Assert.Equal("- new new old old -", await ValuesAsync());
@@ -62,6 +67,74 @@ public sealed class InPlaceTests : IDisposable
                 from tag in "ab" from number in "123" select cluster.RunAsync("GET", $"{{{tag}}}{number}"));
             return string.Join(' ', values.Select(value => value.IsNull ? "-" : value.AsText()));
         }
+    }
+
+    [Fact]
+    public async Task Missing_makes_a_cache_evict_nothing_and_keeps_its_library()
+    {
+        await using var cluster =
+            await LocalCluster.StartAsync("redis 7.0", shards: 1, replicas: 0, "--maxmemory-policy", "allkeys-lru");
+        var noise = new byte[6 << 20];
+        new Random(1).NextBytes(noise);
+        await cluster.FillAsync(2000);
+        await cluster.RunAsync("XADD", "kept", "*", "field", noise);
+        await RunAsync(cluster, "SETRANGE lost 6000000 x");
+        await cluster.RunOnAsync(0, "FUNCTION", "LOAD", Contents.Library);
+        await _store.BackUpAsync(cluster);
+        await RunAsync(cluster, "DEL lost", "DEL key:1");
+        await cluster.RunOnAsync(0, "FUNCTION", "LOAD", "REPLACE", Contents.Library.Replace("42", "43"));
+        await using var early = new PlayedOperator(cluster, _store) { IsExact = false };
+        await early.CheckAsync();
+        await cluster.RunOnAsync(0, "CONFIG", "SET", "maxmemory", (await cluster.InfoAsync(0)).UsedMemory + (3 << 20));
+
+        await TestStore.FailsAsync(Failure.DoesNotFit, "has room for", early.ApproveAsync());
+        await TestStore.FailsAsync(
+            Failure.DoesNotFit, "has room for", PreviewAsync(new(cluster, _store) { IsExact = false }));
+        await RunAsync(cluster, "SET lost small");
+        var result = await RestoreAsync(new(cluster, _store) { IsExact = false });
+
+        Assert.Equal((1, 2002), (result.Written, await cluster.CountAsync()));
+        Assert.Equal(["the function library shop has other code than in the source, and was kept"], result.Warnings);
+    }
+
+    [Theory(Explicit = true)]
+    [InlineData("redis 7.0")]
+    [InlineData("redis 8.8")]
+    [InlineData("valkey 9")]
+    public async Task A_full_server_that_lacks_a_module_is_refused_by_the_check(string server)
+    {
+        await using var cluster = await LocalCluster.StartAsync(server);
+        var ofModule = TestStore.Rdb([7, 1, .. "k"u8, 0x81, 1, 2, 3, 4, 5, 6, 7, 8, 2, 1, 0]);
+        var source = new RestoreSource(_store.Store, null) { Files = [_store.Add(ofModule).Stored.Name] };
+        await FillUpAsync(cluster);
+
+        await TestStore.FailsAsync(
+            Failure.UnsupportedData, "cannot load", PreviewAsync(new(cluster, _store) { Source = source }));
+    }
+
+    [Theory(Explicit = true)]
+    [InlineData("redis 8.8")]
+    [InlineData("valkey 9")]
+    public async Task Two_pods_restore_an_empty_name_and_hashes_whose_fields_have_expired(string server)
+    {
+        await using var cluster = await LocalCluster.StartAsync(server, shards: 2, replicas: 1);
+        await cluster.FillAsync(2000, isMixed: true);
+        await RunAsync(cluster, "SETRANGE  5000000 x", "HSET some a 1 b 2", "HSET all a 1");
+        await RunAsync(cluster, "HEXPIRE some 4 FIELDS 1 a", "HEXPIRE all 4 FIELDS 1 a");
+        await _store.BackUpAsync(cluster);
+        await LocalCluster.UntilAsync(HaveExpiredAsync);
+        var good = await Contents.DescribeAsync(cluster.Masters);
+        await using var restore = new PlayedOperator(cluster, _store);
+        await StopHalfwayAsync(restore, cluster);
+
+        await Task.WhenAll(restore.StartPod(), restore.StartPod());
+
+        await LocalCluster.UntilAsync(HaveExpiredAsync);
+        Assert.Equal(good, await Contents.DescribeAsync(cluster.Masters));
+        Assert.DoesNotContain(true, await MarksAsync(cluster.Nodes.Select(node => node.Connection)));
+
+        async Task<bool> HaveExpiredAsync() =>
+            $"{await cluster.RunAsync("EXISTS", "all")} {await cluster.RunAsync("HLEN", "some")}" == "0 1";
     }
 
     [Fact]
@@ -144,6 +217,31 @@ public sealed class InPlaceTests : IDisposable
     }
 
     [Fact(Explicit = true)]
+    public async Task A_standby_notices_a_restore_in_its_stream_and_is_not_backed_up_meanwhile()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0");
+        await RunAsync(cluster, "SET good 1");
+        await _store.BackUpAsync(cluster);
+        await using var standby = await Standby.MakeAsync(cluster.Endpoint, shards: 1);
+        await RunAsync(cluster, "SET bad 1");
+        await standby.Start().CatchUpAsync();
+
+        await standby.KillAsync();
+        await RestoreAsync(new(cluster, _store));
+        Assert.NotNull((await standby.Start().AssertEqualsAsync(cluster)).SawRestoreAt);
+
+        // As for a link to a replica that the Job cannot reach.
+        await cluster.Masters.First().ExecuteAsync([HalfMark.Write, new("DEL", "good")]);
+        await standby.AwaitAsync(report => report is { MayBeMixed: true, Reason: not null });
+        Assert.Equal("1", await standby.GetAsync("good"));
+        var backup = new Backup(standby.Cluster.ListAsync, _store.Store, "dr", TestStore.Owner) { IsOfStandby = true };
+        await TestStore.FailsAsync(Failure.ClusterIncomplete, "only a part", backup.RunAsync(default));
+        await cluster.Masters.First().ExecuteAsync(HalfMark.Remove);
+        await standby.AwaitAsync(report => !report.MayBeMixed);
+        Assert.Null(await standby.GetAsync("good"));
+    }
+
+    [Fact(Explicit = true)]
     public async Task Files_that_have_changed_since_the_approval_are_not_restored()
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
@@ -168,10 +266,14 @@ public sealed class InPlaceTests : IDisposable
         await using var spare =
             await LocalCluster.StartServerAsync("redis 8.8", "--cluster-enabled", "no", "--dir", _store.Root);
         await RunAsync(cluster, "VADD vectors VALUES 2 1 2 a");
-        var withMetadata = _store.Add(TestStore.Rdb([243, 0, 0, 1, .. "k"u8, 1, .. "1"u8])).Stored.Name;
+        var noise = new byte[2 << 20];
+        new Random(1).NextBytes(noise);
+        byte[] large = [0, 1, .. "l"u8, 0x80, 0, 0x20, 0, 0, .. noise];
+        var withMetadata = _store.Add(TestStore.Rdb([243, 0, 0, 1, .. "k"u8, 1, .. "1"u8, .. large])).Stored.Name;
         var backup = await _store.BackUpAsync(cluster);
         var source = new RestoreSource(_store.Store, null) { Files = [backup.Id, withMetadata] };
         await RunAsync(cluster, "VADD vectors VALUES 2 3 1 b", "SET k 2");
+        await FillUpAsync(cluster);
         await using var restore =
             new PlayedOperator(cluster, _store) { Source = source, Loader = new(spare.Endpoint, _store.Root) };
 
@@ -179,6 +281,10 @@ public sealed class InPlaceTests : IDisposable
         await restore.ApproveAsync();
 
         Assert.Equal("1 1", $"{await cluster.RunAsync("VCARD", "vectors")} {await cluster.RunAsync("GET", "k")}");
+        await RunAsync(cluster, "DEL k");
+        var added =
+            await RestoreAsync(new(cluster, _store) { IsExact = false, Source = source, Loader = restore.Loader });
+        Assert.Equal((1, 2), (added.Written, added.Kept));
     }
 
     [Fact(Explicit = true)]
@@ -204,6 +310,12 @@ public sealed class InPlaceTests : IDisposable
         }
     }
 
+    static async Task FillUpAsync(LocalCluster cluster)
+    {
+        await RunAsync(cluster, "SETRANGE filling 20000000 x");
+        await cluster.RunOnAsync(0, "CONFIG", "SET", "maxmemory", 15_000_000);
+    }
+
     static Task<bool[]> MarksAsync(IEnumerable<RedisConnection> servers) =>
         Task.WhenAll(servers.Select(server => server.ExecuteAsync(HalfMark.Read)));
 
@@ -215,12 +327,12 @@ public sealed class InPlaceTests : IDisposable
         }
     }
 
-    static async Task RestoreAsync(PlayedOperator restore)
+    static async Task<ImportResult> RestoreAsync(PlayedOperator restore)
     {
         await using (restore)
         {
             await restore.CheckAsync();
-            await restore.ApproveAsync();
+            return await restore.ApproveAsync();
         }
     }
 

@@ -22,6 +22,9 @@ sealed class PlayedOperator(LocalCluster cluster, TestStore store) : IAsyncDispo
 
     public DateTimeOffset? LostAt { get; init; }
 
+    /// <summary>Whether the last server gets a stage only after the Job has asked it in vain.</summary>
+    public bool HasLateServer { get; init; }
+
     public Task<ImportResult> Pod { get; private set; } = null!;
 
     public string? UndoBackup { get; private set; }
@@ -73,9 +76,17 @@ sealed class PlayedOperator(LocalCluster cluster, TestStore store) : IAsyncDispo
         _stop.Dispose();
     }
 
-    Task GrantAsync(RestoreStage stage) => SetUserAsync(
-        RestoreGrant.User,
-        $"reset on >secret {InPlaceRights.Reading}{InPlaceRights.During(new(_run, stage, _source), IsExact)}");
+    async Task GrantAsync(RestoreStage stage)
+    {
+        var rules = InPlaceRights.Reading + InPlaceRights.During(new(_run, stage, _source), IsExact);
+        var grant = ServerCommands.AclSetUser(RestoreGrant.User, $"reset on >secret {rules}".Split(' '));
+        var last = cluster.Nodes[^1].Connection;
+        await last.ExecuteAsync(new RedisCommand("CONFIG", "RESETSTAT"));
+        await Task.WhenAll(cluster.Nodes.SkipLast(1).Select(node => node.Connection.ExecuteAsync(grant)));
+        await LocalCluster.UntilAsync(async () => !HasLateServer || stage == RestoreStage.Checking || Pod.IsCompleted
+            || (await last.ExecuteAsync(ServerCommands.Info("commandstats")))["cmdstat_acl|list"] is not null);
+        await last.ExecuteAsync(grant);
+    }
 
     async Task<IReadOnlyList<ServerAddress>> ListAsync(CancellationToken token) =>
         [.. (await cluster.ListAsync(token)).Select(one => one with { Login = new(RestoreGrant.User, "secret") })];

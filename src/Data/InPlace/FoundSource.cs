@@ -1,0 +1,51 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Files;
+using Slotwise.Data.History.Reading;
+using Slotwise.Data.Restores;
+
+namespace Slotwise.Data.InPlace;
+
+/// <summary>A second, a backup, or else plain files.</summary>
+sealed class FoundSource(RestoreSource source) : IDisposable
+{
+    ReplayedMoment? _replayed;
+    InputFiles? _input;
+
+    public HistoryMoment? Moment { get; init; }
+
+    public Manifest? Backup { get; init; }
+
+    /// <summary>Why the user may want another source.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The files that may have keys of the slots. They can be read until this object ends.</summary>
+    public IReadOnlyList<RdbFile> Open(SlotSet slots, TransferProgress progress, CancellationToken token)
+    {
+        if (Moment is not null)
+        {
+            _replayed = source.Replay(Moment, slots, progress, token);
+            return _replayed.Files;
+        }
+
+        _input?.Dispose();
+        _input = new InputFiles(source.Key, progress, token);
+        return [.. source.Open(_input, Backup, token).Where(file => file.Slots.Overlaps(slots))];
+    }
+
+    public CheckedSource Complete(CheckedFiles files) => new(
+        Moment?.Id ?? RestoreSource.NameOf(Backup, files),
+        files,
+        RestoredFunctions.TakeFrom(files),
+        Backup is { Consistent: false } ? [.. Warnings, "its shards are of different moments"] : Warnings);
+
+    public void Dispose()
+    {
+        _replayed?.Dispose();
+        _input?.Dispose();
+    }
+}
+
+/// <summary>A source that was read to its end.</summary>
+/// <param name="Name">See <see cref="RestoreGrant.Source"/>.</param>
+sealed record CheckedSource(
+    string Name, CheckedFiles Files, RestoredFunctions Functions, IReadOnlyList<string> Warnings);
