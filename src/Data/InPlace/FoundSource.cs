@@ -32,11 +32,14 @@ sealed class FoundSource(RestoreSource source) : IDisposable
         return [.. source.Open(_input, Backup, token).Where(file => file.Slots.Overlaps(slots))];
     }
 
-    public CheckedSource Complete(CheckedFiles files) => new(
-        Moment?.Id ?? RestoreSource.NameOf(Backup, files),
-        files,
-        RestoredFunctions.TakeFrom(files),
-        Backup is { Consistent: false } ? [.. Warnings, "its shards are of different moments"] : Warnings);
+    public CheckedSource Complete(CheckedFiles files)
+    {
+        List<string> warnings = [.. Warnings];
+        warnings.AddRange(Backup is { Consistent: false } ? ["its shards are of different moments"] : []);
+        warnings.AddRange(files.Keys == 0 ? ["the source has none of the chosen keys"] : []);
+        var name = Moment?.Id ?? RestoreSource.NameOf(Backup, files);
+        return new(name, files, RestoredFunctions.TakeFrom(files), warnings);
+    }
 
     public void Dispose()
     {

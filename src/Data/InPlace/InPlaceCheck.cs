@@ -88,7 +88,6 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
     {
         var expired = _files.Surveys.Sum(survey => survey.Expired);
         List<string> warnings = [.. _files.Gaps, .. source.Warnings];
-        warnings.AddRange(_files.Keys == 0 ? ["the source has none of the chosen keys"] : []);
         warnings.AddRange(
             from pattern in import.Choice.Patterns
             where _files.Surveys.All(survey => survey.Tally.Lacks(pattern))

@@ -60,6 +60,9 @@ public sealed class InPlaceTests : IDisposable
         Assert.Equal("old new new old old -", await ValuesAsync());
         await RestoreAsync(new(cluster, _store) { Choice = slot });
         Assert.Equal("- new new old old -", await ValuesAsync());
+        var emptySlot = new KeyChoice(null, null) { Slots = SlotSet.Of(1) };
+        var nothing = await RestoreAsync(new(cluster, _store) { IsExact = false, Choice = emptySlot });
+        Assert.Equal(["the source has none of the chosen keys"], nothing.Warnings);
 
         async Task<string> ValuesAsync()
         {
