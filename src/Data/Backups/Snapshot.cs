@@ -37,6 +37,16 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
         return new Snapshot(new BulkConnection(server, batchSize: 64, token));
     }
 
+    /// <summary>
+    /// For <see cref="TryContinue"/> alone. It names no version, as Valkey's CLUSTER SETSLOT waits for each reader that
+    /// has named one.
+    /// </summary>
+    public static Snapshot PrepareToContinue(Server server, CancellationToken token)
+    {
+        server.Run(new("REPLCONF", "capa", "eof", "capa", "psync2"), token);
+        return new Snapshot(new BulkConnection(server, batchSize: 64, token));
+    }
+
     public void Request()
     {
         connection.WriteCommand("PSYNC", "?", -1);

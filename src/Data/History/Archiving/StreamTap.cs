@@ -97,7 +97,7 @@ sealed class StreamTap : IDisposable
     {
         using var watched = Ports.Connect(address, _token);
         using var reading = watched.ConnectAgainAsync(_token).Await();
-        using var link = Snapshot.PrepareAsync(reading, _token, wantsStream: true).Await();
+        using var link = Snapshot.PrepareToContinue(reading, _token);
         var info = AwaitOffset(watched, end ?? 0);
         var start = end ?? info.MasterOffset;
         if (!TapSources.MayServe(info, Stream) || TapSources.HasPassed(info, start) || info.MasterOffset < start)
