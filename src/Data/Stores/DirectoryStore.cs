@@ -49,6 +49,20 @@ sealed class DirectoryStore(string root) : IRangeStore
         return true;
     });
 
+    /// <summary>An archiver tries a full volume every few seconds, under ever new names.</summary>
+    public void Put(string name, ArraySegment<byte> content, CancellationToken token)
+    {
+        try
+        {
+            Write(name, content.Count, file => file.Write(content), token);
+        }
+        catch (TransferException)
+        {
+            TransferException.Catch(() => Delete($"{name}.part", token));
+            throw;
+        }
+    }
+
     public void Delete(string name, CancellationToken token) => Call(() =>
     {
         var file = new FileInfo(Path.Combine(root, name));

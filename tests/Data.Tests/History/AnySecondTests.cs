@@ -29,12 +29,14 @@ public sealed class AnySecondTests
 
         rig.IsStoreAway = true;
         await archiver.AwaitProblemAsync("the store is away");
-        await Task.Delay(3000);
+        var awayAt = DateTimeOffset.UtcNow;
+        await Task.Delay(5000);
+        var backAt = DateTimeOffset.UtcNow;
         rig.IsStoreAway = false;
         await archiver.AwaitSecondAsync();
         Assert.Equal(3, rig.Bases);
 
-        await GrowAndShrinkAsync(rig, server, writer, archiver);
+        var amidMoves = await GrowAndShrinkAsync(rig, server, writer, archiver);
         await ArchiveRig.UntilAsync(() => rig.Seconds.Count > 20);
         await writer.StopAsync();
         var last = await archiver.AwaitSecondAsync();
@@ -43,11 +45,16 @@ public sealed class AnySecondTests
         await using var target = await LocalCluster.StartAsync(server, shards: 2);
         var seconds = rig.Seconds.ToArray();
         new Random(70).Shuffle(seconds);
-        foreach (var second in seconds[..20].Append(last))
+        var inOutage = seconds.First(second => second > awayAt && second < backAt);
+        foreach (var second in seconds[..20].Union([.. amidMoves, inOutage]).Append(last))
         {
             await rig.RestoreAsync(second, target);
-            await writer.AssertAsync(target, second);
+            await writer.AssertAsync(target, rig.Catalogue.Find(second).Second);
         }
+
+        // The comparison can fail.
+        await Assert.ThrowsAsync<Xunit.Sdk.TrueException>(
+            () => writer.AssertAsync(target, rig.Catalogue.Find(inOutage).Second));
     }
 
     /// <summary>A handover to node 5 under load, and then its death.</summary>
@@ -74,8 +81,11 @@ public sealed class AnySecondTests
     }
 
     /// <summary>The slots return to their first masters. One new shard has a replica, and one has none.</summary>
-    static async Task GrowAndShrinkAsync(ArchiveRig rig, string server, NotingWriter writer, RunningArchiver archiver)
+    /// <returns>A second from the middle of each way.</returns>
+    static async Task<List<DateTimeOffset>> GrowAndShrinkAsync(
+        ArchiveRig rig, string server, NotingWriter writer, RunningArchiver archiver)
     {
+        var seconds = new List<DateTimeOffset>();
         int[] added =
         [
             await rig.Cluster.AddAsync(server, master: null, ArchiveRig.Directives),
@@ -91,6 +101,10 @@ public sealed class AnySecondTests
                 var slots = SlotSet.FromRange(first, first + SlotsInBatch - 1);
                 await MoveAsync(rig, slots, grows ? old : added[old], grows ? added[old] : old);
                 await Task.Delay(400);
+                if (batch == Batches)
+                {
+                    seconds.Add(await archiver.AwaitSecondAsync());
+                }
             }
 
             await archiver.AwaitSecondAsync();
@@ -98,6 +112,7 @@ public sealed class AnySecondTests
 
         await writer.HoldAsync(
             () => Task.WhenAll(added.Append(replica).Select(node => rig.Cluster.Nodes[node].Server.KillAsync())));
+        return seconds;
     }
 
     /// <summary>Atomically where the server can, and else as the operator does it key by key.</summary>

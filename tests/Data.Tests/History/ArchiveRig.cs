@@ -24,6 +24,9 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
 
     public TestStore Files { get; } = new();
 
+    /// <summary>Where archivers reach a single server, if not at its usual port.</summary>
+    public RedisEndpoint? Endpoint { get; init; }
+
     public bool IsStoreAway { get; set; }
 
     public ArchiveOrders Orders { get; set; } = new();
@@ -106,7 +109,7 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
         await target.FlushAsync();
         using var replayed = Replay(Catalogue.Find(time), Files, server);
         var result = await new Import(target.ListAsync).RunAsync(replayed.Files, default);
-        Assert.All(result.Warnings, warning => Assert.Contains("moved to another shard", warning));
+        Assert.Empty(result.Warnings);
     }
 
     public Task<NodeId> IdAsync(int node) => cluster.Nodes[node].Connection.ExecuteAsync(ClusterCommands.MyId);
@@ -136,7 +139,10 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
     }
 
     async Task<IReadOnlyList<ServerAddress>> ListAsync(CancellationToken token) =>
-        [.. (await cluster.ListAsync(token)).Select(address => address with { Login = new("archiver", "secret") })];
+    [
+        .. from address in await cluster.ListAsync(token)
+           select address with { Login = new("archiver", "secret"), Endpoint = Endpoint ?? address.Endpoint },
+    ];
 
     void FailIfAway(int request)
     {

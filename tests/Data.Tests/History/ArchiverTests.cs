@@ -29,7 +29,7 @@ public sealed class ArchiverTests
     }
 
     [Fact(Explicit = true)]
-    public async Task No_WAIT_no_fence_and_no_shutdown_counts_on_it()
+    public async Task No_WAIT_no_fence_no_slot_move_and_no_shutdown_counts_on_it()
     {
         await using var rig = await ArchiveRig.StartAsync("valkey 9");
         var archiver = rig.Start();
@@ -37,6 +37,7 @@ public sealed class ArchiverTests
         await rig.Cluster.RunAsync("SET", "a", 1);
         await archiver.AwaitSecondAsync();
         Assert.Equal("0", (await rig.Cluster.RunOnAsync(0, "WAIT", 1, 600)).AsText());
+        Assert.Equal("0", (await rig.Cluster.RunOnAsync(0, "WAITAOF", 0, 1, 600)).Items[1].AsText());
 
         await rig.Cluster.RunOnAsync(0, "CONFIG", "SET", "min-replicas-to-write", 1);
         await rig.AwaitInfoAsync(0, master => master is { Readers: 0, GoodReplicas: 0 });
@@ -53,6 +54,10 @@ public sealed class ArchiverTests
 
         Assert.Equal(["a", "b"], rig.ReadKeys(await archiver.AwaitSecondAsync()));
         Assert.Equal(bases, rig.Bases);
+
+        // Valkey knows of a replica, so it waits for its readers to confirm this.
+        await rig.AwaitInfoAsync(0, master => master.Readers == 1);
+        await rig.Cluster.RunOnAsync(0, "CLUSTER", "SETSLOT", 0, "STABLE");
     }
 
     [Fact(Explicit = true)]
@@ -77,6 +82,20 @@ public sealed class ArchiverTests
         Assert.Equal(20_000, rig.ReadKeys(await archiver.AwaitSecondAsync()).Count);
         Assert.Equal(bases + 1, rig.Bases);
         Assert.Contains(rig.Outline.Gaps, gap => gap.Cause.Contains("spool was full") && gap.From > stored);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_blocked_master_costs_a_gap_but_no_base_and_no_write_of_another_shard()
+    {
+        await using var rig = await ArchiveRig.StartAsync("redis 8.8", shards: 2, replicas: 1);
+        var archiver = rig.Start();
+        await archiver.AwaitSecondAsync();
+
+        await Task.WhenAll(rig.Cluster.RunOnAsync(0, "DEBUG", "SLEEP", 6), rig.Cluster.RunOnAsync(1, "SET", "a", 1));
+
+        Assert.Equal(["a"], rig.ReadKeys(await archiver.AwaitSecondAsync()));
+        Assert.NotEmpty(rig.Outline.Gaps);
+        Assert.Equal(2, rig.Bases);
     }
 
     [Fact(Explicit = true)]
@@ -144,6 +163,11 @@ public sealed class ArchiverTests
         await archiver.AwaitProblemAsync("only a part");
         Assert.Empty(rig.Seconds);
         var report = new FollowReport("run") { Phase = FollowPhase.Streaming, SyncedAt = DateTimeOffset.UtcNow };
+        var amidRestore = report with { SawRestoreAt = DateTimeOffset.UtcNow.AddSeconds(1) };
+        await rig.Cluster.RunAsync("HSET", FollowKeys.Report, FollowReport.Field, report.ToJson());
+        await archiver.AwaitSecondAsync();
+        await rig.Cluster.RunAsync("HSET", FollowKeys.Report, FollowReport.Field, amidRestore.ToJson());
+        await archiver.AwaitProblemAsync("only a part");
         await rig.Cluster.RunAsync("HSET", FollowKeys.Report, FollowReport.Field, report.ToJson());
         await archiver.AwaitSecondAsync();
 
@@ -165,7 +189,7 @@ public sealed class ArchiverTests
     {
         await using var rig = await ArchiveRig.StartAsync("redis 7.0");
         var began = DateTimeOffset.UtcNow;
-        var ports = new ShiftedPorts { Shift = TimeSpan.FromDays(400) };
+        var ports = new SteeredPorts { Shift = TimeSpan.FromDays(400) };
         var archiver = rig.Start(ports);
         foreach (var (index, days) in new[] { 400, 800 }.Index())
         {
@@ -175,24 +199,5 @@ public sealed class ArchiverTests
         }
 
         Assert.All(rig.Seconds, second => Assert.InRange(second, began, DateTimeOffset.UtcNow));
-    }
-
-    sealed class ShiftedPorts : IPorts
-    {
-        static readonly SystemPorts Real = SystemPorts.Instance;
-
-        public TimeSpan Shift { get; set; }
-
-        public DateTimeOffset Now => Real.Now + Shift;
-
-        public void Rest(TimeSpan time, CancellationToken token) => Real.Rest(time, token);
-
-        public Task DelayAsync(TimeSpan time, CancellationToken token) => Real.DelayAsync(time, token);
-
-        public void CancelAfter(TimeSpan time, CancellationTokenSource source) => Real.CancelAfter(time, source);
-
-        public Task<IBulkSession> ConnectAsync(
-            RedisEndpoint endpoint, RedisCredentials? login, CancellationToken token) =>
-            Real.ConnectAsync(endpoint, login, token);
     }
 }

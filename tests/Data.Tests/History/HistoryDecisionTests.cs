@@ -1,3 +1,4 @@
+using System.Text;
 using Slotwise.Data.History.Archiving;
 using Slotwise.Data.History.Format;
 using Slotwise.Data.History.Reading;
@@ -61,7 +62,7 @@ public sealed class HistoryDecisionTests
     {
         var first = new ShardBase("", 0, "", "", 0, 0, 0, "");
         var chains = new ChainLedger([new StreamChain("", 0, 0) { Bases = [first], Slots = SlotSet.Full }]);
-        var ledger = new SecondLedger(new HistoryIndex("shop", "run", 0, new(0, "run"), KeyCheck: null), chains);
+        var ledger = new SecondLedger(new("shop", "run", 0, new(0, "run"), KeyCheck: null), chains, _ => null);
 
         ledger.Add(new SampleRound(1, [Master("0-16383", 0)]));
         chains.Change(chain => chain.WithSlots(SlotSet.Of(0), dropsSilently: true));
@@ -69,6 +70,48 @@ public sealed class HistoryDecisionTests
 
         Assert.False(ledger.Settle());
         Assert.Equal(1, Assert.Single(ledger.TakeNotes().Seconds).Second);
+    }
+
+    [Theory]
+    [InlineData(1, 10, false)]
+    [InlineData(2, 11, false)]
+    [InlineData(2, 10, true)]
+    public void On_Redis_7_0_an_epoch_that_brings_no_slot_casts_doubt(long epoch, int owned, bool isDoubted)
+    {
+        var chain = new StreamChain("a", 0, 0) { Slots = SlotSet.FromRange(0, 9) }.WithClaim(new(1, 10));
+
+        Assert.Equal(isDoubted, !chain.WithClaim(new(epoch, owned)).Stale.IsEmpty);
+        Assert.True(chain.Branch("promoted", 0).WithClaim(new(epoch, owned)).Stale.IsEmpty);
+    }
+
+    [Theory]
+    [InlineData(false, "RESTORE-ASKING {b}1 0 value", "incr {b}1")]
+    [InlineData(false, "MULTI", "SET a b", "EXEC", "SET b 1", "RENAME {a}1 {a}2")]
+    [InlineData(true, "multi", "INCR a", "INCR {b}2", "exec")]
+    [InlineData(true, "RENAME {b}1 {b}2")]
+    [InlineData(true, "UNKNOWN.COMMAND 2 {b}1 {b}2")]
+    public void Writes_that_may_join_keys_of_a_slot_are_found(bool isJoint, params string[] commands)
+    {
+        var texts =
+            from command in commands
+            let words = command.Split(' ')
+            select $"*{words.Length}\r\n{string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"))}";
+        using var stream = new MemoryStream(Encoding.ASCII.GetBytes(string.Concat(texts)));
+        var slots = SlotSet.Of(SlotHash.Of("b"));
+        var joint = new JointWrites();
+        joint.BeginAt(100);
+        var scanner = new StreamScanner(new(stream.Read, 512), 100, joint, () => { });
+        Array.ForEach(commands, _ => scanner.ReadCommand());
+
+        Assert.Equal(!isJoint, joint.HasNone(slots, 100, scanner.Offset));
+        Assert.True(joint.HasNone(slots, scanner.Offset, 999));
+        Assert.False(joint.HasNone(slots, 99, 100));
+        for (var count = 0; count <= JointWrites.Capacity; count++)
+        {
+            joint.Add(999, slot: 0);
+        }
+
+        Assert.False(joint.HasNone(slots, scanner.Offset, 999));
     }
 
     [Fact]
@@ -123,7 +166,11 @@ public sealed class HistoryDecisionTests
         var owner = TestStore.Owner with { CreatedAt = from };
         var range = new HistoryRange(HistoryTime.Of(from), HistoryTime.Of(to));
         var outline = HistoryOutline.Empty with { Ranges = [range], ArchivedUntil = range.To };
-        return new ClusterHistory(HistoryNames.IdOf(owner), "shop", owner, false, outline) { NewestKeys = keys };
+        return new ClusterHistory(HistoryNames.IdOf(owner), "shop", owner, false, outline)
+        {
+            NewestKeys = keys,
+            Spans = [new(from, to, from)],
+        };
     }
 
     static ServerSample Master(string slots, int index)

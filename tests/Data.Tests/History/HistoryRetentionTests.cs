@@ -66,6 +66,39 @@ public sealed class HistoryRetentionTests : IDisposable
     }
 
     [Fact]
+    public void Endless_gaps_cost_the_shortest_old_ranges_and_no_more_memory()
+    {
+        var end = _start + (3 * Day);
+        var single = Enumerable.Range(0, 60_000).Select(n => new OfferedSpan(end - (2 * n), end - (2 * n), _start));
+        var held = new HeldSecond(single.Last().From, Run, Keys: 1);
+        var index = new HistoryIndex("shop", Run, end, new(end, Run), KeyCheck: null)
+        {
+            Spans = [new(_start, _start + 9, _start), .. single],
+            Held = [held],
+        };
+
+        var kept = HistoryRetention.Apply(index, Owner, _orders);
+
+        Assert.Equal(HistoryRetention.MostSpans, kept.Spans.Count);
+        Assert.True(kept.Offers(_start) && kept.Offers(held.Second) && kept.Offers(end));
+    }
+
+    [Fact]
+    public void An_index_outlasts_the_coming_of_the_next_and_a_failed_one_leaves_nothing()
+    {
+        var keeper = new IndexKeeper(Context, Fill());
+        Directory.CreateDirectory(Path.Combine(_files.Root, HistoryNames.OfIndex(Owner, Run, 4)));
+        keeper.Absorb([], default);
+        keeper.Absorb([], default);
+        keeper.Absorb([], default);
+
+        Assert.Throws<TransferException>(() => keeper.Absorb([], default));
+
+        var indexes = _files.Store.List(HistoryNames.Indexes, default).Select(HistoryNames.ParseIndex);
+        Assert.Equal([2, 3], indexes.Select(index => index?.Number ?? 0).Order());
+    }
+
+    [Fact]
     public void What_another_archiver_may_need_stays()
     {
         var index = Fill();
@@ -93,7 +126,8 @@ public sealed class HistoryRetentionTests : IDisposable
         var (sweep, _, chains) = Begin(Fill());
         _files.Store.Delete(BaseOf(5).File, default);
 
-        Assert.Contains("new bases are taken", Assert.Throws<TransferException>(sweep.Sweep).Message);
+        sweep.Sweep();
+
         Assert.Empty(chains.All[0].Bases);
     }
 

@@ -96,6 +96,78 @@ public sealed class HistoryTrapTests
         Assert.Equal(["b"], rig.ReadKeys(before));
     }
 
+    [Fact(Explicit = true)]
+    public async Task No_second_has_a_key_under_both_names_that_moved_and_was_renamed_between_two_samples()
+    {
+        const int Keys = 5000;
+        await using var rig = await ArchiveRig.StartAsync("redis 7.0", shards: 2);
+        var slot = SlotHash.Of("b");
+        var source = rig.Cluster.Nodes[0].Connection;
+        var target = rig.Cluster.Nodes[1].Connection;
+        await rig.Cluster.RunOnAsync(0, "DEBUG", "POPULATE", Keys, "{b}");
+        var ports = new SteeredPorts();
+        var archiver = rig.Start(ports);
+        await archiver.AwaitSecondAsync();
+        await target.ExecuteAsync(ClusterCommands.SetSlotImporting(slot, await rig.IdAsync(0)));
+        await source.ExecuteAsync(ClusterCommands.SetSlotMigrating(slot, await rig.IdAsync(1)));
+        var moved = 0;
+        var renames = true;
+        ports.BeforeSample = port => port == target.Endpoint.Port ? MoveAsync($"{{b}}:{moved++}") : Task.CompletedTask;
+
+        await archiver.AwaitProblemAsync("a transaction may have met");
+        renames = false;
+        await archiver.AwaitSecondAsync();
+        await archiver.KillAsync();
+
+        Assert.All(rig.Seconds, second => Assert.Equal(Keys, rig.ReadKeys(second).Count));
+
+        async Task MoveAsync(string key)
+        {
+            await rig.Cluster.RunOnAsync(0, "MIGRATE", "127.0.0.1", target.Endpoint.Port, key, 0, 60_000);
+            const string Rename = "redis.call('SET', KEYS[1] .. 'x', 1) redis.call('DEL', KEYS[1])";
+            RedisCommand write = renames ? new("EVAL", Rename, 1, key) : new("APPEND", key, "x");
+            (await target.ExecuteAsync([new("ASKING"), write]))[1].ThrowIfError();
+        }
+    }
+
+    [Theory(Explicit = true)]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task On_Redis_7_0_a_slot_that_is_taken_and_returned_between_two_samples_is_noticed(bool raisesEpoch)
+    {
+        await using var rig = await ArchiveRig.StartAsync("redis 7.0", shards: 2, replicas: 1);
+        rig.Limits = rig.Limits with { StreamBytes = 100_000 };
+        var slot = SlotHash.Of("b");
+        await rig.Cluster.RunAsync("SET", "b", 1);
+        var archiver = rig.Start();
+        await archiver.AwaitSecondAsync();
+        await archiver.StopAsync();
+
+        var owner = await rig.IdAsync(0);
+        var taker = await rig.IdAsync(1);
+        await rig.Cluster.RunOnAsync(1, "CLUSTER", "SETSLOT", slot, "NODE", taker);
+        await rig.AwaitOwnerAsync(0, SlotSet.Of(slot), taker);
+        await rig.Cluster.RunOnAsync(1, "CLUSTER", "SETSLOT", slot, "NODE", owner);
+        await rig.Cluster.RunOnAsync(0, "CLUSTER", raisesEpoch ? "BUMPEPOCH" : "MYID");
+        await rig.Cluster.RunOnAsync(0, "CLUSTER", "SETSLOT", slot, "NODE", owner);
+        archiver = rig.Start();
+        var second = await archiver.AwaitSecondAsync();
+        if (!raisesEpoch)
+        {
+            using var replayed = ArchiveRig.Replay(rig.Catalogue.Find(second), rig.Files, "redis 7.0");
+            Assert.Contains("1 key more than its master", Assert.Single(replayed.Files[0].Provenance.Warnings));
+            return;
+        }
+
+        Assert.Empty(rig.ReadKeys(second));
+
+        // The replica still has the key when the next base is due.
+        await rig.Cluster.RunAsync("SET", "{b}large", new string('x', 300_000));
+        await LocalCluster.UntilAsync(async () =>
+            rig.Catalogue.Find(await archiver.AwaitSecondAsync()).Second.Shards[0].Base.Offset > 300_000);
+        Assert.Equal(["{b}large"], rig.ReadKeys(time: null));
+    }
+
     [Theory(Explicit = true)]
     [InlineData("redis 8.8")]
     [InlineData("valkey 9")]

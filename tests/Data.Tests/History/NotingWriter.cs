@@ -1,3 +1,4 @@
+using Slotwise.Data.History.Format;
 using Slotwise.Redis;
 
 namespace Slotwise.Data.Tests.History;
@@ -49,9 +50,14 @@ sealed class NotingWriter : IAsyncDisposable
         await _writing;
     }
 
-    /// <summary>All that was acknowledged before the second is there once, and nothing sent after it.</summary>
-    public async Task AssertAsync(LocalCluster restored, DateTimeOffset second)
+    /// <summary>
+    /// All that was acknowledged before the second is there once, and nothing sent after it. No shard has a write
+    /// without all earlier ones.
+    /// </summary>
+    public async Task AssertAsync(LocalCluster restored, ArchivedSecond archived)
     {
+        var second = HistoryTime.Of(archived.Second);
+        var writes = new List<(int Slot, DateTimeOffset Sent, bool IsThere)>();
         var keys = 0;
         foreach (var (key, notes) in _notes)
         {
@@ -60,9 +66,16 @@ sealed class NotingWriter : IAsyncDisposable
             var has = await CountWritesAsync(restored, key);
             Assert.True(has >= least && has <= most, $"{key} has {has} writes at {second:T}, not {least} to {most}");
             keys += Math.Sign(has);
+            writes.AddRange(notes.Select((note, index) => (SlotHash.Of(key), note.Sent, index < has)));
         }
 
         Assert.Equal(keys, await restored.CountAsync());
+        var open = SlotSet.UnionOf(archived.Shards.Select(shard => shard.Cut.Arriving));
+        foreach (var slots in archived.Shards.Select(shard => shard.Cut.Slots.Except(open)))
+        {
+            var ofShard = writes.Where(write => slots.Contains(write.Slot)).OrderBy(write => write.Sent);
+            Assert.DoesNotContain(ofShard.SkipWhile(write => write.IsThere), write => write.IsThere);
+        }
     }
 
     public async ValueTask DisposeAsync()

@@ -19,7 +19,7 @@ sealed record ArchiveContext(
     public long Second => Sampler.Clock.Second;
 }
 
-/// <summary>Only tests change these.</summary>
+/// <summary>Only tests and benchmarks change these.</summary>
 sealed record ArchiveLimits
 {
     public int SegmentSeconds { get; init; } = 5;
@@ -30,6 +30,8 @@ sealed record ArchiveLimits
     public long StreamBytes { get; init; } = 256L << 20;
 
     public TimeSpan RetriesAfter { get; init; } = TimeSpan.FromSeconds(3);
+
+    public TimeSpan SweepsEvery { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>Files go a little faster than they come, and requests stay under 30 a minute.</summary>
     public TimeSpan SweepPause { get; init; } = TimeSpan.FromSeconds(4.4);

@@ -34,7 +34,7 @@ sealed class ArchiveRun : IDisposable
         _keeper = keeper;
         _second = Math.Max(context.Second, index.Last.Stamp);
         _chains = new ChainLedger(index.Chains);
-        _seconds = new SecondLedger(index, _chains);
+        _seconds = new SecondLedger(index, _chains, stream => _taps.Find(tap => tap.Stream == stream)?.Recorder.Joint);
         _spool = new SegmentSpool(context, index.Run, index.Last);
         _bases = new BaseLoop(context, _chains, _spool, new BaseCopy(context, _chains, index.Run), forks);
     }

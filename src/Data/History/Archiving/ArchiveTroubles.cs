@@ -8,6 +8,7 @@ enum ArchivePart
     Bases,
     Streams,
     Samples,
+    Files,
     Retention,
     Indexes,
 }

@@ -10,6 +10,9 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
 {
     static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(20);
 
+    /// <summary>A full disk ends each run at once, and each leaves an index that all later ones read.</summary>
+    static readonly TimeSpan RestsAfterEmptyRun = TimeSpan.FromSeconds(30);
+
     readonly ArchiveTroubles _troubles = new();
     ArchiveRun? _run;
 
@@ -59,8 +62,10 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
         {
             using var run = new ArchiveRun(context, keeper, forks);
             _run = run;
+            var last = keeper.Index.Last;
             whyAway = run.Run(whyAway, stop, end);
-            Ports.Rest(Limits.RetriesAfter, either.Token);
+            var hasStored = keeper.Index.Last != last;
+            Ports.Rest(hasStored ? Limits.RetriesAfter : RestsAfterEmptyRun, either.Token);
         }
     });
 

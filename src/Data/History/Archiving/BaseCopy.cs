@@ -34,10 +34,7 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
                 TransferException.Catch(() => replicas.Add(context.Ports.Connect(other.Address, token)));
             }
 
-            // A replica keeps the keys that its master has dropped silently.
-            var foreign = sample.AllSlots.Complement().Union(chain?.Stale ?? SlotSet.Empty);
-            var mayDiffer = sample.DropsSilently && !foreign.IsEmpty;
-            var clean = replicas.FindAll(one => !mayDiffer || one.CountKeys(foreign, token) == 0);
+            var clean = sample.DropsSilently ? ListClean(replicas, sample, chain, token) : replicas;
             var shard = new Shard(master, sample.Node, clean);
             var source = CopySources.Choose(shard);
 
@@ -52,6 +49,20 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
         {
             replicas.ForEach(replica => replica.Dispose());
         }
+    }
+
+    /// <summary>A replica keeps the keys that its master has dropped silently, also when their slot returns.</summary>
+    List<Server> ListClean(List<Server> replicas, ServerSample master, StreamChain? chain, CancellationToken token)
+    {
+        if (chain is not null && (chain.ReplicasDiffer || replicas.Exists(replica => HasKeys(replica, chain.Stale))))
+        {
+            chains.Change(one => one.Stream == chain.Stream ? one with { ReplicasDiffer = true } : one);
+            return [];
+        }
+
+        return replicas.FindAll(replica => !HasKeys(replica, master.AllSlots.Complement()));
+
+        bool HasKeys(Server replica, SlotSet slots) => !slots.IsEmpty && replica.CountKeys(slots, token) > 0;
     }
 
     ShardBase Store(Server source, ServerSample master, long since, CancellationToken token)

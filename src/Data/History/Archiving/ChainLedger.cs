@@ -44,7 +44,9 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
                     ?? (master.LeadsShard ? new StreamChain(master.Stream, master.Offset, master.Offset) : null);
                 if (chain is not null)
                 {
-                    _chains[master.Stream] = chain.WithSlots(master.AllSlots, master.DropsSilently);
+                    var claim = new MasterClaim(master.Node.ConfigEpoch, master.Node.Slots.Count);
+                    chain = chain.WithSlots(master.AllSlots, master.DropsSilently);
+                    _chains[master.Stream] = master.DropsSilently ? chain.WithClaim(claim) : chain;
                 }
             }
         }

@@ -1,24 +1,19 @@
 using Slotwise.Data.History.Format;
 using Slotwise.Data.History.Reading;
-using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Archiving;
 
 /// <summary>
 /// Deletes the files that no index has needed for an hour, so a restore that has just chosen its second finds them.
-/// It also notices files that others have deleted.
 /// </summary>
 sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedger chains, CancellationToken token)
 {
-    const int FilesPerPage = 1000;
-
     /// <summary>Three days of segments. So many are due only after a change of retention, and go at once.</summary>
     const int Backlog = 50_000;
     const int MostInOneSweep = 5000;
 
     /// <summary>By then, a predecessor that still runs has stored the seconds before this run.</summary>
     static readonly TimeSpan BeginsAfter = TimeSpan.FromSeconds(10);
-    static readonly TimeSpan Period = TimeSpan.FromHours(1);
 
     /// <summary>The indexes at the sweep before.</summary>
     List<HistoryIndex>? _before;
@@ -31,7 +26,7 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
             var now = ports.Now;
             if (now >= next && !context.Troubles.Has(ArchivePart.Store))
             {
-                next = now + Period;
+                next = now + context.Limits.SweepsEvery;
                 var failure = TransferException.Catch(Sweep);
                 context.Troubles.Set(ArchivePart.Retention, ArchiveTrouble.Of(failure));
                 if (failure is { MayPass: true })
@@ -48,7 +43,10 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
         var run = keeper.Index.Run;
         var others = StoredRun.ReadAll(context.Store, file => file.Owner == context.Owner && file.Run != run, token);
         keeper.Absorb(others, token);
-        CheckChains();
+
+        // Retention goes on whatever the audit finds.
+        var finding = TransferException.Catch(new HistoryAudit(context, keeper, chains, token).Check);
+        context.Troubles.Set(ArchivePart.Files, finding is { MayPass: false } ? ArchiveTrouble.Of(finding) : null);
         if (others.Find(other => other.Index is null) is { Damage: { } damage })
         {
             throw new TransferException(
@@ -61,66 +59,31 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
             return;
         }
 
+        using var paced = new PacedStore(context);
         if (keeper.Index.KeptFrom > 0)
         {
-            DeleteUnneeded([.. indexes, .. before]);
+            DeleteUnneeded([.. indexes, .. before], paced);
         }
 
         var dayAgo = context.Second - HistoryRetention.Day;
-        context.Store.AbortUploads(
-            HistoryNames.OfData(context.Owner), name => HistoryNames.FindStamp(name) < dayAgo, token);
+        paced.AbortUploads(HistoryNames.OfData(context.Owner), name => HistoryNames.FindStamp(name) < dayAgo, token);
     }
 
-    /// <summary>Without this, a deleted file would spoil all seconds until the next base.</summary>
-    void CheckChains()
+    void DeleteUnneeded(List<HistoryIndex> indexes, PacedStore paced)
     {
-        var index = keeper.Index;
-        var bases = index.Chains.SelectMany(chain => chain.Bases.TakeLast(1)).ToList();
-        if (bases is [])
-        {
-            return;
-        }
-
-        try
-        {
-            new HistoryFiles(context.Store, context.Owner, token) { Pace = Pause }.Trace(bases, index.Last);
-        }
-        catch (TransferException error) when (error.Reason == Failure.BadFile)
-        {
-            chains.Change(chain => chain with { Bases = [] });
-            throw new TransferException(error.Reason, $"new bases are taken, as {error.Message}");
-        }
-    }
-
-    void DeleteUnneeded(List<HistoryIndex> indexes)
-    {
-        var unneeded = ListSlowly().Where(file => IsUnneeded(file.Name))
+        var unneeded = paced.List(HistoryNames.OfData(context.Owner), token)
+            .Where(file => IsUnneeded(file.Name))
             .Take(Backlog)
             .OrderByDescending(file => file.Size)
             .ToList();
         var isPaced = unneeded.Count < Backlog;
+        var store = isPaced ? paced : context.Store;
         foreach (var file in unneeded.Take(isPaced ? MostInOneSweep : Backlog))
         {
-            context.Ports.Sleep(isPaced ? context.Limits.SweepPause : TimeSpan.Zero, token);
-            context.Store.Delete(file.Name, token);
+            store.Delete(file.Name, token);
         }
 
         bool IsUnneeded(string name) =>
             HistoryNames.FindStamp(name) is { } stamp && !indexes.Exists(index => HistoryRetention.Needs(index, stamp));
     }
-
-    IEnumerable<StoredFile> ListSlowly()
-    {
-        foreach (var (number, file) in context.Store.List(HistoryNames.OfData(context.Owner), token).Index())
-        {
-            if (number % FilesPerPage == 0)
-            {
-                Pause();
-            }
-
-            yield return file;
-        }
-    }
-
-    void Pause() => context.Ports.Sleep(context.Limits.SweepPause, token);
 }

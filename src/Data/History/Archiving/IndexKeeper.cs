@@ -13,10 +13,13 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
     /// <summary>A run that has stored nothing for so many seconds has ended. If not, it writes a new index.</summary>
     const int EndedAfter = 600;
 
+    /// <summary>A listing takes time, and may miss both a new file and one that is deleted just then.</summary>
+    const int KeptIndexes = 2;
+
+    readonly Queue<string> _stored = [];
     readonly Lock _lock = new();
     byte[] _buffer = [];
     long _number;
-    string? _stored;
 
     /// <summary>What a reader of the store finds.</summary>
     public HistoryIndex Index { get; private set; } = first;
@@ -95,6 +98,16 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
         }
     }
 
+    public void SetBroken(IEnumerable<OfferedSpan> broken, CancellationToken token)
+    {
+        lock (_lock)
+        {
+            // If this write fails, the next index has them.
+            Index = Index with { Broken = OfferedSpan.Join(broken) };
+            Write(Index, token);
+        }
+    }
+
     static byte[]? MakeCheck(EncryptionKey? key)
     {
         using var check = new MemoryStream();
@@ -120,9 +133,10 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
         var name = HistoryNames.OfIndex(context.Owner, index.Run, ++_number);
         context.Store.Put(name, HistoryDocument.Pack(kept, HistoryFormatJson.Default.HistoryIndex), token);
         Index = kept;
-        if (Interlocked.Exchange(ref _stored, name) is { } former)
+        _stored.Enqueue(name);
+        if (_stored.Count > KeptIndexes)
         {
-            TryDelete(former, token);
+            TryDelete(_stored.Dequeue(), token);
         }
     }
 

@@ -8,7 +8,7 @@ namespace Slotwise.Data.History.Archiving;
 /// is offered, and for a minute at most.
 /// </summary>
 /// <param name="earlier">What the store had when the run began.</param>
-sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains)
+sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string, JointWrites?> jointWritesOf)
 {
     const int WaitsFor = 60;
     const int TroubleAfter = 3;
@@ -95,20 +95,34 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains)
 
     static bool IsStale(ShardCut cut, StreamChain? chain) => chain?.Stale.Overlaps(cut.AllSlots()) == true;
 
+    /// <summary>
+    /// A key that both sides of an open slot have is taken from the source. So it lacks its part of a transaction that
+    /// the target ran after the source had answered.
+    /// </summary>
+    bool MayTear(ShardCut cut, ServerSample target) => !cut.Arriving.IsEmpty
+        && (target.OffsetBeforeRound is not { } before
+            || jointWritesOf(cut.Stream)?.HasNone(cut.Arriving, before, cut.Offset) != true);
+
     bool TryOffer(WaitingRound one)
     {
         var recipes = new List<ShardRecipe>();
         foreach (var cut in one.Cuts!)
         {
+            var master = one.Round.Masters.First(master => master.Stream == cut.Stream);
             var chain = chains.Find(cut.Stream);
             var isStale = one.Doubted.Contains(cut) && IsStale(cut, chain);
             var found = isStale ? null : chain?.FindBase(cut, one.Round.Second);
             if (found is null || chain!.End < cut.Offset)
             {
-                var master = one.Round.Masters.First(master => master.Stream == cut.Stream);
                 one.Why = found is null
                     ? new("NeedsBase", $"the shard of {master} needed a new base")
                     : new($"{Failure.Interrupted}", $"the stream of {master} had not arrived");
+                return false;
+            }
+
+            if (MayTear(cut, master))
+            {
+                one.Why = new($"{Failure.ClusterIncomplete}", "a transaction may have met keys that were moving");
                 return false;
             }
 

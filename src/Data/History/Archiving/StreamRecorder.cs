@@ -2,7 +2,7 @@ using Slotwise.Data.History.Format;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>Cuts one stream into blocks, and finds its flushes and the ends of its commands.</summary>
+/// <summary>Cuts one stream into blocks, and extends its chain by each whole command.</summary>
 sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spool, Action onFlush) : IDisposable
 {
     const int BufferSize = 64 << 10;
@@ -11,6 +11,8 @@ sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spoo
     readonly Lock _lock = new();
 
     public string Stream => stream;
+
+    public JointWrites Joint { get; } = new();
 
     /// <summary>The offset up to which bytes have arrived, also within a command.</summary>
     public long Received { get; private set; }
@@ -26,15 +28,12 @@ sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spoo
         }
 
         var whole = start;
-        var input = new RespInput(Receive, BufferSize);
+        Joint.BeginAt(start);
+        var scanner = new StreamScanner(new RespInput(Receive, BufferSize), start, Joint, onFlush);
         while (true)
         {
-            if (ReadsFlush(input))
-            {
-                onFlush();
-            }
-
-            whole = start + input.Position;
+            scanner.ReadCommand();
+            whole = scanner.Offset;
         }
 
         int Receive(Span<byte> buffer)
@@ -60,27 +59,6 @@ sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spoo
     }
 
     public void Dispose() => _block.Dispose();
-
-    /// <summary>Reads one command.</summary>
-    static bool ReadsFlush(RespInput input)
-    {
-        var words = ReadCount(input, RespType.Array);
-        var length = ReadCount(input, RespType.BulkString);
-        Span<byte> name = stackalloc byte["FLUSHALL".Length];
-        name = name[..(length <= name.Length ? (int)length : 0)];
-        input.ReadBlob(length, name);
-        for (; words > 1; words--)
-        {
-            input.ReadBlob(ReadCount(input, RespType.BulkString), target: []);
-        }
-
-        return Ascii.EqualsIgnoreCase(name, "FLUSHALL"u8) || Ascii.EqualsIgnoreCase(name, "FLUSHDB"u8);
-    }
-
-    static long ReadCount(RespInput input, RespType type) =>
-        input.ReadLine() is { Count: >= 0 } line && line.Type == type
-            ? line.Count
-            : throw new TransferException(Failure.UnknownFormat, "a replication stream has bytes that are no command");
 
     void Add(ReadOnlySpan<byte> bytes)
     {

@@ -19,6 +19,9 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
 
     public IReadOnlyList<OfferedSpan> Spans { get; init; } = [];
 
+    /// <summary>Seconds that lack a file. They are not listed, but keep their other files, as it may return.</summary>
+    public IReadOnlyList<OfferedSpan> Broken { get => field ?? []; init; }
+
     public IReadOnlyList<MissedSecond> Missed { get; init; } = [];
 
     public IReadOnlyList<SeenFlush> Flushes { get; init; } = [];
@@ -49,6 +52,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     public HistoryIndex Merge(HistoryIndex other) => HistoryRetention.DropExpired(this with
     {
         Spans = OfferedSpan.Join(Spans.Concat(other.Spans)),
+        Broken = OfferedSpan.Join(Broken.Concat(other.Broken)),
         Missed = [.. Missed.Union(other.Missed).OrderBy(note => note.Second).TakeLast(MostNotes)],
         Flushes = JoinFlushes(other.Flushes),
         Held = HistoryRetention.Limit(Held.Concat(other.Held)),
@@ -59,27 +63,36 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     /// <summary>Without regard to the files that they need.</summary>
     public List<OfferedSpan> ListRanges() => OfferedSpan.Join(Spans.Select(span => span with { Since = 0 }));
 
+    public List<OfferedSpan> ListUnbroken() =>
+        Broken.Aggregate(ListRanges(), (ranges, broken) => [.. ranges.SelectMany(range => range.Without(broken))]);
+
     public HistoryOutline Outline(BackupOwner owner)
     {
-        var ranges = ListRanges();
+        var ranges = ListUnbroken();
+        var holds = Held.Where(held => !IsBroken(held.Second));
         return new HistoryOutline(
             [.. ranges.Select(range => new HistoryRange(HistoryTime.Of(range.From), HistoryTime.Of(range.To)))],
             [.. ranges.Zip(ranges.Skip(1), (before, after) => DescribeGap(before.To + 1, after.From - 1))],
             [.. Flushes.Select(DescribeFlush)],
-            [.. Held.Select(held => new HistoryHold(held.IdIn(owner), HistoryTime.Of(held.Second), held.Keys))])
+            [.. holds.Select(held => new HistoryHold(held.IdIn(owner), HistoryTime.Of(held.Second), held.Keys))])
         {
             ArchivedUntil = Newest is null ? null : HistoryTime.Of(Newest.Second),
         };
     }
 
-    HistoryFlush DescribeFlush(SeenFlush flush) =>
-        new(HistoryTime.Of(flush.At), flush.Before is { } before && Offers(before) ? HistoryTime.Of(before) : null);
+    bool IsBroken(long second) => Broken.Any(span => span.Contains(second));
+
+    HistoryFlush DescribeFlush(SeenFlush flush) => new(
+        HistoryTime.Of(flush.At),
+        flush.Before is { } before && Offers(before) && !IsBroken(before) ? HistoryTime.Of(before) : null);
 
     HistoryGap DescribeGap(long from, long to)
     {
         var causes = Missed.Where(note => note.Second >= from && note.Second <= to).Select(note => note.Cause)
             .Distinct().Take(2).DefaultIfEmpty("the cause is not on record");
-        var cause = to < KeptFrom ? "retention has removed it" : string.Join("; then ", causes);
+        var cause = to < KeptFrom ? "retention has removed it"
+            : Broken.Any(new OfferedSpan(from, to, Since: 0).Overlaps) ? "files were missing from the store"
+            : string.Join("; then ", causes);
         return new HistoryGap(HistoryTime.Of(from), HistoryTime.Of(to), cause);
     }
 

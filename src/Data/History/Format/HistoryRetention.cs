@@ -7,6 +7,9 @@ static class HistoryRetention
 {
     public const int Day = 24 * HistoryNames.Hour;
 
+    /// <summary>Each gap adds a span, and an index has to fit into the memory of archivers and Jobs.</summary>
+    public const int MostSpans = 50_000;
+
     /// <summary>A loss may take some seconds, and the first of them is the one to hold.</summary>
     const int OneFallWithin = 60;
 
@@ -29,7 +32,7 @@ static class HistoryRetention
         }
 
         var held = index.Held.ExceptBy(orders.Released ?? [], one => one.IdIn(owner));
-        return DropExpired(index with { KeptFrom = keptFrom, Held = [.. held] });
+        return ThinOut(DropExpired(index with { KeptFrom = keptFrom, Held = [.. held] }));
     }
 
     public static HistoryIndex DropExpired(HistoryIndex index)
@@ -43,9 +46,11 @@ static class HistoryRetention
             from span in index.Spans
             where span.Contains(one.Second)
             select span with { From = one.Second, To = one.Second };
+        var spans = OfferedSpan.Join(recent.Concat(held));
         return index with
         {
-            Spans = OfferedSpan.Join(recent.Concat(held)),
+            Spans = spans,
+            Broken = [.. index.Broken.Where(broken => broken.To >= index.KeptFrom || spans.Exists(broken.Overlaps))],
             Missed = [.. index.Missed.Where(note => note.Second >= index.KeptFrom)],
             Flushes = [.. index.Flushes.Where(flush => flush.At >= index.KeptFrom)],
         };
@@ -80,6 +85,21 @@ static class HistoryRetention
         var fullest = all.MaxBy(one => one.Keys);
         var newest = all.Where(one => all[0].Second - one.Second <= OneFallWithin).MaxBy(one => one.Keys);
         return [.. all.Where(one => one == fullest || one == newest).Reverse()];
+    }
+
+    /// <summary>Where spans are too many, the shortest of the older half go.</summary>
+    static HistoryIndex ThinOut(HistoryIndex index)
+    {
+        if (index.Spans.Count <= MostSpans)
+        {
+            return index;
+        }
+
+        var dropped = index.Spans.OrderBy(span => span.To).SkipLast(MostSpans / 2)
+            .Where(span => !index.Held.Any(held => span.Contains(held.Second)))
+            .OrderBy(span => span.To - span.From)
+            .Take(index.Spans.Count - MostSpans);
+        return index with { Spans = [.. index.Spans.Except(dropped)] };
     }
 
     static bool IsFall(ArchivedSecond before, ArchivedSecond after)

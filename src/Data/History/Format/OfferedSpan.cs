@@ -30,4 +30,11 @@ sealed record OfferedSpan(long From, long To, long Since)
     }
 
     public bool Contains(long second) => second >= From && second <= To;
+
+    public bool Overlaps(OfferedSpan other) => other.From <= To && other.To >= From;
+
+    public IEnumerable<OfferedSpan> Without(OfferedSpan other) => Overlaps(other)
+        ? new[] { this with { To = other.From - 1 }, this with { From = other.To + 1 } }
+            .Where(rest => rest.From <= rest.To)
+        : [this];
 }

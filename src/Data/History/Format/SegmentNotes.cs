@@ -26,6 +26,9 @@ sealed record ArchivedSecond(long Second, string Run, IReadOnlyList<ShardRecipe>
 sealed record ShardCut(string Stream, long Offset, SlotSet Slots, SlotSet Arriving, long Keys, string Server)
 {
     public SlotSet AllSlots() => Slots.Union(Arriving);
+
+    /// <summary>See <see cref="Sampling.ServerSample.DropsSilently"/>.</summary>
+    public bool DropsSilently() => Server.StartsWith("redis 7.0.", StringComparison.Ordinal);
 }
 
 /// <summary>How the keys of a cut are made: the base, the streams of former masters, and the cut's own.</summary>

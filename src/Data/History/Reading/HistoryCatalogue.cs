@@ -68,32 +68,13 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
         new(HistoryNames.IdOf(owner), index.Namespace, owner, index.KeyCheck is not null, index.Outline(owner))
         {
             NewestKeys = index.Newest?.CountKeys() ?? 0,
+            Spans = index.Spans,
         };
 
     HistoryMoment Open(ClusterHistory history, long second, string? run)
     {
-        var files = new HistoryFiles(store, history.Owner, token);
-        var segments = files.ListSegments(second, second + SegmentNotes.LongestDelay);
-        TransferException? damage = null;
-        foreach (var segment in segments.Where(segment => segment.Id.Run == (run ?? segment.Id.Run)))
-        {
-            try
-            {
-                var notes = SegmentFile.ReadNotes(store, segment.File, token);
-                if (notes.Seconds.FirstOrDefault(one => one.Second == second) is { } found)
-                {
-                    return new HistoryMoment(store, history, segment.Id, found);
-                }
-            }
-            catch (TransferException error) when (error.Reason == Failure.BadFile)
-            {
-                damage ??= error;
-            }
-        }
-
-        throw damage ?? HistoryDocument.Broken(
-            $"the segment with {HistoryTime.Format(second)} in {HistoryNames.OfHour(history.Owner, second)}",
-            "is missing");
+        var (segment, found) = new HistoryFiles(store, history.Owner, token).FindSecond(second, run);
+        return new HistoryMoment(store, history, segment, found);
     }
 }
 
@@ -103,4 +84,7 @@ public sealed record ClusterHistory(
     string Id, string Namespace, BackupOwner Owner, bool Encrypted, HistoryOutline Outline)
 {
     internal long NewestKeys { get; init; }
+
+    /// <summary>Also those that lacked a file. A restore looks for itself, as the file may be back.</summary>
+    internal IReadOnlyList<OfferedSpan> Spans { get; init; } = [];
 }

@@ -13,8 +13,7 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
     /// <summary>After a long outage, most hours are empty.</summary>
     const int MostHours = 72;
 
-    /// <summary>Is called before each listing, and these then take turns.</summary>
-    public Action? Pace { get; init; }
+    public int ListsAtOnce { get; init; } = Readers;
 
     /// <summary>The files with stamps from the first to the last.</summary>
     public List<StoredFile> List(long first, long last)
@@ -23,20 +22,16 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
         string[] starts = hours > MostHours
             ? [HistoryNames.OfData(owner)]
             : [.. Enumerable.Range(0, hours).Select(n => HistoryNames.OfHour(owner, first + (n * HistoryNames.Hour)))];
-        var lists = Workers.RunAsync(starts, Pace is null ? Readers : 1, ListWithin, token).Await();
+        var lists = Workers.RunAsync(starts, ListsAtOnce, ListWithin, token).Await();
         return [.. lists.SelectMany(files => files)];
 
-        List<StoredFile> ListWithin(string start, CancellationToken stop)
-        {
-            Pace?.Invoke();
-            return
-            [
-                .. from file in store.List(start, stop)
-                   let stamp = HistoryNames.FindStamp(file.Name)
-                   where stamp >= first && stamp <= last
-                   select file,
-            ];
-        }
+        List<StoredFile> ListWithin(string start, CancellationToken stop) =>
+        [
+            .. from file in store.List(start, stop)
+               let stamp = HistoryNames.FindStamp(file.Name)
+               where stamp >= first && stamp <= last
+               select file,
+        ];
     }
 
     /// <summary>Of all runs, the oldest first.</summary>
@@ -45,6 +40,31 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
         .. List(first, last).Select(HistoryNames.ParseSegment).OfType<ListedSegment>()
             .OrderBy(segment => segment.Id.Stamp).ThenBy(segment => segment.Id.Run, StringComparer.Ordinal),
     ];
+
+    /// <param name="run">Null for any.</param>
+    public (SegmentId Segment, ArchivedSecond Second) FindSecond(long second, string? run)
+    {
+        var segments = ListSegments(second, second + SegmentNotes.LongestDelay);
+        TransferException? damage = null;
+        foreach (var segment in segments.Where(segment => segment.Id.Run == (run ?? segment.Id.Run)))
+        {
+            try
+            {
+                var notes = SegmentFile.ReadNotes(store, segment.File, token);
+                if (notes.Seconds.FirstOrDefault(one => one.Second == second) is { } found)
+                {
+                    return (segment.Id, found);
+                }
+            }
+            catch (TransferException error) when (error.Reason == Failure.BadFile)
+            {
+                damage ??= error;
+            }
+        }
+
+        throw damage ?? HistoryDocument.Broken(
+            $"the segment with {HistoryTime.Format(second)} in {HistoryNames.OfHour(owner, second)}", "is missing");
+    }
 
     /// <summary>The segments that lead from some bases to a last segment. Fails unless all are in the store.</summary>
     public List<StoredFile> Trace(IReadOnlyList<ShardBase> bases, SegmentId last)

@@ -16,7 +16,7 @@ sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, Tran
         var line = ours is not null && Has(ours) ? [ours] : FindLine(ours);
         return line.FindLast(Has) is { } found ? (found, second) : throw Refuse(line, second, now);
 
-        bool Has(ClusterHistory history) => history.Outline.Ranges.Any(one => one.From <= second && second <= one.To);
+        bool Has(ClusterHistory history) => history.Spans.Any(span => span.Contains(time.ToUnixTimeSeconds()));
     }
 
     public (ClusterHistory History, DateTimeOffset At) ChooseNewest()

@@ -45,12 +45,40 @@ public sealed class ReplayedMoment : IDisposable
             files.Add(JoinSides(open, token));
         }
 
+        foreach (var (dump, cut) in _shards.Where(shard => shard.Cut.DropsSilently()))
+        {
+            WarnOfSurplus(dump, cut, token);
+        }
+
         files[0] = files[0] with { Provenance = files[0].Provenance with { Warnings = [.. _warnings.Distinct()] } };
         Files = files;
     }
 
     static RdbVersion ReadVersion(Stream dump) =>
         RdbVersion.Of(new RdbInput(dump).Peek(RdbVersion.HeaderLength))!.Value;
+
+    /// <summary>Not every slot that is taken and returned between two samples shows in the epochs.</summary>
+    void WarnOfSurplus(RdbFile dump, ShardCut cut, CancellationToken token)
+    {
+        var slots = cut.AllSlots();
+        var surplus = dump.ReadKeys(Count, progress: null, token) - cut.Keys;
+        if (surplus > 0)
+        {
+            _warnings.Add($"{dump.Stored.Name} has {Plural.Grouped(surplus, "key")} more than its master had: "
+                + "Redis 7.0 does not replicate the deletion of a slot that another master takes by force");
+        }
+
+        long Count(RdbReader reader)
+        {
+            var count = 0L;
+            for (; reader.NextKey(); reader.SkipValue())
+            {
+                count += slots.Contains(SlotHash.Of(reader.Key)) ? 1 : 0;
+            }
+
+            return count;
+        }
+    }
 
     RdbFile Open(string name, FileStream dump)
     {
@@ -69,17 +97,10 @@ public sealed class ReplayedMoment : IDisposable
         var joined = ScratchFile.Create();
         _opened.Add(joined);
         var seen = new HashSet<UInt128>();
-        var twice = 0;
         RdbConversion.Begin(version, joined);
         sides.ForEach(side => side.ReadKeys(reader => CopyNew(side, reader), progress: null, token));
         RdbConversion.End(joined);
         joined.Flush();
-        if (twice > 0)
-        {
-            _warnings.Add($"{Plural.Grouped(twice, "key")} moved to another shard at that instant, and may lack a "
-                + "write of that second which other keys of the slot have");
-        }
-
         return Open("the slots that were moving", joined) with { Slots = open };
 
         bool CopyNew(RdbFile side, RdbReader reader)
@@ -94,7 +115,6 @@ public sealed class ReplayedMoment : IDisposable
                 }
                 else
                 {
-                    twice += counts ? 1 : 0;
                     reader.SkipValue();
                 }
             }

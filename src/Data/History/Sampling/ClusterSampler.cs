@@ -78,16 +78,12 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
 
     SampleRound Try(long second, ArchiveOrders orders, DateTimeOffset end)
     {
-        var first = new SampleRound(second, AskAll(orders.IsOfStandby, end));
-        var targets = first.Targets.ToList();
-        var again = targets.ConvertAll(
-            one => _servers[KeyOf(one.Address)].Server.AskAsync(one.Address, orders.IsOfStandby));
-        Await(Task.WhenAll(again), end);
+        var round = new SampleRound(second, AskAll(orders.IsOfStandby, end));
+        if (round.Masters.Any(master => Shard.HasOpenSlots(master.Node)))
+        {
+            round = AskTargetsLast(round, orders.IsOfStandby, end);
+        }
 
-        // A target that has become a source meanwhile was asked too late.
-        var later = Collect(again)
-            .Select(one => one with { IsChanging = one.IsChanging || one.Node.Migrating.Count > 0 });
-        var round = first with { Samples = [.. first.Samples.Except(targets), .. later] };
         return round with
         {
             Veto = Clock.Correct(Latest) ? "the clock jumped"
@@ -95,6 +91,23 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
                 : IsPartOfSource(round, orders) ? "the standby had only a part of its source's keys"
                 : null,
         };
+    }
+
+    SampleRound AskTargetsLast(SampleRound before, bool isOfStandby, DateTimeOffset end)
+    {
+        var round = before with { Samples = AskAll(isOfStandby, end) };
+        var targets = round.Targets.ToList();
+        var again = targets.ConvertAll(one => _servers[KeyOf(one.Address)].Server.AskAsync(one.Address, isOfStandby));
+        Await(Task.WhenAll(again), end);
+
+        // A target that has become a source meanwhile was asked too late.
+        var later = Collect(again)
+            .Select(one => one with { IsChanging = one.IsChanging || one.Node.Migrating.Count > 0 });
+        var samples =
+            from sample in round.Samples.Except(targets).Concat(later)
+            let earlier = before.Masters.FirstOrDefault(one => one.Stream == sample.Stream)
+            select sample with { OffsetBeforeRound = earlier?.Offset };
+        return round with { Samples = [.. samples] };
     }
 
     /// <summary>Waits only briefly for the others, once every slot has a master.</summary>
@@ -118,7 +131,9 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
     {
         var report = round.Masters.Select(master => master.Follower).FirstOrDefault(one => one is not null);
         _isPromoted = orders.IsOfStandby && (report is null ? _isPromoted : report.Phase >= FollowPhase.Decided);
-        var isWhole = report is { Phase: > FollowPhase.Copying, SyncedAt: { } at } && !(at < orders.LostAt);
+        var isWhole = report is { Phase: > FollowPhase.Copying, SyncedAt: { } at }
+            && !(at < orders.LostAt)
+            && !(at < report.SawRestoreAt);
         return orders.IsOfStandby && !isWhole && !_isPromoted;
     }
 

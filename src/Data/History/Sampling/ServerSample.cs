@@ -22,6 +22,9 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     /// <summary>How far its clock is ahead of <see cref="IPorts.Now"/>, at least and at most.</summary>
     public (TimeSpan Least, TimeSpan Most) Ahead { get; init; }
 
+    /// <summary>Its offset before any sample of the round was asked for. Known only while slots are open.</summary>
+    public long? OffsetBeforeRound { get; init; }
+
     public long Offset => Info.MasterOffset;
 
     /// <summary>Where it left the stream of its former master; null if it remembers none.</summary>

@@ -1,0 +1,114 @@
+using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Reading;
+
+namespace Slotwise.Data.History.Archiving;
+
+/// <summary>
+/// Notices files that others have deleted at either end of the history, and takes their seconds off the list. A wrong
+/// listing costs new bases, and no file.
+/// </summary>
+sealed class HistoryAudit(ArchiveContext context, IndexKeeper keeper, ChainLedger chains, CancellationToken token)
+{
+    readonly HistoryFiles _paced = new(new PacedStore(context), context.Owner, token) { ListsAtOnce = 1 };
+    readonly HistoryFiles _unpaced = new(context.Store, context.Owner, token);
+
+    /// <summary>Fails with what it has newly found.</summary>
+    public void Check()
+    {
+        var mended = keeper.Index.Broken.Where(IsMended).ToList();
+        if (mended is not [])
+        {
+            keeper.SetBroken(keeper.Index.Broken.Except(mended), token);
+        }
+
+        var ofNewest = CheckNewest();
+        var ofOldest = CheckOldest();
+        if ((ofNewest ?? ofOldest) is { } damage)
+        {
+            throw new TransferException(
+                damage.Reason, $"some times are listed no more, so check what deletes in the store; {damage.Message}");
+        }
+    }
+
+    static TransferException? FindDamage(Action look)
+    {
+        try
+        {
+            look();
+            return null;
+        }
+        catch (TransferException error) when (error.Reason == Failure.BadFile || error.IsArchived)
+        {
+            return error;
+        }
+    }
+
+    static TransferException? FindDamage(HistoryFiles files, long second) => FindDamage(() =>
+    {
+        var (segment, found) = files.FindSecond(second, run: null);
+        files.Trace([.. found.Shards.Select(shard => shard.Base)], segment);
+    });
+
+    /// <summary>Without new bases, a lost file would also spoil the seconds to come.</summary>
+    TransferException? CheckNewest()
+    {
+        var index = keeper.Index;
+        var bases = index.Chains.SelectMany(chain => chain.Bases.TakeLast(1)).ToList();
+        if (bases is [] || FindDamage(() => _paced.Trace(bases, index.Last)) is not { } damage)
+        {
+            return null;
+        }
+
+        chains.Change(chain => chain with { Bases = [] });
+        var now = context.Second;
+        var newestFirst =
+            from range in keeper.Index.ListUnbroken().AsEnumerable().Reverse()
+            where range.From <= now
+            from second in Enumerable.Sequence(range.To, range.From, -1)
+            select second;
+        Withdraw(FindLastBroken(newestFirst) ?? now, now);
+        return damage;
+    }
+
+    /// <summary>A bucket's lifecycle rule begins there.</summary>
+    TransferException? CheckOldest()
+    {
+        var ranges = keeper.Index.ListUnbroken();
+        if (ranges is not [var oldest, ..] || FindDamage(_paced, oldest.From) is not { } damage)
+        {
+            return null;
+        }
+
+        var oldestFirst = ranges.SelectMany(range => Enumerable.Sequence(range.From, range.To, 1));
+        Withdraw(oldest.From, FindLastBroken(oldestFirst) ?? oldest.From);
+        return damage;
+    }
+
+    /// <summary>Where the broken seconds at the start end. Steps double, and then halve.</summary>
+    long? FindLastBroken(IEnumerable<long> seconds)
+    {
+        var broken = -1;
+        var whole = seconds.Count();
+        while (broken + 1 < whole)
+        {
+            var next = Math.Min(2 * (broken + 1), (broken + whole) / 2);
+            if (FindDamage(_unpaced, seconds.ElementAt(next)) is null)
+            {
+                whole = next;
+            }
+            else
+            {
+                broken = next;
+            }
+        }
+
+        return broken < 0 ? null : seconds.ElementAt(broken);
+    }
+
+    void Withdraw(long from, long to) => keeper.SetBroken([.. keeper.Index.Broken, new(from, to, Since: 0)], token);
+
+    bool IsMended(OfferedSpan broken) =>
+        keeper.Index.ListRanges().FindAll(broken.Overlaps) is [var first, ..] and [.., var last]
+        && FindDamage(_paced, Math.Max(broken.From, first.From)) is null
+        && FindDamage(_paced, Math.Min(broken.To, last.To)) is null;
+}

@@ -1,0 +1,46 @@
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.History.Archiving;
+
+/// <summary>The archiver's store for work that can wait: each request follows a pause.</summary>
+sealed class PacedStore(ArchiveContext context) : IStore
+{
+    const int FilesPerPage = 1000;
+
+    public string Place => context.Store.Place;
+
+    public IEnumerable<StoredFile> List(string start, CancellationToken token)
+    {
+        var count = 0;
+        foreach (var file in Pause(token).List(start, token))
+        {
+            yield return file;
+            if (++count % FilesPerPage == 0)
+            {
+                Pause(token);
+            }
+        }
+    }
+
+    public long SizeOf(string name, CancellationToken token) => Pause(token).SizeOf(name, token);
+
+    public Stream Read(StoredFile file, CancellationToken token) => Pause(token).Read(file, token);
+
+    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
+        Pause(token).Write(name, largestSize, write, token);
+
+    public void Delete(string name, CancellationToken token) => Pause(token).Delete(name, token);
+
+    public void AbortUploads(string start, Func<string, bool> isAbandoned, CancellationToken token) =>
+        Pause(token).AbortUploads(start, isAbandoned, token);
+
+    public void Dispose()
+    {
+    }
+
+    IStore Pause(CancellationToken token)
+    {
+        context.Ports.Sleep(context.Limits.SweepPause, token);
+        return context.Store;
+    }
+}

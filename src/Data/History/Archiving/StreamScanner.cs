@@ -1,0 +1,61 @@
+namespace Slotwise.Data.History.Archiving;
+
+/// <summary>Finds the flushes and the joint writes among the commands of a replication stream.</summary>
+/// <param name="start">The offset at which the input begins.</param>
+sealed class StreamScanner(RespInput input, long start, JointWrites joint, Action onFlush)
+{
+    /// <summary>Of a longer argument, only the beginning is looked at.</summary>
+    const int LongestKey = 4096;
+
+    readonly byte[] _word = new byte[LongestKey];
+    readonly char[] _name = new char[32];
+    bool _isInTransaction;
+
+    public long Offset => start + input.Position;
+
+    public void ReadCommand()
+    {
+        var arguments = ReadCount(RespType.Array) - 1;
+        Ascii.ToUpper(ReadWord(_name.Length), _name, out var length);
+        var name = _name.AsSpan(0, length);
+        _isInTransaction = name is "MULTI" || (_isInTransaction && name is not "EXEC");
+
+        // Of other commands, any argument may be a key.
+        var jointKeys = !HasOneKey(name) ? arguments : _isInTransaction ? 1 : 0;
+        for (var index = 0; index < jointKeys; index++)
+        {
+            var slot = SlotHash.Of(ReadWord(LongestKey));
+            joint.Add(Offset, slot);
+        }
+
+        for (var index = jointKeys; index < arguments; index++)
+        {
+            ReadWord(longest: 0);
+        }
+
+        if (name is "FLUSHALL" or "FLUSHDB")
+        {
+            onFlush();
+        }
+    }
+
+    /// <summary>The frequent ones. A command that is lacking here only costs some seconds while slots move.</summary>
+    static bool HasOneKey(ReadOnlySpan<char> name) => name
+        is "SET" or "SETNX" or "SETBIT" or "APPEND" or "INCR" or "INCRBY" or "DECR" or "DECRBY" or "PEXPIREAT"
+        or "HSET" or "HMSET" or "HSETNX" or "HSETEX" or "HDEL" or "HINCRBY" or "HPEXPIREAT"
+        or "LPUSH" or "RPUSH" or "LPOP" or "RPOP" or "LREM" or "LTRIM" or "SADD" or "SREM" or "PFADD" or "GEOADD"
+        or "ZADD" or "ZREM" or "ZINCRBY" or "ZPOPMIN" or "ZREMRANGEBYSCORE" or "XADD" or "XACK" or "XCLAIM" or "XTRIM"
+        or "JSON.SET" or "RESTORE" or "RESTORE-ASKING";
+
+    ReadOnlySpan<byte> ReadWord(int longest)
+    {
+        var length = ReadCount(RespType.BulkString);
+        var word = _word.AsSpan(0, (int)Math.Min(length, longest));
+        input.ReadBlob(length, word);
+        return word;
+    }
+
+    long ReadCount(RespType type) => input.ReadLine() is { Count: >= 0 } line && line.Type == type
+        ? line.Count
+        : throw new TransferException(Failure.UnknownFormat, "a replication stream has bytes that are no command");
+}

@@ -1,0 +1,134 @@
+using System.Collections.Concurrent;
+using Slotwise.Data.History.Archiving;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Sampling;
+using Slotwise.Data.Stores;
+using Slotwise.Redis;
+
+namespace Slotwise.Data.Tests.History;
+
+/// <summary>
+/// The clock and the store of an archiver without servers. While somebody rests, segments are stored, and a base every
+/// hour.
+/// </summary>
+sealed class SimulatedArchive : IPorts, IStore
+{
+    public const long Start = 20_000L * HistoryRetention.Day;
+
+    readonly ClusterSampler _sampler;
+    readonly SegmentSpool _spool;
+    readonly CancellationTokenSource _end = new();
+    readonly ChainLedger _chains = new([new("a", 0, 0)]);
+    DateTimeOffset? _endsAt;
+
+    public SimulatedArchive()
+    {
+        _sampler = new(_ => throw new NotSupportedException(), this, default);
+        Context = new(this, "shop", TestStore.Owner, Key: null, () => new() { Days = 1 }, this, new(), _sampler, new());
+        Keeper = IndexKeeper.Open(Context, default);
+        _spool = new SegmentSpool(Context, Keeper.Index.Run, Keeper.Index.Last);
+        Sweep = new HistorySweep(Context, Keeper, _chains, _end.Token);
+    }
+
+    public ArchiveContext Context { get; }
+
+    public IndexKeeper Keeper { get; }
+
+    public HistorySweep Sweep { get; }
+
+    public DateTimeOffset Now { get; private set; } = HistoryTime.Of(Start);
+
+    public ConcurrentDictionary<string, byte[]> Files { get; } = [];
+
+    /// <summary>When S3 would have got one, without those for bases.</summary>
+    public ConcurrentQueue<DateTimeOffset> Requests { get; } = [];
+
+    public string Place => "memory";
+
+    public void SweepFor(TimeSpan time)
+    {
+        _endsAt = Now + time;
+        Sweep.Run();
+    }
+
+    public void Pass(TimeSpan time, int segmentSeconds)
+    {
+        var end = Now + time;
+        while (HistoryTime.Of(_spool.Last.Stamp + segmentSeconds) is var next && next <= end)
+        {
+            Now = next;
+            StoreSegment();
+        }
+
+        Now = end;
+    }
+
+    public void Rest(TimeSpan time, CancellationToken token)
+    {
+        Pass(time, Context.Limits.SegmentSeconds);
+        if (Now > _endsAt)
+        {
+            _end.Cancel();
+        }
+    }
+
+    public IEnumerable<StoredFile> List(string start, CancellationToken token)
+    {
+        var pages = Files.Where(file => file.Key.StartsWith(start, StringComparison.Ordinal))
+            .Select(file => new StoredFile(file.Key, file.Value.Length))
+            .Chunk(1000).DefaultIfEmpty([]).ToList();
+        return pages.SelectMany(Count);
+    }
+
+    public Stream Read(StoredFile file, CancellationToken token) => new MemoryStream(Count(Files)[file.Name]);
+
+    public void Put(string name, ArraySegment<byte> content, CancellationToken token) =>
+        Count(Files)[name] = [.. content];
+
+    public void Delete(string name, CancellationToken token) => Count(Files).TryRemove(name, out _);
+
+    public void AbortUploads(string start, Func<string, bool> isAbandoned, CancellationToken token) => Count(start);
+
+    public long SizeOf(string name, CancellationToken token) => throw new NotSupportedException();
+
+    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
+        throw new NotSupportedException();
+
+    public Task DelayAsync(TimeSpan time, CancellationToken token) => throw new NotSupportedException();
+
+    public void CancelAfter(TimeSpan time, CancellationTokenSource source) => throw new NotSupportedException();
+
+    public Task<IBulkSession> ConnectAsync(RedisEndpoint endpoint, RedisCredentials? login, CancellationToken token) =>
+        throw new NotSupportedException();
+
+    public void Dispose()
+    {
+        _spool.Dispose();
+        _sampler.Dispose();
+        _end.Dispose();
+    }
+
+    T Count<T>(T answer)
+    {
+        Requests.Enqueue(Now);
+        return answer;
+    }
+
+    void StoreSegment()
+    {
+        var (since, run) = _spool.Last;
+        if (_chains.All[0].Bases is not [.., var last] || since - last.At >= HistoryNames.Hour)
+        {
+            var name = HistoryNames.OfBase(TestStore.Owner, since, run, 1, isEncrypted: false);
+            Files[name] = [];
+            _chains.Change(chain => chain.WithBase(new(name, 0, "", "a", 0, since, since, ""), losses: 0));
+        }
+
+        var recipe = new ShardRecipe(new("a", 0, SlotSet.Of(0), SlotSet.Empty, 1, ""), _chains.All[0].Bases[^1], []);
+        var seconds = Enumerable.Sequence(since + 1, Context.Second, 1)
+            .Select(second => new ArchivedSecond(second, run, [recipe]));
+        _spool.Close(new([.. seconds], [], [], _chains.All), Context.Second);
+        Keeper.Store(_spool.AwaitOldest(default)!, default);
+        _spool.RemoveOldest();
+    }
+}
