@@ -16,7 +16,7 @@ static class HistoryBenchmark
 
     static readonly string[] Directives = ["--repl-backlog-size", "32mb"];
 
-    /// <param name="part">Empty for all; else cpu or memory with its seconds, or replay with its writes.</param>
+    /// <param name="part">Empty for all; else requests, cpu or memory with its seconds, or replay with its writes.</param>
     public static async Task RunAsync(string[] part, CancellationToken token)
     {
         int? size = int.TryParse(part.ElementAtOrDefault(1), out var number) ? number : null;
@@ -31,6 +31,12 @@ static class HistoryBenchmark
         if (part is [] or ["memory", ..])
         {
             await MeasureThirtyShardsAsync(size ?? 60);
+        }
+
+        if (part is [] or ["requests"])
+        {
+            await using var cluster = await LocalCluster.StartAsync(Server, shards: 3, replicas: 0, Directives);
+            await HistoryRequests.MeasureAsync(cluster, Keys, token);
         }
 
         foreach (var count in part is [] or ["replay", ..] ? replays : [])
