@@ -210,7 +210,7 @@ bench-restore: setup ## a restore, beside redis-cli
 	@build/compile.sh bench/Bench
 	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench restore
 
-bench-history: setup ## archiving beside a replica, and replays beside an AOF; PART=cpu, memory or replay
+bench-history: setup ## archiving beside a replica, and replays beside an AOF; PART=cpu, memory, requests or replay
 	@build/compile.sh bench/Bench
 	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench history $(PART)
 

@@ -16,7 +16,7 @@ static class HistoryBenchmark
 
     static readonly string[] Directives = ["--repl-backlog-size", "32mb"];
 
-    /// <param name="part">Empty for all; else requests, cpu or memory with its seconds, or replay with its writes.</param>
+    /// <param name="part">Empty for all; requests; cpu or memory with its seconds; replay with its writes.</param>
     public static async Task RunAsync(string[] part, CancellationToken token)
     {
         int? size = int.TryParse(part.ElementAtOrDefault(1), out var number) ? number : null;
