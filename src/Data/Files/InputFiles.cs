@@ -86,10 +86,26 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
 
     void AddLatest(IStore store)
     {
+        const string Remedy = "slotwise restore --time restores a second of a history";
         var catalogue = new BackupCatalogue(store, token);
-        var backup = LatestBackup.Find(catalogue, cluster: null);
+        var history = new HistorySearch(new(store, key), token);
+        Manifest backup;
+        try
+        {
+            backup = LatestBackup.Find(catalogue, cluster: null);
+        }
+        catch (TransferException error) when (error.Reason == Failure.NoSuchBackup)
+        {
+            var hint = history.DescribeNewer(backup: null) is { } found ? $". Besides, {found}: {Remedy}" : "";
+            throw new TransferException(error.Reason, error.Message + hint);
+        }
+
         _found.AddRange(RdbFile.AllOf(store, backup, key, token));
         _warnings.Add(catalogue.WarnOfFuller(backup) ?? $"the latest backup is {backup.Id}");
+        if (history.DescribeNewer(backup) is { } newer)
+        {
+            _warnings.Add($"{newer}: {Remedy}");
+        }
     }
 
     List<ListedFile> List(IStore store, string folder)

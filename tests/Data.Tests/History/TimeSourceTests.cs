@@ -1,3 +1,4 @@
+using Slotwise.Data.Files;
 using Slotwise.Data.Replays;
 using Slotwise.Data.Tests.InPlace;
 using Slotwise.Redis;
@@ -22,11 +23,13 @@ public sealed class TimeSourceTests
         var first = await CountAsync(rig, archiver);
         await AssertRefusedAsync(byId, "write time: latest");
         await AssertRefusedAsync(newest, "has only the history of orders", name: "carts");
+        Assert.Contains("the store has a history", Assert.Throws<TransferException>(WarnOfImport).Message);
         await rig.Files.BackUpAsync(rig.Cluster);
         await CountAsync(rig, archiver);
         await archiver.StopAsync();
 
         Assert.Contains("is older than the history", (await RestoreAsync(byId, "1")).NewerHistory);
+        Assert.Contains("is older than the history", WarnOfImport());
         Assert.Null((await RestoreAsync(newest, "2")).NewerHistory);
         var early = (await RestoreAsync(SourceOf(rig) with { Time = first }, "1")).Moment!;
         await AssertRefusedAsync(SourceOf(rig) with { Time = first.AddDays(1) }, "in the future");
@@ -41,8 +44,16 @@ public sealed class TimeSourceTests
         await rig.Cluster.RunAsync("INCR", "count");
         await rig.Files.BackUpAsync(rig.Cluster);
         Assert.Null((await RestoreAsync(newest, "3")).Moment);
+        Assert.DoesNotContain("history", WarnOfImport());
         await rig.Files.NewBackup(rig.Cluster, TestStore.Owner with { Name = "carts" }).RunAsync(default);
         await AssertRefusedAsync(newest, "latest is ambiguous");
+
+        string WarnOfImport()
+        {
+            using var input = new InputFiles(byId.Key, new(), default);
+            input.Add(byId.Store, "latest");
+            return string.Join("; ", input.Finish([])[0].Provenance.Warnings);
+        }
 
         async Task<Restore> RestoreAsync(RestoreSource source, string count, string name = "orders")
         {
