@@ -62,6 +62,10 @@ public sealed class PrometheusTests(KubernetesFixture kubernetes) : EndToEndTest
         await WaitForAsync("min_over_time(slotwise_cluster_condition{condition='Ready'}[30s]) == 1 and on (pod) up == 1");
         Assert.Equal([Alert], (await prometheus.QueryAsync("ALERTS{alertstate='firing'}", since)).Select(series => series.Labels["alertname"]));
         await AssertShowsDataAsync("slotwise-fleet", since);
+
+        // This operator has no image for an archiver, which shows as a growing lag.
+        await _cluster.ChangeAsync(
+            """ "backup": {"store": {"volume": {"claimName": "backups"}}, "continuous": {"enabled": true}}""");
         await AssertShowsDataAsync("slotwise-cluster", since);
         await AssertMetricsAreCleanAsync(port, token);
 
