@@ -26,7 +26,7 @@ public static class BackupJob
         var pod = JsonSerializer.SerializeToNode(job.Spec!.Template!, KubernetesJson.Default.V1PodTemplateSpec)!;
         var spared = keep is null ? null : ContentHash.Of($"{keep} {spare.LostAt:O} {string.Join(' ', spare.Pinned)}");
         var metadata = job.Metadata.With(JobNotes.MadeFrom.To(ContentHash.Of(pod)), JobNotes.Deletes.To(spared));
-        return job with { Metadata = metadata };
+        return StoreAffinity.Prefer(job with { Metadata = metadata }, task.Store, seen.HeldStores);
     }
 
     /// <summary>

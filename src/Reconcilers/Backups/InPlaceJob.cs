@@ -62,6 +62,7 @@ static class InPlaceJob
         var job = JobObjects.Build(seen.Cluster, seen.Cluster, task, settings, seen.Place?.IsOpenShift == true);
         var pod = JsonSerializer.SerializeToNode(job.Spec!.Template!, KubernetesJson.Default.V1PodTemplateSpec)!;
         var madeFrom = JobNotes.MadeFrom.To($"{facts.JobStamp} {ContentHash.Of(pod)}");
+        job = StoreAffinity.Prefer(job, task.Store, seen.Jobs!.HeldStores);
         return job with { Metadata = job.Metadata.With(madeFrom) };
     }
 }

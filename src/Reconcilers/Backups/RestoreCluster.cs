@@ -128,6 +128,7 @@ public static class RestoreCluster
         RuleResult Start(JobTask started)
         {
             var job = JobObjects.Build(seen.Cluster, seen.Cluster, started, settings, seen.Place?.IsOpenShift == true);
+            job = StoreAffinity.Prefer(job, started.Store, seen.Jobs!.HeldStores);
             job = job with { Metadata = job.Metadata.With(JobNotes.MadeFrom.To(madeFrom)) };
             return Wait($"Job {job.Metadata.Name} starts") with { Steps = [new CreateOnce<V1Job>(job)] };
         }

@@ -6,7 +6,7 @@ namespace Slotwise.Reconcilers.Objects;
 /// An archiver mounts its PVC for ever, and most PVCs serve one node at a time. So other pods go to that node. The
 /// scheduler lets a pod that requires its own labels go anywhere while no pod has them.
 /// </summary>
-static class StoreAffinity
+public static class StoreAffinity
 {
     const string Node = "kubernetes.io/hostname";
 
@@ -27,15 +27,38 @@ static class StoreAffinity
         {
             var own = LabelOf(archived);
             own[RedisClusterLabels.Job] = task.Cluster;
-            pod = Require(pod, own);
+            return Require(pod, own);
         }
 
-        return task.Store.Volume is not { } volume ? pod : With(pod, (pod.Spec!.Affinity?.PodAffinity ?? new()) with
-        {
-            PreferredDuringSchedulingIgnoredDuringExecution =
-                [new() { Weight = 100, PodAffinityTerm = Near(LabelOf(volume)) }],
-        });
+        return pod;
     }
+
+    /// <summary>The values of <see cref="RedisClusterLabels.Store"/> on the archivers among these pods.</summary>
+    public static IReadOnlyList<string> HeldBy(IEnumerable<V1Pod> pods) =>
+    [
+        .. from pod in pods
+           let labels = pod.Metadata.Labels!
+           where labels.ContainsKey(RedisClusterLabels.Archiver) && labels.ContainsKey(RedisClusterLabels.Store)
+           select labels[RedisClusterLabels.Store],
+    ];
+
+    /// <summary>Comes after a Job's hash, so that no Job is replaced because an archiver comes or goes.</summary>
+    public static V1Job Prefer(V1Job job, BackupStore store, IReadOnlyList<string> held)
+    {
+        var template = job.Spec!.Template!;
+        template = template with { Spec = Prefer(template.Spec!, store, held) };
+        return job with { Spec = job.Spec with { Template = template } };
+    }
+
+    /// <summary>Draws a pod to any cluster's archiver that holds its PVC. Without one, nothing changes.</summary>
+    public static V1PodSpec Prefer(V1PodSpec pod, BackupStore store, IReadOnlyList<string> held) =>
+        store.Volume is { } volume && held.Contains(LabelOf(volume)[RedisClusterLabels.Store])
+            ? With(pod, (pod.Affinity?.PodAffinity ?? new()) with
+            {
+                PreferredDuringSchedulingIgnoredDuringExecution =
+                    [new() { Weight = 100, PodAffinityTerm = Near(LabelOf(volume)) }],
+            })
+            : pod;
 
     static V1PodTemplateSpec Require(V1PodTemplateSpec pod, SortedDictionary<string, string> wanted)
     {
@@ -43,12 +66,15 @@ static class StoreAffinity
         {
             [RedisClusterLabels.Store] = wanted[RedisClusterLabels.Store],
         };
-        var labelled = pod with { Metadata = pod.Metadata with { Labels = labels } };
-        return With(labelled, new() { RequiredDuringSchedulingIgnoredDuringExecution = [Near(wanted)] });
+        return pod with
+        {
+            Metadata = pod.Metadata with { Labels = labels },
+            Spec = With(pod.Spec!, new() { RequiredDuringSchedulingIgnoredDuringExecution = [Near(wanted)] }),
+        };
     }
 
-    static V1PodTemplateSpec With(V1PodTemplateSpec pod, V1PodAffinity affinity) =>
-        pod with { Spec = pod.Spec! with { Affinity = (pod.Spec.Affinity ?? new()) with { PodAffinity = affinity } } };
+    static V1PodSpec With(V1PodSpec pod, V1PodAffinity affinity) =>
+        pod with { Affinity = (pod.Affinity ?? new()) with { PodAffinity = affinity } };
 
     static V1PodAffinityTerm Near(SortedDictionary<string, string> labels) =>
         new() { LabelSelector = new() { MatchLabels = labels }, TopologyKey = Node };

@@ -76,6 +76,9 @@ public sealed class JobInformers
             Pods = [.. _pods.OwnedBy(key).Where(pod => !pod.Metadata.Labels!.ContainsKey(RedisClusterLabels.Archiver))],
             Source = spec?.RestoreFrom?.Backup is { } name ? _backups.Get(new(key.Namespace, name)) : null,
             Restores = restores,
+            HeldStores = needsImage
+                ? StoreAffinity.HeldBy(_pods.List().Where(pod => pod.Metadata.NamespaceProperty == key.Namespace))
+                : [],
         };
     }
 

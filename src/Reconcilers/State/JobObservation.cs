@@ -18,6 +18,9 @@ public sealed record JobObservation(IReadOnlyList<RedisBackup> Backups, string? 
     /// <summary>See <see cref="WriteRecord.IsRestoring"/>.</summary>
     public bool IsRestoring { get; init; }
 
+    /// <summary>The PVCs that archivers of the namespace hold. See <see cref="StoreAffinity.HeldBy"/>.</summary>
+    public IReadOnlyList<string> HeldStores { get; init; } = [];
+
     /// <summary>Whether another cluster may be restoring one of these backups, which must stay then.</summary>
     public bool MayBeRead { get; init; }
 

@@ -56,6 +56,7 @@ sealed class StorePod(KubernetesClient api, NamedStore named) : IAsyncDisposable
             settings,
             ["backup", "relay", StoreRelay.HashOf(password)],
             await api.HasGroupAsync("security.openshift.io", token));
+        pod = pod with { Spec = StoreAffinity.Prefer(pod.Spec!, named.Store, await FindHeldStoresAsync(token)) };
         _mayExist = true;
         try
         {
@@ -89,6 +90,21 @@ sealed class StorePod(KubernetesClient api, NamedStore named) : IAsyncDisposable
                 await Console.Error.WriteLineAsync(
                     $"Warning: a pod may be left over: kubectl delete pod {_name} -n {named.Namespace}");
             }
+        }
+    }
+
+    async Task<IReadOnlyList<string>> FindHeldStoresAsync(CancellationToken token)
+    {
+        var archivers = new ListOptions { LabelSelector = RedisClusterLabels.Archiver, Limit = null };
+        try
+        {
+            return named.Store.Volume is null
+                ? []
+                : StoreAffinity.HeldBy((await api.ListAsync<V1Pod>(named.Namespace, archivers, token)).Items);
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            return [];
         }
     }
 
