@@ -10,6 +10,9 @@ public static class ArchiverObjects
 
     public const string OrdersKey = "orders.json";
 
+    /// <summary>Has a file for each variable of the store's credentials.</summary>
+    public const string LoginDirectory = "/etc/slotwise/login";
+
     /// <summary>
     /// The cluster's uid, with which a question for the report has to come. Whoever can read it can read the status.
     /// </summary>
@@ -85,6 +88,7 @@ public static class ArchiverObjects
             (JobObjects.SecretDirectory, new() { Name = "job", Secret = new(NameOf(task.Cluster)) }),
             ("/tmp", new() { Name = "spool", EmptyDir = new() }),
             .. JobObjects.VolumesOf(task).Where(one => one.Path != JobObjects.SecretDirectory),
+            .. LoginVolumes(task.Store),
         ];
         return JobObjects.BuildPod(spec, container, volumes, user) with
         {
@@ -94,6 +98,13 @@ public static class ArchiverObjects
             Tolerations = [.. spec.Scheduling.Tolerations ?? [], FollowerObjects.LeavesLostHost],
         };
     }
+
+    /// <summary>The pod keeps the variables too, as only they make Kubernetes name a missing Secret or key.</summary>
+    static IEnumerable<(string, V1Volume)> LoginVolumes(BackupStore store) =>
+        from login in JobObjects.Logins(store)
+        let source = login.ValueFrom!.SecretKeyRef!
+        group new V1KeyToPath { Key = source.Key, Path = login.Name } by source.Name into files
+        select (LoginDirectory, new V1Volume { Name = "login", Secret = new(files.Key, null, true, [.. files]) });
 
     /// <summary>A limit that suits a backup may be too low for an archiver.</summary>
     static V1ResourceRequirements ResourcesOf(V1ResourceRequirements? given, int shards)

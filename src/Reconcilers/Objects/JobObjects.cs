@@ -227,7 +227,7 @@ public static class JobObjects
         from login in task.InPlace?.UndoStore is { } undo ? Logins(undo) : []
         select login with { Name = StoreMount.ForUndo(task).Prefix + login.Name });
 
-    internal static IEnumerable<V1EnvVar> Logins(BackupStore store)
+    public static IEnumerable<V1EnvVar> Logins(BackupStore store)
     {
         if (store.S3?.CredentialsSecret is { } s3)
         {

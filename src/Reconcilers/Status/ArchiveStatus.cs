@@ -39,7 +39,9 @@ public static class ArchiveStatus
                 .. from range in history.Ranges.TakeLast(MostListed)
                    select new RestorableRange { From = range.From, To = range == growing ? null : range.To },
             ],
-            Flushes =
+
+            // kubectl wait fails on an index into an empty list, and waits for a list that is missing.
+            Flushes = history.Flushes is [] ? null :
             [
                 .. from flush in history.Flushes.TakeLast(MostListed)
                    select new RecordedFlush { At = flush.At, Before = flush.Before },
@@ -67,7 +69,8 @@ public static class ArchiveStatus
         };
     }
 
-    static bool KeepsUp(ArchiverAnswer answer) => answer.Lag <= NotableLag && answer.Report!.History.Ranges.Count > 0;
+    public static bool KeepsUp(ArchiverAnswer answer) =>
+        answer.Lag <= NotableLag && answer.Report!.History.Ranges.Count > 0;
 
     static Advice AdviseOnLag(ArchiveReport report, string logs)
     {

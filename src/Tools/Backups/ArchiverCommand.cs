@@ -3,6 +3,8 @@ using System.Text.Json;
 using Slotwise.Data;
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.History.Archiving;
+using Slotwise.Data.Stores;
+using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Backups;
 
@@ -33,38 +35,67 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
     static ArchiveOrders ReadOrders() => JsonSerializer.Deserialize(
         JobCommand.ReadSecret(ArchiverObjects.OrdersKey), ArchiveJson.Default.ArchiveOrders)!;
 
+    /// <summary>Waits until the archiver has stored a further second, or has ended.</summary>
+    static async Task AwaitProgressAsync(Archiver archiver, Task running)
+    {
+        // The first end of the history may be the work of another archiver.
+        await AwaitAsync(() => archiver.Report.History.ArchivedUntil is not null, running);
+        var first = archiver.Report.History.ArchivedUntil;
+        await AwaitAsync(() => archiver.Report.History.ArchivedUntil > first, running);
+    }
+
+    static async Task AwaitAsync(Func<bool> isSo, Task running)
+    {
+        while (!running.IsCompleted && !isSo())
+        {
+            await Task.WhenAny(running, Task.Delay(LooksEvery));
+        }
+    }
+
     async Task RunAsync(CancellationToken deleted)
     {
         using var stop = new CancellationTokenSource();
         await using var lingering = deleted.Register(() => stop.CancelAfter(ArchiverObjects.Lingers));
-        using var store = JobStores.AddressOf(task.Store, Environment.GetEnvironmentVariable).Open();
+        using var store = StoreSecrets.OpenStore(task.Store);
+        while (!stop.IsCancellationRequested)
+        {
+            await RunWithOneKeyAsync(store, stop);
+        }
+    }
+
+    /// <summary>Restores take the encryption key that the Secret has now, so the archive has to follow it.</summary>
+    async Task RunWithOneKeyAsync(IStore store, CancellationTokenSource stop)
+    {
+        var key = StoreSecrets.ReadKey();
+        var archiver = CreateArchiver(store, stop);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
+        await using var reports = Open(ClusterPorts.ArchiveReport, archiver);
+        var running = archiver.RunAsync(end.Token);
+        await AwaitProgressAsync(archiver, running);
+        await using var ready = running.IsCompleted ? null : Open(ClusterPorts.ArchiverReady, archiver);
+        await AwaitAsync(() => (StoreSecrets.ReadKey() ?? key) != key, running);
+
+        // An archiver that ends while its store is behind drops its spool.
+        await AwaitProgressAsync(archiver, running);
+        await AwaitAsync(() => ArchiveStatus.KeepsUp(new(archiver.Report)), running);
+        await end.CancelAsync();
+        await running;
+    }
+
+    Archiver CreateArchiver(IStore store, CancellationTokenSource stop)
+    {
         var servers = JobCommand.ServersOf(new(task.Namespace, task.Cluster), Credentials.ArchiverUser);
         var owner = BackupOwner.Of(task.Cluster, _identity, task.ClusterCreatedAt);
-        var archiver = new Archiver(token => IfStillOurs(servers(token), stop), store, task.Namespace, owner)
+        return new Archiver(token => IfStillOurs(servers(token), stop), store, task.Namespace, owner)
         {
             Key = JobCommand.FindKey(task.Store),
             Orders = () => RefreshOrders(stop),
             Log = line => log.WriteLine($"{DateTime.UtcNow:O} {line}"),
         };
-        await using var reports = Open(ClusterPorts.ArchiveReport, archiver);
-        var started = DateTimeOffset.UtcNow;
-        var running = archiver.RunAsync(stop.Token);
-        while (!running.IsCompleted && !HasStoredSince(archiver.Report, started))
-        {
-            await Task.WhenAny(running, Task.Delay(LooksEvery, CancellationToken.None));
-        }
-
-        await using var ready = running.IsCompleted ? null : Open(ClusterPorts.ArchiverReady, archiver);
-        await running;
     }
 
-    static bool HasStoredSince(ArchiveReport report, DateTimeOffset time) =>
-        report.Reason is null && report.History.ArchivedUntil > time.AddSeconds(1);
-
-    /// <summary>The time is that of the question, so the lag of an archiver that hangs grows.</summary>
-    ReportPort Open(int port, Archiver archiver) => new(
-        TcpListener.Create(port),
-        uid => uid == clusterUid ? archiver.Report with { At = DateTimeOffset.UtcNow } : null);
+    ReportPort Open(int port, Archiver archiver) =>
+        new(TcpListener.Create(port), uid => uid == clusterUid ? archiver.Report : null);
 
     ArchiveOrders RefreshOrders(CancellationTokenSource stop)
     {

@@ -106,9 +106,10 @@ sealed class ReportPort : IAsyncDisposable
         }
     }
 
+    /// <summary>Whoever lacks the uid does not even learn what listens here.</summary>
     RespValue Answer(RespValue question) =>
-        question.Items is not [var name, var uid] || name.AsText() != ArchiverObserver.Question
-            ? RespValue.Error("ERR unknown command")
-        : _reportFor(uid.AsText() ?? "") is { } report ? RespValue.Text(Shorten(report).ToJson())
-        : RespValue.Error("ERR this is the archiver of another cluster");
+        question.Items is [var name, var uid] && name.AsText() == ArchiverObserver.Question
+        && _reportFor(uid.AsText() ?? "") is { } report
+            ? RespValue.Text(Shorten(report).ToJson())
+            : RespValue.Error("ERR unknown command");
 }

@@ -88,6 +88,16 @@ sealed class StoreServer : IDisposable
         }
     }
 
+    /// <summary>Starts rclone again with another certificate, and with this access key alone.</summary>
+    public Task RotateAsync(string accessKey)
+    {
+        Kill();
+        _command[Array.IndexOf(_command, "--auth-key") + 1] = $"{accessKey},{Secret}";
+        Variables["AWS_ACCESS_KEY_ID"] = accessKey;
+        WriteCertificate(new Uri(Endpoint).Host);
+        return StartAsync();
+    }
+
     public void Kill()
     {
         _process?.StandardInput.Close();

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slotwise.Data.Tests;
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.Entities;
 using Slotwise.Redis;
@@ -68,11 +69,94 @@ public sealed class HistoryTests(KubernetesFixture kubernetes) : BackupTest(kube
             && names.Contains("archiver") ? names : null);
     }
 
+    [Fact]
+    public async Task A_secured_history_outlasts_new_Secrets_and_its_namespace_and_leaves_the_fence_alone()
+    {
+        var ns = await CreateNamespaceAsync("secured-history");
+        using var server = new StoreServer("rclone", $"{Kubernetes.OwnAddress()}");
+        var store = await RestoreJobTests.ConnectAsync(ns, server);
+        string[] spec =
+        [
+            $"backup: {{store: {store}, continuous: {{enabled: true}} }}",
+            $"restoreFrom: {{store: {store}, time: latest, startEmptyIfNoBackup: true}}",
+            $"networkPolicy: {{clients: [{{ipBlock: {{cidr: {Kubernetes.OwnAddress()}/32}} }}]}}",
+        ];
+        var cluster = ns.Cluster("orders") with { IsSecured = true, Image = "redis:8.8" };
+        await cluster.ApplyAsync(1, 1, [.. spec, "recovery: {nodeLoss: Fast}"]);
+        await cluster.WaitForConditionAsync("Archiving", "Archiving");
+        await cluster.WaitForConditionAsync("Fenced", "Fenced");
+        var archiver = await FindArchiverAsync(ns);
+
+        await server.RotateAsync("second");
+        await AssertAnswersAsync(cluster, "INCR", ++_rounds);
+        var refusedAt = DateTimeOffset.UtcNow;
+        await cluster.WaitForConditionAsync("Archiving", "ArchiveBehind");
+        await ReplaceSecretAsync(ns, server);
+        await EventuallyAsync("the new encryption key is in use", async () =>
+            await ns.KubectlAsync("logs", "-l", RedisClusterLabels.Archiver, "--tail=-1") is var log
+            && log.Contains("taking new bases") ? null : log);
+        var last = await CountAsync(cluster);
+
+        Assert.Equal(archiver, await FindArchiverAsync(ns));
+        Assert.Contains(await ListRangesAsync(cluster), range => range.To > refusedAt && range.From < refusedAt);
+        Assert.Equal("True", (await cluster.ConditionsAsync())["Fenced"].Status);
+        await AssertRefusedAsync(ns, "2020-01-01T00:00:00Z", "nearest time");
+        await AssertRefusedAsync(ns, "2120-01-01T00:00:00Z", "in the future");
+
+        await ns.DisposeAsync();
+        var next = await CreateNamespaceAsync("recovered-history");
+        var recovered = cluster with { Namespace = next.Name };
+        await ReplaceSecretAsync(next, server);
+        await recovered.ApplyAsync(2, 0, spec);
+        await recovered.WaitForConditionAsync("Archiving", "Archiving");
+        await recovered.WaitUntilReadyAsync();
+        await AssertAnswersAsync(recovered, "GET", last.Count);
+
+        await ForbidDeletingPoliciesAsync(next);
+        await recovered.ChangeAsync("\"backup\": {\"continuous\": null}");
+        await EventuallyAsync("the archiver is gone", async () =>
+            await next.KubectlAsync("get", "deployments,secrets", "-o", "name") is var names
+            && names.Contains("archiver") ? names : null);
+        await recovered.WaitUntilShapedAsync(2, 0, Patience);
+        Assert.Contains("archiver", await next.KubectlAsync("get", "networkpolicies", "-o", "name"));
+    }
+
+    static Task<string> FindArchiverAsync(TestNamespace ns) =>
+        ns.KubectlAsync("get", "pods", "-l", RedisClusterLabels.Archiver, "-o", "jsonpath={..containerID}");
+
+    /// <summary>With the server's present credentials and certificate, and a second encryption key.</summary>
+    static async Task ReplaceSecretAsync(TestNamespace ns, StoreServer server)
+    {
+        await ns.KubectlAsync("delete", "secret", "store", "--ignore-not-found");
+        await ns.KubectlAsync(
+        [
+            "create", "secret", "generic", "store", "--from-literal=password=second",
+            $"--from-file=ca.crt={server.Variables["AWS_CA_BUNDLE"]}",
+            .. server.Variables.Select(variable => $"--from-literal={variable.Key}={variable.Value}"),
+        ]);
+    }
+
+    /// <summary>As in the role of earlier releases.</summary>
+    static async Task ForbidDeletingPoliciesAsync(TestNamespace ns)
+    {
+        var rules = JsonNode.Parse(await ns.KubectlAsync("get", "role/slotwise", "-o", "json"))!["rules"]!.AsArray();
+        var rule = rules.Single(one => $"{one!["resources"]![0]}" == "networkpolicies")!;
+        rule["verbs"]!.AsArray().RemoveAll(verb => $"{verb}" == "delete");
+        await ns.KubectlAsync("patch", "role/slotwise", "--type=merge", "-p", $"{{\"rules\": {rules}}}");
+    }
+
     static async Task AssertAnswersAsync(TestCluster cluster, string command, int expected)
     {
         var input = string.Concat(Enumerable.Range(0, Counters).Select(index => $"{command} counter:{index}\n"));
         var result = await cluster.CliAsync(["-c", "-h", (await cluster.AddressesAsync())[0]], input);
         Assert.True(result.Output.Split('\n').Count(line => line == $"{expected}") == Counters, $"{result}");
+    }
+
+    async Task AssertRefusedAsync(TestNamespace ns, string time, string words)
+    {
+        var result = await Kubernetes.SlotwiseAsync(
+            Patience, "restore", "orders", "--time", time, "--mode", "Exact", "--yes", "-n", ns.Name);
+        Assert.True(result.ExitCode == 1 && result.Errors.Contains(words), $"{result}");
     }
 
     /// <summary>Raises all counters, and waits for a later second in the store.</summary>

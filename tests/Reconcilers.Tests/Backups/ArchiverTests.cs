@@ -97,6 +97,34 @@ public sealed class ArchiverTests
         Assert.True(LabelSelectors.Selects(term.LabelSelector!, job.Metadata!.Labels), "it could not start alone");
     }
 
+    [Theory]
+    [InlineData("backups", "ReadWriteOnce", true)]
+    [InlineData("backups", "ReadWriteMany", false)]
+    [InlineData("other", "ReadWriteOnce", false)]
+    public void Jobs_of_other_clusters_have_an_affinity_only_to_an_archiver_that_holds_their_PVC(
+        string claim, string mode, bool isDrawn)
+    {
+        var cluster = Given.Cluster(3).Build().Observation.Cluster;
+        var task = new JobTask("shop", "carts", new() { Volume = new() { ClaimName = claim } });
+        var job = JobObjects.Build(cluster, cluster, task, new(), isOpenShift: false);
+
+        var placed = StoreAffinity.Prefer(
+            job, task.Store, StoreAffinity.HeldBy([new V1Pod { Metadata = PodOf(mode).Metadata! }]));
+
+        Assert.Null(job.Spec!.Template!.Spec!.Affinity);
+        Assert.Equal(isDrawn, placed.Spec!.Template!.Spec!.Affinity is not null);
+    }
+
+    [Fact]
+    public void Doctor_tells_of_a_store_that_takes_writes_but_refuses_retention()
+    {
+        var report = Behind(2).Answer!.Report! with { Reason = "StoreRefused", Problem = "cannot delete" };
+
+        var findings = Checks.Run(new Examination(ViewOf(Silent with { Answer = new(report) })));
+
+        Assert.Contains(findings, one => one.Problem == "the archive keeps up, but reports: cannot delete");
+    }
+
     [Fact]
     public void The_pod_has_enough_memory_no_rights_and_ports_that_meshes_leave_alone()
     {
@@ -134,11 +162,14 @@ public sealed class ArchiverTests
         var idle = Enumerable.Range(0, 40).Select(_ => new TcpClient("127.0.0.1", port.Port)).ToList();
 
         var replies = await pool.Get(new("127.0.0.1", port.Port), "pod", null).ExecuteAsync(
-            [new(ArchiverObserver.Question, "own"), new(ArchiverObserver.Question, "other")], patience, token);
+            [new(ArchiverObserver.Question, "own"), new(ArchiverObserver.Question, "other"), new("PING")],
+            patience,
+            token);
 
         idle.ForEach(client => client.Dispose());
         Assert.Equal(report.ToJson(), ArchiveReport.Parse(replies[0].Bytes)!.ToJson());
         Assert.True(replies[1].IsError);
+        Assert.Equal(replies[2], replies[1]);
     }
 
     static V1PersistentVolumeClaim ClaimOf(string mode) =>

@@ -16,6 +16,14 @@ static class ArchiveCheck
         {
             yield return lag;
         }
+        else if (seen.Archiver?.Answer?.Report is { Reason: "StoreRefused" or "BadFile", Problem: { } problem })
+        {
+            yield return new(
+                Urgency.Warning,
+                Name,
+                $"the archive keeps up, but reports: {problem}",
+                $"see kubectl logs -n {seen.Key.Namespace} -l {RedisClusterLabels.Archiver}={seen.Key.Name}");
+        }
 
         var history = seen.Archiver?.Answer?.Report?.History;
         if (history?.Gaps is [.., var gap] && seen.At - gap.To < Recent)
@@ -25,7 +33,7 @@ static class ArchiveCheck
                 Name,
                 $"the history has a gap from {HistoryTime.Format(gap.From)} to {HistoryTime.Format(gap.To)}: "
                 + gap.Cause,
-                $"slotwise backup list {seen.Key.Name} shows what can be restored");
+                $"slotwise backup list {seen.Key.Name} -n {seen.Key.Namespace} shows what can be restored");
         }
 
         if (history?.Flushes is [.., { Before: { } before } flush] && seen.At - flush.At < Recent)

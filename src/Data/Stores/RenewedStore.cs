@@ -1,0 +1,61 @@
+namespace Slotwise.Data.Stores;
+
+/// <summary>A store for a process that outlasts its credentials. Any thread may call it.</summary>
+/// <param name="readLogin">The credentials as they are now, in any form; null while they cannot be read.</param>
+public sealed class RenewedStore(Func<IStore> open, Func<string?> readLogin) : IStore
+{
+    readonly Lock _gate = new();
+    string? _login = readLogin();
+    IStore _store = open();
+
+    /// <summary>A request may still use it. Older ones are disposed of, and their callers try again.</summary>
+    IStore? _former;
+
+    public string Place => _store.Place;
+
+    public string? Server => _store.Server;
+
+    public bool KeepsDeleted => _store.KeepsDeleted;
+
+    public bool ListsByName => _store.ListsByName;
+
+    public IEnumerable<StoredFile> List(string start, CancellationToken token) => Renew().List(start, token);
+
+    public long SizeOf(string name, CancellationToken token) => Renew().SizeOf(name, token);
+
+    public Stream Read(StoredFile file, CancellationToken token) => Renew().Read(file, token);
+
+    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
+        Renew().Write(name, largestSize, write, token);
+
+    public void Put(string name, ArraySegment<byte> content, CancellationToken token) =>
+        Renew().Put(name, content, token);
+
+    public void Delete(string name, CancellationToken token) => Renew().Delete(name, token);
+
+    public void AbortUploads(string start, Func<string, bool> isAbandoned, CancellationToken token) =>
+        Renew().AbortUploads(start, isAbandoned, token);
+
+    public void Dispose()
+    {
+        _former?.Dispose();
+        _store.Dispose();
+    }
+
+    IStore Renew()
+    {
+        lock (_gate)
+        {
+            if (readLogin() is { } login && login != _login)
+            {
+                var next = open();
+                _former?.Dispose();
+                _former = _store;
+                _store = next;
+                _login = login;
+            }
+
+            return _store;
+        }
+    }
+}

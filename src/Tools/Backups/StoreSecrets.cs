@@ -1,0 +1,45 @@
+using System.Text;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Tools.Backups;
+
+/// <summary>The store's Secrets in the archiver's pod. The kubelet renews their files, but never a variable.</summary>
+static class StoreSecrets
+{
+    public static IStore OpenStore(BackupStore store)
+    {
+        var logins = JobObjects.Logins(store).ToList();
+        var address = JobStores.AddressOf(store, name => logins.Exists(login => login.Name == name)
+            ? ReadVariable(name)
+            : Environment.GetEnvironmentVariable(name));
+        return new RenewedStore(address.Open, () => ReadLogin(store, logins));
+    }
+
+    /// <summary>The bytes of the encryption key, to compare; null while there is none.</summary>
+    public static string? ReadKey() =>
+        Read(JobObjects.KeyFile, Encoding.Latin1)?.TrimEnd('\r', '\n') is { Length: > 0 } key ? key : null;
+
+    /// <summary>Null while a part is missing, as when a Secret is deleted and made again.</summary>
+    static string? ReadLogin(BackupStore store, List<V1EnvVar> logins)
+    {
+        var parts = logins.ConvertAll(login =>
+            ReadVariable(login.Name) ?? (login.ValueFrom!.SecretKeyRef!.Optional == true ? "" : null));
+        parts.Add(store.S3?.CaSecret is null ? "" : Read(JobObjects.RootsFile, Encoding.UTF8));
+        return parts.Contains(null) ? null : string.Join('\0', parts);
+    }
+
+    static string? ReadVariable(string name) => Read($"{ArchiverObjects.LoginDirectory}/{name}", Encoding.UTF8);
+
+    static string? Read(string path, Encoding encoding)
+    {
+        try
+        {
+            return File.Exists(path) ? encoding.GetString(File.ReadAllBytes(path)) : null;
+        }
+        catch (IOException)
+        {
+            // The kubelet is exchanging the files.
+            return null;
+        }
+    }
+}
