@@ -37,7 +37,7 @@ switch (args)
     case ["follow", .. var portsAndPatterns]:
         await FollowBenchmark.FollowAsync(portsAndPatterns, stop.Token);
         return 0;
-    case ["history"] or ["history", "cpu" or "memory" or "replay", ..]:
+    case ["history"] or ["history", "cpu" or "memory" or "requests" or "replay", ..]:
         await HistoryBenchmark.RunAsync(args[1..], stop.Token);
         return 0;
     case ["archiver", var folder, .. var ports]:
@@ -111,7 +111,7 @@ switch (args)
     default:
         Console.Error.WriteLine(
             "usage: Bench backup|restore|import [once]|form|ready|scale|idle [pod]|footprint [one]|shards N|forward"
-            + "|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|replay [WRITES]]"
+            + "|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]]"
             + "|moves [empty|keys|many|big|jobs [PRODUCT VERSION KEYS RUNS]]|outage [cut] [RUNS]|addresses|local|resp");
         return 2;
 }
