@@ -12,6 +12,7 @@ public sealed class ArchiverWorldTests
     const string Backup = "\"backup\":" + """{"store":{"s3":{"bucket":"all"}},"continuous":{"enabled":true}}""";
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_new_image_a_deleted_pod_a_new_operator_and_a_new_password_leave_no_gap()
     {
         var world = WorldWith("""
@@ -34,6 +35,7 @@ public sealed class ArchiverWorldTests
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Without_a_store_the_cluster_is_repaired_grows_and_gets_TLS_and_the_archiver_follows()
     {
         var world = WorldWith("""
@@ -71,6 +73,22 @@ public sealed class ArchiverWorldTests
         Assert.True(world.History[0].From >= world.ConditionOf("Restored")!.LastTransitionTime);
         Assert.Null(world.ConditionOf("Archiving"));
         Assert.Null(world.Cluster!.Status!.History);
+    }
+
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void Random_worlds_whose_archiver_and_Jobs_share_a_PVC_keep_the_laws()
+    {
+        var worlds = ScenarioGenerator.Draw(FeatureWalk.FirstSeed, 400)
+            .Where(world => DrawnFields.Of(world).Contains("spec.backup.continuous"))
+            .Where(world => DrawnFields.Of(world).Contains("spec.backup.store.volume"));
+
+        var survey = Survey.Of(worlds, enumeratesCrashes: false);
+
+        var report = SurveyReport.Write(survey, "archivers", TimeSpan.Zero);
+        var failures = survey.Failures.Select(failure => $"{failure.Scenario.Seed}: {failure.Violation}");
+        Assert.True(survey.Failures.Count == 0, string.Join('\n', failures));
+        Assert.Matches(@"writes are archived \| \d+ \| [1-9]", report);
     }
 
     static RunWorld WorldWith(string incidents, string more = "") =>
