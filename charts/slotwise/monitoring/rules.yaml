@@ -150,13 +150,17 @@ groups:
 
       # For an hour. The operator keeps the time of the loss in a Secret, so no change of leader hides one.
       - alert: SlotwiseKeysLost
-        expr: min by (namespace, rediscluster, slots) (last_over_time(slotwise_cluster_keys_lost_age_seconds[2m])) < 3600
+        expr: min by (namespace, rediscluster) (last_over_time(slotwise_cluster_keys_lost_age_seconds[2m])) < 3600
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "A shard of {{ $labels.namespace }}/{{ $labels.rediscluster }} has lost keys."
-          description: "To add them from a backup, run: slotwise restore {{ $labels.rediscluster }} -n {{ $labels.namespace }} --id before-loss{{ with $labels.slots }} --slots {{ . }}{{ end }}"
+          description: >-
+            To add them from a backup, run
+            {{- with printf "slotwise_cluster_keys_lost_slots{rediscluster=%q,namespace=%q}" $labels.rediscluster $labels.namespace | query }}:
+            slotwise restore {{ $labels.rediscluster }} -n {{ $labels.namespace }} --id before-loss --slots {{ . | first | label "slots" }}
+            {{- else }} the command from: slotwise doctor {{ $labels.rediscluster }} -n {{ $labels.namespace }}{{ end }}
           runbook_url: docs/operations.md#slotwisekeyslost
 
       - alert: SlotwiseBackupOverdue

@@ -10,7 +10,8 @@
 {{- if include "slotwise.monitorsOnOpenShift" . }}
 {{- $file = replace "by (namespace, rediscluster" "by (namespace, exported_namespace, rediscluster" $file }}
 {{- $file = replace "on (namespace, rediscluster" "on (exported_namespace, rediscluster" $file }}
-{{- $file = replace "{{ $labels.namespace }}" $exported $file }}
+{{- $file = replace ",namespace=%q" ",exported_namespace=%q" $file }}
+{{- $file = replace "$labels.namespace" "$labels.exported_namespace" $file }}
 {{- end }}
 {{- $disabled := $monitoring.disabledAlerts | default list }}
 {{- $alerts := list }}

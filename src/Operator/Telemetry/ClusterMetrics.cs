@@ -97,7 +97,8 @@ sealed class ClusterMetrics : IFigureStore, IDisposable
             {
                 // In the order of their names. OpenTelemetry keeps labels in any other order twice.
                 yield return series.Label is null ? new Measurement<long>(value, ns, cluster)
-                    : series.IsByShard ? new Measurement<long>(value, ns, cluster, new(series.Label, label))
+                    : string.CompareOrdinal(series.Label, cluster.Key) > 0
+                        ? new Measurement<long>(value, ns, cluster, new(series.Label, label))
                     : new Measurement<long>(value, new(series.Label, label), ns, cluster);
             }
         }

@@ -13,6 +13,9 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
     const string Bytes = "By";
     const string ShardLabel = "shard";
 
+    /// <summary>Scattered slots can take 40 KB, and a label over the collector's limit fails a whole scrape.</summary>
+    const int LongestLabel = 200;
+
     /// <summary>More than a status has.</summary>
     const int MaxConditions = 24;
 
@@ -57,7 +60,11 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         new("slotwise.cluster.backup_age", "s", "Time since the last good backup was taken.", (cluster, now) =>
             cluster.LastBackupTime is { } taken ? [(null, (long)(now - taken).TotalSeconds)] : []),
         new("slotwise.cluster.keys_lost_age", "s", "Time since a shard last lost keys.", (cluster, now) =>
-            cluster.KeysLostAt is { } lost ? [($"{cluster.LostSlots}", (long)(now - lost).TotalSeconds)] : [])
+            cluster.KeysLostAt is { } lost ? [(null, (long)(now - lost).TotalSeconds)] : []),
+        new("slotwise.cluster.keys_lost_slots", null, "Slots that last lost keys.", (cluster, _) =>
+            cluster.LostSlots is { } slots && $"{slots}" is { Length: <= LongestLabel } text
+                ? [(text, slots.Count)]
+                : [])
         {
             Label = "slots",
         },

@@ -269,17 +269,28 @@ tests:
   - name: A shard loses its keys
     interval: 1m
     input_series:
-      - series: slotwise_cluster_keys_lost_age_seconds{namespace="shop", rediscluster="orders", slots="0-5460"}
+      - series: slotwise_cluster_keys_lost_age_seconds{namespace="shop", rediscluster="orders"}
         values: _x10 0+60x70
+      - series: slotwise_cluster_keys_lost_slots{namespace="shop", rediscluster="orders", slots="0-5460"}
+        values: _x10 5461x5 stale
     alert_rule_test:
       - {eval_time: 9m, alertname: SlotwiseKeysLost, exp_alerts: []}
       - eval_time: 11m
         alertname: SlotwiseKeysLost
         exp_alerts:
-          - exp_labels: {namespace: shop, rediscluster: orders, slots: 0-5460, severity: critical}
+          - exp_labels: {namespace: shop, rediscluster: orders, severity: critical}
             exp_annotations:
               summary: A shard of shop/orders has lost keys.
               description: "To add them from a backup, run: slotwise restore orders -n shop --id before-loss --slots 0-5460"
+              runbook_url: docs/operations.md#slotwisekeyslost
+      # After a further loss, the slots are too many for a label. It stays one alert.
+      - eval_time: 17m
+        alertname: SlotwiseKeysLost
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, severity: critical}
+            exp_annotations:
+              summary: A shard of shop/orders has lost keys.
+              description: "To add them from a backup, run the command from: slotwise doctor orders -n shop"
               runbook_url: docs/operations.md#slotwisekeyslost
       - {eval_time: 71m, alertname: SlotwiseKeysLost, exp_alerts: []}
 

@@ -93,10 +93,25 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Lost_slots_are_a_short_label_of_a_series_of_their_own()
+    {
+        var scattered = string.Join(',', Enumerable.Range(0, 100).Select(slot => 2 * slot));
+        foreach (var (name, slots) in new[] { ("orders", "0-99"), ("carts", scattered) })
+        {
+            var figures = Following with { KeysLostAt = DateTime.UtcNow, LostSlots = Redis.SlotSet.Parse(slots) };
+            _telemetry.Clusters.Keep(new("shop", name), figures);
+        }
+
+        var line = Assert.Single(await ClusterLinesAsync(), one => one.Contains("slots=\""));
+        Assert.Matches("^slotwise_cluster_keys_lost_slots.*slots=\"0-99\"} 100", line);
+    }
+
+    [Fact]
     public async Task The_manual_lists_exactly_the_metrics_of_clusters()
     {
         var now = DateTime.UtcNow;
-        _telemetry.Clusters.Keep(new("shop", "orders"), Following with { LastBackupTime = now, KeysLostAt = now });
+        var figures = Following with { LastBackupTime = now, KeysLostAt = now, LostSlots = Redis.SlotSet.Full };
+        _telemetry.Clusters.Keep(new("shop", "orders"), figures);
 
         var listed = Regex.Matches(Repository.Read("docs/metrics.md"), @"^\| `(slotwise_cluster_\w+)` \|", RegexOptions.Multiline).Select(match => match.Groups[1].Value);
 
