@@ -46,7 +46,7 @@ spec:
       jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
-        description: Brings a backup into a running RedisCluster, once. It counts what would change, and then waits for the annotation slotwise.dev/approve-restore with the value of status.approval.
+        description: Brings a backup into a running RedisCluster, once. In the mode Exact, or with a source that the cluster has not made, it waits for the annotation slotwise.dev/approve-restore with the value of status.approval.
         type: object
         properties:
           apiVersion:

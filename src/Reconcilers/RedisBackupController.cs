@@ -37,7 +37,7 @@ public sealed class RedisBackupController(
         {
             MayBeRead = cluster?.Spec.Backup?.Keep is not null
                 && (caches.Clusters.List().Any(other => BackupPlan.MayRestoreFrom(other, cluster, now))
-                    || jobs.OpenRestores.Any(restore => BackupPlan.MayRestoreFrom(restore, cluster, now))),
+                    || jobs.OpenRestores.Any(one => BackupPlan.MayRestoreFrom(one, cluster, now) && !IsResting(one))),
             IsRestoring = secrets.Any(secret => WriteRecord.Read(secret)?.IsRestoring == true),
             KeysLostAt = secrets.Max(secret => LossNote.Of(secret)?.At),
         };
@@ -97,4 +97,8 @@ public sealed class RedisBackupController(
             // It was deleted meanwhile.
         }
     }
+
+    bool IsResting(RedisRestore restore) => caches.Secrets
+        .OwnedBy(NamespacedName.Of(restore) with { Name = restore.Spec.Cluster })
+        .Any(secret => WriteRecord.Read(secret)?.Restore is { IsResting: true } run && run.IsOf(restore));
 }

@@ -213,6 +213,8 @@ public static class Rules
         // An invalid spec is not carried out by half.
         if (InvalidSpec.Of(view).Count > 0)
         {
+            plan.Add(WindDownRestore.Plan(view));
+            plan.Add(RestoreInPlace.Plan(view));
             return plan.Build();
         }
 

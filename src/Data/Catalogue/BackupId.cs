@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 
 namespace Slotwise.Data.Catalogue;
@@ -30,10 +29,8 @@ public sealed partial record BackupId(BackupOwner Owner, DateTimeOffset StartedA
 /// <param name="CreatedAt">In seconds since 1970.</param>
 public sealed record BackupOwner(string Name, string Lineage, long CreatedAt)
 {
-    public static BackupOwner Of(string name, string identity, DateTimeOffset createdAt) => new(
-        name,
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)), 0, 5),
-        createdAt.ToUnixTimeSeconds());
+    public static BackupOwner Of(string name, string identity, DateTimeOffset createdAt) =>
+        new(name, SourceOwner.LineageOf(identity), createdAt.ToUnixTimeSeconds());
 
     /// <summary>A restored cluster inherits earlier backups only, as its original may still run elsewhere.</summary>
     public bool Owns(BackupId id) => id.Owner == this || (id.Owner.Lineage == Lineage && Follows(id));

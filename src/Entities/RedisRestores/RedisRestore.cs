@@ -5,8 +5,8 @@ using Slotwise.Kubernetes.Stored;
 namespace Slotwise.Entities;
 
 /// <summary>
-/// Brings a backup into a running RedisCluster, once. It counts what would change, and then waits for the annotation
-/// slotwise.dev/approve-restore with the value of status.approval.
+/// Brings a backup into a running RedisCluster, once. In the mode Exact, or with a source that the cluster has not
+/// made, it waits for the annotation slotwise.dev/approve-restore with the value of status.approval.
 /// </summary>
 [KubernetesEntity(
     Group = RedisClusterLabels.Group, ApiVersion = "v1beta1", Kind = "RedisRestore", PluralName = "redisrestores")]

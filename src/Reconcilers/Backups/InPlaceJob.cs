@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Kubernetes.Json;
+using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -15,7 +16,7 @@ static class InPlaceJob
     {
         var seen = view.Observation;
         var facts = run is { NeedsJob: true } ? new RestoreFacts(view, run) : null;
-        var wanted = facts?.Order is null ? null : Build(view, run!, facts);
+        var wanted = facts?.Order is null || InvalidSpec.Of(view).Count > 0 ? null : Build(view, run!, facts);
         if (seen.Jobs?.Find(JobObjects.InPlaceName(seen.Key.Name)) is not { } live)
         {
             return wanted is not null && CanLogIn(seen) ? [new CreateOnce<V1Job>(wanted)] : [];

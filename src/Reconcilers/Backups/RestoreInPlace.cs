@@ -16,28 +16,33 @@ public static class RestoreInPlace
         var steps = InPlaceJob.Keep(view, record.Restore);
         Refusal[] refusals =
             DescribeStall(view) is { } stall ? [new Refusal("HalfRestored", stall) { HidesKeys = true }] : [];
-        if (record.Restore is not { Stage: not RestoreStage.Ended } run)
+        if (record.Restore is not { IsAtWork: true } run)
         {
             return new(steps, [], refusals);
         }
 
-        var isClosed = record.Half is not null || run.ClosesWrites || WriteState.Of(view).IsOpening;
+        var isClosed = record.IsClosedByRestore || WriteState.Of(view).IsOpening;
         var again = TimeSpan.FromSeconds(isClosed && refusals is [] ? 0.3 : 1);
         var wait = new Wait("Restoring", $"RedisRestore {run.Name}: {Describe(view, run)}", again);
         return new(steps, [wait with { HoldsReady = isClosed }], refusals);
     }
 
     /// <summary>Between the attempts of a restore that fails, the cluster can get more memory or shards.</summary>
-    public static bool HoldsChanges(ClusterView view) =>
-        WriteState.Of(view).Now.Restore is { Stage: not RestoreStage.Ended } run
-        && (run.Stage != RestoreStage.Writing || new RestoreFacts(view, run).Job is not { IsRunning: false });
+    public static bool HoldsChanges(ClusterView view) => WriteState.Of(view).Now.Restore switch
+    {
+        null or { Stage: RestoreStage.Ended } => false,
+        { IsResting: true } =>
+            view.Observation.Jobs?.Find(JobObjects.InPlaceName(view.Observation.Key.Name)) is { IsRunning: true },
+        { Stage: RestoreStage.Writing } run => new RestoreFacts(view, run).Job is not { IsRunning: false },
+        _ => true,
+    };
 
     /// <summary>What the run does or waits for.</summary>
     public static string Describe(ClusterView view, RestoreRun run)
     {
         var seen = view.Observation;
         var facts = new RestoreFacts(view, run);
-        var work = facts.Obstacle ?? seen.RestoreSignal?.Progress ?? DescribeJob(facts.Job, seen.At);
+        var work = facts.Obstacle ?? seen.RestoreSignal?.Progress ?? DescribeJob(view, facts.Job);
         return run.Stage switch
         {
             RestoreStage.AwaitingApproval when !facts.IsApproved => "waiting for its approval",
@@ -47,6 +52,19 @@ public static class RestoreInPlace
             RestoreStage.Ending => facts.Obstacle ?? "ending",
             _ => work,
         };
+    }
+
+    /// <summary>What a pause means for a restore; null without either.</summary>
+    public static string? DescribePause(ClusterView view)
+    {
+        var state = WriteState.Of(view);
+        if (!view.Spec.Paused || !state.Now.IsRestoring)
+        {
+            return null;
+        }
+
+        var clients = state.Now.IsClosedByRestore || state.IsOpening ? ", and clients stay refused" : "";
+        return $"the restore neither ends nor times out while the cluster is paused{clients}: set spec.paused to false";
     }
 
     /// <summary>Why half a restore does not go on, with the ways out; null if there is none, or it goes on.</summary>
@@ -59,7 +77,7 @@ public static class RestoreInPlace
             return null;
         }
 
-        if (record.Restore is not { Stage: not RestoreStage.Ended } run)
+        if (record.Restore is not { IsAtWork: true } run)
         {
             return $"{Closed}. {half.DescribeWaysOut(seen.Key)}";
         }
@@ -71,15 +89,16 @@ public static class RestoreInPlace
         var isRepeated = (facts.Job?.Job.Metadata.CreationTimestamp ?? seen.At) - run.Since > StartsWithin;
         return run.Stage == RestoreStage.Writing && half.HasBegun && seen.Jobs is not null
             && facts.Job?.Report?.Reason != JobReport.Restored && (hasFailed || isRepeated)
-            ? $"{Closed}; {DescribeJob(facts.Job, seen.At)}. {half.DescribeWaysOut(seen.Key, run.Name)}"
+            ? $"{Closed}; {DescribeJob(view, facts.Job)}. {half.DescribeWaysOut(seen.Key, run.Name)}"
             : null;
     }
 
-    static string DescribeJob(JobRun? job, DateTimeOffset now) => job switch
+    static string DescribeJob(ClusterView view, JobRun? job) => job switch
     {
+        null when InvalidSpec.Of(view).Count > 0 => "no restore Job starts until the cluster's spec is valid",
         null => "waiting for the restore Job",
         { IsRunning: true } or { Report.Reason: JobReport.Restored } => "the restore Job is running",
         { Report: { } failed } => $"the Job tries again, after: {failed.Message}",
-        _ => job.DescribeWait("restore", now),
+        _ => job.DescribeWait("restore", view.Observation.At),
     };
 }

@@ -8,16 +8,16 @@ public sealed class RestoreTurns(RedisCluster cluster, V1Secret secret, JobObser
 {
     readonly RestoreRun? _current = WriteRecord.Read(secret)?.Restore;
 
-    /// <summary>The cluster's run, or one that has ended with a refusal. Null while the order waits.</summary>
+    /// <summary>The cluster's run, or one that has ended without a Job. Null while the order waits.</summary>
     public RestoreRun? Find(RestoreOrder order) =>
         _current?.IsOf(order.Resource) == true ? _current
-        : (order.FindMistake(cluster, secret, jobs) ?? RefuseSecond(order)) is { } refusal
-            ? RestoreRun.Begin(order.Resource, cluster, now) with { Stage = RestoreStage.Ended, Result = refusal }
+        : (order.FindEarlyEnd(cluster, secret, jobs) ?? RefuseSecond(order)) is { } result
+            ? RestoreRun.Begin(order.Resource, cluster, now) with { Stage = RestoreStage.Ended, Result = result }
         : null;
 
     JobReport? RefuseSecond(RestoreOrder order)
     {
-        if (_current is not { NeedsJob: true } run
+        if (_current is not { Stage: < RestoreStage.Ending } run
             || jobs.Restores!.FirstOrDefault(one => one.IsOpen && run.IsOf(one.Resource)) is not { } first)
         {
             return null;

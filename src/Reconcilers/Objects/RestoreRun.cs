@@ -34,12 +34,22 @@ public sealed record RestoreRun(string Name, string Uid, string Order, string Id
 
     public RestorePreview? Preview { get; init; }
 
+    /// <summary>Why a run in the mode Missing may be a repetition, so that it needs an approval.</summary>
+    public string? Doubt { get; init; }
+
+    /// <summary>Whether it awaits its approval without a Job. It holds nothing back, and so checks again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsResting { get; init; }
+
     public string? UndoBackup { get; init; }
 
     public JobReport? Result { get; init; }
 
     [JsonIgnore]
-    public bool NeedsJob => Stage < RestoreStage.Ending;
+    public bool IsAtWork => Stage != RestoreStage.Ended && !IsResting;
+
+    [JsonIgnore]
+    public bool NeedsJob => Stage < RestoreStage.Ending && !IsResting;
 
     [JsonIgnore]
     public bool ClosesWrites => IsExact && NeedsJob && Stage >= RestoreStage.ClosingWrites;
@@ -76,7 +86,7 @@ public sealed record RestoreRun(string Name, string Uid, string Order, string Id
     public bool IsApprovedBy(RedisRestore? restore) => RedisRestore.Approve.Read(restore) == Approval;
 
     /// <summary>A hash of the spec, without the settings of the pod, which may be corrected at any time.</summary>
-    static string OrderOf(RedisRestore restore)
+    internal static string OrderOf(RedisRestore restore)
     {
         var spec = restore.Spec with { From = restore.Spec.From with { Job = null } };
         return ContentHash.Of(JsonSerializer.SerializeToNode(spec, RedisClusterJson.Default.RedisRestoreSpec)!);

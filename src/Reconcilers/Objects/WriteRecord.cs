@@ -54,6 +54,8 @@ public sealed record WriteRecord
 
     public HalfRestore? Half { get; init; }
 
+    public DoneRestores? Done { get; init; }
+
     /// <summary>Whether the record is there for restores that closed nothing, so users are left as they are.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WasAlwaysOpen { get; init; }
@@ -67,7 +69,10 @@ public sealed record WriteRecord
     public bool StartsClosed => IsReadOnly || StartsHidden;
 
     [JsonIgnore]
-    public bool IsRestoring => Half is not null || Restore is { Stage: not RestoreStage.Ended };
+    public bool IsRestoring => Half is not null || Restore is { IsAtWork: true };
+
+    [JsonIgnore]
+    public bool IsClosedByRestore => Half is not null || Restore is { ClosesWrites: true };
 
     /// <summary>Null for a cluster that has always been open. A record that cannot be read opens nothing.</summary>
     public static WriteRecord? Read(V1Secret? secret) => CredentialKeys.Writes.Read(secret);

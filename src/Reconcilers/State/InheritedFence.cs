@@ -35,7 +35,7 @@ public static class InheritedFence
     /// may have gone back to.
     /// </summary>
     public static NoteChange NoteFor(WriteRecord record) => Annotation.To(
-        record.Stage == FollowStage.Following ? record with { IsUnchanged = false, Restore = null }
+        record.Stage == FollowStage.Following ? record with { IsUnchanged = false, Restore = null, Done = null }
         : record is { OwnToken: null, Half: null } ? null
         : new WriteRecord
         {

@@ -12,7 +12,13 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
     static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
+    /// <summary>An approval that comes this soon, as that of slotwise restore does, saves a second check.</summary>
+    static readonly TimeSpan RestsAfter = TimeSpan.FromSeconds(30);
+
     readonly ClusterObservation _seen = view.Observation;
+
+    /// <summary>No Job can be made from an invalid spec, so only a run that writes already goes on.</summary>
+    public bool IsSpecInvalid { get; init; }
 
     RestoreRun Run => record.Restore!;
 
@@ -26,6 +32,13 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
 
     bool IsAccepted => record.Half?.IsAcceptedBy(_seen.Cluster) == true;
 
+    /// <summary>Each check has a new password, unless a silent pod keeps the old one in the Secret.</summary>
+    bool AwaitsPassword => Credentials.InUse(_seen.CredentialsSecret, RestoreGrant.User) is not null
+        && view.Unreachable.Count == 0 && view.Members.Count == _seen.Pods.Count;
+
+    bool CanCheck => !IsSpecInvalid && view.MastersAgree && _seen.WasFormed && !AwaitsPassword
+        && !RestoreState.Of(view).WasClosed && record.Stage != FollowStage.Following;
+
     public WriteRecord Advance() => record switch
     {
         _ when _seen.CredentialsSecret is null => record,
@@ -35,6 +48,7 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
         {
             Half = (record.Half ?? NewHalf(choice: "", undoBackup: null)) with { HasBegun = true },
         },
+        { Restore.IsResting: true } => Rest(new RestoreFacts(view, Run)),
         { Restore.NeedsJob: true } => Continue(new RestoreFacts(view, Run)),
         { Restore.Stage: RestoreStage.Ending } => Finish(),
         _ when IsAccepted => IsMarked == false ? record with { Half = null } : record,
@@ -43,11 +57,7 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
 
     WriteRecord Begin()
     {
-        // Each run has a new password, unless a silent pod keeps the old one in the Secret.
-        var awaitsPassword = Credentials.InUse(_seen.CredentialsSecret, RestoreGrant.User) is not null
-            && view.Unreachable.Count == 0 && view.Members.Count == _seen.Pods.Count;
-        if (FindNext() is not { } order || !view.MastersAgree || !_seen.WasFormed || awaitsPassword
-            || RestoreState.Of(view).WasClosed || record.Stage == FollowStage.Following
+        if (FindNext() is not { } order || !CanCheck
             || (record.Restore is not null && new RestoreFacts(view, Run).Order is not null))
         {
             return record;
@@ -59,7 +69,20 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
 
     RestoreOrder? FindNext() => _seen.Jobs?.Restores?.FirstOrDefault(order =>
         order is { IsOpen: true, AwaitsBackup: false } && record.Restore?.IsOf(order.Resource) != true
-        && order.FindMistake(_seen.Cluster, _seen.CredentialsSecret, _seen.Jobs) is null);
+        && order.FindEarlyEnd(_seen.Cluster, _seen.CredentialsSecret, _seen.Jobs) is null);
+
+    /// <summary>Retention may have deleted the source meanwhile, and the cluster may have other shards.</summary>
+    WriteRecord Rest(RestoreFacts facts)
+    {
+        var end = FindCancellation(facts)
+            ?? facts.Order?.FindEarlyEnd(_seen.Cluster, _seen.CredentialsSecret, _seen.Jobs!);
+        return end is not null ? End(end)
+            : facts.IsApproved && CanCheck && IsJobLockedOut ? Enter(RestoreStage.Checking, Run)
+            : _seen.At - Run.Since <= Hour ? record
+            : facts.IsApproved ? End(new JobReport("TimedOut", "the cluster was not ready for it within an hour"))
+            : End(new JobReport(
+                "NotApproved", "no approval came within an hour: to restore, delete it and apply it again"));
+    }
 
     WriteRecord Continue(RestoreFacts facts)
     {
@@ -71,6 +94,12 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
         if (facts.Job?.Report is { Reason: "UnknownFormat" } && !Run.HasLoader)
         {
             return record with { Restore = Run with { HasLoader = true, Attempt = Run.Attempt + 1 } };
+        }
+
+        if (Run.Stage == RestoreStage.AwaitingApproval && facts is { Order: not null, IsApproved: false }
+            && _seen.At - Run.Since > RestsAfter)
+        {
+            return record with { Restore = Run with { IsResting = true, Attempt = Run.Attempt + 1 } };
         }
 
         return FindCancellation(facts) is { } cancellation ? End(cancellation)
@@ -85,8 +114,7 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
         (RestoreStage.Checking, { Preview: { } preview }) when spec.DryRun == true => Enter(
             RestoreStage.Ending,
             Run with { Preview = preview, Result = new(JobReport.Completed, $"dry run: {preview.Describe()}") }),
-        (RestoreStage.Checking, { Preview: { } preview }) =>
-            Enter(RestoreStage.AwaitingApproval, Run with { Preview = preview }),
+        (RestoreStage.Checking, { Preview: { } preview }) => EndCheck(preview),
         (RestoreStage.AwaitingApproval, not null) when facts.IsApproved =>
             Enter(Run.IsExact ? RestoreStage.Preparing : RestoreStage.Writing, Run),
         (RestoreStage.Preparing, not null) => Enter(RestoreStage.ClosingWrites, Run),
@@ -99,6 +127,23 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
         _ => null,
     };
 
+    WriteRecord EndCheck(RestorePreview preview)
+    {
+        var run = Run with { Preview = preview, Doubt = Run.IsExact ? null : FindDoubt(preview.Source) };
+        var asks = run.IsExact || run.Doubt is not null;
+        return Enter(asks ? RestoreStage.AwaitingApproval : RestoreStage.Writing, run);
+    }
+
+    /// <summary>No earlier cluster of this name can have restored a source that this one has made.</summary>
+    string? FindDoubt(string source)
+    {
+        var identity = JobSecret.IdentityOf(_seen.Cluster, JobSecret.Find(_seen.Key.Name, _seen.Objects.Secrets));
+        return !SourceOwner.HasMade(source, identity, _seen.Cluster.Metadata.CreationTimestamp!.Value)
+            ? "this cluster has not made the source, and does not know what an earlier cluster has restored"
+            : record.Done is { IsFull: true } ? $"the cluster remembers only its last {DoneRestores.Most} restores"
+            : null;
+    }
+
     WriteRecord CloseReads(RedisRestoreSpec spec, string undoBackup) =>
         Enter(RestoreStage.ClosingReads, Run with { UndoBackup = undoBackup }) with
         {
@@ -108,6 +153,9 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
     JobReport? FindCancellation(RestoreFacts facts) => facts.Order switch
     {
         _ when IsAccepted => new JobReport("Cancelled", "half a restore was accepted as it is"),
+        _ when IsSpecInvalid && Run is { Stage: < RestoreStage.Writing, IsResting: false } => new JobReport(
+            "InvalidSpec",
+            $"the spec of RedisCluster {_seen.Key.Name} became invalid: correct it, and order the restore again"),
         null when _seen.Jobs?.Restores is null => null,
         null => new JobReport("Cancelled", "the RedisRestore was deleted or changed"),
 
@@ -145,8 +193,6 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
             var job when _seen.Jobs is not null && facts.Idle > (Run.ClosesWrites ? Short : 2 * Short) => new JobReport(
                 "JobFailed", job?.Trouble ?? "the Job could not be created: see the events of the RedisCluster"),
             _ when _seen.At - Run.Since <= limit => null,
-            _ when Run.Stage == RestoreStage.AwaitingApproval && !facts.IsApproved => new JobReport(
-                "NotApproved", "no approval came within an hour: to restore, delete it and apply it again"),
             _ => new JobReport(
                 "TimedOut",
                 $"{Run.Stage} took over {limit.TotalMinutes} minutes: {facts.Obstacle ?? "the Job did not finish it"}"),
@@ -183,12 +229,14 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
             not null when isDone => Enter(
                 RestoreStage.Ended,
                 Run with { Result = new("HalfRestored", "a shard fell back to half the restore: see the cluster") }),
+            _ when Run.Result?.Reason == JobReport.Restored =>
+                Enter(RestoreStage.Ended, Run) with { Done = (record.Done ?? DoneRestores.None).Add(Run) },
             _ => Enter(RestoreStage.Ended, Run),
         };
     }
 
     WriteRecord Enter(RestoreStage stage, RestoreRun run) =>
-        record with { Restore = run with { Stage = stage, Since = _seen.At } };
+        record with { Restore = run with { Stage = stage, Since = _seen.At, IsResting = false } };
 
     HalfRestore NewHalf(string choice, string? undoBackup) =>
         new($"yes-{ContentHash.Of($"{_seen.Cluster.Metadata.Uid} {_seen.At:O}")[..10]}", choice, undoBackup);

@@ -14,14 +14,18 @@ public sealed record RestoreOrder(RedisRestore Resource, RedisBackup? Source)
 
     public bool AwaitsBackup => Source is not null && JobReport.Of(Source) is null;
 
-    /// <summary>Why it fails before its Job starts; null if it does not.</summary>
+    /// <summary>How it ends without a Job; null if it may run.</summary>
     /// <param name="secret">That with the cluster's credentials.</param>
-    public JobReport? FindMistake(RedisCluster cluster, V1Secret? secret, JobObservation jobs)
+    public JobReport? FindEarlyEnd(RedisCluster cluster, V1Secret? secret, JobObservation jobs)
     {
         var record = WriteRecord.Read(secret);
         var error = RedisRestoreRules.Check(Spec, cluster.Spec.Backup?.Store).FirstOrDefault() ?? CheckSlots();
         return Spec switch
         {
+            _ when record?.Done?.Contains(Resource) == true => new JobReport(
+                JobReport.Completed,
+                $"already done: {Spec.Cluster} has completed a RedisRestore of this name and spec before, so no key "
+                + "has changed now. To restore again, give it another name"),
             _ when record?.Stage is FollowStage.Following or FollowStage.Cleaning => new JobReport(
                 "ClusterFollows",
                 $"spec.cluster: {Spec.Cluster} follows another Redis: restore into that one, or promote it first"),

@@ -17,17 +17,7 @@ public sealed class WriteState
         var stored = WriteRecord.Read(view.Observation.CredentialsSecret);
         Now = stored ?? Open;
         var next = Advance(NoteHandover(stored ?? InheritedFence.Find(view.Observation) ?? Open));
-        next = new RestoreCourse(view, next).Advance();
-        var isClosed = view.Spec.ReadOnly == true || next.IsHandedOver || next.Stage == FollowStage.Following
-            || next is { Half: not null } or { Restore.ClosesWrites: true };
-        next = next with
-        {
-            IsReadOnly = isClosed,
-            IsUnchanged = next.IsUnchanged && isClosed && next.Restore?.Stage != RestoreStage.Writing,
-            WasAlwaysOpen = !isClosed && !next.StartsHidden && (stored?.WasAlwaysOpen ?? next.Restore is not null),
-            HasVectorSets = isClosed
-                && (next.HasVectorSets || view.Members.Any(one => one.Server.Info.Modules.Contains("vectorset"))),
-        };
+        next = CloseOrOpen(new RestoreCourse(view, next).Advance(), stored, view.Spec.ReadOnly == true);
         Next = stored is null && next == Open ? null : next;
     }
 
@@ -65,12 +55,34 @@ public sealed class WriteState
     public bool NeedsBar(Member member) =>
         BarOf(member) is >= WriteBar.Tentative and var bar && (Now.IsHandedOver ? Writers.Any() : bar != Now.OwnToken);
 
+    /// <summary>In place of <see cref="Next"/> while the spec is invalid: only a restore changes the record.</summary>
+    public WriteRecord AdvanceRestoreAlone()
+    {
+        var next = new RestoreCourse(_view, Now) { IsSpecInvalid = true }.Advance();
+        var staysReadOnly = Now.IsReadOnly && (_view.Spec.ReadOnly == true || !Now.IsClosedByRestore);
+        return next == Now ? Now : CloseOrOpen(next, Now, staysReadOnly);
+    }
+
     static int BarOf(Member member) => WriteBar.Read(member.Server.Config);
 
     static IEnumerable<string> WritersOn(Member member) =>
         from user in member.Server.Users ?? ClientUsers.Open.Users
         where !Credentials.IsOwn(user) && !ClosedWrites.Holds(user) && !user.RuleWords.Contains("off")
         select user.Name;
+
+    WriteRecord CloseOrOpen(WriteRecord next, WriteRecord? stored, bool wantsReadOnly)
+    {
+        var isClosed =
+            wantsReadOnly || next.IsHandedOver || next.Stage == FollowStage.Following || next.IsClosedByRestore;
+        return next with
+        {
+            IsReadOnly = isClosed,
+            IsUnchanged = next.IsUnchanged && isClosed && next.Restore?.Stage != RestoreStage.Writing,
+            WasAlwaysOpen = !isClosed && !next.StartsHidden && (stored?.WasAlwaysOpen ?? next.Restore is not null),
+            HasVectorSets = isClosed
+                && (next.HasVectorSets || _view.Members.Any(one => one.Server.Info.Modules.Contains("vectorset"))),
+        };
+    }
 
     WriteRecord NoteHandover(WriteRecord record)
     {

@@ -23,11 +23,15 @@ public static class BackupConditions
             yield return holds;
         }
 
-        if (RestoreInPlace.DescribeStall(view) is { } stall)
+        if (RestoreInPlace.DescribePause(view) is { } pause)
+        {
+            yield return new(Restoring, true, "Paused", pause);
+        }
+        else if (RestoreInPlace.DescribeStall(view) is { } stall)
         {
             yield return new(Restoring, true, "HalfRestored", stall);
         }
-        else if (WriteState.Of(view).Now.Restore is { Stage: not RestoreStage.Ended } run)
+        else if (WriteState.Of(view).Now.Restore is { IsAtWork: true } run)
         {
             yield return new(Restoring, true, "Running", RestoreInPlace.Describe(view, run));
         }

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
@@ -83,11 +84,13 @@ public static class Conditions
         int readyNodes,
         int wantedNodes)
     {
+        var pause = RestoreInPlace.DescribePause(view);
         var isServing = readyNodes == wantedNodes
             && view is { IsFormed: true, AllAgreeOnRoles: true }
             && view.Members.All(member => member.Server.Cluster.IsOk)
             && !RestoreState.Of(view).WasClosed
-            && !refusals.Exists(refusal => refusal.HidesKeys);
+            && !refusals.Exists(refusal => refusal.HidesKeys)
+            && pause is null;
         var progress = Progress.Describe(view);
         if (isServing && progress is null)
         {
@@ -107,7 +110,7 @@ public static class Conditions
             + $"{view.ServedSlots.Count} of {SlotSet.SlotCount} slots are served";
         if (view.Spec.Paused)
         {
-            return new(Ready, false, "Paused", $"{counts}; nothing is changed while spec.paused is true");
+            return new(Ready, false, "Paused", $"{counts}; {pause ?? "nothing is changed while spec.paused is true"}");
         }
 
         if (refusals.Count > 0)

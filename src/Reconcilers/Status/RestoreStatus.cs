@@ -23,8 +23,8 @@ public static class RestoreStatus
             { Stage: RestoreStage.Ended } => JudgeEnd(restore, run),
             _ when asks => new Outlook(
                 "AwaitingApproval",
-                $"{run.Preview!.Describe()}. To go on, run "
-                + RestoreCommands.Approve(NamespacedName.Of(restore), run.Approval)),
+                run.Preview!.Describe() + (run.Doubt is null ? "" : $". It may be a repetition, as {run.Doubt}")
+                + $". To go on, run {RestoreCommands.Approve(NamespacedName.Of(restore), run.Approval)}"),
             _ => JudgeWork(run, cluster!),
         };
         List<V1Condition> conditions = [Stamp(Conditions.Ready, verdict.State == JobReport.Completed)];
@@ -69,7 +69,9 @@ public static class RestoreStatus
     {
         var shown = Find(cluster, Conditions.Restoring);
         var isHalf = shown?.Reason == "HalfRestored";
-        var stall = FindStandstill(cluster) ?? (isHalf && run.Stage == RestoreStage.Writing ? shown : null);
+        var stall = run.IsResting ? FindStandstill(cluster)
+            : shown?.Reason == "Paused" || (isHalf && run.Stage == RestoreStage.Writing) ? shown
+            : null;
         var message = (stall ?? (isHalf ? null : shown))?.Message ?? "waiting for the cluster";
         return new(run.Stage == RestoreStage.Checking ? "Checking" : "Running", message) { Stall = stall?.Reason };
     }
@@ -90,7 +92,7 @@ public static class RestoreStatus
         };
     }
 
-    /// <summary>No restore goes on in a cluster that is paused, or whose spec is invalid.</summary>
+    /// <summary>No check begins in a cluster that is paused, or whose spec is invalid.</summary>
     static V1Condition? FindStandstill(RedisCluster cluster) =>
         cluster.Status?.Conditions.FirstOrDefault(one => one.Reason is "Paused" or "InvalidSpec") is { } found
             ? found with { Message = $"RedisCluster {cluster.Metadata.Name}: {found.Message}" }

@@ -28,7 +28,7 @@ static class WriteConditions
                 + "run CONFIG "
                 + $"SET {WriteBar.Directive} 0 on every server");
         }
-        else if (state.Next is { IsReadOnly: true } record)
+        else if ((state.Now.IsClosedByRestore ? state.Now : state.Next) is { IsReadOnly: true } record)
         {
             var writers = string.Join(", ", state.Writers);
             var (reason, message) = record switch

@@ -20,12 +20,17 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
         Of(view, GatewaySettings.User, view.Spec.IsExposed, () => ""),
         Of(view, Credentials.BackupUser, view.Spec.Backup is not null, () => ""),
         Of(view, Credentials.RestoreUser, RestoreState.Of(view).IsClosed, () => ""),
-        Of(view, RestoreGrant.User, WriteState.Of(view).Now.Restore is { NeedsJob: true },
-            () => WriteState.Of(view).Now.Restore!.JobRules),
+        OfRestoreInPlace(view),
         Of(view, Credentials.FollowerUser, WriteState.Of(view).Next?.Follow is not null,
             () => Credentials.FollowingRules(WriteState.Of(view).Now)),
         Of(view, Credentials.ArchiverUser, view.Spec.IsArchived, () => ""),
     ];
+
+    public static OptionalUser OfRestoreInPlace(ClusterView view)
+    {
+        var run = WriteState.Of(view).Now.Restore;
+        return Of(view, RestoreGrant.User, run is { NeedsJob: true }, () => run!.JobRules);
+    }
 
     static OptionalUser Of(ClusterView view, string name, bool isWanted, Func<string> moreRules)
     {

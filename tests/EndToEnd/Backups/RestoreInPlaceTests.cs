@@ -77,6 +77,39 @@ public sealed class RestoreInPlaceTests(KubernetesFixture kubernetes) : BackupTe
         Assert.Equal(100, await cluster.CountKeysAsync());
     }
 
+    [Fact]
+    public async Task A_manifest_runs_once_and_a_late_approval_meets_a_resharded_cluster()
+    {
+        var cluster = await StartAsync("manifest", shards: 1, replicas: 0);
+        foreach (var keys in new[] { 100, 99 })
+        {
+            await RunAsync(cluster, "DEL", "key:1");
+            await ApplyAsync("Missing");
+            await OnRestoreAsync("wait", "--for=condition=Ready", "--timeout=2m");
+            Assert.Equal(keys, await cluster.CountKeysAsync());
+            await OnRestoreAsync("delete");
+        }
+
+        await ApplyAsync("Exact");
+        await OnRestoreAsync("wait", "--for=jsonpath={.status.state}=AwaitingApproval", "--timeout=2m");
+        var approval = await OnRestoreAsync("get", "-o", "jsonpath={.status.approval}");
+        await cluster.ApplyAsync(2, 0, ToClaim);
+        await cluster.WaitUntilReadyAsync();
+        await OnRestoreAsync("annotate", $"slotwise.dev/approve-restore={approval.Trim()}");
+        await OnRestoreAsync("wait", "--for=condition=Ready", "--timeout=2m");
+        Assert.Equal(100, await cluster.CountKeysAsync());
+
+        Task<string> OnRestoreAsync(string verb, params string[] options) =>
+            Kubernetes.KubectlAsync([verb, "redisrestore/undo", "-n", cluster.Namespace, .. options]);
+
+        Task ApplyAsync(string mode) => Kubernetes.ApplyAsync($$"""
+            apiVersion: redis.slotwise.dev/v1beta1
+            kind: RedisRestore
+            metadata: {name: undo, namespace: {{cluster.Namespace}} }
+            spec: {cluster: orders, from: {backup: good}, mode: {{mode}} }
+            """);
+    }
+
     static string[] FindCommand(string text)
     {
         var command = Regex.Match(

@@ -4,6 +4,7 @@ using Slotwise.Kubernetes.Models;
 using Slotwise.Kubernetes.Stored;
 using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 using Slotwise.Tools.Backups;
 
@@ -83,6 +84,35 @@ public sealed class InPlaceObjectTests
 
         bool IsNeededWith(RedisRestoreStatus? status) =>
             (uses with { Restores = [Restore with { Status = status }] }).OpenRestore is not null;
+    }
+
+    [Fact]
+    public void A_cluster_knows_its_own_backups_and_its_last_restores()
+    {
+        var id = $"{new BackupId(BackupOwner.Of("orders", "shop/1", Now), Now, IsPinned: true)}";
+        Assert.True(SourceOwner.HasMade(id, "shop/1", Now));
+        Assert.False(SourceOwner.HasMade(id, "shop/2", Now));
+        Assert.False(SourceOwner.HasMade(id, "shop/1", Now.AddSeconds(1)));
+
+        var run = RestoreRun.Begin(Restore, Cluster, Now);
+        var done = DoneRestores.None.Add(run);
+        Assert.Equal((true, false), (done.Contains(Restore), done.IsFull));
+        Assert.False(done.Contains(Restore with { Spec = Restore.Spec with { Slots = "1" } }));
+        done = Enumerable.Range(0, DoneRestores.Most).Aggregate(done, (all, n) => all.Add(run with { Name = $"{n}" }));
+        Assert.Equal((false, true), (done.Contains(Restore), done.IsFull));
+    }
+
+    [Fact]
+    public void An_old_image_fails_instead_of_restoring_as_into_a_new_cluster()
+    {
+        string[] options = [.. ContainerOf(TaskOf(Own, Own)).Args!.Skip(1)];
+        var error = Assert.Single(new System.CommandLine.Command("job").Parse(options).Errors);
+        var state = new V1ContainerState(Terminated: new(ExitCode: 1, Message: error.Message));
+        var status = new V1PodStatus(ContainerStatuses: [new() { Name = JobObjects.Container, State = state }]);
+        var run = new JobRun(new() { Metadata = new() }, [new() { Metadata = new(), Status = status }]);
+
+        Assert.Empty(JobCommand.Build().Parse(options).Errors);
+        Assert.Contains("too old for a RedisRestore", run.Trouble);
     }
 
     static JobTask TaskOf(BackupStore source, BackupStore undo) => new("shop", "orders", source)

@@ -6,9 +6,11 @@ using Slotwise.Simulation.Redis.Server;
 namespace Slotwise.Simulation.Workers;
 
 /// <summary>What one pod of a RedisRestore says and marks. Its source has the very keys that the cluster has.</summary>
-sealed class InPlacePlay(InPlaceTask task, Func<bool> isAlive)
+sealed class InPlacePlay(InPlaceTask task, Func<bool> isAlive, string source = InPlacePlay.Foreign)
 {
-    RestoreSignal _signal = new(task.Run) { Preview = new("backup-0", 1, 2, 3, 4) };
+    public const string Foreign = "backup-0";
+
+    RestoreSignal _signal = new(task.Run) { Preview = new(source, 1, 2, 3, 4) };
 
     public static bool IsMarked(ServerProcess server) => server.View.Keys.Functions.Contains(HalfMark.Library);
 

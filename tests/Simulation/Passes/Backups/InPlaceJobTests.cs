@@ -50,10 +50,17 @@ public sealed class InPlaceJobTests
         _world.Delete<RedisRestore>("first");
         Apply("first", Missing with { Mode = mode });
         Approve("first", approval);
-        Await("first", "AwaitingApproval");
+        _jobs.Course = JobCourse.NeverStarts;
+        Assert.StartsWith("already done", Await("first", "Completed").Conditions[0].Message);
+        AssertOpen(finished: 1);
+
+        _jobs.Course = JobCourse.EndsWell;
+        Apply("copy", Missing with { Mode = mode });
+        Approve("copy", approval);
+        Await("copy", "AwaitingApproval");
         _world.Run(10);
         Apply("urgent", Missing);
-        Await("first", "NotApproved");
+        Await("copy", "NotApproved");
         Await("urgent", "AwaitingApproval");
         _world.ClockError = TimeSpan.FromMinutes(61);
         Await("urgent", "NotApproved");
@@ -220,6 +227,108 @@ public sealed class InPlaceJobTests
         _world.Delete<RedisRestore>("first");
         _world.Run(5);
         AssertOpen(finished: 0);
+    }
+
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void Missing_asks_only_where_it_may_be_a_repetition()
+    {
+        var cluster = _world.Caches.Clusters.Get(ClusterCase.Key)!;
+        var lineage = SourceOwner.LineageOf(JobSecret.IdentityOf(cluster, live: null));
+        _jobs.Source = $"orders-{lineage}{cluster.Metadata.CreationTimestamp!.Value.ToUnixTimeSeconds():x8}";
+        Apply("own", Missing);
+        Await("own", "Completed");
+        Apply("exact", Exact);
+        Await("exact", "AwaitingApproval");
+
+        var full = WriteRecord.Read(Secret)! with { Done = new(string.Join(' ', new int[DoneRestores.Most])) };
+        var text = Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(full.ToJson()));
+        _world.Patch<V1Secret>("orders-credentials", $$"""{"data": {"writes": "{{text}}"} }""");
+        Apply("forgotten", Missing);
+        Assert.Contains("remembers only", Await("forgotten", "AwaitingApproval").Conditions[0].Message);
+
+        _jobs.Source = $"orders-{lineage}00000001";
+        Apply("earlier", Missing);
+        Assert.Contains("has not made the source", Await("earlier", "AwaitingApproval").Conditions[0].Message);
+        Assert.Equal(1, _jobs.Finished);
+    }
+
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void One_that_waits_for_its_approval_holds_nothing_back_and_checks_again()
+    {
+        _world.Change(spec => spec with { Backup = ToClaim with { Keep = new() { Last = 1 } } });
+        Apply("first", Exact);
+        var approval = Await("first", "AwaitingApproval").Approval!;
+        _world.Change(spec => spec with { ReplicasPerShard = 0 });
+        _world.RunUntil(() => _world.Servers.Count == 2, within: 200);
+        _world.Create(new RedisBackup { Metadata = Named("nightly"), Spec = new() { Cluster = "orders" } });
+        _world.RunUntil(() => _jobs.Finished == 1);
+        Assert.NotNull(_jobs.LastTask!.Keep);
+        AssertOpen(finished: 1);
+
+        Approve("first", approval);
+        Await("first", "Checking");
+        Await("first", "Completed");
+        AssertOpen(finished: 2);
+    }
+
+    [Theory]
+    [Trait("Suite", "Long")]
+    [InlineData(RestoreStage.BackingUp, "Failed", 0)]
+    [InlineData(RestoreStage.Writing, "Completed", 1)]
+    public void A_typo_in_the_cluster_keeps_no_client_out(RestoreStage stage, string end, int finished)
+    {
+        Start("first", Exact);
+        _world.RunUntil(() => WriteRecord.Read(Secret)!.Restore!.Stage == stage, within: 300);
+        _world.Change(spec => spec with { Auth = new() { PasswordSecret = new() { Name = "orders-credentials" } } });
+
+        Await("first", end);
+        Assert.Equal("InvalidSpec", _world.Condition("Stalled").Reason);
+        Assert.All(_world.Servers, server => Assert.True(server.Users!.LetClientsWrite));
+        Assert.Equal(ClientUsers.Open.Users, ClientUsers.Read(Secret)!.Users);
+        _world.Run(5);
+        var writes = _world.Writes;
+        _world.Run(5);
+        Assert.Equal(writes, _world.Writes);
+        _world.Change(spec => spec with { Auth = null });
+        AssertOpen(finished);
+    }
+
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void A_paused_cluster_says_that_clients_stay_refused()
+    {
+        StopHalfway(Exact);
+        _world.Change(spec => spec with { Paused = true });
+        _jobs.Course = JobCourse.EndsWell;
+
+        Assert.Contains("clients stay refused", Await("first", "Paused").Conditions[0].Message);
+        Assert.Equal("Paused", _world.Condition("Ready").Reason);
+        _world.Change(spec => spec with { Paused = false });
+        Await("first", "Completed");
+        AssertOpen(finished: 1);
+    }
+
+    [Theory]
+    [Trait("Suite", "Long")]
+    [InlineData(RestoreMode.Exact)]
+    [InlineData(RestoreMode.Missing)]
+    public void A_former_primary_stays_closed_and_loses_its_proof_of_unchanged_keys(RestoreMode mode)
+    {
+        foreach (var server in _world.Servers)
+        {
+            _world.Tell(server, "CONFIG", "SET", WriteBar.Directive, WriteBar.FirstToken);
+        }
+
+        _world.RunUntil(() => WriteRecord.Read(Secret) is { IsHandedOver: true, IsUnchanged: true });
+        _world.Settle();
+        _world.Writing += () => Assert.DoesNotContain(_world.Servers, server => server.Users!.LetClientsWrite);
+        Start("first", Missing with { Mode = mode });
+        Await("first", "Completed");
+
+        Assert.True(WriteRecord.Read(Secret) is { IsHandedOver: true, IsUnchanged: false });
+        Assert.All(_world.Servers, one => Assert.True(one.Users is { LetClientsRead: true, LetClientsWrite: false }));
     }
 
     static RedisCluster NewCluster() =>

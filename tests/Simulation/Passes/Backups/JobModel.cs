@@ -54,6 +54,9 @@ sealed class JobModel
     /// <summary>The stage in which the Job of a RedisRestore takes its <see cref="Course"/>.</summary>
     public RestoreStage TurningPoint { get; set; } = RestoreStage.Writing;
 
+    /// <summary>What the Job of a RedisRestore finds.</summary>
+    public string Source { get; set; } = InPlacePlay.Foreign;
+
     public JobTask? LastTask { get; private set; }
 
     public bool HasBegun => LastTask is not null;
@@ -137,7 +140,7 @@ sealed class JobModel
         }
 
         var play = new InPlacePlay(task, () => _store.List<V1Pod>()
-            .Any(pod => pod.Metadata.IsControlledBy(job) && pod.Status!.Phase == "Running"));
+            .Any(pod => pod.Metadata.IsControlledBy(job) && pod.Status!.Phase == "Running"), Source);
         var stage = play.Listen(masters);
         Assert.False(stage == RestoreStage.BackingUp && _world.Servers.Any(server => server.Users!.LetClientsWrite));
         if (stage == RestoreStage.Writing && _halfDone.Add(job))

@@ -1,0 +1,68 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Users;
+
+namespace Slotwise.Reconcilers.Provisioning;
+
+/// <summary>
+/// Lets a RedisRestore end while the spec is invalid, so that a typo keeps no client out. It stands in for
+/// <see cref="EnsureObjects"/> and <see cref="ManageUsers"/>, with the users and certificates that the Secret has.
+/// </summary>
+public static class WindDownRestore
+{
+    public static RuleResult Plan(ClusterView view)
+    {
+        if (view.Observation.CredentialsSecret is not { } secret
+            || ClientUsers.Read(secret) is not { Writes: { } record } stored
+            || (record is { Restore: null, Half: null } && FindServers(view, ClosedWrites.HidesKeys) is []))
+        {
+            return RuleResult.Nothing;
+        }
+
+        var next = WriteState.Of(view).AdvanceRestoreAlone();
+        List<IStep> steps = next == record ? [] : [Store(view, secret, stored with { Writes = next })];
+        steps.AddRange(CorrectUsers(view, secret, stored));
+        steps.AddRange(CredentialFiles.Refresh(view, view.Members.Select(member => member.Pod)));
+        return RuleResult.Of(steps);
+    }
+
+    static ApplyCredentials Store(ClusterView view, V1Secret secret, ClientUsers clients)
+    {
+        // The typo may hide that servers have an append-only file. An ACL file that can load one suits all servers.
+        var spec = view.Spec with { Storage = new() { Size = "1Gi" } };
+        var cluster = view.Observation.Cluster with { Spec = spec };
+        return new(cluster, HasServers: true, clients, NeedsClientPassword: false, TlsFiles.Of(secret))
+        {
+            Users = [.. OwnLogin.ReadAll(secret).Select(login => login.User)],
+            ObservedVersion = secret.Metadata.ResourceVersion,
+        };
+    }
+
+    static IStep[] CorrectUsers(ClusterView view, V1Secret secret, ClientUsers stored)
+    {
+        var access = UserState.Of(view);
+        var job = OptionalUser.OfRestoreInPlace(view);
+        List<UserChange> changes =
+        [
+            .. from user in stored.Users
+               let unfit = FindServers(
+                   view, one => one.Name == user.Name && !ClosedWrites.Fit(one, stored.Writes!, stored.Modules))
+               where unfit.Count > 0
+               select new UserChange(user, unfit),
+            .. from user in job.Users
+               let lacking = access.Lacking(user)
+               where lacking.Count > 0
+               select new UserChange(user, lacking),
+        ];
+        var surplus = FindServers(view, user => job.Surplus.Contains(user.Name));
+        var step = new SetUsers(changes, job.Surplus, surplus, ObjectReference.Of(secret), access.Readings)
+        {
+            Closed = ClosedModules.Of(view),
+        };
+        return changes is [] && surplus is [] ? [] : [step];
+    }
+
+    static List<ServerReference> FindServers(ClusterView view, Func<AclUser, bool> hasUser) =>
+        [.. view.Members.Where(one => one.Server.Users?.Any(hasUser) == true).Select(one => one.Reference)];
+}
