@@ -11,7 +11,8 @@
 {{- $file = replace "by (namespace, rediscluster" "by (namespace, exported_namespace, rediscluster" $file }}
 {{- $file = replace "on (namespace, rediscluster" "on (exported_namespace, rediscluster" $file }}
 {{- $file = replace ",namespace=%q" ",exported_namespace=%q" $file }}
-{{- $file = replace "$labels.namespace" "$labels.exported_namespace" $file }}
+{{- $file = replace "$labels.namespace | query" "$labels.exported_namespace | query" $file }}
+{{- $file = replace "{{ $labels.namespace }}" $exported $file }}
 {{- end }}
 {{- $disabled := $monitoring.disabledAlerts | default list }}
 {{- $alerts := list }}
