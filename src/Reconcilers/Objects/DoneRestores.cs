@@ -13,15 +13,15 @@ public sealed record DoneRestores(string Hashes)
 
     /// <summary>From then on, a restore that is not listed may be done all the same.</summary>
     [JsonIgnore]
-    public bool IsFull => Words.Length >= Most;
+    public bool IsFull => Entries.Length >= Most;
 
-    string[] Words => Hashes.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+    string[] Entries => Hashes.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     public bool Contains(RedisRestore restore) =>
-        Words.Contains(HashOf(restore.Metadata.Name!, RestoreRun.OrderOf(restore)));
+        Entries.Contains(HashOf(restore.Metadata.Name!, RestoreRun.OrderOf(restore)));
 
     public DoneRestores Add(RestoreRun run) =>
-        new(string.Join(' ', Words.Append(HashOf(run.Name, run.Order)).TakeLast(Most)));
+        new(string.Join(' ', Entries.Append(HashOf(run.Name, run.Order)).TakeLast(Most)));
 
     static string HashOf(string name, string order) => ContentHash.Of($"{name} {order}");
 }

@@ -29,7 +29,8 @@ public sealed class RestoreFacts(ClusterView view, RestoreRun run)
     public string? Obstacle => run.Stage switch
     {
         _ when !view.MastersAgree => "not every slot has a master that answers",
-        RestoreStage.AwaitingApproval when run.IsExact => FindSilent() ?? FindBackup() ?? FindHandMade(),
+        RestoreStage.AwaitingApproval when run.IsExact =>
+            FindSilent() ?? FindBackup() ?? FindHandMade() ?? FindHandSetPassword(),
         RestoreStage.Preparing => FindSilent() ?? FindOldFile(),
         RestoreStage.ClosingWrites => FindOpen(ClosedWrites.Holds),
         RestoreStage.ClosingReads => FindOpen(ClosedWrites.HidesKeys) ?? FindUnnotedClaim(),
@@ -47,6 +48,12 @@ public sealed class RestoreFacts(ClusterView view, RestoreRun run)
         from user in ClientsOf(member)
         where user.Name != AclUser.Default && view.Spec.Users.All(known => known.Name != user.Name)
         select $"{member} has the user {user}, which spec.users lacks: add or delete that user").FirstOrDefault();
+
+    /// <summary>From its first closing on, the operator sets the user default as the spec says.</summary>
+    string? FindHandSetPassword() => (
+        from member in ClientUsers.AreManaged(view.Spec, ClientUsers.Read(_seen.CredentialsSecret)) ? [] : view.Members
+        where ClientsOf(member).Any(user => user is { Name: AclUser.Default, Login: not AclUser.NoPassword })
+        select $"{member} has a password that was set by hand: put it into spec.auth").FirstOrDefault();
 
     /// <summary>A container that restarts in place must find its users closed too.</summary>
     string? FindOldFile() => (

@@ -281,7 +281,8 @@ public sealed class InPlaceJobTests
     {
         Start("first", Exact);
         _world.RunUntil(() => WriteRecord.Read(Secret)!.Restore!.Stage == stage, within: 300);
-        _world.Change(spec => spec with { Auth = new() { PasswordSecret = new() { Name = "orders-credentials" } } });
+        var typo = new RedisClusterAuth { Enabled = true, PasswordSecret = new() { Name = "orders-credentials" } };
+        _world.Change(spec => spec with { Auth = typo });
 
         Await("first", end);
         Assert.Equal("InvalidSpec", _world.Condition("Stalled").Reason);
@@ -329,6 +330,18 @@ public sealed class InPlaceJobTests
 
         Assert.True(WriteRecord.Read(Secret) is { IsHandedOver: true, IsUnchanged: false });
         Assert.All(_world.Servers, one => Assert.True(one.Users is { LetClientsRead: true, LetClientsWrite: false }));
+    }
+
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void Exact_removes_no_password_that_was_set_by_hand()
+    {
+        _world.Tell(_world.Master(0), "ACL", "SETUSER", AclUser.Default, "resetpass", ClientUsers.Hash("secret"));
+        Start("first", Exact);
+        _world.Run(15);
+
+        Assert.Contains("put it into spec.auth", Await("first", "Running").Conditions[0].Message);
+        Assert.False(_world.Master(0).Users!.LetsIn(AclUser.Default, "wrong"));
     }
 
     static RedisCluster NewCluster() =>
