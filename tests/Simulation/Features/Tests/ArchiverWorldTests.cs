@@ -73,6 +73,22 @@ public sealed class ArchiverWorldTests
         Assert.Null(world.Cluster!.Status!.History);
     }
 
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void Random_worlds_whose_archiver_and_Jobs_share_a_PVC_keep_the_laws()
+    {
+        var worlds = ScenarioGenerator.Draw(FeatureWalk.FirstSeed, 400)
+            .Where(world => DrawnFields.Of(world).Contains("spec.backup.continuous"))
+            .Where(world => DrawnFields.Of(world).Contains("spec.backup.store.volume"));
+
+        var survey = Survey.Of(worlds, enumeratesCrashes: false);
+
+        var report = SurveyReport.Write(survey, "archivers", TimeSpan.Zero);
+        var failures = survey.Failures.Select(failure => $"{failure.Scenario.Seed}: {failure.Violation}");
+        Assert.True(survey.Failures.Count == 0, string.Join('\n', failures));
+        Assert.Matches(@"writes are archived \| \d+ \| [1-9]", report);
+    }
+
     static RunWorld WorldWith(string incidents, string more = "") =>
         new(FeatureMutants.WorldWith($"features {{{Backup}{more}}}\n{incidents}"), mutant: null, keepsTrace: false);
 
