@@ -285,13 +285,13 @@ public sealed class InPlaceJobTests
         _world.Change(spec => spec with { Auth = typo });
 
         Await("first", end);
-        Assert.Equal("InvalidSpec", _world.Condition("Stalled").Reason);
         Assert.All(_world.Servers, server => Assert.True(server.Users!.LetClientsWrite));
         Assert.Equal(ClientUsers.Open.Users, ClientUsers.Read(Secret)!.Users);
         _world.Run(5);
         var writes = _world.Writes;
         _world.Run(5);
         Assert.Equal(writes, _world.Writes);
+        Assert.Equal("InvalidSpec", _world.Condition("Stalled").Reason);
         _world.Change(spec => spec with { Auth = null });
         AssertOpen(finished);
     }
