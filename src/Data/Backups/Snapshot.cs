@@ -18,6 +18,8 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
     /// <summary>For the stream that follows the copy.</summary>
     public BulkConnection Connection => connection;
 
+    bool HasNamedVersion { get; init; }
+
     public static async Task<Snapshot> PrepareAsync(Server server, CancellationToken token, bool wantsStream = false)
     {
         RedisArgument[] wish = wantsStream ? ["capa", "psync2"] : ["rdb-only", 1];
@@ -28,13 +30,11 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
             await server.SendAsync([new("REPLCONF", "rdb-no-compress", 1)], Server.AnswerWithin, token);
         }
 
-        if (server.Info.ValkeyVersion is { } version)
-        {
-            // Without it, Valkey 9 writes an older format and breaks off at a field's TTL. Valkey 7 refuses it.
-            await server.SendAsync([new("REPLCONF", "version", version)], Server.AnswerWithin, token);
-        }
-
-        return new Snapshot(new BulkConnection(server, batchSize: 64, token));
+        // Without it, Valkey 9 writes an older format and breaks off at a field's TTL. Valkey 7 refuses it.
+        var hasVersion = server.Info.ValkeyVersion is { } version
+            && await server.SendAsync([new("REPLCONF", "version", version)], Server.AnswerWithin, token)
+                is [{ IsError: false }];
+        return new Snapshot(new BulkConnection(server, batchSize: 64, token)) { HasNamedVersion = hasVersion };
     }
 
     /// <summary>
@@ -85,6 +85,17 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
         return line.Type == RespType.BulkString
             ? connection.ReadExactly(line.Count, buffer)
             : throw Server.Refusal("PSYNC", Encoding.UTF8.GetString(line.Text));
+    }
+
+    /// <summary>
+    /// Keeps the stream alive. The offset is always 0, so that no WAIT and no FAILOVER counts on this reader. Nor does
+    /// Valkey's CLUSTER SETSLOT, once the reader has an old version.
+    /// </summary>
+    public void Acknowledge()
+    {
+        RedisArgument[] version = HasNamedVersion ? ["version", "7.2.0"] : [];
+        connection.WriteCommand(["REPLCONF", .. version, "ACK", 0]);
+        connection.Flush();
     }
 
     public void Dispose() => connection.Dispose();

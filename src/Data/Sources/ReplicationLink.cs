@@ -159,9 +159,7 @@ sealed class ReplicationLink : IDisposable
                 }
                 else if (_copyLength != Unknown)
                 {
-                    // Always offset 0, so that no WAIT and no FAILOVER counts on the follower.
-                    _snapshot.Connection.WriteCommand("REPLCONF", "ACK", 0);
-                    _snapshot.Connection.Flush();
+                    _snapshot.Acknowledge();
                 }
             }
         }

@@ -5,6 +5,22 @@ namespace Slotwise.Data.Tests.Following;
 /// <summary>Whatever a source's clients do arrives rightly, or stops the follower with its name.</summary>
 public sealed class StreamTests
 {
+    [Fact]
+    public async Task A_Valkey_master_whose_replica_is_down_moves_slots_beside_the_follower()
+    {
+        await using var source = await LocalCluster.StartAsync("valkey 9", shards: 1, replicas: 1);
+        await Assert.ThrowsAsync<RedisConnectionException>(() => source.RunOnAsync(1, "SHUTDOWN", "NOSAVE"));
+        await using var standby = await Standby.MakeAsync(source.Endpoint, "valkey 9", shards: 1);
+        await standby.Start().CatchUpAsync();
+        await source.RunOnAsync(0, "SET", "a", 1);
+        await standby.CatchUpAsync();
+
+        await source.RunOnAsync(0, "CLUSTER", "SETSLOT", 0, "STABLE");
+
+        await source.RunOnAsync(0, "HSETEX", "b", "EX", 600, "FIELDS", 1, "field", 1);
+        Assert.Equal(0, (await standby.AssertEqualsAsync(source)).Recopies);
+    }
+
     [Theory]
     [InlineData("redis 6.2", 0, "valkey 9", false)]
     [InlineData("redis 7.0", 2, "redis 8.8", false)]

@@ -145,7 +145,7 @@ sealed class StreamTap : IDisposable
         var recording = Workers.Start(() => Recorder.Record(link.Connection.Read, start));
         try
         {
-            Watch(link.Connection, watched, recording);
+            Watch(link, watched, recording);
         }
         finally
         {
@@ -155,7 +155,7 @@ sealed class StreamTap : IDisposable
     }
 
     /// <summary>Keeps the link alive. Returns when the server should be left.</summary>
-    void Watch(BulkConnection link, Server watched, Task recording)
+    void Watch(Snapshot link, Server watched, Task recording)
     {
         var began = Ports.Now;
         var heard = (At: began, Offset: 0L);
@@ -180,10 +180,7 @@ sealed class StreamTap : IDisposable
             }
 
             _refusals = Ports.Now - began > TimeSpan.FromMinutes(10) ? 0 : _refusals;
-
-            // Always offset 0, so that no WAIT and no FAILOVER counts on the archiver.
-            link.WriteCommand("REPLCONF", "ACK", 0);
-            link.Flush();
+            link.Acknowledge();
         }
 
         recording.Await();
