@@ -45,6 +45,8 @@ sealed class SourceGate : IDisposable
 
     public IEnumerable<Server> Servers => _servers.Select(one => one.Server);
 
+    public bool HasBar => _servers.Exists(one => one.Value >= WriteBar.Tentative);
+
     bool IsSlotwise => Uid is not null;
 
     public static string? UidOf(RedisInfo info) =>

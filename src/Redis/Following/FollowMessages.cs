@@ -38,7 +38,11 @@ public sealed record FollowOrders
 
 /// <summary>A source that is a RedisCluster.</summary>
 /// <param name="BusPort">Follows from its namespace and name, so a recreated cluster has the same port.</param>
-public sealed record SourceCluster(string Uid, string BusPort);
+public sealed record SourceCluster(string Uid, string BusPort)
+{
+    /// <summary>Whether the user has made it writable again, after which no cluster of its name is closed.</summary>
+    public bool IsReopened { get; init; }
+}
 
 /// <summary>What a follower says of itself twice a second, and what its successor has to know.</summary>
 /// <param name="Run">Names the time for which the cluster has refused its clients' writes.</param>

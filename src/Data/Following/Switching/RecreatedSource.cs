@@ -12,6 +12,15 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
     /// <summary>Only a cluster that follows, or that was promoted, has this user.</summary>
     const string FollowerUser = "user slotwise-follower ";
 
+    /// <summary>An older cluster may have replaced the promoted one, while that was down or cut off.</summary>
+    static readonly TimeSpan ClosesWithin = TimeSpan.FromMinutes(3);
+
+    /// <summary>Long enough for the orders to end this watch, where a switchover has opened the source.</summary>
+    static readonly TimeSpan ReadsUsersEvery = TimeSpan.FromSeconds(30);
+
+    DateTimeOffset _readsUsersAt;
+    bool _wasOpen;
+
     /// <summary>See <see cref="FollowReport.Former"/>; null while the orders name the latest one.</summary>
     public SourceCluster? Judged { get; private set; }
 
@@ -20,13 +29,23 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
 
     public void Watch(SourceCluster former, int bar, SlotRouter target)
     {
+        var known = Judged ?? former;
+        if (known.IsReopened)
+        {
+            return;
+        }
+
         try
         {
             var shards = finder.Find();
-            if (finder.Uid is { } uid && uid != (Judged ?? former).Uid && !IsOwn(uid, target))
+            if (finder.Uid == known.Uid)
+            {
+                NoteReopening(shards, known);
+            }
+            else if (finder.Uid is { } uid && !IsOwn(uid, target))
             {
                 using var gate = new SourceGate(shards, name: null, ports, token);
-                Judge(gate, former, bar);
+                Judge(gate, known, bar);
             }
         }
         catch (TransferException error) when (error.Reason == Failure.SourceRefused)
@@ -43,20 +62,42 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
         return target.Masters.Any(master => SourceGate.UidOf(master.Info) == uid);
     }
 
-    void Judge(SourceGate gate, SourceCluster former, int bar)
+    static bool IsOpen(SourceGate gate) => !gate.HasBar && !gate.UsersHave(WriteBar.ReadOnlyMark);
+
+    void NoteReopening(IReadOnlyList<SourceShard> shards, SourceCluster known)
+    {
+        if (ports.Now < _readsUsersAt)
+        {
+            return;
+        }
+
+        _readsUsersAt = ports.Now + ReadsUsersEvery;
+        using var gate = new SourceGate(shards, name: null, ports, token);
+        var isOpen = gate.Uid == known.Uid && IsOpen(gate);
+        Judged = isOpen && _wasOpen ? known with { IsReopened = true } : Judged;
+        _wasOpen = isOpen;
+    }
+
+    void Judge(SourceGate gate, SourceCluster known, int bar)
     {
         if (gate.IdentifyCluster() is not { } found || found.Uid != finder.Uid)
         {
             return;
         }
 
-        if (found.BusPort == former.BusPort && !gate.UsersHave(WriteBar.ReadOnlyMark) && !gate.UsersHave(FollowerUser))
+        var at = $"{ports.Now:yyyy-MM-dd HH:mm:ss} UTC";
+        var isRival = found.BusPort == known.BusPort && IsOpen(gate) && !gate.UsersHave(FollowerUser);
+        if (isRival && gate.Servers.All(server => server.Info.Uptime < ClosesWithin))
         {
             gate.CloseForGood(bar, wasClosed: _ => false, found.Uid);
-            FoundOpen = "the source was recreated and was writable, until the follower blocked its writes at "
-                + $"{ports.Now:yyyy-MM-dd HH:mm:ss} UTC";
+            FoundOpen = $"the source was recreated and was writable, until the follower blocked its writes at {at}";
+        }
+        else if (isRival)
+        {
+            FoundOpen = $"the source was recreated, and was found writable only at {at}, when clients may have moved "
+                + "there: set spec.readOnly on the cluster that is not your primary";
         }
 
-        Judged = former with { Uid = found.Uid };
+        Judged = known with { Uid = found.Uid };
     }
 }
