@@ -71,8 +71,12 @@ public static class KeepFollower
             {
                 IsOver = true,
                 KeepsClosed = record.SourceToken,
-                Former = record is { Stage: FollowStage.Promoted, IsReadOnly: false } ? record.Former : null,
                 WatchesSource = record is { SourceToken: null, FoundOpen: null },
+
+                // A source in this namespace is left to InheritedFence.
+                Former = record is { Stage: FollowStage.Promoted, IsReadOnly: false, Follow.Cluster: null }
+                    ? record.Former
+                    : null,
             }
             : new()
             {

@@ -125,7 +125,10 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
                 ? null : "no");
         Assert.Contains("NOPERM", $"{await copy.CliAsync(["-h", (await copy.AddressesAsync())[0], "DEL", "a"])}");
         await copy.ChangeAsync("\"paused\": false");
-        await copy.WaitForConditionAsync("Following", "SourceUnreachable");
+
+        // The reason changes when the kubelet takes the deleted source's Secret from the follower.
+        await EventuallyAsync("the source is missed", async () =>
+            (await copy.ConditionsAsync())["Following"].Reason is "SourceUnreachable" or "SourceRefused" ? null : "no");
 
         Assert.Contains("--force", (await Kubernetes.SlotwiseAsync("promote", "orders", "-n", ns.Name)).Errors);
         Assert.Matches("writes after .* may be lost", await SlotwiseAsync(copy, "promote", "--force"));
