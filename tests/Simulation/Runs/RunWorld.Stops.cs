@@ -65,9 +65,14 @@ public sealed partial class RunWorld
             server is { View.IsMaster: true } && !IsReplaced(server) ? server.View.Slots : SlotSet.Empty,
             server is not null && Servers.Any(other => other.Replication.Master == server && other.View.IsInSync))
         {
-            Worked = server is not null && (server.View.IsMaster || server.View.IsInSync),
+            Worked = server is not null && (server.View.IsMaster || server.View.IsInSync)
+                && !HasJustBegun(server, pod),
         };
     }
+
+    /// <summary>A pod that seems stuck may start right before its end. A master serves only after 2 s.</summary>
+    bool HasJustBegun(ServerProcess server, V1Pod pod) =>
+        Simulator.Now - server.StartedAt < TimeSpan.FromSeconds(1) && pod.Status?.Phase == "Pending";
 
     bool IsThere(StoppedPod pod) => PodOf(pod.Name) is { Metadata.DeletionTimestamp: null } present && present.Metadata.Uid == pod.Uid;
 
