@@ -23,7 +23,7 @@ sealed class HistorySearch(RestoreSource source, CancellationToken token)
     /// <param name="time">Null for the newest second.</param>
     public HistoryMoment FindAt(DateTimeOffset? time) => _histories.Find(time, source.Cluster, Namespace, Owner);
 
-    /// <summary>The newest second, unless a backup is newer. Damage that may hide seconds is an error.</summary>
+    /// <summary>The newest keys, unless a backup is newer for any slot. Damage that may hide some is an error.</summary>
     public HistoryMoment? FindNewest()
     {
         var histories = List(source.Cluster, error => throw error);
@@ -44,7 +44,8 @@ sealed class HistorySearch(RestoreSource source, CancellationToken token)
                 + "set cluster to a name, or to a history's id from slotwise backup list");
         }
 
-        return backups.Exists(backup => backup.TakenAt > EndOf(newest)) ? null : FindAt(time: null);
+        var complete = newest.Outline.Mixed?.OldestAt ?? EndOf(newest);
+        return backups.Exists(backup => backup.TakenAt > complete) ? null : FindAt(time: null);
     }
 
     /// <summary>The last second before a loss, unless a backup from before the loss is newer.</summary>
@@ -68,9 +69,13 @@ sealed class HistorySearch(RestoreSource source, CancellationToken token)
         List<ClusterHistory> histories = [];
         var refusal = TransferException.Catch(() =>
             histories = List(backup?.Cluster ?? source.Cluster, error => damage = error));
-        var end = histories.Where(one => one.Namespace == (backup?.Namespace ?? one.Namespace)).Max(EndOf);
+        var newest = histories.Where(one => one.Namespace == (backup?.Namespace ?? one.Namespace)).MaxBy(EndOf);
+        var mixed = newest?.Outline.Mixed;
+        var end = mixed?.At ?? newest?.Outline.ArchivedUntil;
+        var limit = mixed is null ? "" : $" (the id {mixed.Id}, in which {mixed.Describe()})";
         var what = backup is null ? "the store has a history" : $"{backup.Id} is older than the history";
-        return end > (backup?.TakenAt ?? default) ? $"{what}, which has writes until {HistoryTime.Format(end.Value)}"
+        return end > (backup?.TakenAt ?? default)
+            ? $"{what}, which has writes until {HistoryTime.Format(end.Value)}{limit}"
             : (refusal ?? damage) is { } why ? $"it is unknown whether a history has later writes ({why.Message})"
             : null;
     }

@@ -93,9 +93,12 @@ public sealed class Restore(Import import, RestoreSource origin)
         _begun = origin.Time is not null || Id is not (null or BackupCatalogue.Latest) ? ById + source : source;
         var result = await WriteAsync(files, new RestoreMark(_begun, 0, files.Keys, 0, files.Bytes, 0), token);
         var why = backup?.WhyInconsistent is { } cause ? $", as {cause}" : "";
-        return backup is { Consistent: false }
-            ? result with { Warnings = [.. result.Warnings, $"its shards are of different moments{why}"] }
-            : result;
+        string?[] warnings =
+        [
+            backup is { Consistent: false } ? $"its shards are of different moments{why}" : null,
+            origin.WantsNewestSecond ? NewerHistory : null,
+        ];
+        return result with { Warnings = [.. result.Warnings, .. warnings.OfType<string>()] };
     }
 
     /// <summary>Half a restore must not go on with another database, or other patterns.</summary>
@@ -114,7 +117,9 @@ public sealed class Restore(Import import, RestoreSource origin)
         if (origin.Time is { } time)
         {
             var kept = isOfCluster ? history.FindById(begun) : null;
-            return kept?.At.ToUnixTimeSeconds() == time.ToUnixTimeSeconds() ? kept : history.FindAt(time);
+            return kept is { Mix: null } && kept.At.ToUnixTimeSeconds() == time.ToUnixTimeSeconds()
+                ? kept
+                : history.FindAt(time);
         }
 
         if (!origin.WantsNewestSecond || (isOfCluster && begun == half))

@@ -77,7 +77,10 @@ public static class ArchiveStatus
         var cause = report.Problem is null ? "" : $": {report.Problem}";
         if (report.History.ArchivedUntil is { } until)
         {
-            return new("ArchiveBehind", $"the history ends at {HistoryTime.Format(until)}{cause}", logs);
+            var others = report.At - report.History.Mixed?.At <= NotableLag
+                ? "; some shards are still archived, and the time latest has their writes"
+                : "";
+            return new("ArchiveBehind", $"the history ends at {HistoryTime.Format(until)}{cause}{others}", logs);
         }
 
         return report.Reason is null or "NeedsBase"

@@ -11,6 +11,24 @@ public sealed record HistoryOutline(
 
     /// <summary>The restorable second that was stored last.</summary>
     public DateTimeOffset? ArchivedUntil { get; init; }
+
+    /// <summary>Null unless some slots are archived beyond <see cref="ArchivedUntil"/>.</summary>
+    public HistoryMix? Mixed { get; init; }
+}
+
+/// <summary>The newest keys of each slot, while no whole second is archived.</summary>
+/// <param name="OlderSlots">The slots that are more than two seconds older than <paramref name="At"/>.</param>
+public sealed record HistoryMix(string Id, DateTimeOffset At, string OlderSlots, DateTimeOffset OldestAt)
+{
+    const int MostRanges = 8;
+
+    public string Describe()
+    {
+        var ranges = OlderSlots.Split(',');
+        var shown = string.Join(',', ranges.Take(MostRanges)) + (ranges.Length > MostRanges ? " and more" : "");
+        var slots = OlderSlots is "" ? "some slots" : $"slots {shown}";
+        return $"{slots} may lack writes after {HistoryTime.Format(OldestAt)}";
+    }
 }
 
 /// <summary>Seconds that can be restored, with both ends.</summary>

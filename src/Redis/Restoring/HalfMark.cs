@@ -11,6 +11,8 @@ public static class HalfMark
     /// <summary>What clients lose meanwhile. Standbys and backups from a terminal read by PSYNC, as clients.</summary>
     public const string Denial = "resetkeys -@write -@read -psync -sync";
 
+    static readonly byte[] StartOfCode = Encoding.ASCII.GetBytes($"#!lua name={Library}\n");
+
     public static RedisCommand<bool> Read { get; } =
         new(reply => !reply.Items.IsEmpty, "FUNCTION", "LIST", "LIBRARYNAME", Library);
 
@@ -18,4 +20,6 @@ public static class HalfMark
         "FUNCTION", "LOAD", "REPLACE", $"#!lua name={Library}\nredis.register_function('{Library}', function() end)");
 
     public static RedisCommand Remove { get; } = new("FUNCTION", "DELETE", Library);
+
+    public static bool IsCode(ReadOnlySpan<byte> word) => word.StartsWith(StartOfCode);
 }

@@ -14,6 +14,8 @@ sealed record HistoryListing(
     IReadOnlyList<HistoryFlush> Flushes,
     IReadOnlyList<HistoryHold> Held)
 {
+    public HistoryMix? Mixed { get; init; }
+
     /// <summary>A RedisBackup stands for one backup, and has no history.</summary>
     public static HistoryListing[] Read(
         BackupSource source, Action<TransferException> onBroken, CancellationToken token) =>
@@ -31,13 +33,17 @@ sealed record HistoryListing(
             .. Held.Select(one => (one.At, $"held   {Show(one.At)}: {Plural.Grouped(one.Keys, "key")} as {one.Id}")),
         ];
         var texts = lines.OrderBy(line => line.At).Select(line => line.Text).DefaultIfEmpty("no second yet");
+        texts = Mixed is null ? texts : texts.Append($"latest {Show(Mixed.At)}: {Mixed.Describe()}");
         return string.Join("\n  ", texts.Prepend($"History {Id} in {Namespace}{(Encrypted ? ", encrypted" : "")}"));
     }
 
     static HistoryListing Of(ClusterHistory history)
     {
         var (ranges, gaps, flushes, held) = history.Outline;
-        return new(history.Id, history.Owner.Name, history.Namespace, history.Encrypted, ranges, gaps, flushes, held);
+        return new(history.Id, history.Owner.Name, history.Namespace, history.Encrypted, ranges, gaps, flushes, held)
+        {
+            Mixed = history.Outline.Mixed,
+        };
     }
 
     static string Undo(HistoryFlush flush) => flush.Before is { } before ? $": undo with --time {Show(before)}" : "";

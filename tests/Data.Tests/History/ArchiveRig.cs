@@ -37,6 +37,8 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
 
     public HistoryOutline Outline => Catalogue.List(null, error => throw error).Single().Outline;
 
+    public RestoreSource Source => new(Files.Store, Files.Key) { ReplayHosts = [HostOf(server)] };
+
     public int Bases => Files.Store.List("", default).Count(file => file.Name.Contains(".base-"));
 
     public List<DateTimeOffset> Seconds =>
@@ -54,11 +56,8 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
         return rig;
     }
 
-    public static ReplayedMoment Replay(HistoryMoment moment, TestStore files, string server, SlotSet? slots = null)
-    {
-        var program = ServerPrograms.Find(server.Split(' ')[0], server.Split(' ')[1]).Server[0];
-        return moment.Replay(slots ?? SlotSet.Full, files.Key, [new ProcessHost(program)], new(), default);
-    }
+    public static ReplayedMoment Replay(HistoryMoment moment, TestStore files, string server, SlotSet? slots = null) =>
+        moment.Replay(slots ?? SlotSet.Full, files.Key, [HostOf(server)], new(), default);
 
     public static Task UntilAsync(Func<bool> holds) => LocalCluster.UntilAsync(() => Task.FromResult(holds()));
 
@@ -78,9 +77,11 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
     }
 
     /// <summary>The names of a second's keys in order, as often as its files have them.</summary>
-    public List<string> ReadKeys(DateTimeOffset? time, SlotSet? slots = null)
+    public List<string> ReadKeys(DateTimeOffset? time, SlotSet? slots = null) => ReadKeys(Catalogue.Find(time), slots);
+
+    public List<string> ReadKeys(HistoryMoment moment, SlotSet? slots = null)
     {
-        using var replayed = Replay(Catalogue.Find(time), Files, server, slots);
+        using var replayed = Replay(moment, Files, server, slots);
         var keys = new List<string>();
         foreach (var file in replayed.Files)
         {
@@ -137,6 +138,9 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
         await cluster.DisposeAsync();
         Files.Dispose();
     }
+
+    static ProcessHost HostOf(string server) =>
+        new(ServerPrograms.Find(server.Split(' ')[0], server.Split(' ')[1]).Server[0]);
 
     async Task<IReadOnlyList<ServerAddress>> ListAsync(CancellationToken token) =>
     [

@@ -5,6 +5,7 @@ using Slotwise.Data.History.Reading;
 using Slotwise.Data.History.Sampling;
 using Slotwise.Data.Stores;
 using Slotwise.Redis;
+using static Slotwise.Data.Tests.History.Samples;
 
 namespace Slotwise.Data.Tests.History;
 
@@ -100,7 +101,7 @@ public sealed class HistoryDecisionTests
         var slots = SlotSet.Of(SlotHash.Of("b"));
         var joint = new JointWrites();
         joint.BeginAt(100);
-        var scanner = new StreamScanner(new(stream.Read, 512), 100, joint, () => { });
+        var scanner = new StreamScanner(new(stream.Read, 512), 100, joint, _ => { });
         Array.ForEach(commands, _ => scanner.ReadCommand());
 
         Assert.Equal(!isJoint, joint.HasNone(slots, 100, scanner.Offset));
@@ -171,15 +172,6 @@ public sealed class HistoryDecisionTests
             NewestKeys = keys,
             Spans = [new(from, to, from)],
         };
-    }
-
-    static ServerSample Master(string slots, int index)
-    {
-        var line = $"{"ABC"[index]} 127.0.0.1:1@2 myself,master - 0 0 1 connected {slots}\n";
-        var text = "ABC".Aggregate(line, (all, id) => all.Replace($"{id}", new(char.ToLowerInvariant(id), 40)));
-        var node = ClusterNodesTable.Parse(text).Myself!;
-        var info = RedisInfo.Parse("redis_version:8.8.0\nrepl_backlog_active:1\n");
-        return new(new($"node-{index}", default, null, null), node, info) { Leads = true };
     }
 
     sealed class NamesOnly(List<string> names) : IStore

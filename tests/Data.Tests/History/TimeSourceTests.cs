@@ -1,8 +1,6 @@
 using Slotwise.Data.Files;
-using Slotwise.Data.Replays;
 using Slotwise.Data.Tests.InPlace;
 using Slotwise.Redis;
-using Slotwise.Testing;
 
 namespace Slotwise.Data.Tests.History;
 
@@ -16,7 +14,7 @@ public sealed class TimeSourceTests
     {
         await using var rig = await ArchiveRig.StartAsync(Server);
         await using var target = await LocalCluster.StartAsync(Server, shards: 2);
-        var byId = SourceOf(rig) with { Id = "latest" };
+        var byId = rig.Source with { Id = "latest" };
         var newest = byId with { WantsNewestSecond = true };
         Assert.True((await RestoreAsync(newest, "")).HasStartedEmpty);
         var archiver = rig.Start();
@@ -31,14 +29,14 @@ public sealed class TimeSourceTests
         Assert.Contains("is older than the history", (await RestoreAsync(byId, "1")).NewerHistory);
         Assert.Contains("is older than the history", WarnOfImport());
         Assert.Null((await RestoreAsync(newest, "2")).NewerHistory);
-        var early = (await RestoreAsync(SourceOf(rig) with { Time = first }, "1")).Moment!;
-        await AssertRefusedAsync(SourceOf(rig) with { Time = first.AddDays(1) }, "in the future");
-        await AssertRefusedAsync(SourceOf(rig) with { Time = first.AddDays(-1) }, "use the nearest time");
+        var early = (await RestoreAsync(rig.Source with { Time = first }, "1")).Moment!;
+        await AssertRefusedAsync(rig.Source with { Time = first.AddDays(1) }, "in the future");
+        await AssertRefusedAsync(rig.Source with { Time = first.AddDays(-1) }, "use the nearest time");
 
         // Half a restore keeps the second that was the newest, and is not mixed with another.
         await target.RunAsync("SET", "half", 1);
         await target.Masters.First().ExecuteAsync(new RestoreMark(early.Id, 0, 0, 0, 0, 0).Write);
-        await AssertRefusedAsync(SourceOf(rig) with { Time = rig.Outline.ArchivedUntil }, "is another source");
+        await AssertRefusedAsync(rig.Source with { Time = rig.Outline.ArchivedUntil }, "is another source");
         await RestoreAsync(newest, "1");
 
         await rig.Cluster.RunAsync("INCR", "count");
@@ -76,11 +74,11 @@ public sealed class TimeSourceTests
         var first = await CountAsync(rig, archiver);
         await rig.Files.BackUpAsync(rig.Cluster);
         var second = await CountAsync(rig, archiver);
-        var latest = SourceOf(rig) with { Id = "latest" };
+        var latest = rig.Source with { Id = "latest" };
         await rig.Cluster.FlushAsync();
 
         await RestoreAsync(new(rig.Cluster, rig.Files) { Source = latest, LostAt = second.AddSeconds(2) }, "2");
-        await RestoreAsync(new(rig.Cluster, rig.Files) { Source = SourceOf(rig) with { Time = first } }, "1");
+        await RestoreAsync(new(rig.Cluster, rig.Files) { Source = rig.Source with { Time = first } }, "1");
         var preview = await RestoreAsync(new(rig.Cluster, rig.Files) { Source = latest, IsExact = false }, "1");
 
         Assert.Contains("name a time", preview.Warning);
@@ -95,11 +93,6 @@ public sealed class TimeSourceTests
             return counted;
         }
     }
-
-    static RestoreSource SourceOf(ArchiveRig rig) => new(rig.Files.Store, rig.Files.Key)
-    {
-        ReplayHosts = [new ProcessHost(ServerPrograms.Find("redis", "7.0").Server[0])],
-    };
 
     static async Task<DateTimeOffset> CountAsync(ArchiveRig rig, RunningArchiver archiver)
     {

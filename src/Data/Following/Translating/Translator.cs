@@ -8,8 +8,6 @@ namespace Slotwise.Data.Following.Translating;
 /// </summary>
 sealed class Translator
 {
-    static readonly byte[] StartOfHalfMark = Encoding.ASCII.GetBytes($"#!lua name={HalfMark.Library}\n");
-
     readonly LogContext _context;
     readonly KeyChoice _choice;
     readonly List<Batch> _batches = [];
@@ -71,7 +69,7 @@ sealed class Translator
                 break;
             case "FUNCTION":
                 _changesFunctions = true;
-                _beginsRestore |= command.Arguments[^1].AsSpan().StartsWith(StartOfHalfMark);
+                _beginsRestore |= HalfMark.IsCode(command.Arguments[^1]);
                 break;
             case "PING" or "REPLCONF" or "PUBLISH" or "SPUBLISH" or "SCRIPT" or "CLUSTER":
 

@@ -172,8 +172,20 @@ sealed class ArchiveRun : IDisposable
 
         foreach (var stream in _chains.All.Select(chain => chain.Stream).Except(_taps.ConvertAll(tap => tap.Stream)))
         {
-            var recorder = new StreamRecorder(stream, _chains, _spool, () => _seconds.NoteFlush(_context.Second));
+            var recorder = new StreamRecorder(stream, _chains, _spool, Note);
             _taps.Add(new StreamTap(_context, _chains, recorder, token));
+        }
+    }
+
+    void Note(StreamEvent seen)
+    {
+        if (seen == StreamEvent.Flush)
+        {
+            _seconds.NoteFlush(_context.Second);
+        }
+        else
+        {
+            _seconds.NoteRestore(_context.Second);
         }
     }
 

@@ -41,7 +41,7 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
         var index = new HistoryIndex(context.Namespace, run, now, new SegmentId(now, run), MakeCheck(context.Key));
         if (earlier is not null && whyAnew is null)
         {
-            index = index with { Last = earlier.Last, Chains = earlier.Chains };
+            index = index with { Last = earlier.Last, Chains = earlier.Chains, Parts = earlier.Parts };
         }
 
         var keeper = new IndexKeeper(context, index) { WhyAnew = whyAnew };

@@ -23,6 +23,10 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
     long? _newest = earlier.Newest?.Run == earlier.Last.Run ? earlier.Newest.Second : null;
     string? _lastCause;
 
+    /// <summary>See <see cref="MixedMoment"/>. Empty from a restore until the next whole second.</summary>
+    IReadOnlyList<MixedPart> _parts = earlier.Parts;
+    long _sawRestoreAt;
+
     /// <summary>Why no second has been offered for a while.</summary>
     public ArchiveTrouble? Trouble => _waiting.Count >= TroubleAfter && _waiting[^1].Why is { } why
         ? why with { Message = $"the last seconds are not archived, as {why.Message}" }
@@ -30,6 +34,11 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
 
     public void Add(SampleRound round)
     {
+        if (round.HasHalfRestore)
+        {
+            NoteRestore(round.Second);
+        }
+
         GiveUp(_waiting.Count(one => round.Second - one.Round.Second > WaitsFor));
         foreach (var (index, one) in _waiting.Index().Where(one => one.Item.Cuts is null).ToList())
         {
@@ -70,16 +79,45 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         }
     }
 
-    public SegmentNotes TakeNotes()
+    /// <summary>Slots from before and after a restore would add up to half a restore.</summary>
+    public void NoteRestore(long second)
     {
         lock (_lock)
         {
-            var notes = new SegmentNotes([.. _offered], [.. _missed], [.. _flushes], chains.All);
+            _sawRestoreAt = second;
+            _parts = [];
+        }
+    }
+
+    public SegmentNotes TakeNotes()
+    {
+        var newer = ListCertainParts();
+        lock (_lock)
+        {
+            _parts = newer.Aggregate(_parts, MixedMoment.Advance);
+            var notes = new SegmentNotes([.. _offered], [.. _missed], [.. _flushes], chains.All)
+            {
+                Parts = _offered is [.., var last] && _parts.SequenceEqual(MixedMoment.Split(last)) ? null : _parts,
+            };
             _offered.Clear();
             _missed.Clear();
             _flushes.Clear();
             return notes;
         }
+    }
+
+    /// <summary>The last waiting second of each shard that the store can give.</summary>
+    List<MixedPart> ListCertainParts()
+    {
+        var parts =
+            from one in Enumerable.Reverse(_waiting)
+            from cut in one.Round.ListCertainCuts()
+            let chain = chains.Find(cut.Stream)
+            where chain?.End >= cut.Offset && !IsStale(cut, chain)
+            let found = chain.FindBase(cut, one.Round.Second)
+            where found is not null
+            select new MixedPart(one.Round.Second, new ShardRecipe(cut, found, chain.Legs));
+        return [.. parts.DistinctBy(part => part.Shard.Cut.Stream)];
     }
 
     WaitingRound Judge(SampleRound round)
@@ -108,7 +146,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         var recipes = new List<ShardRecipe>();
         foreach (var cut in one.Cuts!)
         {
-            var master = one.Round.Masters.First(master => master.Stream == cut.Stream);
+            var master = one.Round.MasterOf(cut);
             var chain = chains.Find(cut.Stream);
             var isStale = one.Doubted.Contains(cut) && IsStale(cut, chain);
             var found = isStale ? null : chain?.FindBase(cut, one.Round.Second);
@@ -133,6 +171,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         {
             _offered.Add(new ArchivedSecond(one.Round.Second, earlier.Run, recipes));
             _newest = one.Round.Second;
+            _parts = _newest > _sawRestoreAt ? MixedMoment.Split(_offered[^1]) : [];
             return true;
         }
     }

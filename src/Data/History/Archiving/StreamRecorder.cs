@@ -3,7 +3,8 @@ using Slotwise.Data.History.Format;
 namespace Slotwise.Data.History.Archiving;
 
 /// <summary>Cuts one stream into blocks, and extends its chain by each whole command.</summary>
-sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spool, Action onFlush) : IDisposable
+sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spool, Action<StreamEvent> onEvent)
+    : IDisposable
 {
     const int BufferSize = 64 << 10;
 
@@ -29,7 +30,7 @@ sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spoo
 
         var whole = start;
         Joint.BeginAt(start);
-        var scanner = new StreamScanner(new RespInput(Receive, BufferSize), start, Joint, onFlush);
+        var scanner = new StreamScanner(new RespInput(Receive, BufferSize), start, Joint, onEvent);
         while (true)
         {
             scanner.ReadCommand();

@@ -1,8 +1,14 @@
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>Finds the flushes and the joint writes among the commands of a replication stream.</summary>
+enum StreamEvent
+{
+    Flush,
+    Restore,
+}
+
+/// <summary>Finds the flushes, restores and joint writes among the commands of a replication stream.</summary>
 /// <param name="start">The offset at which the input begins.</param>
-sealed class StreamScanner(RespInput input, long start, JointWrites joint, Action onFlush)
+sealed class StreamScanner(RespInput input, long start, JointWrites joint, Action<StreamEvent> onEvent)
 {
     /// <summary>Of a longer argument, only the beginning is looked at.</summary>
     const int LongestKey = 4096;
@@ -24,8 +30,12 @@ sealed class StreamScanner(RespInput input, long start, JointWrites joint, Actio
         var jointKeys = !HasOneKey(name) ? arguments : _isInTransaction ? 1 : 0;
         for (var index = 0; index < jointKeys; index++)
         {
-            var slot = SlotHash.Of(ReadWord(LongestKey));
-            joint.Add(Offset, slot);
+            var word = ReadWord(LongestKey);
+            joint.Add(Offset, SlotHash.Of(word));
+            if (name is "FUNCTION" && HalfMark.IsCode(word))
+            {
+                onEvent(StreamEvent.Restore);
+            }
         }
 
         for (var index = jointKeys; index < arguments; index++)
@@ -35,7 +45,7 @@ sealed class StreamScanner(RespInput input, long start, JointWrites joint, Actio
 
         if (name is "FLUSHALL" or "FLUSHDB")
         {
-            onFlush();
+            onEvent(StreamEvent.Flush);
         }
     }
 

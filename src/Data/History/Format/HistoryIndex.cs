@@ -35,12 +35,23 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
 
     public IReadOnlyList<StreamChain> Chains { get; init; } = [];
 
+    /// <summary>Those of the segment <see cref="Last"/>.</summary>
+    public IReadOnlyList<MixedPart> Parts { get => field ?? []; init; }
+
+    /// <summary>Null unless it has notably more writes than <see cref="Newest"/>.</summary>
+    public MixedMoment? FindMixed()
+    {
+        var mixed = new MixedMoment(Last, Parts);
+        return Parts is not [] && Newest is not null && mixed.IsBetterThan(Newest.Second) ? mixed : null;
+    }
+
     public bool Offers(long second) => Spans.Any(span => span.Contains(second));
 
     public HistoryIndex With(SegmentId segment, SegmentNotes notes) => this with
     {
         Last = segment,
         Chains = notes.Chains,
+        Parts = notes.Parts ?? (notes.Seconds is [.., var last] ? MixedMoment.Split(last) : []),
         Spans = OfferedSpan.Join(Spans.Concat(notes.Seconds.Select(OfferedSpan.Of))),
         Missed = [.. Missed.Concat(notes.Missed).TakeLast(MostNotes)],
         Flushes = JoinFlushes(notes.Flushes),
@@ -77,6 +88,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
             [.. holds.Select(held => new HistoryHold(held.IdIn(owner), HistoryTime.Of(held.Second), held.Keys))])
         {
             ArchivedUntil = Newest is null ? null : HistoryTime.Of(Newest.Second),
+            Mixed = FindMixed()?.Describe(owner),
         };
     }
 

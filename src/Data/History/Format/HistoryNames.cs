@@ -13,12 +13,16 @@ static partial class HistoryNames
 
     const string OwnerPattern = "(?<name>[a-z0-9-]+)-(?<lineage>[0-9a-f]{10})(?<created>[0-9a-f]{8})";
     const string RunPattern = "(?<run>[0-9a-f]{8})";
+    const string Mixed = "-mixed";
     const string TimeFormat = "yyyyMMdd-HHmmss";
 
     public static string IdOf(BackupOwner owner) => $"{owner.Name}-{owner.Lineage}{owner.CreatedAt:x8}";
 
     public static string OfMoment(BackupOwner owner, long second, string run) =>
         $"{IdOf(owner)}-{HistoryTime.Of(second).ToString(TimeFormat, CultureInfo.InvariantCulture)}-{run}";
+
+    public static string OfMixedMoment(BackupOwner owner, SegmentId segment) =>
+        OfMoment(owner, segment.Stamp, segment.Run) + Mixed;
 
     public static string OfIndex(BackupOwner owner, string run, long number) =>
         $"{Indexes}{IdOf(owner)}.{run}.{number}.json.zst";
@@ -55,13 +59,13 @@ static partial class HistoryNames
         ? new ListedIndex(file, OwnerIn(match), match.Groups["run"].Value, NumberIn(match, "number"))
         : null;
 
-    public static (BackupOwner Owner, long Second, string Run)? ParseMoment(string id)
+    public static (BackupOwner Owner, long Second, string Run, bool IsMixed)? ParseMoment(string id)
     {
         var match = Moment().Match(id);
         var text = match.Groups["time"].Value;
         return DateTimeOffset.TryParseExact(
             text, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-            ? (OwnerIn(match), time.ToUnixTimeSeconds(), match.Groups["run"].Value)
+            ? (OwnerIn(match), time.ToUnixTimeSeconds(), match.Groups["run"].Value, match.Groups["mixed"].Success)
             : null;
     }
 
@@ -82,7 +86,7 @@ static partial class HistoryNames
         + @"(?<half>\.part)?\z")]
     private static partial Regex DataFile();
 
-    [GeneratedRegex($"^{OwnerPattern}" + "-(?<time>[0-9]{8}-[0-9]{6})-" + RunPattern + @"\z")]
+    [GeneratedRegex($"^{OwnerPattern}" + "-(?<time>[0-9]{8}-[0-9]{6})-" + RunPattern + $@"(?<mixed>{Mixed})?\z")]
     private static partial Regex Moment();
 }
 

@@ -13,11 +13,15 @@ sealed record SegmentNotes(
     public const int LongestDelay = 180;
 
     public int Format { get; init; } = HistoryDocument.CurrentFormat;
+
+    /// <summary>See <see cref="MixedMoment"/>. Null where the last of <see cref="Seconds"/> says the same.</summary>
+    public IReadOnlyList<MixedPart>? Parts { get; init; }
 }
 
 sealed record ArchivedSecond(long Second, string Run, IReadOnlyList<ShardRecipe> Shards)
 {
-    public long CountKeys() => Shards.Sum(shard => shard.Cut.Keys);
+    /// <summary>A mixed moment may have a shard twice.</summary>
+    public long CountKeys() => Shards.DistinctBy(shard => shard.Cut.Stream).Sum(shard => shard.Cut.Keys);
 }
 
 /// <summary>Where one master stood.</summary>

@@ -29,7 +29,7 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
             cluster is null || cluster == owner.Name || cluster == HistoryNames.IdOf(owner);
     }
 
-    /// <param name="time">Null for the newest second there is.</param>
+    /// <param name="time">Null for the newest keys there are.</param>
     /// <param name="cluster">A name or a history's id; null if the store has the history of one cluster.</param>
     /// <param name="ns">The namespace of that cluster; null for any.</param>
     /// <param name="own">The cluster that is meant if it has that second.</param>
@@ -50,26 +50,37 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
 
         var choice = new MomentChoice(histories, own, damage);
         var (chosen, at) = time is { } wanted ? choice.ChooseAt(wanted, DateTimeOffset.UtcNow) : choice.ChooseNewest();
-        return Open(chosen, at.ToUnixTimeSeconds(), run: null);
+        return time is null && chosen.Mixed is { } mixed
+            ? Open(chosen, mixed)
+            : Open(chosen, at.ToUnixTimeSeconds(), run: null);
     }
 
     /// <summary>A restore that has begun goes on as long as its files are there, whatever retention offers.</summary>
     public HistoryMoment FindById(string id)
     {
         TransferException? damage = null;
-        return HistoryNames.ParseMoment(id) is var (owner, second, run)
-            && List(HistoryNames.IdOf(owner), error => damage ??= error) is [var history]
-                ? Open(history, second, run)
-                : throw damage ?? new TransferException(
-                    Failure.NoSuchBackup, $"{store.Place} has no {id}: check the prefix, and see slotwise backup list");
+        if (HistoryNames.ParseMoment(id) is not var (owner, second, run, isMixed)
+            || List(HistoryNames.IdOf(owner), error => damage ??= error) is not [var history])
+        {
+            throw damage ?? new TransferException(
+                Failure.NoSuchBackup, $"{store.Place} has no {id}: check the prefix, and see slotwise backup list");
+        }
+
+        return isMixed
+            ? Open(history, new HistoryFiles(store, owner, token).ReadMixed(new SegmentId(second, run)))
+            : Open(history, second, run);
     }
 
     static ClusterHistory Describe(BackupOwner owner, HistoryIndex index) =>
         new(HistoryNames.IdOf(owner), index.Namespace, owner, index.KeyCheck is not null, index.Outline(owner))
         {
             NewestKeys = index.Newest?.CountKeys() ?? 0,
+            Mixed = index.FindMixed(),
             Spans = index.Spans,
         };
+
+    HistoryMoment Open(ClusterHistory history, MixedMoment mixed) =>
+        new(store, history, mixed.Segment, mixed.Join()) { Mix = mixed.Describe(history.Owner) };
 
     HistoryMoment Open(ClusterHistory history, long second, string? run)
     {
@@ -83,7 +94,10 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
 public sealed record ClusterHistory(
     string Id, string Namespace, BackupOwner Owner, bool Encrypted, HistoryOutline Outline)
 {
+    /// <summary>Of the last whole second.</summary>
     internal long NewestKeys { get; init; }
+
+    internal MixedMoment? Mixed { get; init; }
 
     /// <summary>Also those that lacked a file. A restore looks for itself, as the file may be back.</summary>
     internal IReadOnlyList<OfferedSpan> Spans { get; init; } = [];

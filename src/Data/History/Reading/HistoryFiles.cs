@@ -66,6 +66,12 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
             $"the segment with {HistoryTime.Format(second)} in {HistoryNames.OfHour(owner, second)}", "is missing");
     }
 
+    public MixedMoment ReadMixed(SegmentId id) =>
+        ListSegments(id.Stamp, id.Stamp).Find(segment => segment.Id == id) is { } found
+        && SegmentFile.ReadNotes(store, found.File, token).Parts is [_, ..] parts
+            ? new MixedMoment(id, parts)
+            : throw Missing(id);
+
     /// <summary>The segments that lead from some bases to a last segment. Fails unless all are in the store.</summary>
     public List<StoredFile> Trace(IReadOnlyList<ShardBase> bases, SegmentId last)
     {

@@ -6,7 +6,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Reading;
 
-/// <summary>One restorable second of a cluster.</summary>
+/// <summary>One restorable second of a cluster, or a <see cref="MixedMoment"/>.</summary>
 public sealed class HistoryMoment
 {
     readonly IStore _store;
@@ -22,7 +22,7 @@ public sealed class HistoryMoment
     }
 
     /// <summary>One word that always leads to the same keys.</summary>
-    public string Id => HistoryNames.OfMoment(_history.Owner, Second.Second, Second.Run);
+    public string Id => Mix?.Id ?? HistoryNames.OfMoment(_history.Owner, Second.Second, Second.Run);
 
     public string Cluster => _history.Owner.Name;
 
@@ -32,6 +32,9 @@ public sealed class HistoryMoment
 
     /// <summary>As the masters counted them then.</summary>
     public long Keys => Second.CountKeys();
+
+    /// <summary>Null for a whole second.</summary>
+    public HistoryMix? Mix { get; internal init; }
 
     internal ArchivedSecond Second { get; }
 
@@ -63,7 +66,7 @@ public sealed class HistoryMoment
                 replayed.Add(name, shard.Cut, server.Replay(name, file => Fill(file, shard, streams), token));
             }
 
-            replayed.Finish(token);
+            replayed.Finish(Mix, token);
             return Interlocked.Exchange(ref replayed, null);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

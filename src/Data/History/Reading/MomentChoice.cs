@@ -33,7 +33,9 @@ sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, Tran
         var fuller = line.SelectMany(history => history.Outline.Held.Select(held => (held.At, held.Keys)))
             .Concat(line.Select(history => (At: EndOf(history), Keys: history.NewestKeys)))
             .MaxBy(one => one.Keys);
-        return newest.NewestKeys > 0 || fuller.Keys == 0 ? (newest, at) : throw new TransferException(
+        var keys = newest.Mixed?.Join().CountKeys() ?? newest.NewestKeys;
+        at = newest.Outline.Mixed?.At ?? at;
+        return keys > 0 || fuller.Keys == 0 ? (newest, at) : throw new TransferException(
             Failure.NoSuchBackup,
             $"the newest time, {HistoryTime.Format(at)}, has no keys, and {HistoryTime.Format(fuller.At)} has "
             + $"{fuller.Keys:N0}: name a time");
@@ -65,16 +67,18 @@ sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, Tran
         var after = ranges.Find(range => range.From > time)?.From;
         var gap = line.SelectMany(history => history.Outline.Gaps)
             .FirstOrDefault(one => one.From <= time && time <= one.To);
-        var isOnItsWay = after is null && time <= now && now - time < StoredWithin;
+        var mixed = after is null ? line[^1].Outline.Mixed : null;
+        var isOnItsWay = after is null && mixed is null && time <= now && now - time < StoredWithin;
         var where = time > now ? "in the future"
             : before is null ? "before the history"
             : isOnItsWay ? "not in the store yet"
             : after is null ? "after the end of the history"
             : $"in a gap of the history ({gap?.Cause ?? "the cluster was created anew"})";
         var nearest = new[] { before, after }.OfType<DateTimeOffset>().Select(HistoryTime.Format);
+        var latest = mixed is null ? "" : $". The time latest has later writes, but {mixed.Describe()}";
         return new TransferException(
             damage?.Reason ?? (isOnItsWay ? Failure.Interrupted : Failure.NoSuchBackup),
             $"time {HistoryTime.Format(time)} is {where}: use the nearest time that can be restored, "
-            + $"{string.Join(" or ", nearest)}{(damage is null ? "" : $". Also, {damage.Message}")}");
+            + $"{string.Join(" or ", nearest)}{latest}{(damage is null ? "" : $". Also, {damage.Message}")}");
     }
 }

@@ -36,8 +36,9 @@ public sealed class ReplayedMoment : IDisposable
         _warnings.AddRange(result.Warning is null ? [] : [$"{name}: {result.Warning}"]);
     }
 
-    internal void Finish(CancellationToken token)
+    internal void Finish(HistoryMix? mix, CancellationToken token)
     {
+        _warnings.InsertRange(0, mix is null ? [] : [$"its shards are of different moments: {mix.Describe()}"]);
         var open = SlotSet.UnionOf(_shards.Select(shard => shard.Cut.Arriving)).Intersect(_slots);
         var files = _shards.ConvertAll(one => one.Dump with { Slots = one.Cut.Slots.Intersect(_slots).Except(open) });
         if (!open.IsEmpty)

@@ -45,6 +45,17 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
                CopySources.NameVersion(master.Info)),
     ];
 
+    /// <summary>Whatever else is wrong, a master has all keys of a closed slot that no other master claims.</summary>
+    public IEnumerable<ShardCut> ListCertainCuts() =>
+        from cut in Veto is null && !HasHalfRestore ? ListCuts() : []
+        let master = MasterOf(cut)
+        where !master.IsChanging
+        let elsewhere = SlotSet.UnionOf(Masters.Where(one => one.Stream != cut.Stream).Select(one => one.AllSlots))
+        let leaving = SlotSet.Of([.. ListLeaving(master).Select(open => open.Slot)])
+        select cut with { Slots = cut.Slots.Except(elsewhere).Except(leaving), Arriving = SlotSet.Empty };
+
+    public ServerSample MasterOf(ShardCut cut) => Masters.First(master => master.Stream == cut.Stream);
+
     /// <summary>
     /// A replica that was promoted at the offset which it had in this second held all that is left of its shard. So it
     /// stands in for the master that did not answer.
