@@ -53,7 +53,7 @@ sealed class HistorySearch(RestoreSource source, CancellationToken token)
     {
         var limit = lostAt - LossKnownWithin;
         var ends =
-            from history in List(source.Cluster, error => throw error)
+            from history in List(source.Cluster, error => throw error, limit)
             where history.Owner == Owner
             from range in history.Outline.Ranges
             where range.From <= limit
@@ -82,9 +82,9 @@ sealed class HistorySearch(RestoreSource source, CancellationToken token)
 
     static DateTimeOffset? EndOf(ClusterHistory history) => history.Outline.ArchivedUntil;
 
-    List<ClusterHistory> List(string? cluster, Action<TransferException> onBroken) =>
+    List<ClusterHistory> List(string? cluster, Action<TransferException> onBroken, DateTimeOffset? near = null) =>
     [
-        .. from history in _histories.List(cluster, onBroken)
+        .. from history in _histories.List(cluster, onBroken, near)
            where history.Outline.Ranges.Count > 0 && history.Namespace == (Namespace ?? history.Namespace)
            select history,
     ];

@@ -66,21 +66,37 @@ public sealed class HistoryRetentionTests : IDisposable
     }
 
     [Fact]
-    public void Endless_gaps_cost_the_shortest_old_ranges_and_no_more_memory()
+    public void Endless_gaps_cost_no_promised_second_and_little_memory()
     {
+        _orders = new() { Days = 1 };
         var end = _start + (3 * Day);
-        var single = Enumerable.Range(0, 60_000).Select(n => new OfferedSpan(end - (2 * n), end - (2 * n), _start));
-        var held = new HeldSecond(single.Last().From, Run, Keys: 1);
+        var single = Enumerable.Range(0, 100_000).Select(n => end - (2 * n)).ToList();
+        var held = new HeldSecond(single[^1], Run, Keys: 1);
         var index = new HistoryIndex("shop", Run, end, new(end, Run), KeyCheck: null)
         {
-            Spans = [new(_start, _start + 9, _start), .. single],
+            Spans = [.. single.Select(second => new OfferedSpan(second, second, (second / Day * Day) - Step))],
             Held = [held],
         };
 
-        var kept = HistoryRetention.Apply(index, Owner, _orders);
+        // Another archiver still lists what this one has packed.
+        var keeper = new IndexKeeper(Context, HistoryRetention.Apply(index, Owner, _orders).Merge(index));
+        keeper.Absorb([], default);
 
+        var kept = keeper.Index;
         Assert.Equal(HistoryRetention.MostSpans, kept.Spans.Count);
-        Assert.True(kept.Offers(_start) && kept.Offers(held.Second) && kept.Offers(end));
+        Assert.Equal(
+            single.Take(HistoryRetention.Day + 1).Append(held.Second).Order(),
+            kept.Spans.Concat(kept.Packed.SelectMany(hour => hour.Unpack())).Select(span => span.From).Order());
+        Assert.True(HistoryRetention.Needs(kept, _start + Day - Step));
+        Assert.Contains(kept.Outline(Owner).Gaps, gap => gap.Cause.Contains("too many to list"));
+
+        var packed = single[70_000];
+        var catalogue = new HistoryCatalogue(_files.Store, default);
+        Assert.EndsWith($"{HistoryTime.Format(packed)} or {HistoryTime.Format(packed + 2)}", Refuse(packed + 1));
+        Assert.StartsWith("the segment with", Refuse(packed));
+
+        string Refuse(long second) =>
+            Assert.Throws<TransferException>(() => catalogue.Find(HistoryTime.Of(second))).Message;
     }
 
     [Fact]

@@ -11,6 +11,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     public const int ValidFor = 60;
 
     const int MostNotes = 200;
+    const int Hour = HistoryNames.Hour;
 
     /// <summary>Clients flush one master after the other.</summary>
     const int OneFlushWithin = 2;
@@ -18,6 +19,9 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     public int Format { get; init; } = HistoryDocument.CurrentFormat;
 
     public IReadOnlyList<OfferedSpan> Spans { get; init; } = [];
+
+    /// <summary>The seconds for which <see cref="Spans"/> has no room, in the order of their hours.</summary>
+    public IReadOnlyList<PackedHour> Packed { get => field ?? []; init; }
 
     /// <summary>Seconds that lack a file. They are not listed, but keep their other files, as it may return.</summary>
     public IReadOnlyList<OfferedSpan> Broken { get => field ?? []; init; }
@@ -45,7 +49,19 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
         return Parts is not [] && Newest is not null && mixed.IsBetterThan(Newest.Second) ? mixed : null;
     }
 
-    public bool Offers(long second) => Spans.Any(span => span.Contains(second));
+    public bool Offers(long second) =>
+        Spans.Any(span => span.Contains(second)) || Packed.Any(hour => hour.Contains(second));
+
+    /// <summary>Lists the oldest packed hour, and the nearest ones on both sides of a second.</summary>
+    public HistoryIndex Unpack(long second)
+    {
+        var hours = Packed.Take(1)
+            .Union(Packed.Where(hour => hour.Start <= second).TakeLast(2))
+            .Union(Packed.Where(hour => hour.Start > second).Take(1))
+            .ToList();
+        var spans = OfferedSpan.Join(Spans.Concat(hours.SelectMany(hour => hour.Unpack())));
+        return this with { Spans = spans, Packed = [.. Packed.Except(hours)] };
+    }
 
     public HistoryIndex With(SegmentId segment, SegmentNotes notes) => this with
     {
@@ -63,6 +79,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     public HistoryIndex Merge(HistoryIndex other) => HistoryRetention.DropExpired(this with
     {
         Spans = OfferedSpan.Join(Spans.Concat(other.Spans)),
+        Packed = PackedHour.Pack(Packed.Concat(other.Packed), added: [], listed: []),
         Broken = OfferedSpan.Join(Broken.Concat(other.Broken)),
         Missed = [.. Missed.Union(other.Missed).OrderBy(note => note.Second).TakeLast(MostNotes)],
         Flushes = JoinFlushes(other.Flushes),
@@ -80,10 +97,11 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     public HistoryOutline Outline(BackupOwner owner)
     {
         var ranges = ListUnbroken();
+        var packed = Packed.ToDictionary(hour => hour.Start);
         var holds = Held.Where(held => !IsBroken(held.Second));
         return new HistoryOutline(
             [.. ranges.Select(range => new HistoryRange(HistoryTime.Of(range.From), HistoryTime.Of(range.To)))],
-            [.. ranges.Zip(ranges.Skip(1), (before, after) => DescribeGap(before.To + 1, after.From - 1))],
+            [.. ranges.Zip(ranges.Skip(1), (before, after) => DescribeGap(before.To + 1, after.From - 1, packed))],
             [.. Flushes.Select(DescribeFlush)],
             [.. holds.Select(held => new HistoryHold(held.IdIn(owner), HistoryTime.Of(held.Second), held.Keys))])
         {
@@ -98,12 +116,15 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
         HistoryTime.Of(flush.At),
         flush.Before is { } before && Offers(before) && !IsBroken(before) ? HistoryTime.Of(before) : null);
 
-    HistoryGap DescribeGap(long from, long to)
+    HistoryGap DescribeGap(long from, long to, Dictionary<long, PackedHour> packed)
     {
+        var hasUnlisted = packed.Count > 0 && Enumerable.Sequence(from / Hour * Hour, to, Hour)
+            .Any(start => packed.GetValueOrDefault(start)?.HasAny(from, to) == true);
         var causes = Missed.Where(note => note.Second >= from && note.Second <= to).Select(note => note.Cause)
             .Distinct().Take(2).DefaultIfEmpty("the cause is not on record");
         var cause = to < KeptFrom ? "retention has removed it"
             : Broken.Any(new OfferedSpan(from, to, Since: 0).Overlaps) ? "files were missing from the store"
+            : hasUnlisted ? "it has restorable ranges, which are too many to list: try a time"
             : string.Join("; then ", causes);
         return new HistoryGap(HistoryTime.Of(from), HistoryTime.Of(to), cause);
     }

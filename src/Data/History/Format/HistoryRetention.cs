@@ -13,26 +13,12 @@ static class HistoryRetention
     /// <summary>A loss may take some seconds, and the first of them is the one to hold.</summary>
     const int OneFallWithin = 60;
 
-    /// <summary>Restorable seconds are counted, so neither an outage nor a wrong clock uses the days up.</summary>
     public static HistoryIndex Apply(HistoryIndex index, BackupOwner owner, ArchiveOrders orders)
     {
-        var left = Math.Max(1L, orders.Days ?? ArchiveOrders.DefaultDays) * Day;
-        var keptFrom = index.KeptFrom;
-        foreach (var range in index.ListRanges().Where(range => range.To <= index.At).Reverse())
-        {
-            if (range.To - range.From >= left)
-            {
-                // In whole hours, so that the status of a settled cluster seldom changes.
-                var oldest = range.To - left;
-                keptFrom = Math.Max(keptFrom, oldest - (oldest % HistoryNames.Hour));
-                break;
-            }
-
-            left -= range.To - range.From + 1;
-        }
-
         var held = index.Held.ExceptBy(orders.Released ?? [], one => one.IdIn(owner));
-        return ThinOut(DropExpired(index with { KeptFrom = keptFrom, Held = [.. held] }));
+        var packed = PackSurplus(index with { Held = [.. held] });
+        var oldest = FindOldestHour(packed, Math.Max(1L, orders.Days ?? ArchiveOrders.DefaultDays) * Day);
+        return DropExpired(packed with { KeptFrom = Math.Max(index.KeptFrom, oldest) });
     }
 
     public static HistoryIndex DropExpired(HistoryIndex index)
@@ -50,6 +36,7 @@ static class HistoryRetention
         return index with
         {
             Spans = spans,
+            Packed = [.. index.Packed.Where(hour => hour.Start >= index.KeptFrom)],
             Broken = [.. index.Broken.Where(broken => broken.To >= index.KeptFrom || spans.Exists(broken.Overlaps))],
             Missed = [.. index.Missed.Where(note => note.Second >= index.KeptFrom)],
             Flushes = [.. index.Flushes.Where(flush => flush.At >= index.KeptFrom)],
@@ -60,6 +47,7 @@ static class HistoryRetention
     public static bool Needs(HistoryIndex index, long stamp) =>
         stamp >= index.KeptFrom
         || index.Spans.Any(span => stamp >= span.Since && stamp <= span.To + SegmentNotes.LongestDelay)
+        || index.Packed.Any(hour => stamp >= hour.Since)
         || index.Chains.Any(chain => chain.Bases.Any(one => stamp >= one.Since));
 
     public static IReadOnlyList<HeldSecond> HoldBeforeFalls(
@@ -87,19 +75,38 @@ static class HistoryRetention
         return [.. all.Where(one => one == fullest || one == newest).Reverse()];
     }
 
-    /// <summary>Where spans are too many, the shortest of the older half go.</summary>
-    static HistoryIndex ThinOut(HistoryIndex index)
+    /// <summary>
+    /// Restorable seconds are counted, so neither an outage nor a wrong clock uses the days up. With whole hours, the
+    /// status of a settled cluster seldom changes.
+    /// </summary>
+    static long FindOldestHour(HistoryIndex index, long seconds)
     {
-        if (index.Spans.Count <= MostSpans)
+        var listed = OfferedSpan.SplitByHour(index.ListRanges().Where(range => range.To <= index.At))
+            .Select(hour => (Start: hour.Key, Count: hour.Sum(span => span.To - span.From + 1)));
+        var packed = index.Packed.Where(hour => hour.Start <= index.At)
+            .Select(hour => (hour.Start, Count: (long)hour.CountSeconds()));
+        foreach (var (start, count) in listed.Concat(packed).OrderByDescending(hour => hour.Start))
         {
-            return index;
+            seconds -= count;
+            if (seconds < 0)
+            {
+                return start;
+            }
         }
 
-        var dropped = index.Spans.OrderBy(span => span.To).SkipLast(MostSpans / 2)
+        return 0;
+    }
+
+    /// <summary>Where spans are too many, the shortest of the older half are packed.</summary>
+    static HistoryIndex PackSurplus(HistoryIndex index)
+    {
+        var surplus = index.Spans.OrderBy(span => span.To).SkipLast(MostSpans / 2)
             .Where(span => !index.Held.Any(held => span.Contains(held.Second)))
             .OrderBy(span => span.To - span.From)
-            .Take(index.Spans.Count - MostSpans);
-        return index with { Spans = [.. index.Spans.Except(dropped)] };
+            .Take(index.Spans.Count - MostSpans)
+            .ToList();
+        var listed = index.Spans.Except(surplus).ToList();
+        return index with { Spans = listed, Packed = PackedHour.Pack(index.Packed, surplus, listed) };
     }
 
     static bool IsFall(ArchivedSecond before, ArchivedSecond after)

@@ -29,6 +29,17 @@ sealed record OfferedSpan(long From, long To, long Since)
         return joined;
     }
 
+    /// <summary>The pieces of the spans, by the start of their hour.</summary>
+    public static ILookup<long, OfferedSpan> SplitByHour(IEnumerable<OfferedSpan> spans)
+    {
+        const int Hour = HistoryNames.Hour;
+        var pieces =
+            from span in spans
+            from start in Enumerable.Sequence(span.From / Hour * Hour, span.To, Hour)
+            select span with { From = Math.Max(span.From, start), To = Math.Min(span.To, start + Hour - 1) };
+        return pieces.ToLookup(piece => piece.From / Hour * Hour);
+    }
+
     public bool Contains(long second) => second >= From && second <= To;
 
     public bool Overlaps(OfferedSpan other) => other.From <= To && other.To >= From;

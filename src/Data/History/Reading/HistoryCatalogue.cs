@@ -11,7 +11,9 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
 
     /// <param name="cluster">A name or a history's id; null for all.</param>
     /// <param name="onBroken">Gets each damage for which seconds may be left out.</param>
-    public IReadOnlyList<ClusterHistory> List(string? cluster, Action<TransferException> onBroken)
+    /// <param name="near">The ranges around this time are complete, even where a history has too many to list.</param>
+    public IReadOnlyList<ClusterHistory> List(
+        string? cluster, Action<TransferException> onBroken, DateTimeOffset? near = null)
     {
         var runs = StoredRun.ReadAll(store, file => IsMeant(file.Owner), token);
         runs.Select(run => run.Damage).OfType<TransferException>().ToList().ForEach(onBroken);
@@ -22,7 +24,7 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
                let index = StoredRun.Merge(own)
                where index is not null
                orderby own.Key.CreatedAt
-               select Describe(own.Key, index),
+               select Describe(own.Key, index.Unpack(near?.ToUnixTimeSeconds() ?? 0)),
         ];
 
         bool IsMeant(BackupOwner owner) =>
@@ -36,7 +38,7 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
     public HistoryMoment Find(DateTimeOffset? time, string? cluster = null, string? ns = null, BackupOwner? own = null)
     {
         TransferException? damage = null;
-        var histories = List(cluster, error => damage ??= error)
+        var histories = List(cluster, error => damage ??= error, time)
             .Where(history => history.Namespace == (ns ?? history.Namespace) && history.Outline.Ranges.Count > 0)
             .ToList();
         if (histories is [])

@@ -1,0 +1,57 @@
+using System.Collections;
+using System.Numerics;
+
+namespace Slotwise.Data.History.Format;
+
+/// <summary>Restorable seconds of one hour, in a size that does not grow with their gaps.</summary>
+/// <param name="Since">See <see cref="OfferedSpan"/>.</param>
+/// <param name="Bits">One for each second, the lowest bit of the first byte first.</param>
+sealed record PackedHour(long Start, long Since, byte[] Bits)
+{
+    const int Hour = HistoryNames.Hour;
+
+    /// <param name="listed">Their seconds are left out, so that none counts twice.</param>
+    public static List<PackedHour> Pack(
+        IEnumerable<PackedHour> hours, IEnumerable<OfferedSpan> added, IEnumerable<OfferedSpan> listed)
+    {
+        var packed = hours.ToLookup(hour => hour.Start);
+        var adding = OfferedSpan.SplitByHour(added);
+        var leftOut = OfferedSpan.SplitByHour(listed);
+        var starts = packed.Select(hour => hour.Key).Union(adding.Select(hour => hour.Key));
+        return [.. starts.Order().Select(Unite).Where(hour => hour.CountSeconds() > 0)];
+
+        PackedHour Unite(long start)
+        {
+            var bits = packed[start].Aggregate(ToBits(adding[start]), (all, one) => all.Or(new BitArray(one.Bits)));
+            var bytes = new byte[Hour / 8];
+            bits.And(ToBits(leftOut[start]).Not()).CopyTo(bytes, 0);
+            var since = packed[start].Select(one => one.Since).Concat(adding[start].Select(one => one.Since)).Min();
+            return new PackedHour(start, since, bytes);
+        }
+    }
+
+    public int CountSeconds() => Bits.Sum(eight => BitOperations.PopCount(eight));
+
+    public bool Contains(long second) =>
+        second - Start is >= 0 and < Hour and var index && (Bits[index / 8] & (1 << (int)(index % 8))) != 0;
+
+    /// <summary>For a stretch that touches this hour.</summary>
+    public bool HasAny(long first, long last) =>
+        Enumerable.Sequence(Math.Max(first, Start), Math.Min(last, Start + Hour - 1), 1).Any(Contains);
+
+    public List<OfferedSpan> Unpack() => OfferedSpan.Join(
+        from second in Enumerable.Sequence(Start, Start + Hour - 1, 1)
+        where Contains(second)
+        select new OfferedSpan(second, second, Since));
+
+    static BitArray ToBits(IEnumerable<OfferedSpan> ofOneHour)
+    {
+        var bits = new BitArray(Hour);
+        foreach (var second in ofOneHour.SelectMany(span => Enumerable.Sequence(span.From, span.To, 1)))
+        {
+            bits[(int)(second % Hour)] = true;
+        }
+
+        return bits;
+    }
+}
