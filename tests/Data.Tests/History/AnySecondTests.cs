@@ -1,3 +1,4 @@
+using Slotwise.Data.History.Reading;
 using Slotwise.Redis;
 using Slotwise.Redis.SlotMoves;
 
@@ -108,6 +109,10 @@ public sealed class AnySecondTests
             }
 
             await archiver.AwaitSecondAsync();
+
+            // On Redis 7.0, ordinary moves cast no doubt on the slots that stay.
+            var chains = StoredRun.Merge(StoredRun.ReadAll(rig.Files.Store, _ => true, default))!.Chains;
+            Assert.False(grows && chains.Any(chain => chain.ReplicasDiffer || chain.Stale.Overlaps(chain.Slots)));
         }
 
         await writer.HoldAsync(

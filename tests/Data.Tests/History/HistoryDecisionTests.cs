@@ -73,16 +73,27 @@ public sealed class HistoryDecisionTests
         Assert.Equal(1, Assert.Single(ledger.TakeNotes().Seconds).Second);
     }
 
+    /// <summary>Before, the master owned slots 0-9, had slot 9 open, and had run 100 commands.</summary>
     [Theory]
-    [InlineData(1, 10, false)]
-    [InlineData(2, 11, false)]
-    [InlineData(2, 10, true)]
-    public void On_Redis_7_0_an_epoch_that_brings_no_slot_casts_doubt(long epoch, int owned, bool isDoubted)
+    [InlineData(false, 100, "0-9", "9")]
+    [InlineData(true, 101, "0-9", "9")]
+    [InlineData(true, 0, "0-9", "9")]
+    [InlineData(false, 100, "0-8", "9")]
+    [InlineData(false, 104, "0-7", "7")]
+    [InlineData(true, 105, "0-7", "7")]
+    [InlineData(false, 113, "0-19", "9")]
+    [InlineData(true, 113, "0-19", "9", 600)]
+    [InlineData(false, 120, "0-19", "9", 600)]
+    [InlineData(false, 7, "0-9", "9", 20, "promoted")]
+    [InlineData(true, 7, "0-9", "9", 600, "promoted")]
+    public void On_Redis_7_0_a_command_that_no_move_explains_casts_doubt(
+        bool isDoubted, long commands, string owned, string open, long later = 1, string process = "")
     {
-        var chain = new StreamChain("a", 0, 0) { Slots = SlotSet.FromRange(0, 9) }.WithClaim(new(1, 10));
+        var before = new SlotAccount("", 0, 100, SlotSet.FromRange(0, 9), SlotSet.Of(9));
 
-        Assert.Equal(isDoubted, !chain.WithClaim(new(epoch, owned)).Stale.IsEmpty);
-        Assert.True(chain.Branch("promoted", 0).WithClaim(new(epoch, owned)).Stale.IsEmpty);
+        var now = new SlotAccount(process, later, commands, SlotSet.Parse(owned), SlotSet.Parse(open));
+
+        Assert.Equal(isDoubted, now.MayHaveRegainedSince(before));
     }
 
     [Theory]

@@ -137,35 +137,33 @@ public sealed class HistoryTrapTests
     {
         await using var rig = await ArchiveRig.StartAsync("redis 7.0", shards: 2, replicas: 1);
         rig.Limits = rig.Limits with { StreamBytes = 100_000 };
-        var slot = SlotHash.Of("b");
         await rig.Cluster.RunAsync("SET", "b", 1);
         var archiver = rig.Start();
         await archiver.AwaitSecondAsync();
         await archiver.StopAsync();
 
-        var owner = await rig.IdAsync(0);
-        var taker = await rig.IdAsync(1);
-        await rig.Cluster.RunOnAsync(1, "CLUSTER", "SETSLOT", slot, "NODE", taker);
-        await rig.AwaitOwnerAsync(0, SlotSet.Of(slot), taker);
-        await rig.Cluster.RunOnAsync(1, "CLUSTER", "SETSLOT", slot, "NODE", owner);
-        await rig.Cluster.RunOnAsync(0, "CLUSTER", raisesEpoch ? "BUMPEPOCH" : "MYID");
-        await rig.Cluster.RunOnAsync(0, "CLUSTER", "SETSLOT", slot, "NODE", owner);
+        await TakeAndReturnAsync(rig, "b", raisesEpoch);
         archiver = rig.Start();
-        var second = await archiver.AwaitSecondAsync();
-        if (!raisesEpoch)
-        {
-            using var replayed = ArchiveRig.Replay(rig.Catalogue.Find(second), rig.Files, "redis 7.0");
-            Assert.Contains("1 key more than its master", Assert.Single(replayed.Files[0].Provenance.Warnings));
-            return;
-        }
-
-        Assert.Empty(rig.ReadKeys(second));
+        Assert.Empty(rig.ReadKeys(await archiver.AwaitSecondAsync()));
 
         // The replica still has the key when the next base is due.
         await rig.Cluster.RunAsync("SET", "{b}large", new string('x', 300_000));
         await LocalCluster.UntilAsync(async () =>
             rig.Catalogue.Find(await archiver.AwaitSecondAsync()).Second.Shards[0].Base.Offset > 300_000);
         Assert.Equal(["{b}large"], rig.ReadKeys(time: null));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task On_Redis_7_0_a_restore_reports_keys_that_only_a_replica_had_when_the_history_began()
+    {
+        await using var rig = await ArchiveRig.StartAsync("redis 7.0", shards: 2, replicas: 1);
+        await rig.Cluster.RunAsync("SET", "b", 1);
+        await TakeAndReturnAsync(rig, "b", raisesEpoch: false);
+
+        var second = await rig.Start().AwaitSecondAsync();
+
+        using var replayed = ArchiveRig.Replay(rig.Catalogue.Find(second), rig.Files, "redis 7.0");
+        Assert.Contains("1 key more than its master", Assert.Single(replayed.Files[0].Provenance.Warnings));
     }
 
     [Theory(Explicit = true)]
@@ -194,5 +192,17 @@ public sealed class HistoryTrapTests
 
         Assert.Equal(Keys, rig.ReadKeys(during).Count);
         Assert.Equal(Keys, rig.ReadKeys(after).Count);
+    }
+
+    static async Task TakeAndReturnAsync(ArchiveRig rig, string key, bool raisesEpoch)
+    {
+        var slot = SlotHash.Of(key);
+        var owner = await rig.IdAsync(0);
+        var taker = await rig.IdAsync(1);
+        await rig.Cluster.RunOnAsync(1, "CLUSTER", "SETSLOT", slot, "NODE", taker);
+        await rig.AwaitOwnerAsync(0, SlotSet.Of(slot), taker);
+        await rig.Cluster.RunOnAsync(1, "CLUSTER", "SETSLOT", slot, "NODE", owner);
+        await rig.Cluster.RunOnAsync(0, "CLUSTER", raisesEpoch ? "BUMPEPOCH" : "MYID");
+        await rig.Cluster.RunOnAsync(0, "CLUSTER", "SETSLOT", slot, "NODE", owner);
     }
 }

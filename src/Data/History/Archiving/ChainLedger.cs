@@ -44,9 +44,8 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
                     ?? (master.LeadsShard ? new StreamChain(master.Stream, master.Offset, master.Offset) : null);
                 if (chain is not null)
                 {
-                    var claim = new MasterClaim(master.Node.ConfigEpoch, master.Node.Slots.Count);
                     chain = chain.WithSlots(master.AllSlots, master.DropsSilently);
-                    _chains[master.Stream] = master.DropsSilently ? chain.WithClaim(claim) : chain;
+                    _chains[master.Stream] = master.Account is { } account ? chain.WithAccount(account) : chain;
                 }
             }
         }

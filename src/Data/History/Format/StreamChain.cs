@@ -21,7 +21,7 @@ sealed record StreamChain(string Stream, long Start, long End)
     public long Losses { get; init; }
 
     /// <summary>The last one of a master that drops keys silently.</summary>
-    public MasterClaim? Claim { get; init; }
+    public SlotAccount? Account { get; init; }
 
     /// <summary>Whether a replica had keys of stale slots. It keeps them, so it cannot give a base any more.</summary>
     public bool ReplicasDiffer { get; init; }
@@ -35,7 +35,6 @@ sealed record StreamChain(string Stream, long Start, long End)
             Stream = stream,
             Start = Math.Min(Start, end),
             End = end,
-            Claim = null,
             ReplicasDiffer = false,
             Legs = [.. Legs.Select(leg => leg with { Until = Math.Min(leg.Until, end) }), new(Stream, end)],
             Bases = [.. Bases.Where(one => one.Offset <= offset)],
@@ -51,11 +50,11 @@ sealed record StreamChain(string Stream, long Start, long End)
         ? this with { Slots = slots, Stale = Stale.Union(Slots.Except(slots)), Losses = Losses + 1 }
         : this with { Slots = slots };
 
-    /// <summary>A master whose epoch rises without a new slot may have lost any of its own, and won it back.</summary>
-    public StreamChain WithClaim(MasterClaim claim) =>
-        claim.Epoch > Claim?.Epoch && claim.Owned > 0 && claim.Owned <= Claim.Owned
-            ? this with { Claim = claim, Stale = Stale.Union(Slots), Losses = Losses + 1 }
-            : this with { Claim = claim };
+    /// <summary>An account does not tell which slot has returned, so all are doubted.</summary>
+    public StreamChain WithAccount(SlotAccount account) =>
+        Account is not null && account.MayHaveRegainedSince(Account) && !Slots.IsEmpty
+            ? this with { Account = account, Stale = Stale.Union(Slots), Losses = Losses + 1 }
+            : this with { Account = account };
 
     /// <summary>Ignores a base that does not lie on the chain.</summary>
     /// <param name="losses"><see cref="Losses"/> before the fork.</param>
@@ -82,9 +81,6 @@ sealed record StreamChain(string Stream, long Start, long End)
     public ShardBase? FindBase(ShardCut cut, long second) =>
         Bases.LastOrDefault(one => one.Offset <= cut.Offset && one.At < second);
 }
-
-/// <summary>A master's config epoch, and how many slots it owned with it.</summary>
-sealed record MasterClaim(long Epoch, int Owned);
 
 /// <summary>The bytes up to an offset are archived under this replication id.</summary>
 sealed record StreamLeg(string Stream, long Until);

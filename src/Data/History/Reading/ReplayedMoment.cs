@@ -58,7 +58,7 @@ public sealed class ReplayedMoment : IDisposable
     static RdbVersion ReadVersion(Stream dump) =>
         RdbVersion.Of(new RdbInput(dump).Peek(RdbVersion.HeaderLength))!.Value;
 
-    /// <summary>Not every slot that is taken and returned between two samples shows in the epochs.</summary>
+    /// <summary>A base from a replica may have keys that its master dropped before the history began.</summary>
     void WarnOfSurplus(RdbFile dump, ShardCut cut, CancellationToken token)
     {
         var slots = cut.AllSlots();

@@ -8,12 +8,12 @@ sealed class SampledServer(IPorts ports, CancellationToken token) : IDisposable
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication", "keyspace");
 
+    /// <summary>For <see cref="ServerSample.Account"/>.</summary>
+    static readonly RedisCommand InfoWithCalls =
+        ServerCommands.Info("server", "replication", "keyspace", "commandstats");
+
     /// <summary>Finds slotwise_restore and slotwise_restoring.</summary>
     static readonly RedisCommand Marks = new("FUNCTION", "LIST", "LIBRARYNAME", "slotwise_restor[ei]*");
-
-    /// <summary>What is equal before and after INFO holds at its offset. A full server would refuse MULTI.</summary>
-    static readonly RedisCommand[] Questions =
-        [Marks, ClusterCommands.Nodes, Info, ClusterCommands.Nodes, Marks, ClusterCommands.Info];
 
     Server? _server;
     Task<ServerSample?> _asking = Task.FromResult<ServerSample?>(null);
@@ -64,12 +64,16 @@ sealed class SampledServer(IPorts ports, CancellationToken token) : IDisposable
 
     async Task<ServerSample> SampleAsync(Server server, ServerAddress address, bool isOfStandby)
     {
+        // What is equal before and after INFO holds at its offset. A full server would refuse MULTI.
+        var figures = Last is { DropsSilently: false } ? Info : InfoWithCalls;
+        RedisCommand[] needed =
+            [Marks, ClusterCommands.Nodes, figures, ClusterCommands.Nodes, Marks, ClusterCommands.Info];
         var hasReport = isOfStandby && Last?.Node.Slots.Contains(FollowKeys.ReportSlot) == true;
-        var questions = hasReport ? [.. Questions, FollowReport.Read] : Questions;
+        var questions = hasReport ? [.. needed, FollowReport.Read] : needed;
         var asked = ports.Now;
         var replies = await server.SendAsync(questions, AnswerWithin, token);
         var answered = ports.Now;
-        foreach (var (question, reply) in Questions.Zip(replies))
+        foreach (var (question, reply) in needed.Zip(replies))
         {
             server.Check(question.Name, reply);
         }

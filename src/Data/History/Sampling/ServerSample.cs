@@ -1,4 +1,5 @@
 using Slotwise.Data.Backups;
+using Slotwise.Data.History.Format;
 using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.History.Sampling;
@@ -46,5 +47,18 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     /// <summary>When a higher epoch takes a slot, Redis 7.0 deletes its keys without a word in the stream.</summary>
     public bool DropsSilently => Info.RedisVersion.StartsWith("7.0.", StringComparison.Ordinal);
 
+    /// <summary>Null where the stream tells of lost slots, or the slots changed during the sample.</summary>
+    public SlotAccount? Account => !DropsSilently || IsChanging ? null : new SlotAccount(
+        Info.RunId,
+        (Info.ClockMilliseconds ?? 0) / 1000,
+        CountSuccesses("setslot") + CountSuccesses("addslots") + CountSuccesses("addslotsrange"),
+        Node.Slots,
+        SlotSet.Of([.. Node.Importing.Concat(Node.Migrating).Select(open => open.Slot)]));
+
     public override string ToString() => Address.Name;
+
+    long CountSuccesses(string subcommand) =>
+        Info[$"cmdstat_cluster|{subcommand}"]?.Split('=', ',') is ["calls", var calls, .., "failed_calls", var failed]
+            ? long.Parse(calls, CultureInfo.InvariantCulture) - long.Parse(failed, CultureInfo.InvariantCulture)
+            : 0;
 }
