@@ -215,6 +215,7 @@ public static class Rules
         {
             plan.Add(WindDownRestore.Plan(view));
             plan.Add(RestoreInPlace.Plan(view));
+            plan.Add(MarkCatchUp.Plan(view));
             return plan.Build();
         }
 
@@ -225,6 +226,7 @@ public static class Rules
         plan.Add(RestoreCluster.Plan(view, isSettled: plan.Build() is { Steps: [], Waits: [] }));
         plan.Add(RestoreInPlace.Plan(view));
         plan.Add(ServeJobs.Plan(view));
+        plan.Add(MarkCatchUp.Plan(view));
         plan.Add(KeepFollower.Plan(view));
         plan.Add(ReportFollower.Plan(view));
         plan.Add(ReportIncompleteImage.ForVolumes(view));

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.InPlace;
@@ -9,6 +10,8 @@ namespace Slotwise.Data.InPlace;
 sealed class ExactGuard(ConnectedCluster cluster, CancellationToken token)
 {
     static readonly TimeSpan ReplicasFollowWithin = TimeSpan.FromMinutes(5);
+
+    readonly string _id = RandomNumberGenerator.GetHexString(16, lowercase: true);
 
     public async Task BeginAsync()
     {
@@ -45,18 +48,14 @@ sealed class ExactGuard(ConnectedCluster cluster, CancellationToken token)
             select server.RunAsync(new("CLIENT", "KILL", "ID", client.Id), token));
     }
 
-    /// <summary>A full server refuses the mark. Its limit is lifted and put back within one packet.</summary>
     async Task MarkAsync(Server master)
     {
         const string Limit = "maxmemory";
-        var replies = await master.SendAsync([HalfMark.Write], Server.AnswerWithin, token);
-        if (replies[0].ErrorCode == "OOM")
+        var replies = await master.SendAsync(HalfMark.Begin(_id), Server.AnswerWithin, token);
+        if (replies.Any(reply => reply.ErrorCode == "OOM"))
         {
             var limit = (await master.AskAsync(ServerCommands.ConfigGet(Limit), token))[Limit];
-            replies = await master.SendAsync(
-                [ServerCommands.ConfigSet(Limit, "0"), HalfMark.Write, ServerCommands.ConfigSet(Limit, limit)],
-                Server.AnswerWithin,
-                token);
+            replies = await master.SendAsync(HalfMark.BeginWhenFull(_id, limit), Server.AnswerWithin, token);
         }
 
         foreach (var reply in replies)

@@ -11,6 +11,9 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
     public IEnumerable<KeyValuePair<string, string>> OfUsers =>
         Codes.Where(library => !FollowKeys.IsOwnLibrary(Encoding.Latin1.GetBytes(library.Value)));
 
+    /// <summary>The id in <see cref="HalfMark.Trace"/>; null without one.</summary>
+    public string? LastRestore => Codes.GetValueOrDefault(HalfMark.Trace)?.Split('\'') is [.., var id, _] ? id : null;
+
     public static Libraries Read(Server server, CancellationToken token)
     {
         var reply = server.Send([new("FUNCTION", "LIST", "WITHCODE")], token)[0];
@@ -40,7 +43,8 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
 
         foreach (var master in masters)
         {
-            var present = Read(master, token).Codes;
+            // The operator's marks are there for the cluster's own standbys.
+            var present = Read(master, token).Codes.ExceptBy([HalfMark.Library, HalfMark.Trace], one => one.Key);
             foreach (var other in present.Except(wanted))
             {
                 master.Run(new("FUNCTION", "DELETE", other.Key), token);

@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Backups;
 
-/// <summary>Takes the <see cref="HalfMark"/> from a master whose keys the user accepts, or that has none.</summary>
+/// <summary>Takes the <see cref="HalfMark"/> from a master whose keys are whole or accepted.</summary>
 public sealed record RemoveHalfMark(ServerReference Master) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Master];
@@ -26,7 +26,8 @@ public sealed record RemoveHalfMark(ServerReference Master) : IRepair
         return RuleResult.Of(
         [
             .. from master in (view.Observation.HalfMarked ?? []).Select(view.Find).OfType<Member>()
-               where isAccepted || (record.Half is null && master.Server is { Slots.IsEmpty: true, HoldsKeys: false })
+               where isAccepted || record.CatchUp?.Stage == CatchUpStage.Opening
+                   || (record.Half is null && master.Server is { Slots.IsEmpty: true, HoldsKeys: false })
                select new RemoveHalfMark(master.Reference),
         ]);
     }

@@ -58,7 +58,7 @@ public static class RestoreInPlace
     public static string? DescribePause(ClusterView view)
     {
         var state = WriteState.Of(view);
-        if (!view.Spec.Paused || !state.Now.IsRestoring)
+        if (!view.Spec.Paused || state.Now is { IsRestoring: false, HidesKeys: false })
         {
             return null;
         }

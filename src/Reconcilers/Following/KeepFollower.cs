@@ -88,6 +88,7 @@ public static class KeepFollower
                 Accepted = Preflight.AcceptedBy(view.Observation.Cluster),
                 Generation = view.Observation.Cluster.Metadata.Generation ?? 0,
                 HandedOver = record.IsUnchanged ? record.OwnToken : null,
+                HiddenFor = record.CatchUp is { Stage: CatchUpStage.Copying } catchUp ? catchUp.Since : null,
             };
     }
 }

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 
@@ -59,7 +60,8 @@ public static class ReportFollower
             ? Refuse(
                 "NotFollowing", "the cluster is left as it is; it begins to follow only without spec.follow.promote, "
                 + "and with spec.readOnly: true unless it is new: change that, or remove spec.follow")
-            : state.IsOpening ? new("SwitchingOver", "enabling writes for clients", true)
+            : state.IsOpening || record.CatchUp is not null ? new("SwitchingOver", "enabling writes for clients", true)
+            : RestoreInPlace.DescribeStall(view) is { } stall ? new("HalfRestored", $"{record.Result}; {stall}")
             : new(record.WasForced ? "PromotedByForce" : "Promoted", DescribePromotion(view, record));
     }
 

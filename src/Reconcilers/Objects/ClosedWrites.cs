@@ -20,7 +20,7 @@ public static class ClosedWrites
         Credentials.IsOwn(reported)
         || (Holds(reported) == record.IsReadOnly
             && Has(reported, WriteBar.HandedOverMark) == record.IsHandedOver
-            && HidesKeys(reported) == (record.Half is not null)
+            && HidesKeys(reported) == record.HidesKeys
             && Has(reported, ModuleMark) == HasModules(record, modules));
 
     /// <summary>Whether the Secret with the credentials closes this user.</summary>
@@ -43,7 +43,7 @@ public static class ClosedWrites
         }
 
         var record = WriteRecord.Read(secret)!;
-        var hides = record.Half is not null;
+        var hides = record.HidesKeys;
         var marks = MarksOf(record, hides);
         var indexing =
             ofModules.Where(one => !hides && ModuleCommands.DefinesIndex(one.Name.ToUpperInvariant())).ToList();

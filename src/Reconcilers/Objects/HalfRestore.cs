@@ -1,3 +1,5 @@
+using Slotwise.Kubernetes.Apply;
+
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>Says that the keys may be half an exact restore, so that clients may not even read them.</summary>
@@ -11,6 +13,9 @@ public sealed record HalfRestore(string Acceptance, string Choice, string? UndoB
     /// them with their keys.
     /// </summary>
     public bool HasBegun { get; init; }
+
+    public static HalfRestore Begin(RedisCluster cluster, DateTimeOffset now, string choice, string? undoBackup) =>
+        new($"yes-{ContentHash.Of($"{cluster.Metadata.Uid} {now:O}")[..10]}", choice, undoBackup);
 
     public bool IsAcceptedBy(RedisCluster cluster) =>
         RedisClusterAnnotations.AcceptHalfRestore.Read(cluster) == Acceptance;

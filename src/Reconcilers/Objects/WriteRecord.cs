@@ -54,16 +54,22 @@ public sealed record WriteRecord
 
     public HalfRestore? Half { get; init; }
 
+    public CatchUp? CatchUp { get; init; }
+
     public DoneRestores? Done { get; init; }
 
     /// <summary>Whether the record is there for restores that closed nothing, so users are left as they are.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WasAlwaysOpen { get; init; }
 
+    /// <summary>Whether clients may not even read.</summary>
+    [JsonIgnore]
+    public bool HidesKeys => Half is not null || CatchUp is not null;
+
     /// <summary>Whether a server that starts lets no client read, until the operator says otherwise.</summary>
     [JsonIgnore]
     public bool StartsHidden =>
-        Half is not null || Restore is { IsExact: true, NeedsJob: true, Stage: >= RestoreStage.Preparing };
+        HidesKeys || Restore is { IsExact: true, NeedsJob: true, Stage: >= RestoreStage.Preparing };
 
     [JsonIgnore]
     public bool StartsClosed => IsReadOnly || StartsHidden;
@@ -72,7 +78,7 @@ public sealed record WriteRecord
     public bool IsRestoring => Half is not null || Restore is { IsAtWork: true };
 
     [JsonIgnore]
-    public bool IsClosedByRestore => Half is not null || Restore is { ClosesWrites: true };
+    public bool IsClosedByRestore => HidesKeys || Restore is { ClosesWrites: true };
 
     /// <summary>Null for a cluster that has always been open. A record that cannot be read opens nothing.</summary>
     public static WriteRecord? Read(V1Secret? secret) => CredentialKeys.Writes.Read(secret);

@@ -128,8 +128,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             Usage = await (Usage?.Of(key).LookAsync(observation, details.Ask, cancellationToken)
                 ?? new UsageWatch(time).GlanceAsync(observation, details.Ask, cancellationToken)),
             RestoreMarks = clients is { AwaitRestore: true } ? await details.ReadRestoreMarksAsync() : null,
-            HalfMarked = clients?.Writes is { Half: not null } or { Restore: not null }
-                ? await details.FindHalfMarkedAsync(asksAll: clients.Writes.Half is not null)
+            HalfMarked = clients?.Writes is { HidesKeys: true } or { Restore: not null } or { Follow: not null }
+                ? await details.FindHalfMarkedAsync(asksAll: clients.Writes.HidesKeys)
                 : null,
             RestoreSignal = clients?.Writes?.Restore is { NeedsJob: true } restore
                 ? await details.ReadSignalAsync(restore.Id, Credentials.InUse(secret, RestoreGrant.User))

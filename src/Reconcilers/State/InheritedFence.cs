@@ -24,7 +24,7 @@ public static class InheritedFence
         var noted = seen.Objects.Claims.Where(claim => !VolumeClaims.WillBeDeleted(claim, seen.Cluster))
             .Select(Annotation.Read)
             .OfType<WriteRecord>()
-            .MaxBy(record => (record.Half is not null, record.IsHandedOver, record.Stage));
+            .MaxBy(record => (record.HidesKeys, record.IsHandedOver, record.Stage));
         return seen.SuccessorToken is { } token && token != noted?.OwnToken
             ? (noted ?? new WriteRecord()) with { IsHandedOver = true, OwnToken = token }
             : noted;

@@ -1,5 +1,3 @@
-using Slotwise.Kubernetes.Apply;
-
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
@@ -41,7 +39,7 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
 
     public WriteRecord Advance() => record switch
     {
-        _ when _seen.CredentialsSecret is null => record,
+        _ when _seen.CredentialsSecret is null || record.CatchUp is not null => record,
 
         // Without a record of it, a shard has come back from a file or a replica of the middle of a restore.
         { Half: not { HasBegun: true } } when IsMarked == true => record with
@@ -114,7 +112,7 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
         (RestoreStage.Checking, { Preview: { } preview }) when spec.DryRun == true => Enter(
             RestoreStage.Ending,
             Run with { Preview = preview, Result = new(JobReport.Completed, $"dry run: {preview.Describe()}") }),
-        (RestoreStage.Checking, { Preview: { } preview }) => EndCheck(preview),
+        (RestoreStage.Checking, { Preview: { } preview }) => EndCheck(facts.Order!.Resource, preview),
         (RestoreStage.AwaitingApproval, not null) when facts.IsApproved =>
             Enter(Run.IsExact ? RestoreStage.Preparing : RestoreStage.Writing, Run),
         (RestoreStage.Preparing, not null) => Enter(RestoreStage.ClosingWrites, Run),
@@ -127,21 +125,14 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
         _ => null,
     };
 
-    WriteRecord EndCheck(RestorePreview preview)
-    {
-        var run = Run with { Preview = preview, Doubt = Run.IsExact ? null : FindDoubt(preview.Source) };
-        var asks = run.IsExact || run.Doubt is not null;
-        return Enter(asks ? RestoreStage.AwaitingApproval : RestoreStage.Writing, run);
-    }
-
-    /// <summary>No earlier cluster of this name can have restored a source that this one has made.</summary>
-    string? FindDoubt(string source)
+    WriteRecord EndCheck(RedisRestore restore, RestorePreview preview)
     {
         var identity = JobSecret.IdentityOf(_seen.Cluster, JobSecret.Find(_seen.Key.Name, _seen.Objects.Secrets));
-        return !SourceOwner.HasMade(source, identity, _seen.Cluster.Metadata.CreationTimestamp!.Value)
-            ? "this cluster has not made the source, and does not know what an earlier cluster has restored"
-            : record.Done is { IsFull: true } ? $"the cluster remembers only its last {DoneRestores.Most} restores"
-            : null;
+        var isOwn = SourceOwner.HasMade(preview.Source, identity, _seen.Cluster.Metadata.CreationTimestamp!.Value);
+        var doubt = Run.IsExact ? null : RepeatedRestore.FindDoubt(restore, preview.Source, isOwn, record.Done);
+        var run = Run with { Preview = preview, Doubt = doubt };
+        var asks = run.IsExact || run.Doubt is not null;
+        return Enter(asks ? RestoreStage.AwaitingApproval : RestoreStage.Writing, run);
     }
 
     WriteRecord CloseReads(RedisRestoreSpec spec, string undoBackup) =>
@@ -239,7 +230,7 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
         record with { Restore = run with { Stage = stage, Since = _seen.At, IsResting = false } };
 
     HalfRestore NewHalf(string choice, string? undoBackup) =>
-        new($"yes-{ContentHash.Of($"{_seen.Cluster.Metadata.Uid} {_seen.At:O}")[..10]}", choice, undoBackup);
+        HalfRestore.Begin(_seen.Cluster, _seen.At, choice, undoBackup);
 
     bool HasUser(Func<AclUser, bool> test) => view.Members.Any(member => member.Server.Users?.Any(test) == true);
 }

@@ -31,11 +31,17 @@ public sealed class RestoreFacts(ClusterView view, RestoreRun run)
         _ when !view.MastersAgree => "not every slot has a master that answers",
         RestoreStage.AwaitingApproval when run.IsExact =>
             FindSilent() ?? FindBackup() ?? FindHandMade() ?? FindHandSetPassword(),
-        RestoreStage.Preparing => FindSilent() ?? FindOldFile(),
+        RestoreStage.Preparing => FindSilent() ?? FindOldFile(view),
         RestoreStage.ClosingWrites => FindOpen(ClosedWrites.Holds),
         RestoreStage.ClosingReads => FindOpen(ClosedWrites.HidesKeys) ?? FindUnnotedClaim(),
         _ => null,
     };
+
+    /// <summary>A container that restarts in place must find its users closed too.</summary>
+    public static string? FindOldFile(ClusterView view) => (
+        from member in view.Members
+        where !FileArrival.HaveArrived(view, member.Pod)
+        select $"{member} has not reported its new ACL file yet").FirstOrDefault();
 
     string? FindSilent() => view.Unreachable is [var pod, ..] ? $"{pod} does not answer" : null;
 
@@ -54,12 +60,6 @@ public sealed class RestoreFacts(ClusterView view, RestoreRun run)
         from member in ClientUsers.AreManaged(view.Spec, ClientUsers.Read(_seen.CredentialsSecret)) ? [] : view.Members
         where ClientsOf(member).Any(user => user is { Name: AclUser.Default, Login: not AclUser.NoPassword })
         select $"{member} has a password that was set by hand: put it into spec.auth").FirstOrDefault();
-
-    /// <summary>A container that restarts in place must find its users closed too.</summary>
-    string? FindOldFile() => (
-        from member in view.Members
-        where !FileArrival.HaveArrived(view, member.Pod)
-        select $"{member} has not reported its new ACL file yet").FirstOrDefault();
 
     string? FindOpen(Func<AclUser, bool> isClosed) => FindSilent() ?? (
         from member in view.Members

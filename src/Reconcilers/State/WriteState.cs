@@ -17,6 +17,7 @@ public sealed class WriteState
         var stored = WriteRecord.Read(view.Observation.CredentialsSecret);
         Now = stored ?? Open;
         var next = Advance(NoteHandover(stored ?? InheritedFence.Find(view.Observation) ?? Open));
+        next = new CatchUpCourse(view, next).Advance();
         next = CloseOrOpen(new RestoreCourse(view, next).Advance(), stored, view.Spec.ReadOnly == true);
         Next = stored is null && next == Open ? null : next;
     }
@@ -58,7 +59,8 @@ public sealed class WriteState
     /// <summary>In place of <see cref="Next"/> while the spec is invalid: only a restore changes the record.</summary>
     public WriteRecord AdvanceRestoreAlone()
     {
-        var next = new RestoreCourse(_view, Now) { IsSpecInvalid = true }.Advance();
+        var next = new CatchUpCourse(_view, Now) { IsSpecInvalid = true }.Advance();
+        next = new RestoreCourse(_view, next) { IsSpecInvalid = true }.Advance();
         var staysReadOnly = Now.IsReadOnly && (_view.Spec.ReadOnly == true || !Now.IsClosedByRestore);
         return next == Now ? Now : CloseOrOpen(next, Now, staysReadOnly);
     }
@@ -171,7 +173,7 @@ public sealed class WriteState
         {
             null => "the follower has left no report, so any key may be missing",
             { SyncedAt: null } => "the first copy was not complete, so any key may be missing",
-            _ when Report.SyncedAt < Report.SawRestoreAt =>
+            { LacksRestore: true } =>
                 $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost, and a restore of the source "
                 + "had not arrived, or only in part: repeat it here",
             { MayBeMixed: true } =>

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Backups;
+using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.State;
 using static Slotwise.Reconcilers.Status.Conditions;
 
@@ -34,6 +35,10 @@ public static class BackupConditions
         else if (WriteState.Of(view).Now.Restore is { IsAtWork: true } run)
         {
             yield return new(Restoring, true, "Running", RestoreInPlace.Describe(view, run));
+        }
+        else if (MarkCatchUp.Describe(view) is { } catchUp)
+        {
+            yield return new(Restoring, true, "Running", catchUp);
         }
 
         var restore = RestoreState.Of(view);

@@ -36,7 +36,7 @@ static class WriteConditions
                 _ when writers != "" =>
                     ("Pending", $"these users can still write: {writers}; delete those made by hand"),
                 _ when !view.ServedSlots.IsFull => ("Pending", "not every master answers"),
-                { Half: not null } => ("Restoring", "clients can neither read nor write until the restore is whole"),
+                { HidesKeys: true } => ("Restoring", "clients can neither read nor write until the restore is whole"),
                 { Restore.ClosesWrites: true } => ("Restoring", "clients may only read, as a restore begins"),
                 { Stage: FollowStage.Following } => ("Standby", "clients may only read until the promotion"),
                 { IsHandedOver: true } => ("HandedOver", "a follower was promoted and takes the writes now; to open "

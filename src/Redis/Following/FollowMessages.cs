@@ -34,6 +34,9 @@ public sealed record FollowOrders
 
     /// <summary>Whether the source was left open, so that later writes are worth a report.</summary>
     public bool WatchesSource { get; init; }
+
+    /// <summary>The <see cref="FollowReport.CatchesUpSince"/> for which clients cannot read.</summary>
+    public DateTimeOffset? HiddenFor { get; init; }
 }
 
 /// <summary>A source that is a RedisCluster.</summary>
@@ -97,14 +100,21 @@ public sealed record FollowReport(string Run)
     /// <summary>The cluster has every write from before this time; null before its first whole copy.</summary>
     public DateTimeOffset? SyncedAt { get; init; }
 
-    /// <summary>When the follower last met a <see cref="HalfMark"/>, on a master or in its stream.</summary>
+    /// <summary>When the follower last met a <see cref="HalfMark"/>, or a new trace of one.</summary>
     public DateTimeOffset? SawRestoreAt { get; init; }
 
-    /// <summary>
-    /// Whether some keys may be older than others. A copy may bring a restore that the follower has never seen.
-    /// </summary>
+    /// <summary>The last ids that the source had in <see cref="HalfMark.Trace"/>.</summary>
+    public IReadOnlyList<string>? KnownRestores { get; init; }
+
+    /// <summary>Asks the operator to keep readers out, until the cluster has a restore of its source.</summary>
+    public DateTimeOffset? CatchesUpSince { get; init; }
+
     [JsonIgnore]
-    public bool MayBeMixed => SyncedAt < SawRestoreAt || Phase is FollowPhase.Copying or FollowPhase.Scanning;
+    public bool LacksRestore => SyncedAt < SawRestoreAt;
+
+    /// <summary>Whether some keys may be older than others.</summary>
+    [JsonIgnore]
+    public bool MayBeMixed => LacksRestore || Phase is FollowPhase.Copying or FollowPhase.Scanning;
 
     public long LagBytes { get; init; }
 

@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 
 namespace Slotwise.Redis;
 
-/// <summary>How the id of a backup or of an archived second names the cluster that has made it.</summary>
-public static class SourceOwner
+/// <summary>How the id of a backup or of an archived second tells which cluster has made it, and when.</summary>
+public static partial class SourceOwner
 {
     public static string LineageOf(string identity) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)), 0, 5);
@@ -11,4 +12,14 @@ public static class SourceOwner
     /// <summary>False also for an earlier cluster of the same name, and for plain files.</summary>
     public static bool HasMade(string id, string identity, DateTimeOffset createdAt) =>
         id.Split('-').Contains($"{LineageOf(identity)}{createdAt.ToUnixTimeSeconds():x8}");
+
+    /// <summary>In whole seconds; null for plain files.</summary>
+    public static DateTimeOffset? FindTime(string id) => DateTimeOffset.TryParseExact(
+        Time().Match(id).Value, "-yyyyMMdd-HHmmss", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal,
+        out var time)
+        ? time
+        : null;
+
+    [GeneratedRegex("-[0-9]{8}-[0-9]{6}(?=[.-])", RegexOptions.RightToLeft)]
+    private static partial Regex Time();
 }

@@ -45,6 +45,11 @@ static class PromoteCommand
                 Width = TextLayout.ErrorWidth,
             };
             var end = await run.RunAsync(way, result.GetValue(accept) ?? [], token);
+            if (end.Reason == "HalfRestored")
+            {
+                throw new UserErrorException($"{live.Name.Name} was {end.Message}");
+            }
+
             await result.InvocationConfiguration.Output.WriteLineAsync(
                 TextLayout.Fit($"{live.Name.Name} was {end.Message}."));
         });

@@ -70,7 +70,9 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster before, TextWrit
         .FirstOrDefault(one => one.Type == type && one.ObservedGeneration == cluster.Metadata.Generation);
 
     static V1Condition? FindEnd(RedisCluster cluster) =>
-        Find(cluster, Conditions.Following) is { Reason: "Promoted" or "PromotedByForce" } end ? end : null;
+        Find(cluster, Conditions.Following) is { Reason: "Promoted" or "PromotedByForce" or "HalfRestored" } end
+            ? end
+            : null;
 
     static JsonObject Patch(Promotion? promote, bool? readOnly, string? accepted) => new()
     {

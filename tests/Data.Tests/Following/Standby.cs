@@ -82,6 +82,10 @@ sealed class Standby(LocalCluster cluster, ApplicationClient client, RedisEndpoi
         return AwaitAsync(report => report.SyncedAt >= now);
     }
 
+    /// <summary>As the operator does once clients cannot read.</summary>
+    public async Task ClearRestoreAsync() =>
+        Orders = new() { HiddenFor = (await AwaitAsync(report => report.CatchesUpSince is not null)).CatchesUpSince };
+
     public Task<FollowReport> PromoteAsync(bool closesSource = true, string? accepted = null)
     {
         Orders = new() { Promotes = true, ClosesSource = closesSource, Accepted = accepted };

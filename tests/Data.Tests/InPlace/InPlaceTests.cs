@@ -214,13 +214,17 @@ public sealed class InPlaceTests : IDisposable
         await standby.AwaitAsync(report => report.SyncedAt < report.SawRestoreAt);
         Assert.Equal("1", await standby.GetAsync("bad"));
         await restore.StartPod();
-        await standby.AwaitAsync(Failure.SourceRefused);
+        var refused = await standby.AwaitAsync(report => report.Problem?.Contains("refuses reads") == true);
+        Assert.Null(refused.CatchesUpSince);
         await restore.SetUserAsync("app", "~* +@all");
-        await standby.AssertEqualsAsync(cluster);
+        await standby.ClearRestoreAsync();
+        Assert.Null((await standby.AssertEqualsAsync(cluster)).CatchesUpSince);
     }
 
-    [Fact(Explicit = true)]
-    public async Task A_standby_notices_a_restore_in_its_stream_and_is_not_backed_up_meanwhile()
+    [Theory(Explicit = true)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_standby_notices_a_restore_that_it_missed_and_is_not_backed_up_meanwhile(bool needsCopy)
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
         await RunAsync(cluster, "SET good 1");
@@ -231,7 +235,24 @@ public sealed class InPlaceTests : IDisposable
 
         await standby.KillAsync();
         await RestoreAsync(new(cluster, _store));
-        Assert.NotNull((await standby.Start().AssertEqualsAsync(cluster)).SawRestoreAt);
+        await cluster.RunOnAsync(0, needsCopy ? ["DEBUG", "CHANGE-REPL-ID"] : ["PING"]);
+        standby.Start();
+        if (needsCopy)
+        {
+            // Readers stay while the follower waits for its user.
+            var asking = await standby.AwaitAsync(Failure.SourceLostKeys);
+            Assert.Null(asking.CatchesUpSince);
+            standby.Orders = new() { Approval = asking.Question };
+        }
+
+        await standby.AwaitAsync(report => report.At - report.CatchesUpSince > TimeSpan.FromSeconds(2));
+        Assert.Equal("1", await standby.GetAsync("bad"));
+        await standby.ClearRestoreAsync();
+        await standby.AssertEqualsAsync(cluster);
+
+        // A later follower knows that restore.
+        await standby.KillAsync();
+        await standby.Start().CatchUpAsync();
 
         // As for a link to a replica that the Job cannot reach.
         await cluster.Masters.First().ExecuteAsync([HalfMark.Write, new("DEL", "good")]);
@@ -240,6 +261,7 @@ public sealed class InPlaceTests : IDisposable
         var backup = new Backup(standby.Cluster.ListAsync, _store.Store, "dr", TestStore.Owner) { IsOfStandby = true };
         await TestStore.FailsAsync(Failure.ClusterIncomplete, "only a part", backup.RunAsync(default));
         await cluster.Masters.First().ExecuteAsync(HalfMark.Remove);
+        await standby.ClearRestoreAsync();
         await standby.AwaitAsync(report => !report.MayBeMixed);
         Assert.Null(await standby.GetAsync("good"));
     }

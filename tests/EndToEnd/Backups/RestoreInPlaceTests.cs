@@ -110,6 +110,53 @@ public sealed class RestoreInPlaceTests(KubernetesFixture kubernetes) : BackupTe
             """);
     }
 
+    [Fact]
+    public async Task Readers_of_a_standby_and_of_its_standby_see_all_of_a_restore_or_nothing()
+    {
+        const int Keys = 20_000;
+        const string Fill = "for n = 1, ARGV[1] do redis.call('SET', '{a}' .. n, ARGV[2]) end";
+        var cluster = await StartAsync("standbys", shards: 1, replicas: 0);
+        await RunAsync(cluster, "EVAL", Fill, "1", "a", $"{Keys}", "good");
+        await BackUpAsync(cluster, "full");
+        await RunAsync(cluster, "EVAL", Fill, "1", "a", $"{Keys}", "bad");
+        var near = await FollowAsync("near", "orders", replicas: 1);
+        var far = await FollowAsync("far", "near", replicas: 0);
+        var reading = Task.WhenAll(ReadUntilGoodAsync(near), ReadUntilGoodAsync(far));
+
+        await SlotwiseAsync(
+            "restore", "orders", "-n", cluster.Namespace, "--backup", "full", "--mode", "Exact", "--yes");
+
+        Assert.All(await reading, seen => Assert.Equal(["bad", "NOPERM", "good"], seen));
+        await far.WaitForConditionAsync("ReadOnly", "Standby");
+
+        async Task<TestCluster> FollowAsync(string name, string source, int replicas)
+        {
+            var standby = new TestCluster(Kubernetes, cluster.Namespace, name);
+            await standby.ApplyAsync(1, replicas, $"follow: {{cluster: {source}}}");
+            await standby.WaitForConditionAsync("Following", "Streaming");
+            await standby.WaitUntilReadyAsync();
+            return standby;
+        }
+
+        static async Task<IEnumerable<string>> ReadUntilGoodAsync(TestCluster standby)
+        {
+            await using var client = await Following.FollowTest.ConnectAsync(standby);
+            var read = new Redis.RedisCommand(["MGET", .. Enumerable.Sequence(1, Keys, 500).Select(n => $"{{a}}{n}")]);
+            List<(DateTime At, string Values)> seen = [];
+            for (var end = DateTime.UtcNow + Patience; seen is not [.., (_, "good")] && DateTime.UtcNow < end;)
+            {
+                var reply = await client.ExecuteAsync(read);
+                var values = reply.IsError ? [reply.ErrorCode] : reply.Items.ToArray().Select(one => one.AsText());
+                seen.Add((DateTime.UtcNow, string.Join('+', values.Distinct())));
+                await Task.Delay(10);
+            }
+
+            var changes = seen.DistinctBy(one => one.Values).ToList();
+            TestContext.Current.TestOutputHelper!.WriteLine($"{standby.Name}: {string.Join(", ", changes)}");
+            return changes.Select(one => one.Values);
+        }
+    }
+
     static string[] FindCommand(string text)
     {
         var command = Regex.Match(

@@ -32,7 +32,7 @@ public sealed class BypassTests
         "V1ObjectMeta Annotation NoteChange:5",
         // annotations of users and of other programs
         "PodTemplateRules:2 ResourcePatch:3 ExporterSidecar:2 ServiceMesh:5 GatewayObjects TemplateVersions:2",
-        "RedisPod ExternalServices ChangeTemplate PodAdditions",
+        "RedisPod ExternalServices ChangeTemplate PodAdditions RepeatedRestore",
         // all annotations at once, to copy, compare or drop them
         "ObjectApplier DesiredState Redaction CanonicalTemplate LiveObjects RefusedSteps TakeOverObject:2",
         "NamedSecretValues SavedStatefulSet:3 ClusterInformers ProjectedCluster ProjectedObjects"));

@@ -57,6 +57,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         marks.LoadCheckpoint(slots);
         if (Resume(master, marks, slots) is { } resumed)
         {
+            SourceRestore.AwaitClearance(context, master);
             Stream(master, marks, resumed);
             return;
         }
@@ -152,6 +153,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
             throw state.Problem ?? new(Failure.Interrupted, $"{master.Server} needs one copy after the other");
         }
 
+        SourceRestore.AwaitClearance(context, master);
         var wasFull = state.Problem?.Reason == Failure.DoesNotFit;
         state.NoteCopyDue(master.KeysInDatabase);
         copies.Wait(_token);
@@ -191,6 +193,9 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         using var replica = master.FindReplica(mayStream ? state.Shard.Replicas : []);
         var hasStream = mayStream && TryLink(master, replica, after: null);
         state.NoteCopyBegun();
+
+        // The copy may have waited for its turn during a whole restore.
+        SourceRestore.AwaitClearance(context, master);
         _needsCopy = false;
         var reading = new WholeCopy(_board, state, master, slots, _token);
         var stale = marks.Where(slots, mark => hasStream || mark.IsProof || mark.History != master.History);

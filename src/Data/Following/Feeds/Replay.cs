@@ -133,7 +133,7 @@ sealed class Replay : IDisposable
     {
         if (translation.BeginsRestore)
         {
-            SourceRestore.Announce(_context, _master);
+            SourceRestore.AwaitClearance(_context, _master, isInStream: true);
         }
 
         _lacksFunctions |= translation.ChangesFunctions;

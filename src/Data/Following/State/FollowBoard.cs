@@ -65,9 +65,6 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
         }
     }
 
-    /// <summary>The last report of this process that the cluster has taken.</summary>
-    public FollowReport? Saved { get; private set; }
-
     public void Change(Func<FollowReport, FollowReport> change)
     {
         lock (_gate)
@@ -152,8 +149,6 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
         }
     }
 
-    public void NoteSaved(FollowReport report) => Saved = report;
-
     public void NoteWrite() => WrittenAt = ports.Now;
 
     public void NoteChange() => ChangedAt = ports.Now;
@@ -237,6 +232,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
             Reason = problem?.Reason.ToString(),
             Problem = (problem is { IsQuestion: true } ? Questions.Describe(_report) : null) ?? problem?.Message,
             SyncedAt = syncedAt == default ? null : syncedAt,
+            CatchesUpSince = syncedAt < _report.SawRestoreAt ? _report.CatchesUpSince : null,
             LagBytes = feeds.Count == 0 ? _report.LagBytes : feeds.Sum(feed => feed.LagBytes),
             CopiedKeys = feeds.Sum(feed => Math.Min(feed.Progress.Keys, feed.Progress.TotalKeys)),
             TotalKeys = feeds.Sum(feed => feed.Progress.TotalKeys),

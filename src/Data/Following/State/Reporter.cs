@@ -60,8 +60,6 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
             stop();
             throw new OperationCanceledException();
         }
-
-        _board.NoteSaved(report);
     }
 
     /// <summary>The end of a copy is reported at once.</summary>

@@ -82,10 +82,17 @@ static class CommandTable
             ]),
             "FUNCTION LIST" => RespValue.Array([.. keys.Functions.Select(library => RespValue.Text(library))]),
             "FUNCTION DELETE" => DeleteFunctions(server, command.ArgumentText(2)),
+            "FUNCTION LOAD" => LoadFunctions(server, command.ArgumentText(3).Split('=', '\n')[1]),
             "FUNCTION DUMP" => RespValue.Text(string.Join(',', keys.Functions)),
             "FUNCTION RESTORE" => RestoreFunctions(server, command),
             _ => RespValue.Error($"ERR unknown command '{name}'"),
         };
+    }
+
+    static RespValue LoadFunctions(ServerProcess server, string library)
+    {
+        server.Data.Write(new(WriteKind.Functions) { Functions = server.Data.Keys.Functions.Add(library) });
+        return RespValue.Text(library);
     }
 
     static RespValue DeleteFunctions(ServerProcess server, string library)
