@@ -23,7 +23,7 @@ sealed class HistorySearch(RestoreSource source, CancellationToken token)
     /// <param name="time">Null for the newest second.</param>
     public HistoryMoment FindAt(DateTimeOffset? time) => _histories.Find(time, source.Cluster, Namespace, Owner);
 
-    /// <summary>The newest keys, unless a backup is newer for any slot. Damage that may hide some is an error.</summary>
+    /// <summary>The newest keys, unless a backup is newer on average. Damage that may hide some is an error.</summary>
     public HistoryMoment? FindNewest()
     {
         var histories = List(source.Cluster, error => throw error);
@@ -44,8 +44,8 @@ sealed class HistorySearch(RestoreSource source, CancellationToken token)
                 + "set cluster to a name, or to a history's id from slotwise backup list");
         }
 
-        var complete = newest.Outline.Mixed?.OldestAt ?? EndOf(newest);
-        return backups.Exists(backup => backup.TakenAt > complete) ? null : FindAt(time: null);
+        var end = newest.Mixed is { } mixed ? HistoryTime.Of(mixed.Mean) : EndOf(newest);
+        return backups.Exists(backup => backup.TakenAt > end) ? null : FindAt(time: null);
     }
 
     /// <summary>The last second before a loss, unless a backup from before the loss is newer.</summary>

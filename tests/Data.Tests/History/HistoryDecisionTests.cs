@@ -96,6 +96,15 @@ public sealed class HistoryDecisionTests
         Assert.Equal(isDoubted, now.MayHaveRegainedSince(before));
     }
 
+    [Fact]
+    public void On_Redis_7_0_a_redirected_move_explains_a_command_and_a_slot_lost_by_force_does_not()
+    {
+        var before = new SlotAccount("", 0, 0, SlotSet.FromRange(0, 9), SlotSet.Of(9));
+
+        Assert.False((before with { Commands = 1, Peers = "promoted" }).MayHaveRegainedSince(before));
+        Assert.True((before with { Commands = 2, Owned = SlotSet.Of(8, 9), Epoch = 1 }).MayHaveRegainedSince(before));
+    }
+
     [Theory]
     [InlineData(false, "RESTORE-ASKING {b}1 0 value", "incr {b}1")]
     [InlineData(false, "MULTI", "SET a b", "EXEC", "SET b 1", "RENAME {a}1 {a}2")]

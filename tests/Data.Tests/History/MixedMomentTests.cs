@@ -1,5 +1,6 @@
 using Slotwise.Data.History.Archiving;
 using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Reading;
 using Slotwise.Data.History.Sampling;
 using Slotwise.Redis;
 
@@ -32,7 +33,8 @@ public sealed class MixedMomentTests
         var first = await AwaitMixAsync(archiver);
         await archiver.KillAsync();
         await rig.Cluster.RunOnAsync(0, "DEL", "b");
-        var last = await AwaitMixAsync(rig.Start());
+        archiver = rig.Start();
+        var last = await AwaitMixAsync(archiver);
 
         var source = rig.Source with { Id = "latest", WantsNewestSecond = true };
         var result = await new Restore(new Import(target.ListAsync), source).RunAsync(default);
@@ -41,7 +43,15 @@ public sealed class MixedMomentTests
         Assert.Equal(["a", "c"], rig.ReadKeys(time: null));
         Assert.Equal(["a", "b", "c"], rig.ReadKeys(rig.Catalogue.FindById(first.Id)));
         Assert.Equal(rig.Outline.ArchivedUntil, last.OldestAt);
-        Assert.Contains("The time latest", Assert.Throws<TransferException>(() => rig.ReadKeys(last.At)).Message);
+
+        // A flush during the outage can be undone too.
+        await rig.Cluster.RunOnAsync(1, "FLUSHALL");
+        await AwaitMixAsync(archiver);
+        Assert.Contains("have lost all keys", Refuse(time: null));
+        var id = Refuse(last.At).Split(' ').Single(HistoryCatalogue.IsMomentId);
+        Assert.Contains("c", rig.ReadKeys(rig.Catalogue.FindById(id)));
+
+        string Refuse(DateTimeOffset? time) => Assert.Throws<TransferException>(() => rig.ReadKeys(time)).Message;
     }
 
     /// <param name="masters">The slots of A, B and C, as CLUSTER NODES has them.</param>
@@ -71,6 +81,7 @@ public sealed class MixedMomentTests
 
         Assert.Null(Archive(3, Whole));
         Assert.Equal("10-19", Archive(4, Whole)!.Describe(TestStore.Owner).OlderSlots);
+        Assert.Equal(999, Archive(1000, Whole)!.Mean);
     }
 
     [Fact]

@@ -121,6 +121,33 @@ public sealed class HistoryTests(KubernetesFixture kubernetes) : BackupTest(kube
         Assert.Contains("archiver", await next.KubectlAsync("get", "networkpolicies", "-o", "name"));
     }
 
+    [Fact]
+    public async Task A_cluster_that_is_lost_while_a_shard_is_down_comes_back_with_the_writes_of_the_others()
+    {
+        var ns = await CreateNamespaceAsync("shard-down");
+        var cluster = ns.Cluster("orders");
+        await CreateClaimAsync(cluster);
+        await cluster.ApplyAsync(3, 0, $"backup: {{store: {Claim}, continuous: {{enabled: true}} }}");
+        await cluster.WaitForConditionAsync("Archiving", "Archiving");
+        var before = await CountAsync(cluster);
+        var survivor = (await cluster.AddressesAsync())[0];
+
+        await cluster.ChangeAsync("\"paused\": true");
+        await ns.KubectlAsync("scale", "statefulset/orders-2", "--replicas=0");
+        await cluster.WaitForConditionAsync("Archiving", "ArchiveBehind", "some shards are still archived");
+        Assert.Contains("OK", (await cluster.CliAsync(["-c", "-h", survivor, "SET", "b", "later"])).Output);
+        await Task.Delay(TimeSpan.FromSeconds(10));
+        var listed = await SlotwiseAsync("backup", "list", "rediscluster/orders", "-n", ns.Name);
+        await cluster.DeleteAsync();
+
+        await cluster.ApplyAsync(1, 0, $"restoreFrom: {{store: {Claim}, time: latest}}");
+        await cluster.WaitUntilReadyAsync();
+        Assert.Matches("latest .*-16383 may lack writes after", listed);
+        Assert.Contains("-16383 may lack writes after", (await cluster.ConditionsAsync())["Restored"].Message);
+        await AssertAnswersAsync(cluster, "GET", before.Count);
+        Assert.Equal(Counters + 1, await cluster.CountKeysAsync());
+    }
+
     static Task<string> FindArchiverAsync(TestNamespace ns) =>
         ns.KubectlAsync("get", "pods", "-l", RedisClusterLabels.Archiver, "-o", "jsonpath={..containerID}");
 

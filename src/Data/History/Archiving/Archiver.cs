@@ -78,6 +78,8 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
             if (_troubles.Try(ArchivePart.Samples, context.Sampler.Prepare)
                 && _troubles.Try(ArchivePart.Store, () => keeper = IndexKeeper.Open(context, token)))
             {
+                // A predecessor that still runs may have stored a later sample meanwhile.
+                _troubles.Try(ArchivePart.Samples, context.Sampler.Prepare);
                 break;
             }
         }

@@ -73,7 +73,7 @@ sealed class HistoryAudit(ArchiveContext context, IndexKeeper keeper, ChainLedge
     /// <summary>A bucket's lifecycle rule begins there.</summary>
     TransferException? CheckOldest()
     {
-        var ranges = keeper.Index.ListUnbroken();
+        var ranges = keeper.Index.Unpack(second: 0).ListUnbroken();
         if (ranges is not [var oldest, ..] || FindDamage(_paced, oldest.From) is not { } damage)
         {
             return null;
@@ -108,7 +108,7 @@ sealed class HistoryAudit(ArchiveContext context, IndexKeeper keeper, ChainLedge
     void Withdraw(long from, long to) => keeper.SetBroken([.. keeper.Index.Broken, new(from, to, Since: 0)], token);
 
     bool IsMended(OfferedSpan broken) =>
-        keeper.Index.ListRanges().FindAll(broken.Overlaps) is [var first, ..] and [.., var last]
+        keeper.Index.Unpack(second: 0).ListRanges().FindAll(broken.Overlaps) is [var first, ..] and [.., var last]
         && FindDamage(_paced, Math.Max(broken.From, first.From)) is null
         && FindDamage(_paced, Math.Min(broken.To, last.To)) is null;
 }

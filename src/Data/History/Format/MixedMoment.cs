@@ -17,6 +17,12 @@ sealed record MixedMoment(SegmentId Segment, IReadOnlyList<MixedPart> Parts)
 
     public long Oldest => Parts.Min(part => part.Second);
 
+    /// <summary>Over all slots.</summary>
+    public long Mean => Parts.Sum(part => part.Second * part.Shard.Cut.Slots.Count) / SlotSet.SlotCount;
+
+    /// <summary>Whether the shards that went on have no key.</summary>
+    public bool EndsEmpty => Parts.All(part => IsOlder(part) || part.Shard.Cut.Keys == 0);
+
     public static List<MixedPart> Split(ArchivedSecond whole) =>
         [.. whole.Shards.Select(shard => new MixedPart(whole.Second, shard))];
 
@@ -40,8 +46,10 @@ sealed record MixedMoment(SegmentId Segment, IReadOnlyList<MixedPart> Parts)
     public HistoryMix Describe(BackupOwner owner) => new(
         HistoryNames.OfMixedMoment(owner, Segment),
         HistoryTime.Of(Newest),
-        $"{SlotSet.UnionOf(Parts.Where(part => Newest - part.Second >= LeastGain).Select(one => one.Shard.Cut.Slots))}",
+        $"{SlotSet.UnionOf(Parts.Where(IsOlder).Select(part => part.Shard.Cut.Slots))}",
         HistoryTime.Of(Oldest));
+
+    bool IsOlder(MixedPart part) => Newest - part.Second >= LeastGain;
 }
 
 /// <summary>Some slots as one shard had them in one second.</summary>

@@ -11,6 +11,11 @@ sealed record SlotAccount(string Process, long At, long Commands, SlotSet Owned,
     /// <summary>In seconds. After a longer time without a sample, the figures have to fit exactly.</summary>
     const int WatchedWithin = 60;
 
+    public long Epoch { get; init; }
+
+    /// <summary>The nodes at the other end of the open slots.</summary>
+    public string Peers { get; init; } = "";
+
     public bool MayHaveRegainedSince(SlotAccount before)
     {
         var isWatched = At - before.At <= WatchedWithin;
@@ -22,8 +27,13 @@ sealed record SlotAccount(string Process, long At, long Commands, SlotSet Owned,
         // One command opens a slot, and one closes it. The operator closes many arriving slots with fewer.
         var moved = Difference(Owned, before.Owned).Except(Open).Except(before.Open);
         var explained = Difference(Open, before.Open).Count + (2 * moved.Count);
+        var redirected = Peers == before.Peers ? 0 : Open.Intersect(before.Open).Count;
         var run = Commands - before.Commands;
-        return run < 0 || run > explained || (!isWatched && run > 0 && run != explained);
+
+        // A slot that was taken by force has cost no command, and must not explain the return of another.
+        var hasClaimedOwn = Epoch > before.Epoch && Owned.IsSubsetOf(before.Owned);
+        return run < 0 || run > explained + redirected
+            || (run > 0 && (hasClaimedOwn || (!isWatched && run != explained)));
     }
 
     static SlotSet Difference(SlotSet one, SlotSet other) => one.Except(other).Union(other.Except(one));

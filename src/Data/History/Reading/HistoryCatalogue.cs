@@ -50,7 +50,7 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
                 + "slotwise backup list");
         }
 
-        var choice = new MomentChoice(histories, own, damage);
+        var choice = new MomentChoice(histories, own, damage) { FindMixed = FindMixed };
         var (chosen, at) = time is { } wanted ? choice.ChooseAt(wanted, DateTimeOffset.UtcNow) : choice.ChooseNewest();
         return time is null && chosen.Mixed is { } mixed
             ? Open(chosen, mixed)
@@ -80,6 +80,15 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
             Mixed = index.FindMixed(),
             Spans = index.Spans,
         };
+
+    /// <summary>It only adds to a refusal, so its own failure does not count.</summary>
+    HistoryMix? FindMixed(ClusterHistory history, DateTimeOffset time)
+    {
+        MixedMoment? mixed = null;
+        var files = new HistoryFiles(store, history.Owner, token);
+        TransferException.Catch(() => mixed = files.FindMixed(time.ToUnixTimeSeconds()));
+        return mixed?.Describe(history.Owner);
+    }
 
     HistoryMoment Open(ClusterHistory history, MixedMoment mixed) =>
         new(store, history, mixed.Segment, mixed.Join()) { Mix = mixed.Describe(history.Owner) };

@@ -67,10 +67,11 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
     }
 
     public MixedMoment ReadMixed(SegmentId id) =>
-        ListSegments(id.Stamp, id.Stamp).Find(segment => segment.Id == id) is { } found
-        && SegmentFile.ReadNotes(store, found.File, token).Parts is [_, ..] parts
-            ? new MixedMoment(id, parts)
-            : throw Missing(id);
+        ReadMixed(ListSegments(id.Stamp, id.Stamp).Find(segment => segment.Id == id)) ?? throw Missing(id);
+
+    /// <summary>That of the last segment up to a second; null if it has none.</summary>
+    public MixedMoment? FindMixed(long second) =>
+        ReadMixed(ListSegments(second - HistoryIndex.ValidFor, second).LastOrDefault());
 
     /// <summary>The segments that lead from some bases to a last segment. Fails unless all are in the store.</summary>
     public List<StoredFile> Trace(IReadOnlyList<ShardBase> bases, SegmentId last)
@@ -98,4 +99,9 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
 
     public TransferException Missing(SegmentId id) => HistoryDocument.Broken(
         $"the segment {HistoryNames.OfHour(owner, id.Stamp)}{id}.* of {HistoryTime.Format(id.Stamp)}", "is missing");
+
+    MixedMoment? ReadMixed(ListedSegment? segment) =>
+        segment is not null && SegmentFile.ReadNotes(store, segment.File, token).Parts is [_, ..] parts
+            ? new MixedMoment(segment.Id, parts)
+            : null;
 }

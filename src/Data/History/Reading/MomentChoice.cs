@@ -9,6 +9,9 @@ sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, Tran
 {
     static readonly TimeSpan StoredWithin = TimeSpan.FromSeconds(12);
 
+    /// <summary>Looks in the store for the mixed moment just before a time.</summary>
+    public Func<ClusterHistory, DateTimeOffset, HistoryMix?> FindMixed { get; init; } = (_, _) => null;
+
     public (ClusterHistory History, DateTimeOffset At) ChooseAt(DateTimeOffset time, DateTimeOffset now)
     {
         var second = HistoryTime.Of(time.ToUnixTimeSeconds());
@@ -30,11 +33,17 @@ sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, Tran
                 damage.Reason, $"{damage.Message}. The newest time that is known is {HistoryTime.Format(at)}");
         }
 
+        var keys = newest.Mixed?.Join().CountKeys() ?? newest.NewestKeys;
+        if (newest.Mixed is { EndsEmpty: true } && keys < newest.NewestKeys)
+        {
+            throw new TransferException(
+                Failure.NoSuchBackup,
+                $"the shards that were archived after {HistoryTime.Format(at)} have lost all keys since: name a time");
+        }
+
         var fuller = line.SelectMany(history => history.Outline.Held.Select(held => (held.At, held.Keys)))
             .Concat(line.Select(history => (At: EndOf(history), Keys: history.NewestKeys)))
             .MaxBy(one => one.Keys);
-        var keys = newest.Mixed?.Join().CountKeys() ?? newest.NewestKeys;
-        at = newest.Outline.Mixed?.At ?? at;
         return keys > 0 || fuller.Keys == 0 ? (newest, at) : throw new TransferException(
             Failure.NoSuchBackup,
             $"the newest time, {HistoryTime.Format(at)}, has no keys, and {HistoryTime.Format(fuller.At)} has "
@@ -67,18 +76,23 @@ sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, Tran
         var after = ranges.Find(range => range.From > time)?.From;
         var gap = line.SelectMany(history => history.Outline.Gaps)
             .FirstOrDefault(one => one.From <= time && time <= one.To);
-        var mixed = after is null ? line[^1].Outline.Mixed : null;
-        var isOnItsWay = after is null && mixed is null && time <= now && now - time < StoredWithin;
+        var isOnItsWay = after is null && time <= now && now - time < StoredWithin;
         var where = time > now ? "in the future"
             : before is null ? "before the history"
             : isOnItsWay ? "not in the store yet"
             : after is null ? "after the end of the history"
             : $"in a gap of the history ({gap?.Cause ?? "the cluster was created anew"})";
         var nearest = new[] { before, after }.OfType<DateTimeOffset>().Select(HistoryTime.Format);
-        var latest = mixed is null ? "" : $". The time latest has later writes, but {mixed.Describe()}";
+        var begun = line.FindLast(history => history.Outline.Ranges[0].From < time);
+        var mixed = begun?.Outline.Mixed is { } last && last.At <= time ? last
+            : begun is not null && time <= now ? FindMixed(begun, time)
+            : null;
+        var other = mixed?.At > before
+            ? $". The id {mixed.Id} has writes until {HistoryTime.Format(mixed.At)}, but {mixed.Describe()}"
+            : "";
         return new TransferException(
             damage?.Reason ?? (isOnItsWay ? Failure.Interrupted : Failure.NoSuchBackup),
             $"time {HistoryTime.Format(time)} is {where}: use the nearest time that can be restored, "
-            + $"{string.Join(" or ", nearest)}{latest}{(damage is null ? "" : $". Also, {damage.Message}")}");
+            + $"{string.Join(" or ", nearest)}{other}{(damage is null ? "" : $". Also, {damage.Message}")}");
     }
 }

@@ -53,7 +53,13 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
         (Info.ClockMilliseconds ?? 0) / 1000,
         CountSuccesses("setslot") + CountSuccesses("addslots") + CountSuccesses("addslotsrange"),
         Node.Slots,
-        SlotSet.Of([.. Node.Importing.Concat(Node.Migrating).Select(open => open.Slot)]));
+        SlotSet.Of([.. OpenSlots.Select(open => open.Slot)]))
+    {
+        Epoch = Node.ConfigEpoch,
+        Peers = string.Join(',', OpenSlots.Select(open => open.Peer).Distinct().Order()),
+    };
+
+    IEnumerable<OpenSlot> OpenSlots => Node.Importing.Concat(Node.Migrating);
 
     public override string ToString() => Address.Name;
 
