@@ -38,7 +38,8 @@ public sealed class RedisBackupController(
             MayBeRead = cluster?.Spec.Backup?.Keep is not null
                 && (caches.Clusters.List().Any(other => BackupPlan.MayRestoreFrom(other, cluster, now))
                     || jobs.OpenRestores.Any(one => BackupPlan.MayRestoreFrom(one, cluster, now) && !IsResting(one))),
-            IsRestoring = secrets.Any(secret => WriteRecord.Read(secret)?.IsRestoring == true),
+            IsRestoring =
+                secrets.Any(secret => WriteRecord.Read(secret) is { IsRestoring: true } or { CatchUp: not null }),
             KeysLostAt = secrets.Max(secret => LossNote.Of(secret)?.At),
         };
         var plan = new BackupPlan(key.Name, cluster, JobSecret.Find(key.Name, secrets), seen, now, place.IsOpenShift);

@@ -262,7 +262,7 @@ public static class Rules
 
     static void Change(ClusterView view, PlanBuilder plan)
     {
-        var transfer = ServeJobs.FindHold(view) ?? KeepFollower.FindHold(view);
+        var transfer = ServeJobs.FindHold(view) ?? KeepFollower.FindHold(view) ?? MarkCatchUp.FindHold(view);
 
         // Reported only if it holds something back: a new operator waits for its first checks too.
         if (plan.Hold is null

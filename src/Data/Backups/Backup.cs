@@ -92,8 +92,11 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
         await using var cluster = await ConnectedCluster.OpenAsync(servers, SystemPorts.Instance, Progress, token);
         using var cut = new Cut(cluster, token);
         Progress.Begin("waiting for servers to fork");
-        var ofStandby = IsOfStandby ? await StandbyCheck.DescribeAsync(cluster, Orders.LostAt, token) : null;
-        await cut.MakeAsync();
+        var ofStandby = IsOfStandby ? await StandbyCheck.CutAsync(cluster, cut, Orders.LostAt, token) : null;
+        if (!IsOfStandby)
+        {
+            await cut.MakeAsync();
+        }
 
         // All at once: each fork lives until it is read, and gives up on a reader that stalls.
         Progress.Begin("copying");

@@ -24,26 +24,32 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
         }
 
         var id = ContentHash.Of($"{record.Run} {catchUp.Since:O}");
+        var needsMarks = catchUp.Stage is CatchUpStage.Closing or CatchUpStage.Copying;
         var steps =
-            from master in catchUp.Stage == CatchUpStage.Opening ? [] : new CatchUpCourse(view, record).Unmarked
+            from master in needsMarks ? new CatchUpCourse(view, record).Unmarked : []
             select new MarkCatchUp(master.Reference, id, master.Server.Info.MaxMemory);
-        var again = TimeSpan.FromSeconds(catchUp.Stage == CatchUpStage.Copying ? 1 : 0.3);
-        var wait = new Wait("Restoring", Describe(view)!, again) { HoldsReady = true };
+        var again = TimeSpan.FromSeconds(catchUp.Stage is CatchUpStage.Preparing or CatchUpStage.Copying ? 1 : 0.3);
+        var wait = new Wait("Restoring", Describe(view)!, again) { HoldsReady = record.HidesKeys };
         return new([.. steps], [wait], []);
     }
+
+    /// <summary>A slot move would take the masters' steps, and keep readers out for as long as it runs.</summary>
+    public static Wait? FindHold(ClusterView view) => WriteState.Of(view).Now.CatchUp?.Stage == CatchUpStage.Closing
+        ? new Wait("Restoring", "changes wait until the masters are marked for a restore", TimeSpan.FromSeconds(1))
+        : null;
 
     /// <summary>Null without a catch-up.</summary>
     public static string? Describe(ClusterView view)
     {
         var record = WriteState.Of(view).Now;
-        var work = record.CatchUp?.Stage switch
+        if (record.CatchUp is null)
         {
-            CatchUpStage.Closing => new CatchUpCourse(view, record).Obstacle ?? "starting",
-            CatchUpStage.Copying => "see the condition Following",
-            CatchUpStage.Opening => "ending",
-            _ => null,
-        };
-        return work is null ? null : $"the source was restored, and clients cannot read until that has arrived: {work}";
+            return null;
+        }
+
+        var clients = record.HidesKeys ? "cannot read until that has arrived" : "still read the keys from before";
+        var work = new CatchUpCourse(view, record).Obstacle is { } obstacle ? $": {obstacle}" : "";
+        return $"the source was restored, and clients {clients}{work}";
     }
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -64,12 +64,12 @@ public sealed record WriteRecord
 
     /// <summary>Whether clients may not even read.</summary>
     [JsonIgnore]
-    public bool HidesKeys => Half is not null || CatchUp is not null;
+    public bool HidesKeys => Half is not null || CatchUp is { Stage: > CatchUpStage.Preparing };
 
     /// <summary>Whether a server that starts lets no client read, until the operator says otherwise.</summary>
     [JsonIgnore]
-    public bool StartsHidden =>
-        HidesKeys || Restore is { IsExact: true, NeedsJob: true, Stage: >= RestoreStage.Preparing };
+    public bool StartsHidden => Half is not null || CatchUp is not null
+        || Restore is { IsExact: true, NeedsJob: true, Stage: >= RestoreStage.Preparing };
 
     [JsonIgnore]
     public bool StartsClosed => IsReadOnly || StartsHidden;

@@ -15,7 +15,7 @@ public static class WindDownRestore
     {
         if (view.Observation.CredentialsSecret is not { } secret
             || ClientUsers.Read(secret) is not { Writes: { } record } stored
-            || (record is { Restore: null, HidesKeys: false } && FindServers(view, ClosedWrites.HidesKeys) is []))
+            || (record is { Restore: null, StartsHidden: false } && FindServers(view, ClosedWrites.HidesKeys) is []))
         {
             return RuleResult.Nothing;
         }

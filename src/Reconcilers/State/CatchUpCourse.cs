@@ -13,51 +13,74 @@ sealed class CatchUpCourse(ClusterView view, WriteRecord record)
     public IEnumerable<Member> Unmarked => Owners.Where(master => _seen.HalfMarked?.Contains(master.Id) == false);
 
     /// <summary>
-    /// Why the follower may not write yet; null if it may. A server that does not answer is not waited for, as a
-    /// standby without one replica must go on following.
+    /// What the next stage waits for; null for nothing. A server that does not answer is not waited for, as a standby
+    /// without one replica must go on following.
     /// </summary>
-    public string? Obstacle =>
-        !view.MastersAgree || _seen.HalfMarked is null ? "not every slot has a master that answers"
-        : view.Members.FirstOrDefault(LetsClientsRead) is { } open ? $"{open} has not closed its users yet"
-        : Unmarked.FirstOrDefault() is { } master ? $"{master} lacks the mark of the restore"
-        : RestoreFacts.FindOldFile(view);
+    public string? Obstacle => record.CatchUp?.Stage switch
+    {
+        CatchUpStage.Copying => "see the condition Following",
+        CatchUpStage.Opening when _seen.HalfMarked is not [] || view.Members.Count == 0 => "removing the marks",
+
+        // A promotion waits for no replica that has lost its link.
+        CatchUpStage.Opening => FindLateReplica((info, master) =>
+            (Follows || info.IsMasterLinkUp) && info.FunctionLibraries > master.FunctionLibraries),
+        _ when !view.MastersAgree || _seen.HalfMarked is null => "not every slot has a master that answers",
+        CatchUpStage.Preparing => RestoreFacts.FindOldFile(view),
+        _ when view.Members.FirstOrDefault(LetsClientsRead) is { } open => $"{open} has not closed its users yet",
+        _ when Unmarked.FirstOrDefault() is { } master => $"{master} lacks the mark of the restore",
+        _ => FindLateReplica((info, master) =>
+            info.IsMasterLinkUp && info.FunctionLibraries < master.FunctionLibraries),
+    };
 
     IEnumerable<Member> Owners => view.Masters.Where(master => !master.Server.Slots.IsEmpty);
 
+    bool IsMarked => Owners.Any(master => _seen.HalfMarked?.Contains(master.Id) == true);
+
     bool Follows => record.Stage == FollowStage.Following;
 
-    DateTimeOffset? Request => Follows && !IsSpecInvalid ? _report?.CatchesUpSince : null;
+    bool CanBegin => Follows && !IsSpecInvalid;
 
-    /// <summary>A replica with more libraries than its master has yet to get the removal of the mark.</summary>
-    bool AreMarksGone => _seen.HalfMarked is [] && view.Members.Count > 0 && !view.Members.Any(replica =>
-        replica.Server is { Info.IsMasterLinkUp: true, Myself.MasterId: { } id }
-        && replica.Server.Info.FunctionLibraries > view.Find(id)?.Server.Info.FunctionLibraries);
-
-    public WriteRecord Advance() => record.CatchUp switch
+    public WriteRecord Advance()
     {
-        var now when Request is { } since && (now?.Since != since || now.Stage == CatchUpStage.Opening) =>
-            record with { CatchUp = new(since, CatchUpStage.Closing) },
-
-        // A shard has come back from a file or a replica of the middle of a catch-up.
-        null when Follows && Owners.Any(master => _seen.HalfMarked?.Contains(master.Id) == true) =>
-            record with { CatchUp = new(_seen.At, CatchUpStage.Copying) },
-        null => record,
-        { Stage: CatchUpStage.Opening } => AreMarksGone ? record with { CatchUp = null } : record,
-        var now when _report is { CatchesUpSince: null } && _report.SyncedAt >= now.Since =>
-            Enter(CatchUpStage.Opening),
-        { Stage: CatchUpStage.Closing } when !Follows || IsSpecInvalid => Enter(CatchUpStage.Opening),
-        { Stage: CatchUpStage.Closing } when Obstacle is null => Enter(CatchUpStage.Copying),
+        var next = FindNext();
+        if (Follows || next is not { MayBeHalf: true })
+        {
+            return record with { CatchUp = next };
+        }
 
         // After a forced promotion, nothing brings the rest.
-        _ when !Follows => record with
+        var half = HalfRestore.Begin(_seen.Cluster, _seen.At, choice: "", undoBackup: null);
+        return record with { CatchUp = null, Half = half with { HasBegun = true } };
+    }
+
+    CatchUp? FindNext() => (record.CatchUp, CanBegin ? _report?.CatchesUpSince : null) switch
+    {
+        // A shard has come back from a file or a replica of the middle of a catch-up.
+        (null or { Stage: CatchUpStage.Preparing }, var request) when Follows && IsMarked =>
+            new(request ?? _report?.At ?? _seen.At, CatchUpStage.Closing) { MayBeHalf = true },
+        (null, { } request) => new(request, CatchUpStage.Preparing),
+        (null, _) => null,
+        (var now, { } request) when now.Since != request || now.Stage == CatchUpStage.Opening => now with
         {
-            CatchUp = null,
-            Half = HalfRestore.Begin(_seen.Cluster, _seen.At, choice: "", undoBackup: null) with { HasBegun = true },
+            Since = request,
+            Stage = now.Stage == CatchUpStage.Preparing ? now.Stage : CatchUpStage.Closing,
         },
-        _ => record,
+        ({ Stage: CatchUpStage.Opening } now, _) => Obstacle is null ? null : now,
+        var (now, _) when HasArrived(now) || (!CanBegin && !now.MayBeHalf) =>
+            now.Stage == CatchUpStage.Preparing ? null : new(now.Since, CatchUpStage.Opening),
+        var (now, _) when Obstacle is not null => now,
+        ({ Stage: CatchUpStage.Preparing } now, _) => now with { Stage = CatchUpStage.Closing },
+        var (now, _) => now with { Stage = CatchUpStage.Copying, MayBeHalf = true },
     };
 
-    WriteRecord Enter(CatchUpStage stage) => record with { CatchUp = record.CatchUp! with { Stage = stage } };
+    bool HasArrived(CatchUp catchUp) => _report is { CatchesUpSince: null } && _report.SyncedAt > catchUp.Since;
+
+    /// <summary>The mark comes before the restored keys and goes after them, so libraries show a lag.</summary>
+    string? FindLateReplica(Func<RedisInfo, RedisInfo, bool> isLate) => (
+        from replica in view.Members
+        where replica.Server.Myself.MasterId is { } id && view.Find(id) is { } master
+            && isLate(replica.Server.Info, master.Server.Info)
+        select $"{replica} is behind its master; if that lasts, delete its pod").FirstOrDefault();
 
     /// <summary>Users that were made by hand cannot be closed. The condition ReadOnly names them.</summary>
     bool LetsClientsRead(Member member) => (member.Server.Users ?? ClientUsers.Open.Users).Any(user =>

@@ -169,13 +169,14 @@ public sealed class WriteState
     WriteRecord Promote(WriteRecord record, bool isForced)
     {
         var source = record.Follow!.SourceName;
+        var part = record.CatchUp is { MayBeHalf: true } ? ", or only in part" : "";
         var loss = Report switch
         {
             null => "the follower has left no report, so any key may be missing",
             { SyncedAt: null } => "the first copy was not complete, so any key may be missing",
             { LacksRestore: true } =>
                 $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost, and a restore of the source "
-                + "had not arrived, or only in part: repeat it here",
+                + $"had not arrived{part}: repeat it here",
             { MayBeMixed: true } =>
                 $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost, and an unfinished copy may have "
                 + "left a mix of old and new keys",

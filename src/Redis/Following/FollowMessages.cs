@@ -114,7 +114,7 @@ public sealed record FollowReport(string Run)
 
     /// <summary>Whether some keys may be older than others.</summary>
     [JsonIgnore]
-    public bool MayBeMixed => LacksRestore || Phase is FollowPhase.Copying or FollowPhase.Scanning;
+    public bool MayBeMixed => CatchesUpSince is not null || Phase is FollowPhase.Copying or FollowPhase.Scanning;
 
     public long LagBytes { get; init; }
 

@@ -1,16 +1,10 @@
-using Slotwise.Data.Backups;
-using Slotwise.Data.Tests.Following;
 using Slotwise.Redis;
 
 namespace Slotwise.Data.Tests.InPlace;
 
 /// <summary>The Job of a RedisRestore on real servers.</summary>
-public sealed class InPlaceTests : IDisposable
+public sealed class InPlaceTests : InPlaceTest
 {
-    readonly TestStore _store = new();
-
-    public void Dispose() => _store.Dispose();
-
     [Theory]
     [InlineData("redis 7.0")]
     [InlineData("redis 8.8", Explicit = true)]
@@ -20,11 +14,11 @@ public sealed class InPlaceTests : IDisposable
         await using var cluster = await LocalCluster.StartAsync(server, shards: 2, replicas: 1);
         await Contents.FillAsync(cluster, seed: 1, hasFieldTtls: server != "redis 7.0", keys: 30);
         await RunAsync(cluster, "SET gone 1", "SET value 1", "SET ttl 1", "SETRANGE large 5000000 x");
-        var backup = await _store.BackUpAsync(cluster);
+        var backup = await Store.BackUpAsync(cluster);
         var good = await Contents.DescribeAsync(cluster.Masters);
         await RunAsync(cluster, "DEL gone", "SET value 2", "EXPIRE ttl 9999", "SET a 1", "SET b 1", "SET  1");
         await cluster.RunOnAsync(0, "FUNCTION", "LOAD", "REPLACE", Contents.Library.Replace("42", "43"));
-        await using var restore = new PlayedOperator(cluster, _store) { HasLateServer = true };
+        await using var restore = new PlayedOperator(cluster, Store) { HasLateServer = true };
 
         var preview = await restore.CheckAsync();
         Assert.Equal(new(backup.Id, Added: 1, Changed: 2, Deleted: 3, Kept: 31), preview with { Warning = null });
@@ -36,8 +30,8 @@ public sealed class InPlaceTests : IDisposable
         Assert.Equal(good, await Contents.DescribeAsync(cluster.Masters));
         Assert.Equal("42", $"{await cluster.RunOnAsync(0, "FCALL", "answer", 0)}");
         Assert.DoesNotContain(true, await MarksAsync(cluster.Nodes.Select(node => node.Connection)));
-        Assert.Equal(backup.Id, (await PreviewAsync(new(cluster, _store))).Source);
-        await RestoreAsync(new(cluster, _store) { Source = restore.Source with { Id = restore.UndoBackup } });
+        Assert.Equal(backup.Id, (await PreviewAsync(new(cluster, Store))).Source);
+        await RestoreAsync(new(cluster, Store) { Source = restore.Source with { Id = restore.UndoBackup } });
         Assert.Equal(bad, await Contents.DescribeAsync(cluster.Masters));
     }
 
@@ -46,22 +40,22 @@ public sealed class InPlaceTests : IDisposable
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
         await RunAsync(cluster, "MSET {a}1 old {a}2 old", "MSET {b}1 old {b}2 old");
-        await _store.BackUpAsync(cluster);
+        await Store.BackUpAsync(cluster);
         await cluster.FlushAsync();
         await RunAsync(cluster, "MSET {a}2 new {a}3 new", "MSET {b}2 new {b}3 new");
-        var lostAt = (await _store.BackUpAsync(cluster)).TakenAt;
+        var lostAt = (await Store.BackUpAsync(cluster)).TakenAt;
         var slot = new KeyChoice(null, null) { Slots = SlotSet.Of(SlotHash.Of("a")) };
 
-        await RestoreAsync(new(cluster, _store) { IsExact = false, Choice = slot, LostAt = lostAt });
+        await RestoreAsync(new(cluster, Store) { IsExact = false, Choice = slot, LostAt = lostAt });
         Assert.Equal("old new new - new new", await ValuesAsync());
         await RunAsync(cluster, "SET slotwise-draft:{b}:1 half");
-        await RestoreAsync(new(cluster, _store) { Choice = new(null, ["{b}*"]), LostAt = lostAt });
+        await RestoreAsync(new(cluster, Store) { Choice = new(null, ["{b}*"]), LostAt = lostAt });
         Assert.Equal(5, await cluster.CountAsync());
         Assert.Equal("old new new old old -", await ValuesAsync());
-        await RestoreAsync(new(cluster, _store) { Choice = slot });
+        await RestoreAsync(new(cluster, Store) { Choice = slot });
         Assert.Equal("- new new old old -", await ValuesAsync());
         var emptySlot = new KeyChoice(null, null) { Slots = SlotSet.Of(1) };
-        var nothing = await RestoreAsync(new(cluster, _store) { IsExact = false, Choice = emptySlot });
+        var nothing = await RestoreAsync(new(cluster, Store) { IsExact = false, Choice = emptySlot });
         Assert.Equal(["the source has none of the chosen keys"], nothing.Warnings);
 
         async Task<string> ValuesAsync()
@@ -83,18 +77,18 @@ public sealed class InPlaceTests : IDisposable
         await cluster.RunAsync("XADD", "kept", "*", "field", noise);
         await RunAsync(cluster, "SETRANGE lost 6000000 x");
         await cluster.RunOnAsync(0, "FUNCTION", "LOAD", Contents.Library);
-        await _store.BackUpAsync(cluster);
+        await Store.BackUpAsync(cluster);
         await RunAsync(cluster, "DEL lost", "DEL key:1");
         await cluster.RunOnAsync(0, "FUNCTION", "LOAD", "REPLACE", Contents.Library.Replace("42", "43"));
-        await using var early = new PlayedOperator(cluster, _store) { IsExact = false };
+        await using var early = new PlayedOperator(cluster, Store) { IsExact = false };
         await early.CheckAsync();
         await cluster.RunOnAsync(0, "CONFIG", "SET", "maxmemory", (await cluster.InfoAsync(0)).UsedMemory + (3 << 20));
 
         await TestStore.FailsAsync(Failure.DoesNotFit, "has room for", early.ApproveAsync());
         await TestStore.FailsAsync(
-            Failure.DoesNotFit, "has room for", PreviewAsync(new(cluster, _store) { IsExact = false }));
+            Failure.DoesNotFit, "has room for", PreviewAsync(new(cluster, Store) { IsExact = false }));
         await RunAsync(cluster, "SET lost small");
-        var result = await RestoreAsync(new(cluster, _store) { IsExact = false });
+        var result = await RestoreAsync(new(cluster, Store) { IsExact = false });
 
         Assert.Equal((1, 2002), (result.Written, await cluster.CountAsync()));
         Assert.Equal(["the function library shop has other code than in the source, and was kept"], result.Warnings);
@@ -108,11 +102,11 @@ public sealed class InPlaceTests : IDisposable
     {
         await using var cluster = await LocalCluster.StartAsync(server);
         var ofModule = TestStore.Rdb([7, 1, .. "k"u8, 0x81, 1, 2, 3, 4, 5, 6, 7, 8, 2, 1, 0]);
-        var source = new RestoreSource(_store.Store, null) { Files = [_store.Add(ofModule).Stored.Name] };
+        var source = new RestoreSource(Store.Store, null) { Files = [Store.Add(ofModule).Stored.Name] };
         await FillUpAsync(cluster);
 
         await TestStore.FailsAsync(
-            Failure.UnsupportedData, "cannot load", PreviewAsync(new(cluster, _store) { Source = source }));
+            Failure.UnsupportedData, "cannot load", PreviewAsync(new(cluster, Store) { Source = source }));
     }
 
     [Theory(Explicit = true)]
@@ -124,10 +118,10 @@ public sealed class InPlaceTests : IDisposable
         await cluster.FillAsync(2000, isMixed: true);
         await RunAsync(cluster, "SETRANGE  5000000 x", "HSET some a 1 b 2", "HSET all a 1");
         await RunAsync(cluster, "HEXPIRE some 4 FIELDS 1 a", "HEXPIRE all 4 FIELDS 1 a");
-        await _store.BackUpAsync(cluster);
+        await Store.BackUpAsync(cluster);
         await LocalCluster.UntilAsync(HaveExpiredAsync);
         var good = await Contents.DescribeAsync(cluster.Masters);
-        await using var restore = new PlayedOperator(cluster, _store);
+        await using var restore = new PlayedOperator(cluster, Store);
         await StopHalfwayAsync(restore, cluster);
 
         await Task.WhenAll(restore.StartPod(), restore.StartPod());
@@ -145,25 +139,25 @@ public sealed class InPlaceTests : IDisposable
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
         await RunAsync(cluster, "SET small 1");
-        var small = new RestoreSource(_store.Store, null) { Id = (await _store.BackUpAsync(cluster)).Id };
+        var small = new RestoreSource(Store.Store, null) { Id = (await Store.BackUpAsync(cluster)).Id };
         await RunAsync(cluster, "SETRANGE large 9000000 x");
-        var large = await _store.BackUpAsync(cluster);
+        var large = await Store.BackUpAsync(cluster);
         await cluster.RunOnAsync(0, "CONFIG", "SET", "maxmemory", 6_000_000);
 
-        await TestStore.FailsAsync(Failure.DoesNotFit, "has room for", PreviewAsync(new(cluster, _store)));
+        await TestStore.FailsAsync(Failure.DoesNotFit, "has room for", PreviewAsync(new(cluster, Store)));
         await TestStore.FailsAsync(
-            Failure.DoesNotFit, "has room for", PreviewAsync(new(cluster, _store) { Choice = new(null, ["s*"]) }));
+            Failure.DoesNotFit, "has room for", PreviewAsync(new(cluster, Store) { Choice = new(null, ["s*"]) }));
         await TestStore.FailsAsync(
             Failure.NothingChosen,
             "matches no key",
-            PreviewAsync(new(cluster, _store) { IsExact = false, Choice = new(null, ["x*"]) }));
-        await File.AppendAllTextAsync(_store.PathOf(large), "damage");
-        await TestStore.FailsAsync(Failure.BadFile, large.Id, PreviewAsync(new(cluster, _store)));
-        var wiping = await PreviewAsync(new(cluster, _store) { Source = small, Choice = new(null, ["l*"]) });
+            PreviewAsync(new(cluster, Store) { IsExact = false, Choice = new(null, ["x*"]) }));
+        await File.AppendAllTextAsync(Store.PathOf(large), "damage");
+        await TestStore.FailsAsync(Failure.BadFile, large.Id, PreviewAsync(new(cluster, Store)));
+        var wiping = await PreviewAsync(new(cluster, Store) { Source = small, Choice = new(null, ["l*"]) });
         Assert.Contains("delete 1 and keep 0; the source has none of the chosen keys", wiping.Describe());
         Assert.Equal(2, await cluster.CountAsync());
 
-        await RestoreAsync(new(cluster, _store) { Source = small });
+        await RestoreAsync(new(cluster, Store) { Source = small });
         Assert.Equal((1, 6_000_000), (await cluster.CountAsync(), (await cluster.InfoAsync(0)).MaxMemory));
     }
 
@@ -172,10 +166,10 @@ public sealed class InPlaceTests : IDisposable
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0", shards: 1, replicas: 1);
         await RunAsync(cluster, "RPUSH jobs a b");
-        await _store.BackUpAsync(cluster);
+        await Store.BackUpAsync(cluster);
         var good = await Contents.DescribeAsync(cluster.Masters);
         await RunAsync(cluster, "DEL jobs", "SET bad 1");
-        await using var restore = new PlayedOperator(cluster, _store);
+        await using var restore = new PlayedOperator(cluster, Store);
         await restore.SetUserAsync("app", "on >app ~* +@all");
         await using var worker = await cluster.Nodes[0].Server.ConnectAsync(new("app", "app"));
         await using var reader = await cluster.Nodes[0].Server.ConnectAsync(new("app", "app"));
@@ -197,88 +191,18 @@ public sealed class InPlaceTests : IDisposable
     }
 
     [Fact(Explicit = true)]
-    public async Task A_standby_keeps_its_keys_during_half_a_restore_and_gets_the_whole()
-    {
-        await using var cluster = await LocalCluster.StartAsync("redis 7.0");
-        await RunAsync(cluster, "SET good 1");
-        await _store.BackUpAsync(cluster);
-        await RunAsync(cluster, "DEL good", "SET bad 1");
-        await using var restore = new PlayedOperator(cluster, _store);
-        await restore.SetUserAsync("app", "on >app ~* +@all");
-        await using var standby = await Standby.MakeAsync(cluster.Endpoint, shards: 1);
-        standby.Source = standby.Source with { Login = new("app", "app") };
-        await standby.Start().CatchUpAsync();
-
-        await StopHalfwayAsync(restore, cluster);
-
-        await standby.AwaitAsync(report => report.SyncedAt < report.SawRestoreAt);
-        Assert.Equal("1", await standby.GetAsync("bad"));
-        await restore.StartPod();
-        var refused = await standby.AwaitAsync(report => report.Problem?.Contains("refuses reads") == true);
-        Assert.Null(refused.CatchesUpSince);
-        await restore.SetUserAsync("app", "~* +@all");
-        await standby.ClearRestoreAsync();
-        Assert.Null((await standby.AssertEqualsAsync(cluster)).CatchesUpSince);
-    }
-
-    [Theory(Explicit = true)]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_standby_notices_a_restore_that_it_missed_and_is_not_backed_up_meanwhile(bool needsCopy)
-    {
-        await using var cluster = await LocalCluster.StartAsync("redis 7.0");
-        await RunAsync(cluster, "SET good 1");
-        await _store.BackUpAsync(cluster);
-        await using var standby = await Standby.MakeAsync(cluster.Endpoint, shards: 1);
-        await RunAsync(cluster, "SET bad 1");
-        await standby.Start().CatchUpAsync();
-
-        await standby.KillAsync();
-        await RestoreAsync(new(cluster, _store));
-        await cluster.RunOnAsync(0, needsCopy ? ["DEBUG", "CHANGE-REPL-ID"] : ["PING"]);
-        standby.Start();
-        if (needsCopy)
-        {
-            // Readers stay while the follower waits for its user.
-            var asking = await standby.AwaitAsync(Failure.SourceLostKeys);
-            Assert.Null(asking.CatchesUpSince);
-            standby.Orders = new() { Approval = asking.Question };
-        }
-
-        await standby.AwaitAsync(report => report.At - report.CatchesUpSince > TimeSpan.FromSeconds(2));
-        Assert.Equal("1", await standby.GetAsync("bad"));
-        await standby.ClearRestoreAsync();
-        await standby.AssertEqualsAsync(cluster);
-
-        // A later follower knows that restore.
-        await standby.KillAsync();
-        await standby.Start().CatchUpAsync();
-
-        // As for a link to a replica that the Job cannot reach.
-        await cluster.Masters.First().ExecuteAsync([HalfMark.Write, new("DEL", "good")]);
-        await standby.AwaitAsync(report => report is { MayBeMixed: true, Reason: not null });
-        Assert.Equal("1", await standby.GetAsync("good"));
-        var backup = new Backup(standby.Cluster.ListAsync, _store.Store, "dr", TestStore.Owner) { IsOfStandby = true };
-        await TestStore.FailsAsync(Failure.ClusterIncomplete, "only a part", backup.RunAsync(default));
-        await cluster.Masters.First().ExecuteAsync(HalfMark.Remove);
-        await standby.ClearRestoreAsync();
-        await standby.AwaitAsync(report => !report.MayBeMixed);
-        Assert.Null(await standby.GetAsync("good"));
-    }
-
-    [Fact(Explicit = true)]
     public async Task Files_that_have_changed_since_the_approval_are_not_restored()
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
         var expired = new byte[] { 252, 1, 0, 0, 0, 0, 0, 0, 0, 0, 1, (byte)'e', 1, 1 };
-        var name = _store.Add(TestStore.Rdb([.. expired, 0, 1, (byte)'k', 1, (byte)'1'])).Stored.Name;
+        var name = Store.Add(TestStore.Rdb([.. expired, 0, 1, (byte)'k', 1, (byte)'1'])).Stored.Name;
         await RunAsync(cluster, "SET e renewed");
-        var source = new RestoreSource(_store.Store, null) { Files = [name] };
-        await using var restore = new PlayedOperator(cluster, _store) { Source = source };
+        var source = new RestoreSource(Store.Store, null) { Files = [name] };
+        await using var restore = new PlayedOperator(cluster, Store) { Source = source };
 
         Assert.EndsWith("delete 1 and keep 0; 1 key has expired since", (await restore.CheckAsync()).Describe());
         await restore.ApproveAsync();
-        await File.WriteAllBytesAsync(Path.Combine(_store.Root, name), TestStore.Rdb());
+        await File.WriteAllBytesAsync(Path.Combine(Store.Root, name), TestStore.Rdb());
 
         await TestStore.FailsAsync(Failure.SourceChanged, "was approved", restore.StartPod());
         Assert.Equal((1, "1"), (await cluster.CountAsync(), (await cluster.RunAsync("GET", "k")).AsText()));
@@ -289,18 +213,18 @@ public sealed class InPlaceTests : IDisposable
     {
         await using var cluster = await LocalCluster.StartAsync("redis 8.8");
         await using var spare =
-            await LocalCluster.StartServerAsync("redis 8.8", "--cluster-enabled", "no", "--dir", _store.Root);
+            await LocalCluster.StartServerAsync("redis 8.8", "--cluster-enabled", "no", "--dir", Store.Root);
         await RunAsync(cluster, "VADD vectors VALUES 2 1 2 a");
         var noise = new byte[2 << 20];
         new Random(1).NextBytes(noise);
         byte[] large = [0, 1, .. "l"u8, 0x80, 0, 0x20, 0, 0, .. noise];
-        var withMetadata = _store.Add(TestStore.Rdb([243, 0, 0, 1, .. "k"u8, 1, .. "1"u8, .. large])).Stored.Name;
-        var backup = await _store.BackUpAsync(cluster);
-        var source = new RestoreSource(_store.Store, null) { Files = [backup.Id, withMetadata] };
+        var withMetadata = Store.Add(TestStore.Rdb([243, 0, 0, 1, .. "k"u8, 1, .. "1"u8, .. large])).Stored.Name;
+        var backup = await Store.BackUpAsync(cluster);
+        var source = new RestoreSource(Store.Store, null) { Files = [backup.Id, withMetadata] };
         await RunAsync(cluster, "VADD vectors VALUES 2 3 1 b", "SET k 2");
         await FillUpAsync(cluster);
         await using var restore =
-            new PlayedOperator(cluster, _store) { Source = source, Loader = new(spare.Endpoint, _store.Root) };
+            new PlayedOperator(cluster, Store) { Source = source, Loader = new(spare.Endpoint, Store.Root) };
 
         Assert.Equal(2, (await restore.CheckAsync()).Changed);
         await restore.ApproveAsync();
@@ -308,7 +232,7 @@ public sealed class InPlaceTests : IDisposable
         Assert.Equal("1 1", $"{await cluster.RunAsync("VCARD", "vectors")} {await cluster.RunAsync("GET", "k")}");
         await RunAsync(cluster, "DEL k");
         var added =
-            await RestoreAsync(new(cluster, _store) { IsExact = false, Source = source, Loader = restore.Loader });
+            await RestoreAsync(new(cluster, Store) { IsExact = false, Source = source, Loader = restore.Loader });
         Assert.Equal((1, 2), (added.Written, added.Kept));
     }
 
@@ -317,22 +241,14 @@ public sealed class InPlaceTests : IDisposable
     {
         await using var cluster = await LocalCluster.StartAsync(
             "redis 7.0", shards: 1, replicas: 0, "--maxmemory", "12mb", "--maxmemory-policy", "allkeys-lru");
-        var empty = new RestoreSource(_store.Store, null) { Id = (await _store.BackUpAsync(cluster)).Id };
+        var empty = new RestoreSource(Store.Store, null) { Id = (await Store.BackUpAsync(cluster)).Id };
         await cluster.FillAsync(80_000);
-        var full = await _store.BackUpAsync(cluster);
+        var full = await Store.BackUpAsync(cluster);
 
-        await RestoreAsync(new(cluster, _store));
+        await RestoreAsync(new(cluster, Store));
         Assert.InRange(await cluster.CountAsync(), full.Keys * 8 / 10, full.Keys);
-        await RestoreAsync(new(cluster, _store) { Source = empty });
+        await RestoreAsync(new(cluster, Store) { Source = empty });
         Assert.Equal(0, await cluster.CountAsync());
-    }
-
-    static async Task RunAsync(LocalCluster cluster, params string[] commands)
-    {
-        foreach (var command in commands)
-        {
-            await cluster.RunAsync([.. command.Split(' ')]);
-        }
     }
 
     static async Task FillUpAsync(LocalCluster cluster)
@@ -349,37 +265,6 @@ public sealed class InPlaceTests : IDisposable
         await using (restore)
         {
             return await restore.CheckAsync();
-        }
-    }
-
-    static async Task<ImportResult> RestoreAsync(PlayedOperator restore)
-    {
-        await using (restore)
-        {
-            await restore.CheckAsync();
-            return await restore.ApproveAsync();
-        }
-    }
-
-    /// <summary>Another backup becomes the latest, and the store fails once the keys are deleted.</summary>
-    async Task StopHalfwayAsync(PlayedOperator restore, LocalCluster cluster)
-    {
-        var isBroken = false;
-        restore.Source = restore.Source with { Store = new WatchedStore(_store.Store, _ => FailIfBroken()) };
-        await restore.CheckAsync();
-        await _store.BackUpAsync(cluster);
-        await restore.SetUserAsync("app", HalfMark.Denial);
-        isBroken = true;
-        await TestStore.FailsAsync(Failure.StoreRefused, "broken", restore.ApproveAsync());
-        isBroken = false;
-        Assert.Equal(0, await cluster.CountAsync());
-
-        void FailIfBroken()
-        {
-            if (isBroken)
-            {
-                throw new TransferException(Failure.StoreRefused, "broken");
-            }
         }
     }
 }

@@ -131,7 +131,7 @@ public sealed class RestoreInPlaceTests(KubernetesFixture kubernetes) : BackupTe
 
         async Task<TestCluster> FollowAsync(string name, string source, int replicas)
         {
-            var standby = new TestCluster(Kubernetes, cluster.Namespace, name);
+            var standby = new TestCluster(Kubernetes, name, cluster.Namespace);
             await standby.ApplyAsync(1, replicas, $"follow: {{cluster: {source}}}");
             await standby.WaitForConditionAsync("Following", "Streaming");
             await standby.WaitUntilReadyAsync();
@@ -145,7 +145,7 @@ public sealed class RestoreInPlaceTests(KubernetesFixture kubernetes) : BackupTe
             List<(DateTime At, string Values)> seen = [];
             for (var end = DateTime.UtcNow + Patience; seen is not [.., (_, "good")] && DateTime.UtcNow < end;)
             {
-                var reply = await client.ExecuteAsync(read);
+                var reply = (await client.ExecuteAsync([read]))[0];
                 var values = reply.IsError ? [reply.ErrorCode] : reply.Items.ToArray().Select(one => one.AsText());
                 seen.Add((DateTime.UtcNow, string.Join('+', values.Distinct())));
                 await Task.Delay(10);

@@ -14,6 +14,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
 
     readonly FollowBoard _board = context.Board;
     readonly CancellationToken _token = context.Token;
+    readonly SourceRestore _restore = new(context, state);
     bool _needsCopy;
     DateTimeOffset _copiedAt;
 
@@ -44,7 +45,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         var began = context.Now;
         using var master = context.Connect(state.Shard);
         Safeguards.AssertIsAnother(context, master);
-        SourceRestore.AssertIsOver(context, master);
+        _restore.AssertIsOver(master);
         state.NoteProcess(master.Info.RunId);
         var marks = new SlotMarks(context.Target.Router, context.Target.Lineup, master.Choice, _token);
         var slots = _board.Hold(state, master.Slots);
@@ -57,7 +58,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         marks.LoadCheckpoint(slots);
         if (Resume(master, marks, slots) is { } resumed)
         {
-            SourceRestore.AwaitClearance(context, master);
+            _restore.AwaitClearance(master);
             Stream(master, marks, resumed);
             return;
         }
@@ -153,7 +154,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
             throw state.Problem ?? new(Failure.Interrupted, $"{master.Server} needs one copy after the other");
         }
 
-        SourceRestore.AwaitClearance(context, master);
+        _restore.AwaitClearance(master);
         var wasFull = state.Problem?.Reason == Failure.DoesNotFit;
         state.NoteCopyDue(master.KeysInDatabase);
         copies.Wait(_token);
@@ -195,7 +196,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         state.NoteCopyBegun();
 
         // The copy may have waited for its turn during a whole restore.
-        SourceRestore.AwaitClearance(context, master);
+        _restore.AwaitClearance(master);
         _needsCopy = false;
         var reading = new WholeCopy(_board, state, master, slots, _token);
         var stale = marks.Where(slots, mark => hasStream || mark.IsProof || mark.History != master.History);

@@ -133,7 +133,12 @@ sealed class Replay : IDisposable
     {
         if (translation.BeginsRestore)
         {
-            SourceRestore.AwaitClearance(_context, _master, isInStream: true);
+            var restore = new SourceRestore(_context, _feed);
+            restore.NoteMarkInStream(_master);
+            restore.AwaitClearance(_master);
+
+            // A checkpoint is due, so that a later follower does not meet this mark.
+            _checkpoint = (default, _log.Offset, SlotSet.Empty);
         }
 
         _lacksFunctions |= translation.ChangesFunctions;

@@ -8,84 +8,107 @@ namespace Slotwise.Data.Following.Feeds;
 /// An exact restore of the source. The cluster keeps the keys from before until that restore has ended, and catches up
 /// only while its own clients cannot read.
 /// </summary>
-static class SourceRestore
+sealed class SourceRestore(FollowContext context, FeedState feed)
 {
     /// <summary>A master that came back from an old file has the trace of an earlier restore.</summary>
     const int MostKnown = 8;
+
+    const string WaitsForFeeds = "the source was restored, and not all of its masters can be followed yet";
+
+    const string WaitsForOperator =
+        "the source was restored, and the follower waits for the operator: see the condition Restoring";
 
     static readonly TimeSpan HiddenWithin = TimeSpan.FromSeconds(30);
 
     /// <summary>Every follower may run one of these, except while a restore keeps clients out.</summary>
     static readonly RedisCommand[] Reads = [new("PEXPIRETIME", FollowKeys.Report), new("SCAN", 0, "COUNT", 1)];
 
-    /// <param name="isInStream">Whether the stream has a mark, which may be newer than the master's INFO.</param>
-    public static void AssertIsOver(FollowContext context, SourceMaster master, bool isInStream = false)
+    readonly FollowBoard _board = context.Board;
+
+    public void AssertIsOver(SourceMaster master)
     {
-        if (isInStream || master.Info.FunctionLibraries > 0)
+        if (master.Info.FunctionLibraries > 0)
         {
-            ReadMarks(context, master);
+            ReadMarks(master);
         }
 
-        if (context.Board.Report.LacksRestore && master.Server.Send(Reads, context.Token).All(one => one.IsForbidden()))
+        if (_board.Report.LacksRestore && master.Server.Send(Reads, context.Token).All(reply => reply.IsForbidden()))
         {
-            throw new TransferException(
-                Failure.Interrupted, $"{master.Server} refuses reads: following goes on when its restore has ended");
+            throw Interrupted($"{master.Server} refuses reads: following goes on when its restore has ended");
         }
+    }
+
+    /// <summary>A known restore counts again here, as a shard may have come back from an older file.</summary>
+    public void NoteMarkInStream(SourceMaster master)
+    {
+        Note();
+        ReadMarks(master);
     }
 
     /// <summary>
-    /// Returns when no reader would see half a restore. It comes last before keys change, so that readers stay while
-    /// the follower waits for anything else.
+    /// Returns when no reader would see half a restore. Readers stay until every feed has come this far, so a follower
+    /// that waits for its user or its source keeps nobody out.
     /// </summary>
-    public static void AwaitClearance(FollowContext context, SourceMaster master, bool isInStream = false)
+    public void AwaitClearance(SourceMaster master)
     {
-        AssertIsOver(context, master, isInStream);
-        if (context.Board.Report.LacksRestore)
+        AssertIsOver(master);
+        if (IsCleared())
         {
-            AwaitHidden(context);
+            return;
         }
+
+        for (var end = context.Now + HiddenWithin; !IsCleared(); context.Sleep(TimeSpan.FromMilliseconds(100)))
+        {
+            var isRequested = _board.Report.CatchesUpSince is not null;
+            var wait = Interrupted(isRequested ? WaitsForOperator : WaitsForFeeds);
+            feed.NoteWait(isWaiting: true, isRequested ? wait : null);
+            if (_board.Feeds.All(one => one.IsRetired || one.CanCatchUp))
+            {
+                Request();
+            }
+
+            if (context.Now > end)
+            {
+                throw wait;
+            }
+        }
+
+        feed.NoteWait(isWaiting: false, problem: null);
     }
 
-    static void ReadMarks(FollowContext context, SourceMaster master)
+    static TransferException Interrupted(string message) => new(Failure.Interrupted, message);
+
+    bool IsCleared() => _board.Report is var report
+        && (!report.LacksRestore || (report.CatchesUpSince is { } since && since == _board.Orders.HiddenFor));
+
+    void Request()
+    {
+        var now = context.Now;
+        _board.Change(report => report is { LacksRestore: true, CatchesUpSince: null }
+            ? report with { CatchesUpSince = now, SawRestoreAt = now }
+            : report);
+    }
+
+    void Note() => _board.Change(report => report with { SawRestoreAt = context.Now });
+
+    void ReadMarks(SourceMaster master)
     {
         var libraries = Libraries.Read(master.Server, context.Token);
         if (libraries.Codes.ContainsKey(HalfMark.Library))
         {
-            context.Board.Change(report => report with { SawRestoreAt = context.Now });
-            throw new TransferException(
-                Failure.Interrupted, $"{master.Server} holds half a restore: following goes on when that has ended");
+            Note();
+            throw Interrupted($"{master.Server} holds half a restore: following goes on when that has ended");
         }
 
         if (libraries.LastRestore is { } id)
         {
-            context.Board.Change(report => report.KnownRestores?.Contains(id) == true ? report : report with
+            _board.Change(report => report.KnownRestores?.Contains(id) == true ? report : report with
             {
                 KnownRestores = [.. (report.KnownRestores ?? []).TakeLast(MostKnown - 1), id],
 
-                // A first copy has no keys from before.
+                // A first copy is partial anyway, and the cluster is not ready until its end.
                 SawRestoreAt = report.SyncedAt is null ? report.SawRestoreAt : context.Now,
             });
-        }
-    }
-
-    static void AwaitHidden(FollowContext context)
-    {
-        var board = context.Board;
-        var began = context.Now;
-        board.Change(report => report is { LacksRestore: true, CatchesUpSince: null }
-            ? report with { CatchesUpSince = began, SawRestoreAt = context.Now }
-            : report);
-        while (board.Report.CatchesUpSince is { } since && since != board.Orders.HiddenFor)
-        {
-            if (context.Now - began > HiddenWithin)
-            {
-                throw new TransferException(
-                    Failure.Interrupted,
-                    "the source was restored, and the operator has not stopped this cluster's readers yet: check that "
-                    + "the operator runs, and that the cluster is not paused");
-            }
-
-            context.Sleep(TimeSpan.FromMilliseconds(100));
         }
     }
 }

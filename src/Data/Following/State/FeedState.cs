@@ -14,6 +14,7 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
     readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(token);
     (long Applied, long Known) _offsets;
     (int? Slot, DateTimeOffset Since) _open;
+    bool _isWaiting;
 
     public SourceShard Shard { get; private set; } = shard;
 
@@ -30,6 +31,9 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
     public string? History => Problem is null or { MayPass: true } && !IsRetired ? Link?.History : null;
 
     public TransferException? Problem { get; private set; }
+
+    /// <summary>Whether it streams, or only waits until the cluster's readers are kept out.</summary>
+    public bool CanCatchUp => _isWaiting || (Problem is null && Link is not null);
 
     /// <summary>Since the last progress.</summary>
     public int Failures { get; private set; }
@@ -111,8 +115,15 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
             : master.MissingChoice;
     }
 
+    public void NoteWait(bool isWaiting, TransferException? problem)
+    {
+        _isWaiting = isWaiting;
+        Problem = problem;
+    }
+
     public void NoteFailure(TransferException problem)
     {
+        _isWaiting = false;
         Problem = problem;
         Failures++;
         Progress.Begin("");

@@ -71,6 +71,10 @@ public sealed class CatchUpTests
     public void Force_serves_half_a_restore_only_when_the_user_accepts_it()
     {
         StopHalfway();
+
+        // A follower whose report was rolled back asks anew.
+        Report(isWhole: false);
+        _world.RunUntil(() => Record!.CatchUp!.Since == _request);
         Force();
         _world.RunUntil(() => _world.Condition("Following").Reason == "HalfRestored");
         var word = _world.Condition("Following").Message!.Split('=')[^1];
@@ -84,12 +88,15 @@ public sealed class CatchUpTests
         AssertReadable(takesWrites: true);
     }
 
-    [Fact]
+    [Theory]
     [Trait("Suite", "Long")]
-    public void Force_before_the_order_serves_the_keys_from_before()
+    [InlineData(CatchUpStage.Preparing)]
+    [InlineData(CatchUpStage.Closing)]
+    public void Force_before_the_order_serves_the_keys_from_before(CatchUpStage stage)
     {
         Report(isWhole: false);
-        _world.RunUntil(() => Record!.CatchUp is not null);
+        _world.RunUntil(() => Record!.CatchUp?.Stage == stage, within: 300);
+        Assert.True(stage == CatchUpStage.Closing || _world.Servers.All(server => server.Users!.LetClientsRead));
 
         Force();
 
@@ -109,6 +116,19 @@ public sealed class CatchUpTests
 
         Report(isWhole: true);
 
+        AssertReadable(takesWrites: false);
+    }
+
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void A_standby_that_lacks_room_can_grow_meanwhile()
+    {
+        StopHalfway();
+
+        _world.Change(spec => spec with { Shards = 3 });
+
+        _world.RunUntil(() => _world.Servers.All(server => server.View.Slots.Count <= 5462), within: 300);
+        Report(isWhole: true);
         AssertReadable(takesWrites: false);
     }
 
@@ -142,7 +162,7 @@ public sealed class CatchUpTests
     {
         var now = _world.Simulator.Time.GetUtcNow();
         _request = isWhole ? null : now;
-        _isHalf = false;
+        _isHalf &= !isWhole;
         var report = new FollowReport(Record!.Run!)
         {
             At = now,

@@ -100,7 +100,8 @@ public sealed class FollowingTests
         Report(phase, change: report => report with { SawRestoreAt = report.At.AddSeconds(restoredAfter) });
 
         Await("Following", "FollowerSilent");
-        Assert.Contains("may have a mix of keys", _world.Condition("Following").Message);
+        var state = phase == FollowPhase.Copying ? "may have a mix of keys" : "has all writes until";
+        Assert.Contains(state, _world.Condition("Following").Message);
         Promote(Promotion.Force);
         AssertRests(takesWrites: true);
         Assert.Contains(words, _world.Condition("Following").Message);
