@@ -80,6 +80,7 @@ public sealed class HistoryDecisionTests
     [InlineData(true, 0, "0-9", "9")]
     [InlineData(false, 100, "0-8", "9")]
     [InlineData(false, 104, "0-7", "7")]
+    [InlineData(true, 101, "1-9", "9")]
     [InlineData(true, 105, "0-7", "7")]
     [InlineData(false, 113, "0-19", "9")]
     [InlineData(true, 113, "0-19", "9", 600)]
@@ -102,7 +103,9 @@ public sealed class HistoryDecisionTests
         var before = new SlotAccount("", 0, 0, SlotSet.FromRange(0, 9), SlotSet.Of(9));
 
         Assert.False((before with { Commands = 1, Peers = "promoted" }).MayHaveRegainedSince(before));
-        Assert.True((before with { Commands = 2, Owned = SlotSet.Of(8, 9), Epoch = 1 }).MayHaveRegainedSince(before));
+        var fewer = before with { Commands = 2, Owned = SlotSet.FromRange(1, 9) };
+        Assert.False(fewer.MayHaveRegainedSince(before));
+        Assert.True((fewer with { Epoch = 1 }).MayHaveRegainedSince(before));
     }
 
     [Theory]

@@ -154,11 +154,26 @@ public sealed class HistoryTrapTests
     }
 
     [Fact(Explicit = true)]
-    public async Task On_Redis_7_0_a_restore_reports_keys_that_only_a_replica_had_when_the_history_began()
+    public async Task On_Redis_7_0_a_replica_with_keys_that_its_master_dropped_earlier_gives_no_base()
     {
         await using var rig = await ArchiveRig.StartAsync("redis 7.0", shards: 2, replicas: 1);
         await rig.Cluster.RunAsync("SET", "b", 1);
         await TakeAndReturnAsync(rig, "b", raisesEpoch: false);
+
+        Assert.Empty(rig.ReadKeys(await rig.Start().AwaitSecondAsync()));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task On_Redis_7_0_a_restore_reports_the_keys_of_a_return_whose_commands_were_wiped()
+    {
+        await using var rig = await ArchiveRig.StartAsync("redis 7.0", shards: 2);
+        await rig.Cluster.RunAsync("SET", "b", 1);
+        await rig.Cluster.RunOnAsync(0, "CONFIG", "RESETSTAT");
+        var archiver = rig.Start();
+        await archiver.AwaitSecondAsync();
+        await archiver.StopAsync();
+        await TakeAndReturnAsync(rig, "b", raisesEpoch: false);
+        await rig.Cluster.RunOnAsync(0, "CONFIG", "RESETSTAT");
 
         var second = await rig.Start().AwaitSecondAsync();
 
@@ -202,6 +217,9 @@ public sealed class HistoryTrapTests
         await rig.Cluster.RunOnAsync(1, "CLUSTER", "SETSLOT", slot, "NODE", taker);
         await rig.AwaitOwnerAsync(0, SlotSet.Of(slot), taker);
         await rig.Cluster.RunOnAsync(1, "CLUSTER", "SETSLOT", slot, "NODE", owner);
+
+        // A claim that is still on its way would take the slot again.
+        await Task.Delay(500);
         await rig.Cluster.RunOnAsync(0, "CLUSTER", raisesEpoch ? "BUMPEPOCH" : "MYID");
         await rig.Cluster.RunOnAsync(0, "CLUSTER", "SETSLOT", slot, "NODE", owner);
     }

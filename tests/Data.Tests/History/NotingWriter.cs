@@ -89,13 +89,18 @@ sealed class NotingWriter : IAsyncDisposable
         _turn.Dispose();
     }
 
+    static long ExpiryAfter(int writes) => Contents.Future + (writes * 60_000L);
+
     static async Task<int> CountWritesAsync(LocalCluster restored, string key)
     {
         if (key[0] is 'c' or 'r')
         {
             var count = int.Parse((await restored.RunAsync("GET", key)).AsText() ?? "0", null);
-            var expiry = count == 0 ? -2 : key[0] == 'c' ? -1 : Contents.Future + count;
-            Assert.Equal($"{expiry}", (await restored.RunAsync("PEXPIRETIME", key)).AsText());
+            var expiry = count == 0 ? -2 : key[0] == 'c' ? -1 : ExpiryAfter(count);
+            var found = long.Parse((await restored.RunAsync("PEXPIRETIME", key)).AsText()!, null);
+
+            // MIGRATE sends the time that is left, so a move shifts an expiry by its own duration.
+            Assert.InRange(Math.Abs(found - expiry), 0, expiry > 0 ? 1000 : 0);
             return count;
         }
 
@@ -116,7 +121,7 @@ sealed class NotingWriter : IAsyncDisposable
                 await NoteAsync($"counter:{{{lane}}}", key => new("INCR", key));
                 await NoteAsync($"list:{{{lane}}}", key => new("RPUSH", key, number));
                 await NoteAsync($"stream:{lane}", key => new("XADD", key, "*", "number", number));
-                await NoteAsync($"renewed:{lane}", key => new("EVAL", Renew, 1, key, Contents.Future + number));
+                await NoteAsync($"renewed:{lane}", key => new("EVAL", Renew, 1, key, ExpiryAfter(number)));
                 await Task.Delay(5);
             }
         }

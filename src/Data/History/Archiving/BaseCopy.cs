@@ -11,6 +11,9 @@ namespace Slotwise.Data.History.Archiving;
 /// <summary>Copies one shard into the store as a backup does, on a connection that carries no stream.</summary>
 sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
 {
+    const int Comparisons = 5;
+
+    static readonly TimeSpan CatchesUpWithin = TimeSpan.FromSeconds(1);
     static readonly TimeSpan CleansUpWithin = TimeSpan.FromSeconds(5);
 
     int _number;
@@ -35,7 +38,10 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
             }
 
             var clean = sample.DropsSilently ? ListClean(replicas, sample, chain, token) : replicas;
-            var shard = new Shard(master, sample.Node, clean);
+            var whole = new Shard(master, sample.Node, clean);
+            var shard = sample.DropsSilently
+                ? new Shard(master, sample.Node, clean.FindAll(replica => !HasMoreKeys(whole, replica, token)))
+                : whole;
             var source = CopySources.Choose(shard);
 
             // From here on, the source has all that is in closed segments.
@@ -49,6 +55,20 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
         {
             replicas.ForEach(replica => replica.Dispose());
         }
+    }
+
+    /// <summary>Shows keys that the master dropped unseen. Clients go on, so one comparison may err.</summary>
+    static bool HasMoreKeys(Shard shard, Server replica, CancellationToken token)
+    {
+        var surpluses = Enumerable.Range(0, Comparisons).Select(_ =>
+        {
+            var before = Count(shard.Master);
+            return shard.TryCatchUpAsync(replica, CatchesUpWithin, token).Await()
+                && Count(replica) > Math.Max(before, Count(shard.Master));
+        });
+        return surpluses.Count(hasMore => hasMore) > Comparisons / 2;
+
+        long Count(Server server) => server.Ask(ServerCommands.Info("keyspace"), token).KeyCount;
     }
 
     /// <summary>A replica keeps the keys that its master has dropped silently, also when their slot returns.</summary>

@@ -31,9 +31,9 @@ sealed record SlotAccount(string Process, long At, long Commands, SlotSet Owned,
         var run = Commands - before.Commands;
 
         // A slot that was taken by force has cost no command, and must not explain the return of another.
-        var hasClaimedOwn = Epoch > before.Epoch && Owned.IsSubsetOf(before.Owned);
-        return run < 0 || run > explained + redirected
-            || (run > 0 && (hasClaimedOwn || (!isWatched && run != explained)));
+        var hasGained = !Owned.IsSubsetOf(before.Owned);
+        var least = isWatched && hasGained ? 1 : explained;
+        return run != 0 && (run < least || run > explained + redirected || (Epoch > before.Epoch && !hasGained));
     }
 
     static SlotSet Difference(SlotSet one, SlotSet other) => one.Except(other).Union(other.Except(one));
