@@ -96,11 +96,12 @@ public static class Rules
         // After every repair: forgetting a node also drops its slots, its replicas and the other end of its open slots.
         ForgetGoneNodes.Plan,
 
+        // Before any slot moves, which may take a master's step in every pass while clients are kept out.
+        MarkCatchUp.Plan,
+        RemoveHalfMark.Plan,
+
         // Late, because such a move can take long or be refused until the user decides.
         OpenSlots.Finish,
-
-        // After every repair, and before slots move to such a master.
-        RemoveHalfMark.Plan,
 
         // These only say what will not be done. They are reported whatever else is wrong.
         RefuseImage.Plan,
@@ -215,7 +216,7 @@ public static class Rules
         {
             plan.Add(WindDownRestore.Plan(view));
             plan.Add(RestoreInPlace.Plan(view));
-            plan.Add(MarkCatchUp.Plan(view));
+            plan.Add(MarkCatchUp.Await(view));
             return plan.Build();
         }
 
@@ -226,7 +227,7 @@ public static class Rules
         plan.Add(RestoreCluster.Plan(view, isSettled: plan.Build() is { Steps: [], Waits: [] }));
         plan.Add(RestoreInPlace.Plan(view));
         plan.Add(ServeJobs.Plan(view));
-        plan.Add(MarkCatchUp.Plan(view));
+        plan.Add(MarkCatchUp.Await(view));
         plan.Add(KeepFollower.Plan(view));
         plan.Add(ReportFollower.Plan(view));
         plan.Add(ReportIncompleteImage.ForVolumes(view));
@@ -262,7 +263,7 @@ public static class Rules
 
     static void Change(ClusterView view, PlanBuilder plan)
     {
-        var transfer = ServeJobs.FindHold(view) ?? KeepFollower.FindHold(view) ?? MarkCatchUp.FindHold(view);
+        var transfer = ServeJobs.FindHold(view) ?? KeepFollower.FindHold(view);
 
         // Reported only if it holds something back: a new operator waits for its first checks too.
         if (plan.Hold is null

@@ -18,25 +18,25 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
     public static RuleResult Plan(ClusterView view)
     {
         var record = WriteState.Of(view).Now;
-        if (record.CatchUp is not { } catchUp)
+        if (record.CatchUp is not { Stage: CatchUpStage.Closing or CatchUpStage.Copying } catchUp)
         {
             return RuleResult.Nothing;
         }
 
         var id = ContentHash.Of($"{record.Run} {catchUp.Since:O}");
-        var needsMarks = catchUp.Stage is CatchUpStage.Closing or CatchUpStage.Copying;
-        var steps =
-            from master in needsMarks ? new CatchUpCourse(view, record).Unmarked : []
-            select new MarkCatchUp(master.Reference, id, master.Server.Info.MaxMemory);
-        var again = TimeSpan.FromSeconds(catchUp.Stage is CatchUpStage.Preparing or CatchUpStage.Copying ? 1 : 0.3);
-        var wait = new Wait("Restoring", Describe(view)!, again) { HoldsReady = record.HidesKeys };
-        return new([.. steps], [wait], []);
+        return RuleResult.Of(
+            [.. CourseOf(view).Unmarked.Select(one => new MarkCatchUp(one.Reference, id, one.Server.Info.MaxMemory))]);
     }
 
-    /// <summary>A slot move would take the masters' steps, and keep readers out for as long as it runs.</summary>
-    public static Wait? FindHold(ClusterView view) => WriteState.Of(view).Now.CatchUp?.Stage == CatchUpStage.Closing
-        ? new Wait("Restoring", "changes wait until the masters are marked for a restore", TimeSpan.FromSeconds(1))
-        : null;
+    public static RuleResult Await(ClusterView view)
+    {
+        var record = WriteState.Of(view).Now;
+        var isBrief = record.CatchUp?.Stage is CatchUpStage.Closing or CatchUpStage.Opening;
+        var again = TimeSpan.FromSeconds(isBrief ? 0.3 : 1);
+        return Describe(view) is { } message
+            ? RuleResult.Of(new Wait("Restoring", message, again) { HoldsReady = record.HidesKeys })
+            : RuleResult.Nothing;
+    }
 
     /// <summary>Null without a catch-up.</summary>
     public static string? Describe(ClusterView view)
@@ -48,7 +48,7 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
         }
 
         var clients = record.HidesKeys ? "cannot read until that has arrived" : "still read the keys from before";
-        var work = new CatchUpCourse(view, record).Obstacle is { } obstacle ? $": {obstacle}" : "";
+        var work = CourseOf(view).Obstacle is { } obstacle ? $": {obstacle}" : "";
         return $"the source was restored, and clients {clients}{work}";
     }
 
@@ -68,4 +68,7 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
             return context.ExecuteAsync(Master, _ => null, allowed, cancellationToken);
         }
     }
+
+    static CatchUpCourse CourseOf(ClusterView view) =>
+        new(view, WriteState.Of(view).Now, WriteState.Of(view).IsReportFresh);
 }

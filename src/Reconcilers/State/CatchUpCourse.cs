@@ -1,7 +1,7 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>Takes the <see cref="CatchUp"/> in a <see cref="WriteRecord"/> one stage further.</summary>
-sealed class CatchUpCourse(ClusterView view, WriteRecord record)
+sealed class CatchUpCourse(ClusterView view, WriteRecord record, bool isReportFresh)
 {
     readonly ClusterObservation _seen = view.Observation;
     readonly FollowReport? _report = view.Observation.Follower.Report;
@@ -20,11 +20,13 @@ sealed class CatchUpCourse(ClusterView view, WriteRecord record)
     {
         CatchUpStage.Copying => "see the condition Following",
         CatchUpStage.Opening when _seen.HalfMarked is not [] || view.Members.Count == 0 => "removing the marks",
+        CatchUpStage.Opening when view.Members.Any(MayTakeOverWithMark) => "waiting for a failover",
 
         // A promotion waits for no replica that has lost its link.
         CatchUpStage.Opening => FindLateReplica((info, master) =>
             (Follows || info.IsMasterLinkUp) && info.FunctionLibraries > master.FunctionLibraries),
         _ when !view.MastersAgree || _seen.HalfMarked is null => "not every slot has a master that answers",
+        CatchUpStage.Preparing when !IsFollowerReady => "the follower cannot go on: see the condition Following",
         CatchUpStage.Preparing => RestoreFacts.FindOldFile(view),
         _ when view.Members.FirstOrDefault(LetsClientsRead) is { } open => $"{open} has not closed its users yet",
         _ when Unmarked.FirstOrDefault() is { } master => $"{master} lacks the mark of the restore",
@@ -39,6 +41,8 @@ sealed class CatchUpCourse(ClusterView view, WriteRecord record)
     bool Follows => record.Stage == FollowStage.Following;
 
     bool CanBegin => Follows && !IsSpecInvalid;
+
+    bool IsFollowerReady => isReportFresh && _report!.CanCatchUp;
 
     public WriteRecord Advance()
     {
@@ -60,12 +64,17 @@ sealed class CatchUpCourse(ClusterView view, WriteRecord record)
             new(request ?? _report?.At ?? _seen.At, CatchUpStage.Closing) { MayBeHalf = true },
         (null, { } request) => new(request, CatchUpStage.Preparing),
         (null, _) => null,
-        (var now, { } request) when now.Since != request || now.Stage == CatchUpStage.Opening => now with
+        ({ Stage: CatchUpStage.Opening }, { } request) when IsFollowerReady => new(request, CatchUpStage.Closing),
+        ({ Stage: CatchUpStage.Opening } now, _) => Obstacle is null ? null : now,
+        (var now, { } request) when now.Since != request => now with
         {
             Since = request,
             Stage = now.Stage == CatchUpStage.Preparing ? now.Stage : CatchUpStage.Closing,
         },
-        ({ Stage: CatchUpStage.Opening } now, _) => Obstacle is null ? null : now,
+
+        // The source or the follower was lost before a key changed.
+        ({ Stage: CatchUpStage.Closing, MayBeHalf: false } now, _) when !IsFollowerReady =>
+            new(now.Since, CatchUpStage.Opening),
         var (now, _) when HasArrived(now) || (!CanBegin && !now.MayBeHalf) =>
             now.Stage == CatchUpStage.Preparing ? null : new(now.Since, CatchUpStage.Opening),
         var (now, _) when Obstacle is not null => now,
@@ -74,6 +83,10 @@ sealed class CatchUpCourse(ClusterView view, WriteRecord record)
     };
 
     bool HasArrived(CatchUp catchUp) => _report is { CatchesUpSince: null } && _report.SyncedAt > catchUp.Since;
+
+    /// <summary>Replicas are not asked for the mark, which is a second library beside its trace.</summary>
+    bool MayTakeOverWithMark(Member replica) =>
+        replica.Server is { Myself.MasterId: { } id, Info.FunctionLibraries: > 1 } && view.Find(id) is null;
 
     /// <summary>The mark comes before the restored keys and goes after them, so libraries show a lag.</summary>
     string? FindLateReplica(Func<RedisInfo, RedisInfo, bool> isLate) => (

@@ -17,7 +17,7 @@ public sealed class WriteState
         var stored = WriteRecord.Read(view.Observation.CredentialsSecret);
         Now = stored ?? Open;
         var next = Advance(NoteHandover(stored ?? InheritedFence.Find(view.Observation) ?? Open));
-        next = new CatchUpCourse(view, next).Advance();
+        next = new CatchUpCourse(view, next, IsReportFresh).Advance();
         next = CloseOrOpen(new RestoreCourse(view, next).Advance(), stored, view.Spec.ReadOnly == true);
         Next = stored is null && next == Open ? null : next;
     }
@@ -59,7 +59,7 @@ public sealed class WriteState
     /// <summary>In place of <see cref="Next"/> while the spec is invalid: only a restore changes the record.</summary>
     public WriteRecord AdvanceRestoreAlone()
     {
-        var next = new CatchUpCourse(_view, Now) { IsSpecInvalid = true }.Advance();
+        var next = new CatchUpCourse(_view, Now, IsReportFresh) { IsSpecInvalid = true }.Advance();
         next = new RestoreCourse(_view, next) { IsSpecInvalid = true }.Advance();
         var staysReadOnly = Now.IsReadOnly && (_view.Spec.ReadOnly == true || !Now.IsClosedByRestore);
         return next == Now ? Now : CloseOrOpen(next, Now, staysReadOnly);

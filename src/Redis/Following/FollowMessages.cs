@@ -109,6 +109,9 @@ public sealed record FollowReport(string Run)
     /// <summary>Asks the operator to keep readers out, until the cluster has a restore of its source.</summary>
     public DateTimeOffset? CatchesUpSince { get; init; }
 
+    /// <summary>With that request: whether every master of the source can still be followed.</summary>
+    public bool CanCatchUp { get; init; }
+
     [JsonIgnore]
     public bool LacksRestore => SyncedAt < SawRestoreAt;
 

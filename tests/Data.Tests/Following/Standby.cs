@@ -84,7 +84,7 @@ sealed class Standby(LocalCluster cluster, ApplicationClient client, RedisEndpoi
 
     /// <summary>As the operator does once clients cannot read.</summary>
     public async Task ClearRestoreAsync() =>
-        Orders = new() { HiddenFor = (await AwaitAsync(report => report.CatchesUpSince is not null)).CatchesUpSince };
+        Orders = new() { HiddenFor = (await AwaitAsync(report => report.CanCatchUp)).CatchesUpSince };
 
     public Task<FollowReport> PromoteAsync(bool closesSource = true, string? accepted = null)
     {

@@ -96,6 +96,12 @@ public sealed class RestoredSourceTests : InPlaceTest
         Assert.True(later is { LacksRestore: true, CatchesUpSince: null });
         Assert.Equal("bad", await standby.GetAsync("b"));
         await cluster.RunOnAsync(1, "ACL", "SETUSER", "default", "+function");
+
+        // The request loses its force while a master refuses again.
+        await standby.AwaitAsync(report => report.CanCatchUp);
+        await cluster.RunOnAsync(1, "ACL", "SETUSER", "default", "-@read");
+        await standby.AwaitAsync(report => !report.CanCatchUp);
+        await cluster.RunOnAsync(1, "ACL", "SETUSER", "default", "+@all");
         await standby.ClearRestoreAsync();
         await standby.AssertEqualsAsync(cluster);
     }

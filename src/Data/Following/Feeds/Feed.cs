@@ -196,7 +196,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         state.NoteCopyBegun();
 
         // The copy may have waited for its turn during a whole restore.
-        _restore.AwaitClearance(master);
+        _restore.AssertIsCleared(master);
         _needsCopy = false;
         var reading = new WholeCopy(_board, state, master, slots, _token);
         var stale = marks.Where(slots, mark => hasStream || mark.IsProof || mark.History != master.History);

@@ -32,9 +32,19 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
             ReadMarks(master);
         }
 
-        if (_board.Report.LacksRestore && master.Server.Send(Reads, context.Token).All(reply => reply.IsForbidden()))
+        if (_board.Report.LacksRestore)
         {
-            throw Interrupted($"{master.Server} refuses reads: following goes on when its restore has ended");
+            AssertIsOpen(master);
+        }
+    }
+
+    /// <summary>For a feed that must not wait, as it holds the copies of other feeds up.</summary>
+    public void AssertIsCleared(SourceMaster master)
+    {
+        AssertIsOver(master);
+        if (!IsCleared())
+        {
+            throw Interrupted(WaitsForFeeds);
         }
     }
 
@@ -59,15 +69,17 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
 
         for (var end = context.Now + HiddenWithin; !IsCleared(); context.Sleep(TimeSpan.FromMilliseconds(100)))
         {
+            AssertIsOpen(master);
+            var isOver = context.Now > end;
             var isRequested = _board.Report.CatchesUpSince is not null;
             var wait = Interrupted(isRequested ? WaitsForOperator : WaitsForFeeds);
-            feed.NoteWait(isWaiting: true, isRequested ? wait : null);
-            if (_board.Feeds.All(one => one.IsRetired || one.CanCatchUp))
+            feed.NoteWait(isWaiting: true, isRequested || isOver ? wait : null);
+            if (_board.CanCatchUp)
             {
                 Request();
             }
 
-            if (context.Now > end)
+            if (isOver)
             {
                 throw wait;
             }
@@ -77,6 +89,14 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
     }
 
     static TransferException Interrupted(string message) => new(Failure.Interrupted, message);
+
+    void AssertIsOpen(SourceMaster master)
+    {
+        if (master.Server.Send(Reads, context.Token).All(reply => reply.IsForbidden()))
+        {
+            throw Interrupted($"{master.Server} refuses reads: following goes on when its restore has ended");
+        }
+    }
 
     bool IsCleared() => _board.Report is var report
         && (!report.LacksRestore || (report.CatchesUpSince is { } since && since == _board.Orders.HiddenFor));

@@ -123,7 +123,8 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
 
     public void NoteFailure(TransferException problem)
     {
-        _isWaiting = false;
+        // A wait that has only reached its bound begins again.
+        _isWaiting &= problem == Problem;
         Problem = problem;
         Failures++;
         Progress.Begin("");

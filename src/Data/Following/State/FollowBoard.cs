@@ -32,6 +32,8 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
 
     public IReadOnlyList<FeedState> Feeds { get; private set; } = [];
 
+    public bool CanCatchUp => Feeds is not [] && Feeds.All(feed => feed.IsRetired || feed.CanCatchUp);
+
     /// <summary>Feeds hurry to confirm the writes from before this time.</summary>
     public DateTimeOffset WantedSync { get; private set; }
 
@@ -233,6 +235,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
             Problem = (problem is { IsQuestion: true } ? Questions.Describe(_report) : null) ?? problem?.Message,
             SyncedAt = syncedAt == default ? null : syncedAt,
             CatchesUpSince = syncedAt < _report.SawRestoreAt ? _report.CatchesUpSince : null,
+            CanCatchUp = _report.CatchesUpSince is not null && CanCatchUp,
             LagBytes = feeds.Count == 0 ? _report.LagBytes : feeds.Sum(feed => feed.LagBytes),
             CopiedKeys = feeds.Sum(feed => Math.Min(feed.Progress.Keys, feed.Progress.TotalKeys)),
             TotalKeys = feeds.Sum(feed => feed.Progress.TotalKeys),

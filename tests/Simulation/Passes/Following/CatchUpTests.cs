@@ -132,6 +132,23 @@ public sealed class CatchUpTests
         AssertReadable(takesWrites: false);
     }
 
+    [Theory]
+    [Trait("Suite", "Long")]
+    [InlineData(CatchUpStage.Preparing)]
+    [InlineData(CatchUpStage.Closing)]
+    public void A_source_that_is_lost_before_the_order_leaves_the_keys_from_before_readable(CatchUpStage stage)
+    {
+        Report(isWhole: false);
+        _world.RunUntil(() => Record!.CatchUp?.Stage == stage, within: 300);
+
+        Report(isWhole: false, hasSource: false);
+        _world.Run(60);
+
+        AssertReadable(takesWrites: false);
+        Force();
+        _world.RunUntil(() => _world.Condition("Following").Reason == "PromotedByForce");
+    }
+
     V1Secret? Secret(string name) => _world.Caches.Secrets.Get(ClusterCase.Key with { Name = name });
 
     void Create() =>
@@ -158,19 +175,21 @@ public sealed class CatchUpTests
         _world.Run(5);
     }
 
-    void Report(bool isWhole)
+    void Report(bool isWhole, bool hasSource = true)
     {
         var now = _world.Simulator.Time.GetUtcNow();
         _request = isWhole ? null : now;
         _isHalf &= !isWhole;
         var report = new FollowReport(Record!.Run!)
         {
-            At = now,
+            // It stays fresh, as if the follower went on reporting.
+            At = isWhole ? now : now.AddHours(1),
             Phase = FollowPhase.Streaming,
             Source = Source.Address,
             SyncedAt = isWhole ? now : now.AddMinutes(-1),
             SawRestoreAt = now,
             CatchesUpSince = _request,
+            CanCatchUp = !isWhole && hasSource,
         };
         _world.OwnerOf(FollowKeys.ReportSlot).Data.Write(new(WriteKind.Set, FollowKeys.Report, new(report.ToJson())));
     }
