@@ -91,7 +91,10 @@ public sealed class WriteState
         if (_view.Members.Select(BarOf).DefaultIfEmpty().Max() is >= WriteBar.FirstToken and var bar
             && bar != record.OwnToken)
         {
-            var isProof = !record.IsHandedOver && record.Stage != FollowStage.Following && _view.ServedSlots.IsFull;
+            // The token comes a moment after the promotion, and a script may have ordered the failback by then.
+            var hasOwnKeys = record.Stage != FollowStage.Following
+                || _view.Observation.Follower is { IsReportRead: true, Report: null or { Source: null } };
+            var isProof = !record.IsHandedOver && hasOwnKeys && _view.ServedSlots.IsFull;
             record = record with { OwnToken = bar, IsHandedOver = true, IsUnchanged = isProof };
         }
 

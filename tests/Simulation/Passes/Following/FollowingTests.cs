@@ -162,6 +162,20 @@ public sealed class FollowingTests
     }
 
     [Fact]
+    public void A_failback_that_is_ordered_before_the_token_arrives_keeps_its_proof()
+    {
+        Create(follow: null);
+        SetBar(WriteBar.Tentative);
+        _world.Change(spec => spec with { ReadOnly = true, Follow = Source });
+        _world.RunUntil(() => Orders is not null);
+
+        SetBar(Token);
+        _world.Run(30);
+
+        Assert.Equal(Token, Orders!.HandedOver);
+    }
+
+    [Fact]
     public void The_field_alone_does_not_close_a_cluster_with_keys()
     {
         Create(follow: null);
