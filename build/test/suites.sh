@@ -116,6 +116,8 @@ describe_shared() {
         Faults) tests Scenarios 3600 -trait alone=False ;;
         Faults.Alone) tests Scenarios 3600 -trait alone=True ;;
         NodeLoss) tests Scenarios 3600 -namespace '*.NodeLoss' -maxThreads 2 && shown='^Fast: ' ;;
+        # With PAGES, the other class may have no case, and xunit fails a theory without one.
+        Manual) tests "${rest[@]}" -namespace '*.Manual' -trait- Runs=Alone -class- '*.InstallPageTests' ;;
         *) [[ " $areas " == *" $1 "* ]] && tests "${rest[@]}" -trait- Runs=Alone -namespace "Slotwise.EndToEnd.$1" ;;
     esac
 }
