@@ -131,9 +131,8 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
     {
         var report = round.Masters.Select(master => master.Follower).FirstOrDefault(one => one is not null);
         _isPromoted = orders.IsOfStandby && (report is null ? _isPromoted : report.Phase >= FollowPhase.Decided);
-        var isWhole = report is { Phase: > FollowPhase.Copying, SyncedAt: { } at }
-            && !(at < orders.LostAt)
-            && !(at < report.SawRestoreAt);
+        var isWhole = report is { Phase: > FollowPhase.Copying, SyncedAt: { } at, LacksRestore: false }
+            && !(at < orders.LostAt);
         return orders.IsOfStandby && !isWhole && !_isPromoted;
     }
 

@@ -46,13 +46,21 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
     ];
 
     /// <summary>Whatever else is wrong, a master has all keys of a closed slot that no other master claims.</summary>
-    public IEnumerable<ShardCut> ListCertainCuts() =>
-        from cut in Veto is null && !HasHalfRestore ? ListCuts() : []
-        let master = MasterOf(cut)
-        where !master.IsChanging
-        let elsewhere = SlotSet.UnionOf(Masters.Where(one => one.Stream != cut.Stream).Select(one => one.AllSlots))
-        let leaving = SlotSet.Of([.. ListLeaving(master).Select(open => open.Slot)])
-        select cut with { Slots = cut.Slots.Except(elsewhere).Except(leaving), Arriving = SlotSet.Empty };
+    public IEnumerable<ShardCut> ListCertainCuts()
+    {
+        var uncertain = SlotSet.Of([.. Masters.SelectMany(ListLeaving).Select(open => open.Slot)]);
+        var claimed = SlotSet.Empty;
+        foreach (var slots in Masters.Select(master => master.AllSlots))
+        {
+            uncertain = uncertain.Union(claimed.Intersect(slots));
+            claimed = claimed.Union(slots);
+        }
+
+        return
+            from cut in Veto is null && !HasHalfRestore ? ListCuts() : []
+            where !MasterOf(cut).IsChanging
+            select cut with { Slots = cut.Slots.Except(uncertain), Arriving = SlotSet.Empty };
+    }
 
     public ServerSample MasterOf(ShardCut cut) => Masters.First(master => master.Stream == cut.Stream);
 
