@@ -59,11 +59,12 @@ sealed class NotingWriter : IAsyncDisposable
         var second = HistoryTime.Of(archived.Second);
         var writes = new List<(int Slot, DateTimeOffset Sent, bool IsThere)>();
         var keys = 0;
+        var usesMigrate = archived.Shards[0].Cut.Server.StartsWith("redis 7.0", StringComparison.Ordinal);
         foreach (var (key, notes) in _notes)
         {
             var least = notes.Count(note => note.Acknowledged < second - Tolerance);
             var most = notes.Count(note => note.Sent < second.AddSeconds(1) + Tolerance);
-            var has = await CountWritesAsync(restored, key);
+            var has = await CountWritesAsync(restored, key, usesMigrate);
             Assert.True(has >= least && has <= most, $"{key} has {has} writes at {second:T}, not {least} to {most}");
             keys += Math.Sign(has);
             writes.AddRange(notes.Select((note, index) => (SlotHash.Of(key), note.Sent, index < has)));
@@ -91,7 +92,7 @@ sealed class NotingWriter : IAsyncDisposable
 
     static long ExpiryAfter(int writes) => Contents.Future + (writes * 60_000L);
 
-    static async Task<int> CountWritesAsync(LocalCluster restored, string key)
+    static async Task<int> CountWritesAsync(LocalCluster restored, string key, bool usesMigrate)
     {
         if (key[0] is 'c' or 'r')
         {
@@ -100,7 +101,7 @@ sealed class NotingWriter : IAsyncDisposable
             var found = long.Parse((await restored.RunAsync("PEXPIRETIME", key)).AsText()!, null);
 
             // MIGRATE sends the time that is left, so a move shifts an expiry by its own duration.
-            Assert.InRange(Math.Abs(found - expiry), 0, expiry > 0 ? 1000 : 0);
+            Assert.InRange(Math.Abs(found - expiry), 0, usesMigrate && expiry > 0 ? 1000 : 0);
             return count;
         }
 
