@@ -14,11 +14,19 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
     /// <summary>The id in <see cref="HalfMark.Trace"/>; null without one.</summary>
     public string? LastRestore => Codes.GetValueOrDefault(HalfMark.Trace)?.Split('\'') is [.., var id, _] ? id : null;
 
+    /// <summary>
+    /// A restore or a promotion gives a RedisCluster a library. So its follower needs the right to list libraries from
+    /// the start, and not only on that day.
+    /// </summary>
+    public static bool MustBeListed(RedisInfo info) =>
+        info.ConfigFile.StartsWith($"{PodPaths.Run}/", StringComparison.Ordinal);
+
     public static Libraries Read(Server server, CancellationToken token)
     {
         var reply = server.Send([new("FUNCTION", "LIST", "WITHCODE")], token)[0];
         var hasNone = reply.ErrorCode == "ERR"
-            || (reply.IsForbidden() && server.Ask(ServerCommands.Info("memory"), token)["number_of_libraries"] == "0");
+            || (reply.IsForbidden() && !MustBeListed(server.Info)
+                && server.Ask(ServerCommands.Info("memory"), token)["number_of_libraries"] == "0");
         var all = hasNone ? [] : server.Check("FUNCTION LIST", reply).Items.ToArray();
         return new(all.ToDictionary(one => Text(one, "library_name"), one => Text(one, "library_code")));
 

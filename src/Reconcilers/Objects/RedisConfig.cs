@@ -9,7 +9,7 @@ public static class RedisConfig
     public const string ConfigDirectory = "/etc/slotwise/config";
     public const string CredentialsDirectory = "/etc/slotwise/credentials";
     public const string PodDirectory = "/etc/slotwise/pod";
-    public const string RunDirectory = "/run/slotwise";
+    public const string RunDirectory = PodPaths.Run;
     public const string EndpointType = "cluster-preferred-endpoint-type";
     public const string BusPort = "cluster-port";
 

@@ -27,7 +27,7 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
 
     public void AssertIsOver(SourceMaster master)
     {
-        if (master.Info.FunctionLibraries > 0)
+        if (master.Info.FunctionLibraries > 0 || Libraries.MustBeListed(master.Info))
         {
             ReadMarks(master);
         }
