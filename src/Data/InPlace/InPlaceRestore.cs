@@ -63,7 +63,9 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
         if (grant.Stage == RestoreStage.Checking)
         {
             var preview = await RetryAsync(() => check.PreviewAsync(needsBackup: Undo is not null));
-            _link.Signal = _link.Signal with { Preview = preview };
+            var hasPredecessor =
+                !IsExact && await RetryAsync(() => Task.FromResult(search.HasPredecessor(content.Name)));
+            _link.Signal = _link.Signal with { Preview = preview with { HasPredecessor = hasPredecessor } };
         }
 
         if (await AwaitAsync(RestoreStage.BackingUp) == RestoreStage.BackingUp)

@@ -1,4 +1,5 @@
 using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Format;
 using Slotwise.Data.Restores;
 
 namespace Slotwise.Data.InPlace;
@@ -29,6 +30,20 @@ sealed class SourceSearch(RestoreSource source, CancellationToken token)
         { Id: BackupCatalogue.Latest } => FindLatest(),
         _ => FindById(source.Id!),
     };
+
+    /// <summary>Whether the store knows an earlier cluster with the name of the one that has made a source.</summary>
+    public bool HasPredecessor(string id)
+    {
+        if ((BackupId.Parse(id)?.Owner ?? HistoryNames.ParseMoment(id)?.Owner) is not { } maker)
+        {
+            return false;
+        }
+
+        var ofBackups = _catalogue.Folders($"{maker.Name}-").Select(folder => folder.Key.Owner);
+        var indexes = source.Store.List(HistoryNames.Indexes, token);
+        return ofBackups.Concat(indexes.Select(file => HistoryNames.FindOwner(file.Name)))
+            .Any(other => other?.Name == maker.Name && other.CreatedAt < maker.CreatedAt);
+    }
 
     FoundSource FindById(string id) => History.FindById(id) is { } moment
         ? new(source) { Moment = moment }

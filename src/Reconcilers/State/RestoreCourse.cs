@@ -128,8 +128,8 @@ sealed class RestoreCourse(ClusterView view, WriteRecord record)
     WriteRecord EndCheck(RedisRestore restore, RestorePreview preview)
     {
         var identity = JobSecret.IdentityOf(_seen.Cluster, JobSecret.Find(_seen.Key.Name, _seen.Objects.Secrets));
-        var isOwn = SourceOwner.HasMade(preview.Source, identity, _seen.Cluster.Metadata.CreationTimestamp!.Value);
-        var doubt = Run.IsExact ? null : RepeatedRestore.FindDoubt(restore, preview.Source, isOwn, record.Done);
+        var doubt =
+            Run.IsExact ? null : RepeatedRestore.FindDoubt(restore, preview, _seen.Cluster, identity, record.Done);
         var run = Run with { Preview = preview, Doubt = doubt };
         var asks = run.IsExact || run.Doubt is not null;
         return Enter(asks ? RestoreStage.AwaitingApproval : RestoreStage.Writing, run);

@@ -43,6 +43,10 @@ public sealed record RestorePreview(string Source, long Added, long Changed, lon
 {
     public string? Warning { get; init; }
 
+    /// <summary>For Missing: whether the source's store has files of an earlier cluster of this name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasPredecessor { get; init; }
+
     public string Describe() =>
         $"{Source} would add {Plural.Grouped(Added, "key")}, change {Changed:N0}, delete {Deleted:N0} and keep "
         + $"{Kept:N0}{(Warning is null ? "" : $"; {Warning}")}";

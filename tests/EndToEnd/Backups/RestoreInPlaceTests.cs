@@ -99,6 +99,17 @@ public sealed class RestoreInPlaceTests(KubernetesFixture kubernetes) : BackupTe
         await OnRestoreAsync("wait", "--for=condition=Ready", "--timeout=2m");
         Assert.Equal(100, await cluster.CountKeysAsync());
 
+        // A pipeline without labels makes all again, and waits for its backup.
+        await OnRestoreAsync("delete");
+        await Kubernetes.KubectlAsync("delete", "redisbackup/good", "-n", cluster.Namespace);
+        await cluster.DeleteAsync();
+        await FillAsync(cluster, shards: 1, replicas: 0);
+        await RunAsync(cluster, "DEL", "key:1");
+        await ApplyAsync("Missing");
+        await OnRestoreAsync("wait", "--for=jsonpath={.status.state}=AwaitingApproval", "--timeout=2m");
+        Assert.Contains("knows an earlier cluster", await OnRestoreAsync("get", "-o", "json"));
+        Assert.Equal(99, await cluster.CountKeysAsync());
+
         Task<string> OnRestoreAsync(string verb, params string[] options) =>
             Kubernetes.KubectlAsync([verb, "redisrestore/undo", "-n", cluster.Namespace, .. options]);
 
@@ -157,6 +168,37 @@ public sealed class RestoreInPlaceTests(KubernetesFixture kubernetes) : BackupTe
         }
     }
 
+    [Fact]
+    public async Task A_standby_asks_at_its_start_for_the_right_that_a_restore_of_its_source_needs()
+    {
+        const string Least = "%R~* +ping +info +dump +pexpiretime +cluster +psync +replconf";
+        var cluster = await StartAsync("rights", shards: 1, replicas: 0);
+        await Kubernetes.KubectlAsync(
+            "create", "secret", "generic", "dr", "-n", cluster.Namespace, "--from-literal=password=a-long-secret");
+        await AllowAsync(Least);
+        var standby = new TestCluster(Kubernetes, "standby", cluster.Namespace);
+        await standby.ApplyAsync(1, 0, "follow: {cluster: orders, user: dr, passwordSecret: {name: dr}}");
+
+        await standby.WaitForConditionAsync("Following", "SourceRefused");
+        Assert.Contains("FUNCTION LIST", (await standby.ConditionsAsync())["Following"].Message);
+        await RunAsync(cluster, "SET", "key:1", "wrong");
+        await AllowAsync($"{Least} +function|list");
+        await AwaitValueAsync("wrong");
+        await standby.WaitUntilReadyAsync();
+        await SlotwiseAsync("restore", "orders", "-n", cluster.Namespace, "--mode", "Exact", "--yes");
+        await AwaitValueAsync("value:1");
+
+        async Task AllowAsync(string rules)
+        {
+            var users = $$"""users: [{name: dr, passwordSecrets: [{name: dr}], rules: "{{rules}}"}]""";
+            await cluster.ApplyAsync(1, 0, ToClaim, users);
+            await cluster.WaitUntilReadyAsync();
+        }
+
+        Task AwaitValueAsync(string value) => EventuallyAsync($"the standby has {value}", async () =>
+            await RunAsync(standby, "GET", "key:1") is var found && found.Contains(value) ? null : found);
+    }
+
     static string[] FindCommand(string text)
     {
         var command = Regex.Match(
@@ -172,10 +214,15 @@ public sealed class RestoreInPlaceTests(KubernetesFixture kubernetes) : BackupTe
     {
         var cluster = (await CreateNamespaceAsync(name)).Cluster("orders");
         await CreateClaimAsync(cluster);
+        await FillAsync(cluster, shards, replicas, spec);
+        return cluster;
+    }
+
+    static async Task FillAsync(TestCluster cluster, int shards, int replicas, params string[] spec)
+    {
         await cluster.ApplyAsync(shards, replicas, [ToClaim, .. spec]);
         await cluster.WaitUntilReadyAsync();
         await cluster.WriteKeysAsync(100);
         await BackUpAsync(cluster, "good");
-        return cluster;
     }
 }
