@@ -35,8 +35,13 @@ static class Blocking
         command.Read(server.Run(command, token));
 
     public static long CountKeys(this Server server, SlotSet slots, CancellationToken token) =>
-        server.Send([.. slots.Select(ClusterCommands.CountKeysInSlot)], token)
-            .Sum(reply => server.Check("CLUSTER COUNTKEYSINSLOT", reply).TryGetInteger(out var count) ? count : 0);
+        server.CountKeysOfEach(slots, token).Sum();
+
+    public static long[] CountKeysOfEach(this Server server, SlotSet slots, CancellationToken token) =>
+    [
+        .. server.Send([.. slots.Select(ClusterCommands.CountKeysInSlot)], token)
+            .Select(reply => server.Check("CLUSTER COUNTKEYSINSLOT", reply).TryGetInteger(out var count) ? count : 0),
+    ];
 
     /// <summary>The server's keys in portions, without the notes of followers. A key may come twice.</summary>
     public static IEnumerable<byte[][]> ScanKeys(this Server server, int count, CancellationToken token)

@@ -62,6 +62,9 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
                 ClusterCommands.SetSlotNode(first, move.Target.Id),
                 ClusterCommands.DelSlotsRange(silent),
                 ClusterCommands.AddSlotsRange(silent),
+
+                // These change nothing. The archiver knows a move by one closing command for each slot (SlotAccount).
+                .. Enumerable.Repeat(ClusterCommands.SetSlotStable(first), silent.Count - 1),
                 ClusterCommands.SetSlotNode(last, move.Target.Id),
                 Exec,
             ],

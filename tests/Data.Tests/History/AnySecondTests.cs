@@ -112,7 +112,7 @@ public sealed class AnySecondTests
 
             // On Redis 7.0, ordinary moves cast no doubt on the slots that stay.
             var chains = StoredRun.Merge(StoredRun.ReadAll(rig.Files.Store, _ => true, default))!.Chains;
-            Assert.False(grows && chains.Any(chain => chain.ReplicasDiffer || chain.Stale.Overlaps(chain.Slots)));
+            Assert.False(grows && chains.Any(one => one.Doubt is { Trusted: [_] } || one.Stale.Overlaps(one.Slots)));
         }
 
         await writer.HoldAsync(

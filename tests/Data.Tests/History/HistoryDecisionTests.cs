@@ -54,8 +54,8 @@ public sealed class HistoryDecisionTests
         var late = early with { Offset = 60 };
         var chain = new StreamChain("a", 0, 100) { Bases = [early, late] };
 
-        Assert.Equal([early], chain.Branch("b", 50).WithBase(late, losses: 0).Bases);
-        Assert.Empty(chain.SkipTo(200).WithBase(late, losses: 0).Bases);
+        Assert.Equal([early], chain.Branch("b", 50).WithBase(late, doubt: null).Bases);
+        Assert.Empty(chain.SkipTo(200).WithBase(late, doubt: null).Bases);
     }
 
     [Fact]
@@ -71,41 +71,6 @@ public sealed class HistoryDecisionTests
 
         Assert.False(ledger.Settle());
         Assert.Equal(1, Assert.Single(ledger.TakeNotes().Seconds).Second);
-    }
-
-    /// <summary>Before, the master owned slots 0-9, had slot 9 open, and had run 100 commands.</summary>
-    [Theory]
-    [InlineData(false, 100, "0-9", "9")]
-    [InlineData(true, 101, "0-9", "9")]
-    [InlineData(true, 0, "0-9", "9")]
-    [InlineData(false, 100, "0-8", "9")]
-    [InlineData(false, 104, "0-7", "7")]
-    [InlineData(true, 101, "1-9", "9")]
-    [InlineData(true, 105, "0-7", "7")]
-    [InlineData(false, 113, "0-19", "9")]
-    [InlineData(true, 113, "0-19", "9", 600)]
-    [InlineData(false, 120, "0-19", "9", 600)]
-    [InlineData(false, 7, "0-9", "9", 20, "promoted")]
-    [InlineData(true, 7, "0-9", "9", 600, "promoted")]
-    public void On_Redis_7_0_a_command_that_no_move_explains_casts_doubt(
-        bool isDoubted, long commands, string owned, string open, long later = 1, string process = "")
-    {
-        var before = new SlotAccount("", 0, 100, SlotSet.FromRange(0, 9), SlotSet.Of(9));
-
-        var now = new SlotAccount(process, later, commands, SlotSet.Parse(owned), SlotSet.Parse(open));
-
-        Assert.Equal(isDoubted, now.MayHaveRegainedSince(before));
-    }
-
-    [Fact]
-    public void On_Redis_7_0_a_redirected_move_explains_a_command_and_a_slot_lost_by_force_does_not()
-    {
-        var before = new SlotAccount("", 0, 0, SlotSet.FromRange(0, 9), SlotSet.Of(9));
-
-        Assert.False((before with { Commands = 1, Peers = "promoted" }).MayHaveRegainedSince(before));
-        var fewer = before with { Commands = 2, Owned = SlotSet.FromRange(1, 9) };
-        Assert.False(fewer.MayHaveRegainedSince(before));
-        Assert.True((fewer with { Epoch = 1 }).MayHaveRegainedSince(before));
     }
 
     [Theory]

@@ -73,29 +73,6 @@ public sealed class HistoryTrapTests
         }
     }
 
-    [Theory(Explicit = true)]
-    [InlineData("redis 7.0")]
-    [InlineData("redis 8.8")]
-    public async Task The_keys_of_a_slot_that_a_higher_epoch_took_do_not_return_with_it(string server)
-    {
-        await using var rig = await ArchiveRig.StartAsync(server, shards: 2, replicas: 1);
-        var slot = SlotHash.Of("b");
-        await rig.Cluster.RunAsync("SET", "b", 1);
-        var archiver = rig.Start();
-        var before = await archiver.AwaitSecondAsync();
-
-        foreach (var taker in new[] { 1, 0 })
-        {
-            var id = await rig.IdAsync(taker);
-            await rig.Cluster.RunOnAsync(taker, "CLUSTER", "BUMPEPOCH");
-            await rig.Cluster.RunOnAsync(taker, "CLUSTER", "SETSLOT", slot, "NODE", id);
-            await rig.AwaitOwnerAsync(1 - taker, SlotSet.Of(slot), id);
-            Assert.Empty(rig.ReadKeys(await archiver.AwaitSecondAsync()));
-        }
-
-        Assert.Equal(["b"], rig.ReadKeys(before));
-    }
-
     [Fact(Explicit = true)]
     public async Task No_second_has_a_key_under_both_names_that_moved_and_was_renamed_between_two_samples()
     {
@@ -131,57 +108,6 @@ public sealed class HistoryTrapTests
     }
 
     [Theory(Explicit = true)]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task On_Redis_7_0_a_slot_that_is_taken_and_returned_between_two_samples_is_noticed(bool raisesEpoch)
-    {
-        await using var rig = await ArchiveRig.StartAsync("redis 7.0", shards: 2, replicas: 1);
-        rig.Limits = rig.Limits with { StreamBytes = 100_000 };
-        await rig.Cluster.RunAsync("SET", "b", 1);
-        var archiver = rig.Start();
-        await archiver.AwaitSecondAsync();
-        await archiver.StopAsync();
-
-        await TakeAndReturnAsync(rig, "b", raisesEpoch);
-        archiver = rig.Start();
-        Assert.Empty(rig.ReadKeys(await archiver.AwaitSecondAsync()));
-
-        // The replica still has the key when the next base is due.
-        await rig.Cluster.RunAsync("SET", "{b}large", new string('x', 300_000));
-        await LocalCluster.UntilAsync(async () =>
-            rig.Catalogue.Find(await archiver.AwaitSecondAsync()).Second.Shards[0].Base.Offset > 300_000);
-        Assert.Equal(["{b}large"], rig.ReadKeys(time: null));
-    }
-
-    [Fact(Explicit = true)]
-    public async Task On_Redis_7_0_a_replica_with_keys_that_its_master_dropped_earlier_gives_no_base()
-    {
-        await using var rig = await ArchiveRig.StartAsync("redis 7.0", shards: 2, replicas: 1);
-        await rig.Cluster.RunAsync("SET", "b", 1);
-        await TakeAndReturnAsync(rig, "b", raisesEpoch: false);
-
-        Assert.Empty(rig.ReadKeys(await rig.Start().AwaitSecondAsync()));
-    }
-
-    [Fact(Explicit = true)]
-    public async Task On_Redis_7_0_a_restore_reports_the_keys_of_a_return_whose_commands_were_wiped()
-    {
-        await using var rig = await ArchiveRig.StartAsync("redis 7.0", shards: 2);
-        await rig.Cluster.RunAsync("SET", "b", 1);
-        await rig.Cluster.RunOnAsync(0, "CONFIG", "RESETSTAT");
-        var archiver = rig.Start();
-        await archiver.AwaitSecondAsync();
-        await archiver.StopAsync();
-        await TakeAndReturnAsync(rig, "b", raisesEpoch: false);
-        await rig.Cluster.RunOnAsync(0, "CONFIG", "RESETSTAT");
-
-        var second = await rig.Start().AwaitSecondAsync();
-
-        using var replayed = ArchiveRig.Replay(rig.Catalogue.Find(second), rig.Files, "redis 7.0");
-        Assert.Contains("1 key more than its master", Assert.Single(replayed.Files[0].Provenance.Warnings));
-    }
-
-    [Theory(Explicit = true)]
     [InlineData("redis 8.8")]
     [InlineData("valkey 9")]
     public async Task A_base_from_the_middle_of_an_atomic_import_leads_to_all_keys(string server)
@@ -207,20 +133,5 @@ public sealed class HistoryTrapTests
 
         Assert.Equal(Keys, rig.ReadKeys(during).Count);
         Assert.Equal(Keys, rig.ReadKeys(after).Count);
-    }
-
-    static async Task TakeAndReturnAsync(ArchiveRig rig, string key, bool raisesEpoch)
-    {
-        var slot = SlotHash.Of(key);
-        var owner = await rig.IdAsync(0);
-        var taker = await rig.IdAsync(1);
-        await rig.Cluster.RunOnAsync(1, "CLUSTER", "SETSLOT", slot, "NODE", taker);
-        await rig.AwaitOwnerAsync(0, SlotSet.Of(slot), taker);
-        await rig.Cluster.RunOnAsync(1, "CLUSTER", "SETSLOT", slot, "NODE", owner);
-
-        // A claim that is still on its way would take the slot again.
-        await Task.Delay(500);
-        await rig.Cluster.RunOnAsync(0, "CLUSTER", raisesEpoch ? "BUMPEPOCH" : "MYID");
-        await rig.Cluster.RunOnAsync(0, "CLUSTER", "SETSLOT", slot, "NODE", owner);
     }
 }

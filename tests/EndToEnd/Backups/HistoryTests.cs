@@ -40,6 +40,7 @@ public sealed class HistoryTests(KubernetesFixture kubernetes) : BackupTest(kube
         var listed = await SlotwiseAsync("backup", "list", "rediscluster/orders", "-n", ns.Name);
         TestContext.Current.TestOutputHelper!.WriteLine(listed);
         Assert.DoesNotContain("no archiver was running", listed);
+        Assert.DoesNotContain("may drop keys unseen", listed);
 
         foreach (var address in await cluster.AddressesAsync())
         {

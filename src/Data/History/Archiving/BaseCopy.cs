@@ -11,9 +11,6 @@ namespace Slotwise.Data.History.Archiving;
 /// <summary>Copies one shard into the store as a backup does, on a connection that carries no stream.</summary>
 sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
 {
-    const int Comparisons = 5;
-
-    static readonly TimeSpan CatchesUpWithin = TimeSpan.FromSeconds(1);
     static readonly TimeSpan CleansUpWithin = TimeSpan.FromSeconds(5);
 
     int _number;
@@ -21,6 +18,7 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
     /// <param name="since">The stamp of the last closed segment.</param>
     public void Take(ServerSample sample, long since, Action onFork, CancellationToken token)
     {
+        chains.Change(one => one.Stream == sample.Stream ? one with { NewlyStale = SlotSet.Empty } : one);
         var chain = chains.Find(sample.Stream);
         using var master = context.Ports.Connect(sample.Address, token);
         if (!master.Info.IsMaster || master.Info.ReplicationId != sample.Stream)
@@ -37,52 +35,27 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
                 TransferException.Catch(() => replicas.Add(context.Ports.Connect(other.Address, token)));
             }
 
-            var clean = sample.DropsSilently ? ListClean(replicas, sample, chain, token) : replicas;
-            var whole = new Shard(master, sample.Node, clean);
-            var shard = sample.DropsSilently
-                ? new Shard(master, sample.Node, clean.FindAll(replica => !HasMoreKeys(whole, replica, token)))
-                : whole;
+            ReplicaDoubt? doubt = null;
+            var shard = new Shard(master, sample.Node, replicas);
+            if (sample.DropsSilently)
+            {
+                (var faithful, doubt) = new FaithfulReplicas(shard, token).Find(sample, chain, context.Second);
+                shard = shard with { Replicas = faithful };
+            }
+
             var source = CopySources.Choose(shard);
 
             // From here on, the source has all that is in closed segments.
             CopySources.AwaitAsync(shard, source, token).Await();
             onFork();
             var made = Store(source, sample, since, token);
-            chains.Change(one => one.WithBase(made, chain?.Losses ?? 0));
+            chains.Change(one => one.WithBase(made, doubt));
             context.Troubles.Log($"took a base of {ByteText.Of(made.Bytes)} from {source}");
         }
         finally
         {
             replicas.ForEach(replica => replica.Dispose());
         }
-    }
-
-    /// <summary>Shows keys that the master dropped unseen. Clients go on, so one comparison may err.</summary>
-    static bool HasMoreKeys(Shard shard, Server replica, CancellationToken token)
-    {
-        var surpluses = Enumerable.Range(0, Comparisons).Select(_ =>
-        {
-            var before = Count(shard.Master);
-            return shard.TryCatchUpAsync(replica, CatchesUpWithin, token).Await()
-                && Count(replica) > Math.Max(before, Count(shard.Master));
-        });
-        return surpluses.Count(hasMore => hasMore) > Comparisons / 2;
-
-        long Count(Server server) => server.Ask(ServerCommands.Info("keyspace"), token).KeyCount;
-    }
-
-    /// <summary>A replica keeps the keys that its master has dropped silently, also when their slot returns.</summary>
-    List<Server> ListClean(List<Server> replicas, ServerSample master, StreamChain? chain, CancellationToken token)
-    {
-        if (chain is not null && (chain.ReplicasDiffer || replicas.Exists(replica => HasKeys(replica, chain.Stale))))
-        {
-            chains.Change(one => one.Stream == chain.Stream ? one with { ReplicasDiffer = true } : one);
-            return [];
-        }
-
-        return replicas.FindAll(replica => !HasKeys(replica, master.AllSlots.Complement()));
-
-        bool HasKeys(Server replica, SlotSet slots) => !slots.IsEmpty && replica.CountKeys(slots, token) > 0;
     }
 
     ShardBase Store(Server source, ServerSample master, long since, CancellationToken token)
@@ -130,7 +103,7 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
             var (stream, offset) = copy.Place;
             if (!master.HasBacklog)
             {
-                chains.Begin(stream!, offset, master.AllSlots);
+                chains.Begin(stream!, offset, master);
             }
 
             var (size, sha256) = SnapshotUpload.Write(copy, context.Store, name, context.Key, progress: null, stop);

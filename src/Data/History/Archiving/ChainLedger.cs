@@ -33,19 +33,25 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
     }
 
     /// <summary>Begins the chains of new masters, and notes the slots of all.</summary>
-    public void Observe(IEnumerable<ServerSample> samples)
+    public void Observe(IReadOnlyList<ServerSample> samples)
     {
         lock (_lock)
         {
+            var activities = new List<(string Stream, SlotActivity Activity)>();
             foreach (var master in samples.Where(sample => sample.Leads && sample.HasBacklog))
             {
-                var chain = Find(master.Stream)
-                    ?? (master.Parent is var (parent, offset) ? Find(parent)?.Branch(master.Stream, offset) : null)
-                    ?? (master.LeadsShard ? new StreamChain(master.Stream, master.Offset, master.Offset) : null);
-                if (chain is not null)
+                if ((Find(master.Stream) ?? MakeChain(master)) is { } chain)
                 {
-                    chain = chain.WithSlots(master.AllSlots, master.DropsSilently);
-                    _chains[master.Stream] = master.Account is { } account ? chain.WithAccount(account) : chain;
+                    activities.Add((master.Stream, NoteSlots(chain, master, samples)));
+                }
+            }
+
+            // A forced move can look like an ordinary one on one of its sides.
+            if (activities.Exists(one => one.Activity == SlotActivity.Unexplained))
+            {
+                foreach (var (stream, _) in activities.Where(one => one.Activity != SlotActivity.None))
+                {
+                    _chains[stream] = _chains[stream].WithStale(SlotSet.Full);
                 }
             }
         }
@@ -70,11 +76,12 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
     }
 
     /// <summary>A master without a backlog gets a new stream with its first fork.</summary>
-    public void Begin(string stream, long offset, SlotSet slots)
+    public void Begin(string stream, long offset, ServerSample master)
     {
         lock (_lock)
         {
-            _chains.TryAdd(stream, new StreamChain(stream, offset, offset) { Slots = slots });
+            var chain = new StreamChain(stream, offset, offset);
+            _chains.TryAdd(stream, chain with { Slots = master.AllSlots, SlotAccount = master.Account });
         }
     }
 
@@ -102,5 +109,29 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
                 _chains[chain.Stream] = change(chain);
             }
         }
+    }
+
+    StreamChain? MakeChain(ServerSample master)
+    {
+        if (master.Parent is var (parent, offset) && Find(parent)?.Branch(master.Stream, offset) is { } branch)
+        {
+            var mayDiffer = branch.Doubt?.Concerns(master.Node.Id, master.Info) == true;
+            return mayDiffer ? branch.WithStale(SlotSet.Full) : branch;
+        }
+
+        return master.LeadsShard ? new StreamChain(master.Stream, master.Offset, master.Offset) : null;
+    }
+
+    SlotActivity NoteSlots(StreamChain chain, ServerSample master, IReadOnlyList<ServerSample> samples)
+    {
+        var before = chain.SlotAccount;
+        var replicas = samples.Where(one => one.Info.IsReplica && one.Stream == master.Stream);
+        var account = master.Account?.WithReplicas([.. replicas.Select(replica => replica.Commands)], before);
+        chain = chain.WithSlots(master.AllSlots, master.DropsSilently);
+        _chains[master.Stream] = chain with { SlotAccount = master.DropsSilently ? account ?? before : null };
+        var leaders = samples.Where(one => one.Leads).Select(one => $"{one.Node.Id}");
+        return account is null || before is null ? SlotActivity.None
+            : before.Owned.Overlaps(master.Importing) ? SlotActivity.Unexplained
+            : account.CompareWith(before, leaders);
     }
 }

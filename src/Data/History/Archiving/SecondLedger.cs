@@ -13,6 +13,8 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
     const int WaitsFor = 60;
     const int TroubleAfter = 3;
 
+    const string WhyStale = " (Redis 7.0 may drop keys unseen around a forced slot move or a CONFIG RESETSTAT)";
+
     readonly List<WaitingRound> _waiting = [];
     readonly List<ArchivedSecond> _offered = [];
     readonly List<MissedSecond> _missed = [];
@@ -153,7 +155,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
             if (found is null || chain!.End < cut.Offset)
             {
                 one.Why = found is null
-                    ? new("NeedsBase", $"the shard of {master} needed a new base")
+                    ? new("NeedsBase", $"the shard of {master} needed a new base{(isStale ? WhyStale : "")}")
                     : new($"{Failure.Interrupted}", $"the stream of {master} had not arrived");
                 return false;
             }

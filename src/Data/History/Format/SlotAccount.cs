@@ -4,37 +4,80 @@ namespace Slotwise.Data.History.Format;
 /// A master's slots, and how many commands it has run on them. Gossip can take a slot away, but only such a command
 /// brings it back. So a slot that left and returned between two samples shows as a command that no move explains.
 /// </summary>
-/// <param name="Process">The run id, as each process counts from 0.</param>
 /// <param name="At">By the server's clock, in Unix seconds.</param>
-sealed record SlotAccount(string Process, long At, long Commands, SlotSet Owned, SlotSet Open)
+sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned, IReadOnlyList<OpenSlots> Open)
 {
-    /// <summary>In seconds. After a longer time without a sample, the figures have to fit exactly.</summary>
-    const int WatchedWithin = 60;
+    /// <summary>In seconds. A process that came in a longer time without a sample may have copied a loss.</summary>
+    const int WatchedWithin = 5;
 
-    public long Epoch { get; init; }
+    /// <summary>For replicas that miss a sample, as during their promotion.</summary>
+    const int MostAbsent = 2;
 
-    /// <summary>The nodes at the other end of the open slots.</summary>
-    public string Peers { get; init; } = "";
+    /// <summary>A promoted replica counts on from there.</summary>
+    public IReadOnlyList<CommandCount> Replicas { get; init; } = [];
 
-    public bool MayHaveRegainedSince(SlotAccount before)
+    public SlotAccount WithReplicas(IReadOnlyList<CommandCount> present, SlotAccount? before)
     {
-        var isWatched = At - before.At <= WatchedWithin;
-        if (Process != before.Process)
-        {
-            return !isWatched && Commands > 0;
-        }
-
-        // One command opens a slot, and one closes it. The operator closes many arriving slots with fewer.
-        var moved = Difference(Owned, before.Owned).Except(Open).Except(before.Open);
-        var explained = Difference(Open, before.Open).Count + (2 * moved.Count);
-        var redirected = Peers == before.Peers ? 0 : Open.Intersect(before.Open).Count;
-        var run = Commands - before.Commands;
-
-        // A slot that was taken by force has cost no command, and must not explain the return of another.
-        var hasGained = !Owned.IsSubsetOf(before.Owned);
-        var least = isWatched && hasGained ? 1 : explained;
-        return run != 0 && (run < least || run > explained + redirected || (Epoch > before.Epoch && !hasGained));
+        var known = present.Concat(before?.ListCounts() ?? []).ExceptBy([Count.Process], one => one.Process);
+        return this with { Replicas = [.. known.Take(present.Count + MostAbsent)] };
     }
 
-    static SlotSet Difference(SlotSet one, SlotSet other) => one.Except(other).Union(other.Except(one));
+    /// <param name="leaders">The nodes that are masters now.</param>
+    public SlotActivity CompareWith(SlotAccount before, IEnumerable<string> leaders)
+    {
+        var counted = before.ListCounts().FirstOrDefault(one => one.Process == Count.Process)
+            ?? (At - before.At <= WatchedWithin ? new CommandCount(Count.Process, Slots: 0, Infos: 0) : null);
+        if (counted is null || Count.Reset != counted.Reset || Count.Infos < counted.Infos)
+        {
+            return SlotActivity.Unexplained;
+        }
+
+        // A promoted replica has a new epoch, and no open slots.
+        var start = Count.Process == before.Count.Process ? before : before with { Epoch = Epoch, Open = [] };
+        var commands = Count.Slots - counted.Slots;
+        var surplus = commands - CountMoveCommands(start);
+
+        // After a peer's failover, its slots may be opened towards its successor before they are closed.
+        var reopened = SlotsOf(start.Open.ExceptBy(leaders, one => one.Peer)).Except(SlotsOf(Open)).Count;
+        return commands == 0 ? SlotActivity.None
+            : (surplus == 0 || surplus == reopened) && FitsEpoch(start) ? SlotActivity.Moves
+            : SlotActivity.Unexplained;
+    }
+
+    static SlotSet SlotsOf(IEnumerable<OpenSlots> open) => SlotSet.UnionOf(open.Select(one => one.Slots));
+
+    /// <summary>A master that gives slots away, or closes them without a move, has no cause for a new epoch.</summary>
+    bool FitsEpoch(SlotAccount before) => Epoch == before.Epoch
+        || !Owned.IsSubsetOf(before.Owned)
+        || (Owned == before.Owned && SlotsOf(before.Open).IsSubsetOf(SlotsOf(Open)));
+
+    IEnumerable<CommandCount> ListCounts() => Replicas.Prepend(Count);
+
+    /// <summary>One command opens a slot, one gives it another peer, and one closes it.</summary>
+    int CountMoveCommands(SlotAccount before)
+    {
+        var everOpen = SlotsOf(Open.Concat(before.Open));
+        var untouched = Open.Join(
+            before.Open, now => now.Peer, then => then.Peer, (now, then) => now.Slots.Intersect(then.Slots).Count);
+        var moved = Owned.Except(before.Owned).Union(before.Owned.Except(Owned));
+        return everOpen.Count - untouched.Sum() + (2 * moved.Except(everOpen).Count);
+    }
 }
+
+/// <summary>What a master's commands have done to its slots between two samples.</summary>
+enum SlotActivity
+{
+    None,
+    Moves,
+    Unexplained,
+}
+
+/// <summary>Figures of INFO commandstats.</summary>
+/// <param name="Process">The run id, as each process counts from 0.</param>
+/// <param name="Slots">The commands that can give the server a slot.</param>
+/// <param name="Infos">Grows with each sample, so a fall shows a reset.</param>
+/// <param name="Reset">The line of the last CONFIG RESETSTAT, with its microseconds.</param>
+sealed record CommandCount(string Process, long Slots, long Infos, string? Reset = null);
+
+/// <param name="Peer">The node at their other end.</param>
+sealed record OpenSlots(string Peer, SlotSet Slots);

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Slotwise.Data.History.Format;
 
 /// <summary>A shard's stream as far as it is archived without a hole, with the bases that lie on it.</summary>
@@ -17,14 +19,15 @@ sealed record StreamChain(string Stream, long Start, long End)
     /// <summary>Slots that have left since the base, and whose keys a replay might still have.</summary>
     public SlotSet Stale { get; init; } = SlotSet.Empty;
 
-    /// <summary>How often <see cref="Stale"/> has gained slots.</summary>
-    public long Losses { get; init; }
+    /// <summary>Those of <see cref="Stale"/> that have left since the last copy of a base began.</summary>
+    [JsonIgnore]
+    public SlotSet NewlyStale { get; init; } = SlotSet.Empty;
 
     /// <summary>The last one of a master that drops keys silently.</summary>
-    public SlotAccount? Account { get; init; }
+    public SlotAccount? SlotAccount { get; init; }
 
-    /// <summary>Whether a replica had keys of stale slots. It keeps them, so it cannot give a base any more.</summary>
-    public bool ReplicasDiffer { get; init; }
+    /// <summary>As of the last base; null if no server was ever doubted.</summary>
+    public ReplicaDoubt? Doubt { get; init; }
 
     /// <summary>The chain of a replica that was promoted at an offset.</summary>
     public StreamChain Branch(string stream, long offset)
@@ -35,7 +38,6 @@ sealed record StreamChain(string Stream, long Start, long End)
             Stream = stream,
             Start = Math.Min(Start, end),
             End = end,
-            ReplicasDiffer = false,
             Legs = [.. Legs.Select(leg => leg with { Until = Math.Min(leg.Until, end) }), new(Stream, end)],
             Bases = [.. Bases.Where(one => one.Offset <= offset)],
         };
@@ -46,34 +48,33 @@ sealed record StreamChain(string Stream, long Start, long End)
         this with { Start = offset, End = offset, Legs = [], Bases = [.. Bases.Where(one => one.Offset >= offset)] };
 
     /// <param name="dropsSilently">Whether the server deletes a lost slot's keys without a word in its stream.</param>
-    public StreamChain WithSlots(SlotSet slots, bool dropsSilently) => dropsSilently && !Slots.IsSubsetOf(slots)
-        ? this with { Slots = slots, Stale = Stale.Union(Slots.Except(slots)), Losses = Losses + 1 }
-        : this with { Slots = slots };
+    public StreamChain WithSlots(SlotSet slots, bool dropsSilently) =>
+        (dropsSilently ? WithStale(Slots.Except(slots)) : this) with { Slots = slots };
 
-    /// <summary>An account does not tell which slot has returned, so all are doubted.</summary>
-    public StreamChain WithAccount(SlotAccount account) =>
-        Account is not null && account.MayHaveRegainedSince(Account) && !Slots.IsEmpty
-            ? this with { Account = account, Stale = Stale.Union(Slots), Losses = Losses + 1 }
-            : this with { Account = account };
+    /// <summary>The chain when keys of the slots may have gone or come without a word in the stream.</summary>
+    public StreamChain WithStale(SlotSet slots) =>
+        this with { Stale = Stale.Union(slots), NewlyStale = NewlyStale.Union(slots) };
 
     /// <summary>Ignores a base that does not lie on the chain.</summary>
-    /// <param name="losses"><see cref="Losses"/> before the fork.</param>
-    public StreamChain WithBase(ShardBase made, long losses)
+    public StreamChain WithBase(ShardBase made, ReplicaDoubt? doubt)
     {
         var isOnStream = made.Stream == Stream
             || Legs.Any(leg => leg.Stream == made.Stream && made.Offset <= leg.Until);
-        if (!isOnStream || made.Offset < Start)
+
+        // A replica that was promoted during the copy may be one of the doubted.
+        if (!isOnStream || made.Offset < Start || (made.Stream != Stream && doubt is not null))
         {
             return this;
         }
 
-        var cleans = !Stale.IsEmpty && losses == Losses;
+        var cleans = Stale != NewlyStale;
         ShardBase[] bases = [.. Bases.TakeLast(cleans ? 0 : 1), made];
         return this with
         {
             Bases = bases,
             Legs = [.. Legs.Where(leg => leg.Until > bases.Min(one => one.Offset))],
-            Stale = cleans ? SlotSet.Empty : Stale,
+            Stale = NewlyStale,
+            Doubt = doubt,
         };
     }
 

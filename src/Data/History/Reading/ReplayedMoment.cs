@@ -58,7 +58,7 @@ public sealed class ReplayedMoment : IDisposable
     static RdbVersion ReadVersion(Stream dump) =>
         RdbVersion.Of(new RdbInput(dump).Peek(RdbVersion.HeaderLength))!.Value;
 
-    /// <summary>The last check behind <see cref="SlotAccount"/>, whose counts can be reset.</summary>
+    /// <summary>The last check behind <see cref="SlotAccount"/>, which commands by hand can imitate.</summary>
     void WarnOfSurplus(RdbFile dump, ShardCut cut, CancellationToken token)
     {
         var slots = cut.AllSlots();

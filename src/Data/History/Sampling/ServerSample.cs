@@ -7,6 +7,8 @@ namespace Slotwise.Data.History.Sampling;
 /// <summary>What one server said of itself at one instant.</summary>
 sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo Info)
 {
+    static readonly string[] SlotCommands = ["cluster|setslot", "cluster|addslots", "cluster|addslotsrange"];
+
     public string Stream { get; init; } = Info.ReplicationId ?? "";
 
     /// <summary>A master that is cut off, or has just restarted, may have been replaced.</summary>
@@ -48,23 +50,22 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     public bool DropsSilently => Info.RedisVersion.StartsWith("7.0.", StringComparison.Ordinal);
 
     /// <summary>Null where the stream tells of lost slots, or the slots changed during the sample.</summary>
-    public SlotAccount? Account => !DropsSilently || IsChanging ? null : new SlotAccount(
-        Info.RunId,
-        (Info.ClockMilliseconds ?? 0) / 1000,
-        CountSuccesses("setslot") + CountSuccesses("addslots") + CountSuccesses("addslotsrange"),
-        Node.Slots,
-        SlotSet.Of([.. OpenSlots.Select(open => open.Slot)]))
-    {
-        Epoch = Node.ConfigEpoch,
-        Peers = string.Join(',', OpenSlots.Select(open => open.Peer).Distinct().Order()),
-    };
+    public SlotAccount? Account => !DropsSilently || IsChanging
+        ? null
+        : new SlotAccount(Commands, (Info.ClockMilliseconds ?? 0) / 1000, Node.ConfigEpoch, Node.Slots, [.. Open]);
 
-    IEnumerable<OpenSlot> OpenSlots => Node.Importing.Concat(Node.Migrating);
+    public CommandCount Commands => new(
+        Info.RunId, SlotCommands.Sum(CountSuccesses), CountSuccesses("info"), Info["cmdstat_config|resetstat"]);
+
+    IEnumerable<OpenSlots> Open =>
+        from open in Node.Importing.Concat(Node.Migrating)
+        group open.Slot by open.Peer into peer
+        select new OpenSlots($"{peer.Key}", SlotSet.Of([.. peer]));
 
     public override string ToString() => Address.Name;
 
-    long CountSuccesses(string subcommand) =>
-        Info[$"cmdstat_cluster|{subcommand}"]?.Split('=', ',') is ["calls", var calls, .., "failed_calls", var failed]
+    long CountSuccesses(string command) =>
+        Info[$"cmdstat_{command}"]?.Split('=', ',') is ["calls", var calls, .., "failed_calls", var failed]
             ? long.Parse(calls, CultureInfo.InvariantCulture) - long.Parse(failed, CultureInfo.InvariantCulture)
             : 0;
 }
