@@ -36,6 +36,11 @@ static class CopySources
             }
         }
 
+        await AwaitWritesAsync(shard, source, token);
+    }
+
+    public static async Task AwaitWritesAsync(Shard shard, Server source, CancellationToken token)
+    {
         if (source != shard.Master && !await shard.TryCatchUpAsync(source, CatchesUpWithin, token))
         {
             throw new TransferException(

@@ -1,3 +1,4 @@
+using Slotwise.Data.History.Format;
 using Slotwise.Redis;
 using Slotwise.Redis.SlotMoves;
 
@@ -70,7 +71,7 @@ public sealed class DroppedSlotTests
         await (cover switch
         {
             "reset" => ResetAsync(rig),
-            "arrival of many slots" => MoveToFirstAsync(rig),
+            "arrival of many slots" => MoveAsync(rig, to: 0, SlotSet.FromRange(16_000, 16_099)),
             "other forced loss" => LoseSlotAsync(rig),
             _ => Task.CompletedTask,
         });
@@ -88,7 +89,7 @@ public sealed class DroppedSlotTests
         var archiver = rig.Start();
         await archiver.AwaitSecondAsync();
 
-        await MoveToFirstAsync(rig, SlotSet.Of(SlotHash.Of("b")));
+        await MoveAsync(rig, to: 0, SlotSet.Of(SlotHash.Of("b")));
         await rig.Cluster.RunAsync("INCRBY", "b", 10);
         await AwaitNextBaseAsync(rig, archiver);
 
@@ -102,12 +103,45 @@ public sealed class DroppedSlotTests
         await using var rig = await StartWithHistoryAsync();
         var first = rig.Catalogue.Find(time: null).Second.Shards[0].Base;
 
-        await MoveToFirstAsync(rig);
+        await MoveAsync(rig, to: 0, SlotSet.FromRange(16_000, 16_099));
         var archiver = rig.Start();
         await archiver.AwaitSecondAsync();
         await PromoteAsync(rig);
 
-        Assert.Equal(first, rig.Catalogue.Find(await archiver.AwaitSecondAsync()).Second.Shards[0].Base);
+        Assert.Equal(first, await FindBaseAsync(rig, archiver));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task The_source_of_a_move_gets_one_base_from_its_replica_and_none_for_a_later_failover()
+    {
+        await using var rig = await StartWithHistoryAsync();
+        var first = rig.Catalogue.Find(time: null).Second.Shards[0].Base;
+        var next = first;
+
+        await MoveAsync(rig, to: 1, SlotSet.FromRange(3250, 3349));
+        var archiver = rig.Start();
+        await LocalCluster.UntilAsync(async () => (next = await FindBaseAsync(rig, archiver)) != first);
+        await PromoteAsync(rig);
+
+        Assert.Equal(next, await FindBaseAsync(rig, archiver));
+        Assert.Equal("0", (await rig.Cluster.InfoAsync(0))["total_forks"]);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_long_row_of_commands_by_hand_costs_one_fork_at_its_end()
+    {
+        await using var rig = await StartAsync();
+        var archiver = rig.Start();
+        await archiver.AwaitSecondAsync();
+
+        for (var slot = 0; slot < 60; slot++)
+        {
+            await rig.Cluster.RunOnAsync(0, "CLUSTER", "SETSLOT", slot, "STABLE");
+            await Task.Delay(100);
+        }
+
+        await archiver.AwaitSecondAsync();
+        Assert.Equal("1", (await rig.Cluster.InfoAsync(0))["total_forks"]);
     }
 
     [Theory(Explicit = true)]
@@ -181,11 +215,13 @@ public sealed class DroppedSlotTests
         return rig;
     }
 
+    static async Task<ShardBase> FindBaseAsync(ArchiveRig rig, RunningArchiver archiver) =>
+        rig.Catalogue.Find(await archiver.AwaitSecondAsync()).Second.Shards[0].Base;
+
     static async Task AwaitNextBaseAsync(ArchiveRig rig, RunningArchiver archiver)
     {
         await rig.Cluster.RunAsync("SET", "{b}large", new string('x', 300_000));
-        await LocalCluster.UntilAsync(async () =>
-            rig.Catalogue.Find(await archiver.AwaitSecondAsync()).Second.Shards[0].Base.Offset > 300_000);
+        await LocalCluster.UntilAsync(async () => (await FindBaseAsync(rig, archiver)).Offset > 300_000);
     }
 
     static Task<RespValue[]> ResetAsync(ArchiveRig rig) =>
@@ -201,13 +237,13 @@ public sealed class DroppedSlotTests
         await rig.AwaitOwnerAsync(1, master.Slots, await rig.IdAsync(2));
     }
 
-    static async Task MoveToFirstAsync(ArchiveRig rig, SlotSet? slots = null)
+    static async Task MoveAsync(ArchiveRig rig, int to, SlotSet slots)
     {
         var move = new SlotMove
         {
-            Source = new(rig.Cluster.Nodes[1].Connection, await rig.IdAsync(1)),
-            Target = new(rig.Cluster.Nodes[0].Connection, await rig.IdAsync(0)),
-            Slots = slots ?? SlotSet.FromRange(16_000, 16_099),
+            Source = new(rig.Cluster.Nodes[1 - to].Connection, await rig.IdAsync(1 - to)),
+            Target = new(rig.Cluster.Nodes[to].Connection, await rig.IdAsync(to)),
+            Slots = slots,
             MaxStall = TimeSpan.FromSeconds(10),
         };
         await LocalCluster.UntilAsync(

@@ -66,7 +66,7 @@ public sealed class HistoryDecisionTests
         var ledger = new SecondLedger(new("shop", "run", 0, new(0, "run"), KeyCheck: null), chains, _ => null);
 
         ledger.Add(new SampleRound(1, [Master("0-16383", 0)]));
-        chains.Change(chain => chain.WithSlots(SlotSet.Of(0), dropsSilently: true));
+        chains.Change(chain => chain.WithSlots(SlotSet.Of(0), dropsSilently: true, at: 1));
         ledger.Add(new SampleRound(2, [Master("0-16383", 0)]));
 
         Assert.False(ledger.Settle());

@@ -58,12 +58,30 @@ public sealed class SlotAccountTests
     }
 
     [Fact]
+    public void The_last_commands_of_a_former_master_show_when_it_leads_again()
+    {
+        var former = new CommandCount("master", 101, 51);
+        var between = (Before with { Count = Before.Replicas[0] }).WithReplicas([former], Before);
+
+        Assert.Equal(SlotActivity.None, between.CompareWith(Before, []));
+        Assert.Equal(SlotActivity.Unexplained, (Before with { Count = former, Open = [] }).CompareWith(between, []));
+    }
+
+    [Fact]
+    public void The_failover_of_a_target_makes_no_arriving_slot_stale()
+    {
+        var importing = new StreamChain("old", 0, 0) { Slots = SlotSet.FromRange(0, 19), SlotAccount = Before };
+
+        Assert.Empty(importing.Branch("new", 0).WithSlots(Before.Owned, dropsSilently: true, at: 1).Stale);
+    }
+
+    [Fact]
     public void A_base_ends_the_doubt_on_the_slots_that_stay_while_others_keep_leaving()
     {
         var made = new ShardBase("", 0, "", "", 0, 0, 0, "");
         var copying = new StreamChain("", 0, 0) { Slots = Before.Owned, Stale = SlotSet.Full, Bases = [made] };
 
-        var chain = copying.WithSlots(SlotSet.FromRange(0, 8), dropsSilently: true).WithBase(made, doubt: null);
+        var chain = copying.WithSlots(SlotSet.FromRange(0, 8), dropsSilently: true, at: 1).WithBase(made, doubt: null);
 
         Assert.Equal((SlotSet.Of(9), 1), (chain.Stale, chain.Bases.Count));
     }

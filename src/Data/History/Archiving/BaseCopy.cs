@@ -37,9 +37,11 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
 
             ReplicaDoubt? doubt = null;
             var shard = new Shard(master, sample.Node, replicas);
-            if (sample.DropsSilently)
+
+            // A replica's dump can bring dropped keys into a later version.
+            if (sample.DropsSilently || others.Any(one => chain?.Doubt?.Unlike.Contains($"{one.Node.Id}") == true))
             {
-                (var faithful, doubt) = new FaithfulReplicas(shard, token).Find(sample, chain, context.Second);
+                (var faithful, doubt) = new FaithfulReplicas(shard, token).Find(sample, chain);
                 shard = shard with { Replicas = faithful };
             }
 

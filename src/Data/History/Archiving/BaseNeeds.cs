@@ -17,6 +17,8 @@ enum BaseNeed
 
 static class BaseNeeds
 {
+    const int QuietFor = 2;
+
     /// <param name="isMoving">Whether slots have moved lately. A fork would hold the next move up.</param>
     public static BaseNeed Of(ServerSample master, StreamChain? chain, long second, bool isMoving, ArchiveLimits limits)
     {
@@ -24,6 +26,12 @@ static class BaseNeeds
         {
             // With a backlog, the stream is read first.
             return master.HasBacklog ? BaseNeed.None : BaseNeed.Urgent;
+        }
+
+        if (master.Second - chain.UnexplainedAt is >= 0 and < QuietFor)
+        {
+            // As in a reshard by redis-cli: the next command would spoil the base, and delay the next fork.
+            return BaseNeed.None;
         }
 
         if (chain.Bases is not [.., var last] || chain.Stale.Overlaps(master.AllSlots))

@@ -37,21 +37,21 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
     {
         lock (_lock)
         {
-            var activities = new List<(string Stream, SlotActivity Activity)>();
+            var activities = new List<(string Stream, long At, SlotActivity Activity)>();
             foreach (var master in samples.Where(sample => sample.Leads && sample.HasBacklog))
             {
                 if ((Find(master.Stream) ?? MakeChain(master)) is { } chain)
                 {
-                    activities.Add((master.Stream, NoteSlots(chain, master, samples)));
+                    activities.Add((master.Stream, master.Second, NoteSlots(chain, master, samples)));
                 }
             }
 
             // A forced move can look like an ordinary one on one of its sides.
             if (activities.Exists(one => one.Activity == SlotActivity.Unexplained))
             {
-                foreach (var (stream, _) in activities.Where(one => one.Activity != SlotActivity.None))
+                foreach (var (stream, at, _) in activities.Where(one => one.Activity != SlotActivity.None))
                 {
-                    _chains[stream] = _chains[stream].WithStale(SlotSet.Full);
+                    _chains[stream] = _chains[stream].WithStale(SlotSet.Full, at) with { UnexplainedAt = at };
                 }
             }
         }
@@ -116,7 +116,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         if (master.Parent is var (parent, offset) && Find(parent)?.Branch(master.Stream, offset) is { } branch)
         {
             var mayDiffer = branch.Doubt?.Concerns(master.Node.Id, master.Info) == true;
-            return mayDiffer ? branch.WithStale(SlotSet.Full) : branch;
+            return mayDiffer ? branch.WithStale(SlotSet.Full, master.Second) : branch;
         }
 
         return master.LeadsShard ? new StreamChain(master.Stream, master.Offset, master.Offset) : null;
@@ -127,7 +127,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         var before = chain.SlotAccount;
         var replicas = samples.Where(one => one.Info.IsReplica && one.Stream == master.Stream);
         var account = master.Account?.WithReplicas([.. replicas.Select(replica => replica.Commands)], before);
-        chain = chain.WithSlots(master.AllSlots, master.DropsSilently);
+        chain = chain.WithSlots(master.AllSlots, master.DropsSilently, master.Second);
         _chains[master.Stream] = chain with { SlotAccount = master.DropsSilently ? account ?? before : null };
         var leaders = samples.Where(one => one.Leads).Select(one => $"{one.Node.Id}");
         return account is null || before is null ? SlotActivity.None

@@ -1,3 +1,4 @@
+using Slotwise.Data.Backups;
 using Slotwise.Data.History.Format;
 using Slotwise.Data.History.Sampling;
 using Slotwise.Data.Servers;
@@ -10,35 +11,34 @@ sealed class FaithfulReplicas(Shard shard, CancellationToken token)
     /// <summary>Clients go on, so a busy slot can seem to differ several times in a row.</summary>
     const int Comparisons = 30;
 
-    static readonly TimeSpan CatchesUpWithin = TimeSpan.FromSeconds(10);
-
     /// <returns>Also what the chain has to remember of the others.</returns>
-    public (List<Server> Faithful, ReplicaDoubt? Doubt) Find(ServerSample master, StreamChain? chain, long second)
+    public (List<Server> Faithful, ReplicaDoubt? Doubt) Find(ServerSample master, StreamChain? chain)
     {
-        var doubt = chain?.Doubt ?? ReplicaDoubt.None;
-        var stale = chain?.Stale ?? SlotSet.Empty;
-        var mayHaveDropped = !stale.IsEmpty;
+        var doubt = (chain?.Doubt ?? ReplicaDoubt.None).WithNode(master.Node.Id, isAlike: true);
+        var droppedAt = chain is { Stale.IsEmpty: false } ? chain.StaleAt : 0;
+
+        // In a slot that has returned, clients may have written the dropped keys again. So only the master will do.
+        var hasReturned = chain?.Stale.Overlaps(master.AllSlots) == true;
         var faithful = new List<Server>();
-        foreach (var replica in shard.Replicas)
+        foreach (var replica in shard.Replicas.Where(replica => replica.Info.IsMasterLinkUp))
         {
-            // A replica that cannot be compared gives no base.
-            TransferException.Catch(() => Judge(replica));
+            if (TransferException.Catch(() => Judge(replica)) is { } failure && !hasReturned)
+            {
+                throw failure;
+            }
         }
 
         string[] trusted = [master.Info.RunId, .. faithful.Select(replica => replica.Info.RunId)];
-        doubt = mayHaveDropped ? doubt with { Trusted = trusted, At = second } : doubt;
+        doubt = droppedAt > 0 ? doubt with { Trusted = trusted, At = Math.Max(doubt.At, droppedAt) } : doubt;
         return (faithful, doubt.At == 0 ? null : doubt);
 
         void Judge(Server replica)
         {
             var node = replica.Ask(ClusterCommands.Nodes, token).Myself!.Id;
             var isAlike = HasSameCounts(replica);
-            var others = doubt.Unlike.Except([$"{node}"]);
-            doubt = doubt with { Unlike = isAlike ? [.. others] : [.. others, $"{node}"] };
-            mayHaveDropped |= !isAlike;
-
-            // In a slot that has returned, clients may have written the dropped keys again.
-            if (!doubt.Concerns(node, replica.Info) && !stale.Overlaps(master.AllSlots))
+            doubt = doubt.WithNode(node, isAlike);
+            droppedAt = isAlike ? droppedAt : master.Second;
+            if (!hasReturned && !doubt.Concerns(node, replica.Info))
             {
                 faithful.Add(replica);
             }
@@ -59,11 +59,7 @@ sealed class FaithfulReplicas(Shard shard, CancellationToken token)
     SlotSet FindDiffering(Server replica, SlotSet slots)
     {
         var before = shard.Master.CountKeysOfEach(slots, token);
-        if (!shard.TryCatchUpAsync(replica, CatchesUpWithin, token).Await())
-        {
-            throw new TransferException(Failure.Interrupted, $"{replica} is behind its master");
-        }
-
+        CopySources.AwaitWritesAsync(shard, replica, token).Await();
         var copied = replica.CountKeysOfEach(slots, token);
         var after = shard.Master.CountKeysOfEach(slots, token);
         var differing = slots.Where((_, at) =>

@@ -11,6 +11,9 @@ sealed record ReplicaDoubt(IReadOnlyList<string> Trusted, long At, IReadOnlyList
 {
     public static readonly ReplicaDoubt None = new([], 0, []);
 
+    public ReplicaDoubt WithNode(NodeId node, bool isAlike) =>
+        this with { Unlike = [.. isAlike ? Unlike.Except([$"{node}"]) : Unlike.Union([$"{node}"])] };
+
     public bool Concerns(NodeId node, RedisInfo info) => Unlike.Contains($"{node}")
         || (!Trusted.Contains(info.RunId) && (info.ClockMilliseconds / 1000) - info.Uptime.TotalSeconds <= At);
 }

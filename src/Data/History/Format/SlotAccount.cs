@@ -18,7 +18,11 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
 
     public SlotAccount WithReplicas(IReadOnlyList<CommandCount> present, SlotAccount? before)
     {
-        var known = present.Concat(before?.ListCounts() ?? []).ExceptBy([Count.Process], one => one.Process);
+        // A former master keeps its last checked count, so its later commands show if it leads again.
+        List<CommandCount> earlier = [.. before?.ListCounts() ?? []];
+        var known = present.Select(now => earlier.Find(one => one.Process == now.Process) ?? now)
+            .Concat(earlier)
+            .ExceptBy([Count.Process], one => one.Process);
         return this with { Replicas = [.. known.Take(present.Count + MostAbsent)] };
     }
 

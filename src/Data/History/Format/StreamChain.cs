@@ -19,6 +19,13 @@ sealed record StreamChain(string Stream, long Start, long End)
     /// <summary>Slots that have left since the base, and whose keys a replay might still have.</summary>
     public SlotSet Stale { get; init; } = SlotSet.Empty;
 
+    /// <summary>When a slot last became stale.</summary>
+    public long StaleAt { get; init; }
+
+    /// <summary>When the master last ran commands that no move explains.</summary>
+    [JsonIgnore]
+    public long? UnexplainedAt { get; init; }
+
     /// <summary>Those of <see cref="Stale"/> that have left since the last copy of a base began.</summary>
     [JsonIgnore]
     public SlotSet NewlyStale { get; init; } = SlotSet.Empty;
@@ -38,6 +45,9 @@ sealed record StreamChain(string Stream, long Start, long End)
             Stream = stream,
             Start = Math.Min(Start, end),
             End = end,
+
+            // The replica knows of no import, but has kept the imported keys.
+            Slots = Slots.Intersect(SlotAccount?.Owned ?? Slots),
             Legs = [.. Legs.Select(leg => leg with { Until = Math.Min(leg.Until, end) }), new(Stream, end)],
             Bases = [.. Bases.Where(one => one.Offset <= offset)],
         };
@@ -48,12 +58,13 @@ sealed record StreamChain(string Stream, long Start, long End)
         this with { Start = offset, End = offset, Legs = [], Bases = [.. Bases.Where(one => one.Offset >= offset)] };
 
     /// <param name="dropsSilently">Whether the server deletes a lost slot's keys without a word in its stream.</param>
-    public StreamChain WithSlots(SlotSet slots, bool dropsSilently) =>
-        (dropsSilently ? WithStale(Slots.Except(slots)) : this) with { Slots = slots };
+    public StreamChain WithSlots(SlotSet slots, bool dropsSilently, long at) =>
+        (dropsSilently ? WithStale(Slots.Except(slots), at) : this) with { Slots = slots };
 
     /// <summary>The chain when keys of the slots may have gone or come without a word in the stream.</summary>
-    public StreamChain WithStale(SlotSet slots) =>
-        this with { Stale = Stale.Union(slots), NewlyStale = NewlyStale.Union(slots) };
+    public StreamChain WithStale(SlotSet slots, long at) => slots.IsEmpty
+        ? this
+        : this with { Stale = Stale.Union(slots), NewlyStale = NewlyStale.Union(slots), StaleAt = at };
 
     /// <summary>Ignores a base that does not lie on the chain.</summary>
     public StreamChain WithBase(ShardBase made, ReplicaDoubt? doubt)

@@ -28,6 +28,9 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     /// <summary>Its offset before any sample of the round was asked for. Known only while slots are open.</summary>
     public long? OffsetBeforeRound { get; init; }
 
+    /// <summary>By the server's own clock.</summary>
+    public long Second => (Info.ClockMilliseconds ?? 0) / 1000;
+
     public long Offset => Info.MasterOffset;
 
     /// <summary>Where it left the stream of its former master; null if it remembers none.</summary>
@@ -52,7 +55,7 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     /// <summary>Null where the stream tells of lost slots, or the slots changed during the sample.</summary>
     public SlotAccount? Account => !DropsSilently || IsChanging
         ? null
-        : new SlotAccount(Commands, (Info.ClockMilliseconds ?? 0) / 1000, Node.ConfigEpoch, Node.Slots, [.. Open]);
+        : new SlotAccount(Commands, Second, Node.ConfigEpoch, Node.Slots, [.. Open]);
 
     public CommandCount Commands => new(
         Info.RunId, SlotCommands.Sum(CountSuccesses), CountSuccesses("info"), Info["cmdstat_config|resetstat"]);
