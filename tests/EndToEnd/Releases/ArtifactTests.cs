@@ -52,8 +52,9 @@ public sealed class ArtifactTests(KubernetesFixture kubernetes) : ReleaseTest(ku
             cat $FILES/install.yaml
             """);
 
+        // Four sources, with three CRDs each.
         Assert.Equal(
-            Enumerable.Repeat(Version, 8),
+            Enumerable.Repeat(Version, 4 * 3),
             Regex.Matches(definitions, "slotwise.dev/version: (.*)").Select(match => match.Groups[1].Value));
     }
 
