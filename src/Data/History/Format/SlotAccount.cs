@@ -5,7 +5,7 @@ namespace Slotwise.Data.History.Format;
 /// brings it back. So a slot that left and returned between two samples shows as a command that no move explains.
 /// </summary>
 /// <param name="At">By the server's clock, in Unix seconds.</param>
-sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned, IReadOnlyList<OpenSlots> Open)
+sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned, IReadOnlyList<PeerSlots> Open)
 {
     /// <summary>In seconds. A process that came in a longer time without a sample may have copied a loss.</summary>
     const int WatchedWithin = 5;
@@ -48,7 +48,7 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
             : SlotActivity.Unexplained;
     }
 
-    static SlotSet SlotsOf(IEnumerable<OpenSlots> open) => SlotSet.UnionOf(open.Select(one => one.Slots));
+    static SlotSet SlotsOf(IEnumerable<PeerSlots> open) => SlotSet.UnionOf(open.Select(one => one.Slots));
 
     /// <summary>A master that gives slots away, or closes them without a move, has no cause for a new epoch.</summary>
     bool FitsEpoch(SlotAccount before) => Epoch == before.Epoch
@@ -84,4 +84,4 @@ enum SlotActivity
 sealed record CommandCount(string Process, long Slots, long Infos, string? Reset = null);
 
 /// <param name="Peer">The node at their other end.</param>
-sealed record OpenSlots(string Peer, SlotSet Slots);
+sealed record PeerSlots(string Peer, SlotSet Slots);

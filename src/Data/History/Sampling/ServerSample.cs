@@ -60,10 +60,10 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     public CommandCount Commands => new(
         Info.RunId, SlotCommands.Sum(CountSuccesses), CountSuccesses("info"), Info["cmdstat_config|resetstat"]);
 
-    IEnumerable<OpenSlots> Open =>
+    IEnumerable<PeerSlots> Open =>
         from open in Node.Importing.Concat(Node.Migrating)
         group open.Slot by open.Peer into peer
-        select new OpenSlots($"{peer.Key}", SlotSet.Of([.. peer]));
+        select new PeerSlots($"{peer.Key}", SlotSet.Of([.. peer]));
 
     public override string ToString() => Address.Name;
 
