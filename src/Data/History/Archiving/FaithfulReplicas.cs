@@ -20,12 +20,16 @@ sealed class FaithfulReplicas(Shard shard, CancellationToken token)
         // In a slot that has returned, clients may have written the dropped keys again. So only the master will do.
         var hasReturned = chain?.Stale.Overlaps(master.AllSlots) == true;
         var faithful = new List<Server>();
+        TransferException? failure = null;
         foreach (var replica in shard.Replicas.Where(replica => replica.Info.IsMasterLinkUp))
         {
-            if (TransferException.Catch(() => Judge(replica)) is { } failure && !hasReturned)
-            {
-                throw failure;
-            }
+            failure = TransferException.Catch(() => Judge(replica)) ?? failure;
+        }
+
+        // A replica that is only behind is no reason to fork the master.
+        if (failure is not null && faithful is [] && !hasReturned)
+        {
+            throw failure;
         }
 
         string[] trusted = [master.Info.RunId, .. faithful.Select(replica => replica.Info.RunId)];
