@@ -128,6 +128,21 @@ public sealed class DroppedSlotTests
     }
 
     [Fact(Explicit = true)]
+    public async Task Resets_on_a_schedule_cost_one_fork_and_the_history_goes_on()
+    {
+        await using var rig = await StartAsync();
+        var archiver = rig.Start();
+        await archiver.AwaitSecondAsync();
+
+        for (var round = 0; round < 5; round++)
+        {
+            await ResetAsync(rig);
+            await archiver.AwaitSecondAsync();
+            Assert.Equal(round == 0 ? "1" : "0", (await rig.Cluster.InfoAsync(0))["total_forks"]);
+        }
+    }
+
+    [Fact(Explicit = true)]
     public async Task A_long_row_of_commands_by_hand_costs_one_fork_at_its_end()
     {
         await using var rig = await StartAsync();

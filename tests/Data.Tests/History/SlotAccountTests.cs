@@ -88,8 +88,8 @@ public sealed class SlotAccountTests
 
     [Theory]
     [InlineData("None", 51, "usec=90")]
-    [InlineData("Unexplained", 51, "usec=91")]
-    [InlineData("Unexplained", 1, "usec=90")]
+    [InlineData("Reset", 51, "usec=91")]
+    [InlineData("Reset", 1, "usec=90")]
     public void A_second_reset_shows_although_the_count_stays_0(string activity, long infos, string reset)
     {
         var before = Before with { Count = new("master", 0, 50, "usec=90") };

@@ -9,6 +9,9 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
     /// <summary>So many whole rounds without its master end a chain.</summary>
     const int ForgottenAfter = 60;
 
+    /// <summary>In seconds. A base for each scheduled reset would wait for <see cref="ForkPace"/>, in a gap.</summary>
+    const int ResetCountsAfter = 3600;
+
     readonly Dictionary<string, StreamChain> _chains = stored.ToDictionary(chain => chain.Stream);
     readonly Dictionary<string, int> _absences = [];
     readonly Lock _lock = new();
@@ -47,7 +50,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
             }
 
             // A forced move can look like an ordinary one on one of its sides.
-            if (activities.Exists(one => one.Activity == SlotActivity.Unexplained))
+            if (activities.Exists(CastsDoubt))
             {
                 foreach (var (stream, at, _) in activities.Where(one => one.Activity != SlotActivity.None))
                 {
@@ -110,6 +113,10 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
             }
         }
     }
+
+    bool CastsDoubt((string Stream, long At, SlotActivity Activity) seen) => seen.Activity == SlotActivity.Reset
+        ? seen.At - _chains[seen.Stream].UnexplainedAt is null or >= ResetCountsAfter
+        : seen.Activity == SlotActivity.Unexplained;
 
     StreamChain? MakeChain(ServerSample master)
     {

@@ -33,7 +33,9 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
             ?? (At - before.At <= WatchedWithin ? new CommandCount(Count.Process, Slots: 0, Infos: 0) : null);
         if (counted is null || Count.Reset != counted.Reset || Count.Infos < counted.Infos)
         {
-            return SlotActivity.Unexplained;
+            var isCalm = Count.Process == before.Count.Process && At - before.At <= WatchedWithin
+                && Count.Slots == 0 && Epoch == before.Epoch && CountMoveCommands(before) == 0;
+            return isCalm ? SlotActivity.Reset : SlotActivity.Unexplained;
         }
 
         // A promoted replica has a new epoch, and no open slots.
@@ -73,6 +75,9 @@ enum SlotActivity
 {
     None,
     Moves,
+
+    /// <summary>The counts were wiped, and nothing else has changed.</summary>
+    Reset,
     Unexplained,
 }
 
