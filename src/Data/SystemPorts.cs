@@ -9,6 +9,7 @@ public sealed class SystemPorts : IPorts
     {
         ConnectTimeout = TimeSpan.FromSeconds(3),
         CommandTimeout = TimeSpan.FromSeconds(10),
+        IsSpared = true,
     };
 
     readonly DateTimeOffset _start = DateTimeOffset.UtcNow;

@@ -4,6 +4,7 @@ using Slotwise.Kubernetes.Events;
 using Slotwise.Reconcilers.Autoscaling;
 using Slotwise.Reconcilers.Fencing;
 using Slotwise.Reconcilers.Following;
+using Slotwise.Reconcilers.Forks;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
 using Slotwise.Reconcilers.State;
@@ -72,6 +73,9 @@ public sealed partial class RedisClusterController(
     /// <summary>Null where only single passes run.</summary>
     public FenceWatch? Fences { get; init; }
 
+    /// <summary>Null where only single passes run.</summary>
+    public ForkGuard? Forks { get; init; }
+
     public async Task<ReconcileResult> ReconcileAsync(NamespacedName key, CancellationToken cancellationToken)
     {
         // Kubernetes deletes what a deleted cluster owned, by its owner references.
@@ -83,6 +87,7 @@ public sealed partial class RedisClusterController(
             observer.Forget(key);
             Figures?.Forget(key);
             Fences?.Forget(key);
+            Forks?.Forget(key);
             return new ReconcileResult(await _dismissal.DismissAsync(key, cancellationToken) ? AfterFailure : null);
         }
 
@@ -94,6 +99,7 @@ public sealed partial class RedisClusterController(
         var lasting = Results.Of(observation.Cluster);
         var view = new ClusterView(await OtherAutoscalers.AddToAsync(observation, lasting, kubernetes, time), lasting);
         Fences?.Follow(view);
+        Forks?.Follow(view);
         var plan = _plan(view);
         var refused = _refusals.StillRefused(cluster, plan.Steps);
         var steps = plan.Steps.Where(step => !refused.Any(refusal => refusal.Step == step));
@@ -134,7 +140,10 @@ public sealed partial class RedisClusterController(
     async Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         using var span = PassMeasure.StartObserving();
-        return await observer.ObserveAsync(cluster, cancellationToken);
+        var observation = await observer.ObserveAsync(cluster, cancellationToken);
+
+        // Afterwards, as the guard reports a delay of copies before it sets one.
+        return Forks is null ? observation : observation with { Forks = Forks.ReportOn(observation.Key) };
     }
 
     static TimeSpan LookAgain(

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Slotwise.Data.Servers;
+using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Data.Backups;
 
@@ -12,21 +13,21 @@ static class CopySources
     public static Server Choose(Shard shard)
     {
         var servers = shard.Replicas.Where(replica => IsExactCopy(replica.Info, shard.Master.Info))
-            .OrderBy(replica => HasChild(replica.Info))
+            .OrderBy(replica => replica.Info.HasFork)
             .ThenByDescending(replica => replica.Info.ReplicaOffset)
             .DefaultIfEmpty(shard.Master)
             .ToList();
-        return servers.Find(server => !(NeededToFork(server) > server.Address.MemoryLimit))
+        return servers.Find(server => MemoryOf(server) is not { CanFork: false })
             ?? throw new TransferException(
                 Failure.NoMemoryForFork,
-                $"{servers[0]} needs {ByteText.Of(NeededToFork(servers[0]))} to fork, and may use "
+                $"{servers[0]} needs {ByteText.Of(MemoryOf(servers[0])!.Value.LimitToFork)} to fork, and may use "
                 + $"{ByteText.Of(servers[0].Address.MemoryLimit!.Value)}: raise spec.resources.limits.memory");
     }
 
     /// <summary>Waits until the source can fork at once, and has every write from before the backup.</summary>
     public static async Task AwaitAsync(Shard shard, Server source, CancellationToken token)
     {
-        for (var waited = Stopwatch.StartNew(); await HasChildAsync(source, token); await Task.Delay(50, token))
+        for (var waited = Stopwatch.StartNew(); await HasForkAsync(source, token); await Task.Delay(50, token))
         {
             if (waited.Elapsed > ChildEndsWithin)
             {
@@ -52,8 +53,6 @@ static class CopySources
     public static string NameVersion(RedisInfo info) =>
         info.IsValkey ? $"valkey {info.ValkeyVersion}" : $"redis {info.RedisVersion}";
 
-    public static long Bytes(RedisInfo info, string field) => long.TryParse(info[field], out var bytes) ? bytes : 0;
-
     /// <summary>During an upgrade, an older replica skips commands that it does not know, and seems in sync.</summary>
     public static bool IsExactCopy(RedisInfo replica, RedisInfo master) =>
         replica.IsMasterLinkUp && replica.IsValkey == master.IsValkey && VersionOf(replica) >= VersionOf(master);
@@ -61,12 +60,8 @@ static class CopySources
     static Version? VersionOf(RedisInfo info) =>
         Version.TryParse(info.ValkeyVersion ?? info.RedisVersion, out var full) ? new(full.Major, full.Minor) : null;
 
-    /// <summary>A fork copies the pages that change meanwhile. A tenth of them is assumed.</summary>
-    static long NeededToFork(Server server) => Bytes(server.Info, "used_memory_rss") + (server.Info.UsedMemory / 10);
+    static ForkMemory? MemoryOf(Server server) => ForkMemory.Of(server.Info, server.Address.MemoryLimit);
 
-    static bool HasChild(RedisInfo info) =>
-        info["rdb_bgsave_in_progress"] == "1" || info["aof_rewrite_in_progress"] == "1";
-
-    static async Task<bool> HasChildAsync(Server server, CancellationToken token) =>
-        HasChild(await server.AskAsync(ServerCommands.Info("persistence"), token));
+    static async Task<bool> HasForkAsync(Server server, CancellationToken token) =>
+        (await server.AskAsync(ServerCommands.Info("persistence"), token)).HasFork;
 }

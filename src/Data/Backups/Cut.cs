@@ -90,12 +90,31 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
             masters.Select(master => master.AskAsync(ServerCommands.Info("persistence", "replication"), token)));
     }
 
+    /// <summary>
+    /// The masters whose pause may be lifted. While a shard has a fork or a replica that is being copied, the operator
+    /// may pause its master too. The backup's pause ends by itself there.
+    /// </summary>
+    async Task<List<Server>> FindUnpacedAsync(List<Server> busy)
+    {
+        var question = ServerCommands.Info("persistence", "replication");
+        var shards = cluster.Shards.Where(shard => busy.Contains(shard.Master)).ToList();
+        var answers = await Task.WhenAll(shards.Select(shard =>
+            Task.WhenAll(shard.Replicas.Prepend(shard.Master).Select(server => server.AskAsync(question, token)))));
+        return
+        [
+            .. from shard in shards.Zip(answers)
+               where !shard.Second.Any(info => info.HasFork || info.IsMasterSyncInProgress)
+               select shard.First.Master,
+        ];
+    }
+
     async Task<string?> TryInPauseAsync(List<Server> busy)
     {
+        var unpaced = await FindUnpacedAsync(busy);
         var (paused, limit) = (Stopwatch.StartNew(), Task.Delay(PauseMilliseconds, CancellationToken.None));
         var forking = TryForkTogetherAsync(busy, limit);
         await Task.WhenAny(forking, limit);
-        var ends = busy.ConvertAll(master => master.RunAsync(Unpause, token));
+        var ends = unpaced.ConvertAll(master => master.RunAsync(Unpause, token));
         LongestPause = busy.Count > 0 && paused.Elapsed > LongestPause ? paused.Elapsed : LongestPause;
         await Task.WhenAll([forking, .. ends]);
         return await forking;

@@ -1,9 +1,11 @@
 using Slotwise.Data.Servers;
+using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Data.Backups;
 
 /// <summary>
-/// Ends a copy as soon as it stands in its server's way. A backup can be repeated, and a shard cannot.
+/// Ends a copy as soon as it stands in its server's way. A backup can be repeated, and a shard cannot. The
+/// operator slows writes so that the memory suffices; the check of memory here is for the time without an operator.
 /// </summary>
 static class ForkWatch
 {
@@ -48,12 +50,12 @@ static class ForkWatch
             return null;
         }
 
-        var used = CopySources.Bytes(info, "used_memory_rss") + CopySources.Bytes(info, "current_cow_size");
+        var memory = ForkMemory.Of(info, source.Address.MemoryLimit);
         return info["shutdown_in_milliseconds"] is not null
                 ? new(Failure.Interrupted, $"{source} is ending: try again when the cluster is Ready")
             : info.Replicas.Any(replica => replica is { Port: not 0, State: "wait_bgsave" })
                 ? new(Failure.Interrupted, $"a replica needs a copy from {source}: try again when the cluster is Ready")
-            : used > source.Address.MemoryLimit * 0.95
+            : memory?.Resident + info.CopiedMemory > memory?.Ceiling
                 ? new(Failure.NoMemoryForFork, $"writes during the copy brought {source} close to its limit: "
                     + "raise spec.resources.limits.memory, or lower spec.maxMemoryPercent")
             : null;

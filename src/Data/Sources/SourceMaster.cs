@@ -47,7 +47,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     public string History => Info.ReplicationId ?? Info.RunId;
 
     /// <summary>What its keys and their tables take, without buffers.</summary>
-    public long KeyMemory => Math.Max(0, Info.UsedMemory - Overheads.Sum(name => CopySources.Bytes(Info, name)));
+    public long KeyMemory => Math.Max(0, Info.UsedMemory - Overheads.Sum(name => Info.Number(name)));
 
     public static SlotSet SettledSlots(ClusterNode node) =>
         node.Slots.Except(SlotSet.Of([.. node.Migrating.Select(open => open.Slot)]));
@@ -95,7 +95,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     /// </summary>
     public long? EndOf(string history) =>
         history == History ? Info.MasterOffset
-        : history == Info["master_replid2"] ? CopySources.Bytes(Info, "second_repl_offset") - 1
+        : history == Info["master_replid2"] ? Info.Number("second_repl_offset") - 1
         : null;
 
     /// <summary>The offset in an answer of this server, which has to be of the same history.</summary>

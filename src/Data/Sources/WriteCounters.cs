@@ -1,4 +1,3 @@
-using Slotwise.Data.Backups;
 using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
@@ -56,7 +55,7 @@ sealed class WriteCounters(IPorts ports, CancellationToken token)
         var isExpiry = Growth(Changes) <= Growth("expired_subkeys") && byCalls == SourceWrites.None;
         return Growth(Changes) == 0 || isExpiry ? SourceWrites.None : SourceWrites.Seen;
 
-        long Growth(string field) => CopySources.Bytes(now.Info, field) - CopySources.Bytes(before.Info, field);
+        long Growth(string field) => now.Info.Number(field) - before.Info.Number(field);
     }
 
     Reading Read(SourceShard shard)

@@ -53,7 +53,7 @@ sealed partial class OperatorLoops(
     {
         var place = await WaitForApiAsync(cancellationToken);
         var events = new EventRecorder(kubernetes, "slotwise", _identity, time, loggers.CreateLogger<EventRecorder>());
-        await using var redis = new RedisConnectionPool(new() { Name = WriteBar.OperatorName });
+        await using var redis = new RedisConnectionPool(new() { Name = WriteBar.OperatorName, IsSpared = true });
         using var routes = new RouteChecks(time);
         var services = new KindServices(options, place, kubernetes, redis, routes, events, telemetry, loggers, time);
         var kinds = Kinds.Select(host => host(services)).ToList();

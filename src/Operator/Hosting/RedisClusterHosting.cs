@@ -3,6 +3,7 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Fencing;
+using Slotwise.Reconcilers.Forks;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
 
@@ -19,15 +20,17 @@ static class RedisClusterHosting
         var observer = new ClusterObserver(caches, redis, time) { Gateways = gateways, Jobs = jobs, Place = place };
         var passwords = new RandomPasswordSource();
         var fences = new FenceWatch(new(caches, api, redis, passwords, events, time, log));
+        var forks = new ForkGuard(new(redis, events, time));
         var passes = new RedisClusterController(caches, observer, api, redis, passwords, events, time, log)
         {
             Figures = telemetry?.Clusters,
             Fences = fences,
+            Forks = forks,
         };
         var controller = new Controller<RedisCluster>(
             passes, RedisClusterController.Options, time, loggers.CreateLogger<Controller<RedisCluster>>());
         informers.Attach(controller);
-        routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
+        forks.Changed = routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
         jobs.Changed += cluster => controller.Queue.Add(cluster);
 
         // A kubelet tells a second later that a process ended, and clients wait for a new master.
@@ -40,7 +43,8 @@ static class RedisClusterHosting
         };
         return new HostedKind(nameof(RedisCluster), informers.All, controller.Queue, fences.Beside(controller.RunAsync))
         {
-            EndAsync = () => passes.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None),
+            EndAsync = () => Task.WhenAll(
+                passes.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None), forks.FinishAsync()),
         };
     }
 }

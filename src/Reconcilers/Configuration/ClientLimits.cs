@@ -20,6 +20,14 @@ public static class ClientLimits
         select new Refusal("BadConfig", $"spec.config.{name} is {ConfigSyntax.Write(name, value)}: {problem}"))
         .FirstOrDefault();
 
+    /// <summary>The operator's own limit for clients waits while it would disconnect clients that work today.</summary>
+    public static IEnumerable<string> Postponed(ClusterView view) =>
+        from name in (string[])[MemoryDefaults.Clients]
+        let config = ConfigState.Of(view)
+        where config.NeedsNoTrial(name)
+            && Refuse(name, config.Wanted[name], config.Lacking(name, config.Wanted[name])) is not null
+        select name;
+
     static string? FindProblem(string name, string value, Member member)
     {
         var info = member.Server.Info;
@@ -31,7 +39,7 @@ public static class ClientLimits
                 && most < info.Connections + FatalDirectives.OwnConnections =>
                 $"{member} has about as many connections or more, and would refuse new clients, its replicas and its "
                 + "probes: raise it, or close connections first",
-            "maxmemory-clients" when BytesOf(value, info) is > 0 and var most
+            MemoryDefaults.Clients when BytesOf(value, info) is > 0 and var most
                 && !(BytesOf(present ?? "0", info) is > 0 and var before && before <= most)
                 && most < info.ClientMemory =>
                 $"the clients of {member} use more memory, and would be disconnected: raise it, or write 0",

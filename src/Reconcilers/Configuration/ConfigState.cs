@@ -127,7 +127,9 @@ public sealed class ConfigState
         EvictionPolicy => WriteState.Of(_view).Next?.Stage == FollowStage.Cleaning,
         MemoryLimit.Directive or MemoryLimit.Backlog => MaxMemory >= UsualMemory
             && !_view.Spec.Config.Keys.Any(own => own.Equals(name, StringComparison.OrdinalIgnoreCase)
-                || own.Equals("maxmemory-clients", StringComparison.OrdinalIgnoreCase)),
+                || own.Equals(MemoryDefaults.Clients, StringComparison.OrdinalIgnoreCase)),
+        _ when MemoryDefaults.Names.Contains(name) => !_view.Spec.Config.Keys.Any(own =>
+            own.Equals(name, StringComparison.OrdinalIgnoreCase)),
         _ => false,
     };
 
@@ -162,6 +164,7 @@ public sealed class ConfigState
     bool Has(Member member, string name, string value)
     {
         if (CopyHold.Needs(member.Server, name)
+            || (name == CopyHold.Delay && _view.Observation.Forks.DelaysCopies(member.Shard))
             || (name == WriteBar.Directive && KeepsBar(member, value))
             || ((name == WriteBar.Directive || Fence.Periods.Contains(name)) && IsReplacedBehindFence(member)))
         {

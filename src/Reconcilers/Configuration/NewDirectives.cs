@@ -25,9 +25,12 @@ public sealed class NewDirectives
     NewDirectives(ClusterView view)
     {
         (_view, _config) = (view, ConfigState.Of(view));
-        _postponed = AnnounceServers.AreHostnamesAwaited(view)
-            ? [.. MemoryLimit.Postponed(view), RedisConfig.EndpointType]
-            : MemoryLimit.Postponed(view);
+        _postponed =
+        [
+            .. MemoryLimit.Postponed(view),
+            .. ClientLimits.Postponed(view),
+            .. AnnounceServers.AreHostnamesAwaited(view) ? [RedisConfig.EndpointType] : Array.Empty<string>(),
+        ];
         foreach (var (name, value) in _config.LiveValues)
         {
             var lacking = _config.Lacking(name, value);

@@ -174,6 +174,15 @@ static class OutputBufferLimits
         return string.Join(' ', limits);
     }
 
+    /// <summary>Whether a text of the spec has limits for replicas.</summary>
+    public static bool NamesReplicas(string text) =>
+        text.Contains("replica", StringComparison.OrdinalIgnoreCase)
+        || text.Contains("slave", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>A value with other limits for replicas. A value that no server would take stays as it is.</summary>
+    public static string WithReplicas(string value, string limits) =>
+        NamesReplicas(value) ? Complete($"{value} replica {limits}") : value;
+
     static string ClassOf(string[] group) => group[0].ToLowerInvariant() switch
     {
         "slave" => "replica",

@@ -36,6 +36,12 @@ public static class Credentials
     /// <summary>The key of the Secret with the generated password of clients.</summary>
     public const string ClientPasswordKey = "password";
 
+    /// <summary>The part of the operator's rules that the guard of forks needs, and earlier releases lack.</summary>
+    public const string GuardRules = $"+wait +client|kill +client|pause +client|list {Spared}";
+
+    /// <summary>Lets a connection exempt itself from <c>maxmemory-clients</c>.</summary>
+    const string Spared = "+client|no-evict";
+
     /// <summary>
     /// Exactly the commands that are sent. Of the data they allow only what moving slots needs: reading the sizes of
     /// keys, sending keys away, and comparing two copies of a key.
@@ -45,6 +51,7 @@ public static class Credentials
         + "-cluster|addslots -cluster|count-failure-reports -cluster|delslots -cluster|flushslots -cluster|keyslot "
         + "-cluster|links -cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves "
         + "+acl|list +acl|setuser +acl|deluser +acl|load +wait +role +client|kill "
+        + $"+client|pause +client|list {Spared} "
         + "+function|list +function|dump +function|restore "
         + "+memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange";
 
@@ -79,20 +86,21 @@ public static class Credentials
 
     const string BackupRules =
         $"%R~{FollowKeys.Report} resetchannels -@all +info +cluster|nodes +cluster|info +client|pause +client|unpause "
-        + "+replconf +psync +hgetall";
+        + $"+replconf +psync +hgetall {Spared}";
 
     /// <summary>The commands after RESTORE build a large value in parts.</summary>
     const string RestoreRules =
         "~* resetchannels -@all +ping +info +cluster|nodes +cluster|info +config|get "
         + "+function|list +function|dump +function|load +function|delete +wait +restore "
         + "+exists +multi +exec +append +rpush +sadd +hset +zadd +strlen +llen +scard +hlen +zcard "
-        + "+expire +pexpireat +persist +renamenx +unlink +scan";
+        + $"+expire +pexpireat +persist +renamenx +unlink +scan {Spared}";
 
     /// <summary>After the promotion, a follower can only read, and change its own notes.</summary>
     /// <remarks>The pattern * does not match a key with an empty name.</remarks>
     const string FollowerRules =
         $"%R~* %R~ ~{FollowKeys.Prefix}* resetchannels -@all +ping +info +time +multi +exec +cluster|nodes "
-        + "+cluster|info +script|load +scan +randomkey +dump +pexpiretime +hgetall +memory|usage +unlink +hset +expire";
+        + "+cluster|info +script|load +scan +randomkey +dump +pexpiretime +hgetall +memory|usage +unlink +hset +expire "
+        + Spared;
 
     /// <summary>The users that only some clusters have, with their rules, in the order of the ACL file.</summary>
     public static readonly IReadOnlyList<AclUser> OptionalUsers =

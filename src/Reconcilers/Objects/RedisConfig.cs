@@ -39,6 +39,12 @@ public static class RedisConfig
             directives[name.ToLowerInvariant()] = ConfigSyntax.Read(name.ToLowerInvariant(), value.ToString());
         }
 
+        if (Given(cluster.Spec, OutputBufferLimits.Directive) is { } limits && !NamesReplicas(cluster.Spec))
+        {
+            var ours = MemoryDefaults.ReplicaLimits(cluster.Spec, memory);
+            directives[OutputBufferLimits.Directive] = OutputBufferLimits.WithReplicas(limits, ours);
+        }
+
         return directives;
     }
 
@@ -87,6 +93,10 @@ public static class RedisConfig
     public static long? MaxMemory(RedisClusterSpec spec, decimal? memory) =>
         memory is { } limit ? (long)(limit * spec.EffectiveMaxMemoryPercent / 100) : null;
 
+    /// <summary>The operator's repl-backlog-size in bytes.</summary>
+    public static long Backlog(RedisClusterSpec spec, decimal? memory) =>
+        MaxMemory(spec, memory) is { } bytes ? Math.Clamp(bytes / 32, MinBacklog, MaxBacklog) : BacklogWithoutLimit;
+
     /// <summary>The memory limit of each server in the spec, in bytes; null for none.</summary>
     public static decimal? MemoryLimit(V1ResourceRequirements? resources) =>
         resources?.Limits is { } limits && limits.TryGetValue("memory", out var limit) ? limit.Amount : null;
@@ -113,6 +123,10 @@ public static class RedisConfig
     public static bool RedirectsToHostnames(IReadOnlyDictionary<string, string>? directives) =>
         "hostname".Equals(directives?.GetValueOrDefault(EndpointType), StringComparison.OrdinalIgnoreCase);
 
+    static bool NamesReplicas(RedisClusterSpec spec) => spec.Config.Any(directive =>
+        directive.Key.Equals(OutputBufferLimits.Directive, StringComparison.OrdinalIgnoreCase)
+        && OutputBufferLimits.NamesReplicas(directive.Value.ToString()));
+
     static long Number(RedisClusterSpec spec, long byDefault, params string[] names) =>
         long.TryParse(Given(spec, names), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
@@ -132,7 +146,7 @@ public static class RedisConfig
     {
         var persistent = cluster.Spec.Storage is not null;
         var maxMemory = MaxMemory(cluster.Spec, memory);
-        var backlog = maxMemory is { } bytes ? Math.Clamp(bytes / 32, MinBacklog, MaxBacklog) : BacklogWithoutLimit;
+        var backlog = Backlog(cluster.Spec, memory);
         var defaults = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
             ["appendfsync"] = "everysec",
@@ -158,6 +172,11 @@ public static class RedisConfig
             ["save"] = "",
             ["shutdown-timeout"] = HandoverLimits.ShutdownSeconds.ToString(CultureInfo.InvariantCulture),
         };
+        foreach (var (name, value) in MemoryDefaults.Of(cluster.Spec, memory))
+        {
+            defaults[name] = value;
+        }
+
         if (cluster.Spec.Tls is not null)
         {
             // Redirects then lead to names, which a certificate can have, and not to addresses.

@@ -161,9 +161,15 @@ public static class ReplaceOutdatedPods
             .Select(member => WhyNotYet(view, shard, master, next, member))
             .FirstOrDefault(reason => reason is not null);
         return reason is not null ? Wait(reason, view.GossipInterval)
-            : replica is not null ? RuleResult.Of([RollSteps.Replace(view, shard, replica.Pod)])
+            : replica is not null ? PlanReplica(view, shard, master, replica)
             : PlanMaster(view, shard, master, members);
     }
+
+    /// <summary>The next pod gets its keys from a fork of the master, so a whole copy stays unless that can end.</summary>
+    static RuleResult PlanReplica(ClusterView view, ShardRoll shard, Member master, Member replica) =>
+        replica.Server.IsInSync && ForkRoom.FindLack(master) is { } lack
+            ? RuleResult.Refuse(ForkRoom.Reason, $"{replica} is not replaced ({shard.Reason}), as {lack}")
+            : RuleResult.Of([RollSteps.Replace(view, shard, replica.Pod)]);
 
     /// <summary>
     /// Why the next pod may not end yet as far as another member of its shard is concerned. That one has to be ready,

@@ -38,9 +38,13 @@ public static class MakeRoomForPods
             && view.Members.All(member => IsLeaderOrInSync(view, member))
             && view.StatefulSet(first) is { Metadata.DeletionTimestamp: null } set
             && view.MasterOf(first) is { } master
-                ? RemoveReplicas.Remove(view, set, master)
+                ? Remove(view, set, master)
                 : RuleResult.Nothing;
     }
+
+    static RuleResult Remove(ClusterView view, V1StatefulSet set, Member master) => ForkRoom.FindLack(master) is { } lack
+        ? RuleResult.Refuse(ForkRoom.Reason, $"the surplus replicas of shard {master.Shard} stay, as {lack}")
+        : RemoveReplicas.Remove(view, set, master);
 
     /// <summary>
     /// A shard without surplus pods has had its turn. Until its missing pod runs, the other shards keep theirs: that

@@ -153,6 +153,55 @@ if reading=$(cat "$credentials/default-after-loading" 2> /dev/null); then
     (exec 9<&- > /dev/null 2>&1 && admit_readers "$reading") &
 fi
 
+# Sets $used to the memory of this container that the kernel cannot take back, and $limit. Fails without a limit.
+look_at_memory() {
+    if [ -e /sys/fs/cgroup/memory.max ]; then
+        group=/sys/fs/cgroup limit_file=memory.max
+    else
+        group=/sys/fs/cgroup/memory limit_file=memory.limit_in_bytes
+    fi
+    # Without a limit, cgroup v2 says max, and cgroup v1 a number of 19 digits.
+    read -r limit < "$group/$limit_file" && [ "$limit" != max ] && [ ${#limit} -lt 16 ] || return 1
+    while read -r kind used; do
+        case $kind in anon | rss) return 0 ;; esac
+    done < "$group/memory.stat"
+    return 1
+}
+
+# Sets $fork to the process that the server has forked; empty if there is none.
+find_fork() {
+    fork=
+    for process in /proc/[0-9]*; do
+        read -r number name state parent _ < "$process/stat" || continue
+        [ "$parent $name" != "$$ (${server##*/})" ] || [ "$state" = Z ] || fork=$number
+    done
+}
+
+# Ends a fork before the kernel kills the whole container for it (law 22). The operator slows writes so that this never
+# happens, but no operator may be running. The reserve is that of ForkMemory.cs. A server takes SIGUSR1 for no error,
+# and forks again later. Each look costs a process, so looks are frequent only while a fork is near the limit.
+guard_memory() {
+    set +e
+    alone=0
+    while kill -0 $$ && look_at_memory; do
+        ceiling=$((limit - 8388608 - limit / 50)) fork= rest=3000
+        if [ $((used * 2)) -gt "$ceiling" ]; then
+            find_fork
+            [ -n "$fork" ] || alone=$used
+            [ $(((limit + alone) / 2)) -le "$ceiling" ] || ceiling=$(((limit + alone) / 2))
+            # Clients at full speed copy some 500 MB a second.
+            rest=$(((ceiling - used) / 500000)) least=${fork:+10}
+            [ "$rest" -ge "${least:=250}" ] || rest=$least
+        fi
+        if [ -n "$fork" ] && [ "$used" -ge "$ceiling" ] && kill -USR1 "$fork"; then
+            echo "memory: ended the server's fork, as the container uses $used of $limit bytes" >> /proc/$$/fd/1
+        fi
+        rest=$((rest + 1000))
+        sleep "$((rest / 1000 - 1)).${rest#"${rest%???}"}" || sleep 1
+    done
+}
+(exec 9<&- > /dev/null 2>&1 && guard_memory) &
+
 # With spec.recovery.nodeLoss Fast, a master may have been replaced behind a cut, where no operator can tell it so.
 starts_fenced() {
     grep -qs ' myself,master.*connected [0-9]' "$data/nodes.conf" && [ "$(directive min-replicas-max-lag)" = 1 ] \

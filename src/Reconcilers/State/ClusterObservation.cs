@@ -19,6 +19,8 @@ public sealed record ClusterObservation
 
     public UsageObservation Usage { get; init; } = new();
 
+    public ForkReport Forks { get; init; } = ForkReport.None;
+
     /// <summary>The scripts that this operator brings.</summary>
     public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
 

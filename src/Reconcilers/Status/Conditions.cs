@@ -22,6 +22,7 @@ public static class Conditions
     public const string Fenced = "Fenced";
     public const string Meshed = "Meshed";
     public const string VolumeNearlyFull = "VolumeNearlyFull";
+    public const string WritesSlowed = "WritesSlowed";
     public const string PasswordRequired = "PasswordRequired";
     public const string Encrypted = "Encrypted";
     public const string CertificateExpiring = "CertificateExpiring";
@@ -67,6 +68,7 @@ public static class Conditions
             .. MeshedCondition.Judge(view),
             .. SpecWarnings.Judge(view),
             .. JudgeVolumes(view),
+            .. JudgeForks(view.Observation.Forks),
             .. SecurityConditions.Judge(view),
             .. ArchiveStatus.Judge(view),
             .. BackupConditions.Judge(view),
@@ -210,6 +212,10 @@ public static class Conditions
             ? new(VolumeNearlyFull, true, before.Reason!, before.Message!)
             : new(VolumeNearlyFull, false, "HasRoom", "every volume has room");
     }
+
+    static IEnumerable<Condition> JudgeForks(ForkReport report) => report.Shards is [var first, ..]
+        ? [new(WritesSlowed, true, first.Reason, Join(report.Shards.Select(shard => shard.Message)))]
+        : [];
 
     /// <summary>Keeps the time of the last transition while the condition's status stays the same.</summary>
     static V1Condition Stamp(ClusterView view, Condition verdict)

@@ -45,7 +45,10 @@ public static class StatusReport
         }
 
         string[] troubles =
-            [Conditions.Stalled, Conditions.SpecWarning, Conditions.BackupOverdue, Conditions.BackupHeld];
+        [
+            Conditions.Stalled, Conditions.SpecWarning, Conditions.BackupOverdue, Conditions.BackupHeld,
+            Conditions.WritesSlowed,
+        ];
         foreach (var type in troubles)
         {
             if (Find(after, type) is { Status: "True" } trouble && Find(before, type)?.Message != trouble.Message)

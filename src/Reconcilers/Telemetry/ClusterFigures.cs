@@ -53,6 +53,8 @@ public sealed record ClusterFigures
 
     public required IReadOnlyList<ShardFigures> Shards { get; init; }
 
+    public ForkReport Forks { get; init; } = ForkReport.None;
+
     public required MoveCounts Moved { get; init; }
 
     /// <summary>How often masters changed, indexed by <see cref="MasterChange"/>.</summary>
@@ -99,6 +101,7 @@ public sealed record ClusterFigures
                 : writes?.Lag,
             Follower = writes is null ? null : writes.Report ?? before?.Follower,
             Shards = ShardFigures.After(earlier, view),
+            Forks = view.Observation.Forks,
             Moved = (before?.Moved ?? MoveCounts.None).After(earlier, view, outcomes),
             MasterChanges =
             [

@@ -129,6 +129,23 @@ public sealed class RedisInfo
     /// <summary>How long the server stood still for its last fork.</summary>
     public TimeSpan LatestFork => TimeSpan.FromMicroseconds(Number("latest_fork_usec"));
 
+    /// <summary>Whether a forked process runs, for whatever purpose.</summary>
+    public bool HasFork => IsSaving || IsRewritingAof || IsForkingForSlots || _fields.IsSet("module_fork_in_progress");
+
+    /// <summary>A fork writes a dump: to a file, a replica, a reader, or the target of Redis' slot migration.</summary>
+    public bool IsSaving => _fields.IsSet("rdb_bgsave_in_progress");
+
+    public bool IsRewritingAof => _fields.IsSet("aof_rewrite_in_progress");
+
+    /// <summary>Only Valkey tells this fork from others.</summary>
+    public bool IsForkingForSlots => _fields.IsSet("slot_migration_fork_in_progress");
+
+    /// <summary>Bytes that were copied for the running fork when it last looked, which may be seconds ago.</summary>
+    public long CopiedMemory => Number("current_cow_size");
+
+    /// <summary>The part of the keys that the running fork has written, from 0 to 1.</summary>
+    public double ForkProgress => Fraction(this["current_fork_perc"]) / 100;
+
     /// <summary>The indexes of Redis Search or Valkey Search, from the section modules.</summary>
     public long SearchIndexes => Number("search_number_of_indexes");
 
@@ -174,13 +191,14 @@ public sealed class RedisInfo
 
     public string? this[string field] => _fields.Find(field);
 
+    /// <summary>A field with a whole number; 0 if the server lacks the field.</summary>
+    public long Number(string field) => _fields.FindNumber(field) ?? 0;
+
     public static RedisInfo Parse(string text) => new(Encoding.UTF8.GetBytes(text));
 
     internal static RedisInfo Read(RespValue reply) => new(Replies.Bytes(reply));
 
     static double Fraction(string? text) => double.TryParse(text, CultureInfo.InvariantCulture, out var all) ? all : 0;
-
-    long Number(string field) => _fields.FindNumber(field) ?? 0;
 }
 
 /// <summary>A connected replica. State is online or a stage of the full sync; Offset is in bytes.</summary>

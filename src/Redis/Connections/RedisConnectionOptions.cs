@@ -13,6 +13,9 @@ public sealed record RedisConnectionOptions
     /// <summary>What CLIENT LIST shows of a connection that logs in; null for nothing.</summary>
     public string? Name { get; init; }
 
+    /// <summary>Whether connections of Slotwise's own users exempt themselves from <c>maxmemory-clients</c>.</summary>
+    public bool IsSpared { get; init; }
+
     public RespLimits Limits { get; init; } = RespLimits.Default;
 
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;

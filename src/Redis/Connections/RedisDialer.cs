@@ -73,7 +73,7 @@ static class RedisDialer
         {
             var stream = await OpenStreamAsync(socket, endpoint.Tls?.For(endpoint), deadline.Token);
             var connection = new RedisConnection(endpoint, options, socket, stream);
-            connection.Protocol = await GreetAsync(connection, credentials, options.Name, deadline.Token);
+            connection.Protocol = await GreetAsync(connection, credentials, options, deadline.Token);
             return connection;
         }
         catch (OperationCanceledException e)
@@ -100,13 +100,20 @@ static class RedisDialer
     }
 
     static async Task<int> GreetAsync(
-        RedisConnection connection, RedisCredentials? credentials, string? name, CancellationToken cancellationToken)
+        RedisConnection connection,
+        RedisCredentials? credentials,
+        RedisConnectionOptions options,
+        CancellationToken cancellationToken)
     {
-        RedisArgument[] naming = name is null ? [] : ["SETNAME", name];
+        RedisArgument[] naming = options.Name is null ? [] : ["SETNAME", options.Name];
         var hello = credentials is null
             ? new RedisCommand("HELLO", 3)
             : new RedisCommand(["HELLO", 3, "AUTH", credentials.User, credentials.Password, .. naming]);
-        var reply = await AskAsync(hello);
+
+        // A server of an earlier release may refuse that, and the connection works all the same.
+        var isOwn = credentials?.User.StartsWith("slotwise-", StringComparison.Ordinal) == true;
+        RedisCommand[] greeting = options.IsSpared && isOwn ? [hello, new("CLIENT", "NO-EVICT", "on")] : [hello];
+        var reply = (await connection.ExchangeAsync(greeting, cancellationToken))[0];
         if (!reply.IsError)
         {
             return 3;

@@ -6,7 +6,7 @@ public static class InPlaceRights
     public const string Reading =
         "~* resetchannels -@all +ping +info +cluster|nodes +cluster|info +cluster|countkeysinslot +config|get "
         + "+acl|list +client|setname +client|list +function|list +function|dump +wait +exists +scan +dump "
-        + "+pexpiretime +memory|usage";
+        + "+pexpiretime +memory|usage +client|no-evict";
 
     /// <summary>The check has a server load one expired value of each module; a full one by a script.</summary>
     const string Probing = "(~slotwise-probe:* +restore +eval)";

@@ -136,7 +136,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
 
         bool IsEnough(SlotSet some) => master.IsInCluster ? some.Count * 2 > slots.Count : some.IsFull;
 
-        SlotSet Within(RedisInfo info) => CopySources.Bytes(info, "repl_backlog_first_byte_offset") is > 0 and var first
+        SlotSet Within(RedisInfo info) => info.Number("repl_backlog_first_byte_offset") is > 0 and var first
             ? marks.FromKnownDatabase(marks.Where(proven, mark => mark.Offset + 1 >= first))
             : SlotSet.Empty;
     }

@@ -1,4 +1,3 @@
-using Slotwise.Data.Backups;
 using Slotwise.Data.Following.Applying;
 using Slotwise.Data.Following.State;
 using Slotwise.Data.Following.Translating;
@@ -228,7 +227,7 @@ sealed class Replay : IDisposable
 
     void CheckpointIfDue()
     {
-        var backlog = CopySources.Bytes(_master.Info, "repl_backlog_size");
+        var backlog = _master.Info.Number("repl_backlog_size");
         var isBehind = _log.Offset - _checkpoint.Offset > Math.Min(16 << 20, backlog / 4);
         if (_context.Now - _checkpoint.At > Second && (isBehind || _applier.Slots != _checkpoint.Slots))
         {

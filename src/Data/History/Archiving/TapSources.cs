@@ -1,5 +1,3 @@
-using Slotwise.Data.Backups;
-
 namespace Slotwise.Data.History.Archiving;
 
 /// <summary>Which servers may give the archiver a stream.</summary>
@@ -16,5 +14,5 @@ static class TapSources
 
     /// <summary>Whether the backlog has lost what follows an offset. The server would answer with a fork.</summary>
     public static bool HasPassed(RedisInfo info, long offset) =>
-        CopySources.Bytes(info, "repl_backlog_first_byte_offset") > offset + 1;
+        info.Number("repl_backlog_first_byte_offset") > offset + 1;
 }

@@ -1,4 +1,3 @@
-using Slotwise.Data.Backups;
 using Slotwise.Data.History.Format;
 using Slotwise.Data.Servers;
 
@@ -34,7 +33,7 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     public long Offset => Info.MasterOffset;
 
     /// <summary>Where it left the stream of its former master; null if it remembers none.</summary>
-    public (string Stream, long Offset)? Parent => CopySources.Bytes(Info, "second_repl_offset") is > 0 and var next
+    public (string Stream, long Offset)? Parent => Info.Number("second_repl_offset") is > 0 and var next
         ? (Info["master_replid2"] ?? "", next - 1)
         : null;
 

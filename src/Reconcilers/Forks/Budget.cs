@@ -1,0 +1,43 @@
+using Slotwise.Redis.Sizes;
+
+namespace Slotwise.Reconcilers.Forks;
+
+public enum BudgetKind
+{
+    /// <summary>The memory of a server whose fork runs.</summary>
+    Fork,
+
+    /// <summary>The memory of a replica that will fork for its append-only file as soon as it has its copy.</summary>
+    ComingFork,
+
+    /// <summary>The master's buffer of writes for a copy, or for a replica that is behind.</summary>
+    Buffer,
+}
+
+/// <summary>Memory that writes use up until some work has ended.</summary>
+/// <param name="Kind">What the memory is for.</param>
+/// <param name="Server">Whose memory it is.</param>
+/// <param name="Room">Bytes that there are.</param>
+/// <param name="Spent">Bytes that are used up.</param>
+/// <param name="Rate">Bytes that writes use up in a second, at their present pace.</param>
+/// <param name="TimeLeft">For how long the work will go on, probably.</param>
+public sealed record Budget(BudgetKind Kind, ServerTrack Server, long Room, long Spent, double Rate, TimeSpan TimeLeft)
+{
+    /// <summary>The part of the room that writes may use at any pace. Most forks end within it.</summary>
+    const double FreePart = 0.5;
+
+    /// <summary>What writes do within this time cannot be taken back by the next decision.</summary>
+    static readonly TimeSpan Reaction = TimeSpan.FromMilliseconds(300);
+
+    /// <summary>Whether the next writes may kill the server. A fork beside no writes endangers nothing.</summary>
+    public bool IsExhausted => Kind == BudgetKind.Fork && Spent >= Room && Server.ForkWork >= 1 << 20;
+
+    /// <summary>The factor by which writes may speed up. Below 1, they have to slow down.</summary>
+    /// <param name="failures">How many copies have failed in a row. Each makes the next one more frugal.</param>
+    public double Leeway(int failures)
+    {
+        var even = ((Room * ForkMemory.Aim / (1 + failures)) - Spent) / TimeLeft.TotalSeconds;
+        var free = failures > 0 ? 0 : ((Room * FreePart) - Spent) / Reaction.TotalSeconds;
+        return Math.Max(0, Math.Max(even, free)) / Math.Max(1, Rate);
+    }
+}

@@ -1,0 +1,141 @@
+using Slotwise.Kubernetes.Events;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Forks;
+
+/// <summary>What the guard of forks works with. It makes no request to the API server, except for events.</summary>
+public sealed record GuardPorts(IRedisNodes Redis, IEventRecorder Events, TimeProvider Time);
+
+/// <summary>
+/// Keeps every fork within its server's memory limit, whoever has started it (law 22): it slows writes, and gives up a
+/// copy where that does not suffice. It runs beside the passes, as writes can exhaust the room in less than a second.
+/// </summary>
+public sealed class ForkGuard(GuardPorts ports)
+{
+    /// <summary>Calm shards share this many looks, so that a large fleet costs little processor time.</summary>
+    const double CalmLooksPerSecond = 100;
+
+    /// <summary>Less than an operator has to end.</summary>
+    static readonly TimeSpan FinishesWithin = TimeSpan.FromSeconds(20);
+
+    readonly Lock _lock = new();
+    readonly SortedDictionary<string, GuardedCluster> _clusters = new(StringComparer.Ordinal);
+    int _shards;
+
+    /// <summary>Gets the cluster whose report has changed.</summary>
+    public Action<NamespacedName>? Changed { get; set; }
+
+    /// <summary>Takes the pods and their limits from a pass.</summary>
+    public void Follow(ClusterView view)
+    {
+        var shards = view.Observation.Pods.Select(pod => pod.Shard).Distinct();
+        Follow(view.Observation.Key, shards.ToDictionary(shard => shard, shard => GuardedShard.Of(view, shard)));
+    }
+
+    public void Forget(NamespacedName key)
+    {
+        Follow(key, []);
+        lock (_lock)
+        {
+            _clusters.Remove($"{key}");
+        }
+    }
+
+    public ForkReport ReportOn(NamespacedName key)
+    {
+        lock (_lock)
+        {
+            return _clusters.GetValueOrDefault($"{key}")?.Report() ?? ForkReport.None;
+        }
+    }
+
+    /// <summary>For an operator that is asked to end: it guards running forks while its successor starts.</summary>
+    public async Task FinishAsync()
+    {
+        for (var began = ports.Time.GetTimestamp(); IsNeeded() && ports.Time.GetElapsedTime(began) < FinishesWithin;)
+        {
+            await Task.Delay(ShardPace.Cycle, ports.Time);
+        }
+    }
+
+    bool IsNeeded()
+    {
+        lock (_lock)
+        {
+            return _clusters.Values.Any(cluster => cluster.Shards.Values.Any(shard => shard.Guard.IsNeeded));
+        }
+    }
+
+    /// <summary>Passes over one cluster never overlap. Loops start and wake outside the lock, as they run at once.</summary>
+    void Follow(NamespacedName key, Dictionary<int, GuardedShard?> wanted)
+    {
+        GuardedCluster? cluster;
+        lock (_lock)
+        {
+            if (!_clusters.TryGetValue($"{key}", out cluster) && wanted.Values.Any(shard => shard is not null))
+            {
+                _clusters[$"{key}"] = cluster = new GuardedCluster();
+            }
+        }
+
+        foreach (var index in cluster?.Shards.Keys.Union(wanted.Keys).Order().ToList() ?? [])
+        {
+            var (shard, running) = (wanted.GetValueOrDefault(index), cluster!.Shards.GetValueOrDefault(index));
+            running?.Guard.Follow(shard);
+            if (running is null && shard is not null)
+            {
+                var guard = new ShardGuard(index, shard, ports, CalmLook, () => Changed?.Invoke(key));
+                Replace(cluster, index, new Running(guard, guard.RunAsync()));
+            }
+            else if (running is not null && (shard is null || running.Loop.IsCompleted))
+            {
+                // A loop that has failed fails this pass, and the next pass starts another.
+                Replace(cluster, index, null);
+                if (running.Loop.Exception is { InnerException: { } fault })
+                {
+                    throw new InvalidOperationException($"the guard of the forks of shard {index} has failed", fault);
+                }
+            }
+        }
+    }
+
+    void Replace(GuardedCluster cluster, int index, Running? running)
+    {
+        lock (_lock)
+        {
+            _shards += running is null ? -1 : 1;
+            if (running is not null)
+            {
+                cluster.Shards[index] = running;
+            }
+            else if (cluster.Shards.Remove(index, out var ended))
+            {
+                cluster.Paused += ended.Guard.Paused;
+                cluster.GivenUp += ended.Guard.GivenUp;
+            }
+        }
+    }
+
+    TimeSpan CalmLook() => TimeSpan.FromSeconds(Math.Max(1, _shards / CalmLooksPerSecond));
+
+    sealed record Running(ShardGuard Guard, Task Loop);
+
+    sealed class GuardedCluster
+    {
+        public SortedDictionary<int, Running> Shards { get; } = [];
+
+        /// <summary>The sums of loops that have ended.</summary>
+        public TimeSpan Paused { get; set; }
+
+        public int GivenUp { get; set; }
+
+        public ForkReport Report()
+        {
+            var guards = Shards.Values.Select(shard => shard.Guard).ToList();
+            return new ForkReport(
+                [.. guards.Select(guard => guard.Trouble).OfType<SlowedShard>()],
+                guards.Aggregate(Paused, (sum, guard) => sum + guard.Paused),
+                GivenUp + guards.Sum(guard => guard.GivenUp));
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Forks;
+
+/// <summary>The little that the guard keeps of a shard from the last pass.</summary>
+/// <param name="Cluster">For events.</param>
+/// <param name="Login">The operator's.</param>
+/// <param name="Servers">The pods that have an address, each with its memory limit.</param>
+/// <param name="BufferLimit">The bytes of writes at which the master drops a replica; null for no limit.</param>
+/// <param name="AwaitsReplica">Whether a replica is missing or not in sync.</param>
+sealed record GuardedShard(
+    RedisCluster Cluster,
+    RedisCredentials Login,
+    IReadOnlyList<(ServerReference Server, long? Limit)> Servers,
+    long? BufferLimit,
+    bool AwaitsReplica)
+{
+    /// <summary>A smaller master is copied before any buffer can fill.</summary>
+    const long LeastMemory = 8 << 20;
+
+    /// <summary>Null if nothing in the shard can run out: it has no memory limit, and no copy is due.</summary>
+    public static GuardedShard? Of(ClusterView view, int shard)
+    {
+        if (view.Spec.Paused || Credentials.ForOperator(view.Observation.CredentialsSecret) is not { } login)
+        {
+            return null;
+        }
+
+        var pods = view.Observation.PodsOf(shard).Where(pod => pod.Reference is not null).ToList();
+        var members = view.MembersOf(shard).ToList();
+        var awaitsReplica = view.Spec.ReplicasPerShard > members.Count(member =>
+            !member.Pod.IsTerminating && NodeHealth.IsInSyncWithItsShard(view, member));
+        var isCopyDue = awaitsReplica && members.Exists(member => member.Server.Info.UsedMemory >= LeastMemory);
+        if (!isCopyDue && pods.TrueForAll(pod => ForkRoom.LimitOf(pod) is null))
+        {
+            return null;
+        }
+
+        var limits = (view.MasterOf(shard) ?? members.FirstOrDefault() ?? view.Members.FirstOrDefault())?.Server.Config;
+        return new GuardedShard(
+            view.Observation.Cluster,
+            login,
+            [.. pods.Select(pod => (pod.Reference!, ForkRoom.LimitOf(pod)))],
+            ReadBufferLimit(limits?.GetValueOrDefault(OutputBufferLimits.Directive)),
+            awaitsReplica);
+    }
+
+    /// <summary>The smaller of the hard and the soft limit, as a copy may outlast the time of the soft one.</summary>
+    static long? ReadBufferLimit(string? limits) => (limits ?? "").Split(' ').Chunk(4)
+        .Where(words => words is ["slave" or "replica", _, _, _])
+        .SelectMany(words => words[1..3].Select(DirectiveText.Amount))
+        .Where(bytes => bytes > 0)
+        .Min();
+}

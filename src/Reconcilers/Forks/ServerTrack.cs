@@ -1,0 +1,164 @@
+namespace Slotwise.Reconcilers.Forks;
+
+/// <summary>
+/// Follows one server process through its answers to INFO, and estimates what its fork has taken. The fork tells that
+/// itself, but seconds late, and at full speed clients exhaust the room in less than one. So the writes since its last
+/// report are counted as <em>work</em>: the bytes that they can have copied.
+/// </summary>
+public sealed class ServerTrack(string pod)
+{
+    /// <summary>A scattered write changes the pages of its value, its key and the hash table.</summary>
+    const int WorkPerChange = 3 * 4096;
+
+    /// <summary>A report after less work than this tells nothing about the writes.</summary>
+    const long LeastWork = 1000 * WorkPerChange;
+
+    /// <summary>Rates are averaged over this time, which spans a pause and the writes after it.</summary>
+    static readonly TimeSpan RateSpan = TimeSpan.FromMilliseconds(200);
+
+    static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    readonly List<Sample> _samples = [];
+    Fork? _fork;
+
+    public string Pod => pod;
+
+    /// <summary>The memory limit of its container; null for none.</summary>
+    public long? Limit { get; set; }
+
+    /// <summary>Whether it keeps an append-only file. A replica says no while it gets a full copy.</summary>
+    public bool AppendsOnly { get; set; }
+
+    /// <summary>Its last answer.</summary>
+    public RedisInfo Info { get; private set; } = RedisInfo.Parse("");
+
+    /// <summary>When that answer came; null before the first.</summary>
+    public TimeSpan? AnsweredAt => _samples is [.., var last] ? last.At : null;
+
+    /// <summary>Bytes that a replica lacked of what its master had written when the replica was asked.</summary>
+    public long Lag { get; private set; }
+
+    public double Work => _samples is [.., var last] ? last.Work : 0;
+
+    /// <summary>Work a second.</summary>
+    public double WorkRate => RateOf(sample => sample.Work);
+
+    /// <summary>Bytes of writes a second.</summary>
+    public double ByteRate => RateOf(sample => sample.Bytes);
+
+    /// <summary>The work in one byte of writes, lately.</summary>
+    public double WorkPerByte { get; private set; } = 1;
+
+    /// <summary>The resident memory with which the running fork began; null without a fork.</summary>
+    public long? ForkedWith => _fork?.Resident;
+
+    public TimeSpan ForkAge => AnsweredAt - _fork?.Began ?? TimeSpan.Zero;
+
+    /// <summary>Bytes that one byte of work has really copied in this fork; null until its reports tell.</summary>
+    public double? MeasuredCost =>
+        _fork is { IsSeenWhole: true } fork && fork.ReportedWork - fork.FirstWork is >= LeastWork and var work
+            ? fork.Reported / work
+            : null;
+
+    /// <summary>The work since the running fork began.</summary>
+    public double ForkWork => Work - _fork?.FirstWork ?? 0;
+
+    /// <summary>Bytes that the running fork has copied at most, once the server has applied all writes.</summary>
+    /// <param name="cost">Bytes that one byte of work copies.</param>
+    public long EstimateCopied(double cost) => _fork is { } fork
+        ? (long)Math.Min(fork.Resident, fork.Reported + ((Work - fork.ReportedWork + (Lag * WorkPerByte)) * cost))
+        : 0;
+
+    /// <param name="at">When the answer came.</param>
+    /// <param name="info">The answer.</param>
+    /// <param name="masterOffset">For a replica: the offset of its master when the question was sent.</param>
+    public void Add(TimeSpan at, RedisInfo info, long masterOffset = 0)
+    {
+        if (info.RunId != Info.RunId)
+        {
+            _samples.Clear();
+            _fork = null;
+        }
+
+        var before = AnsweredAt;
+        _samples.Add(_samples is [.., var last] ? Next(last, at, info) : new Sample(at, 0, 0));
+        var isSameFork = info.Number("total_forks") == Info.Number("total_forks");
+        Info = info;
+        Lag = info is { IsReplica: true, IsMasterLinkUp: true } ? Math.Max(0, masterOffset - info.ReplicaOffset) : 0;
+        WorkPerByte = ByteRate > 0 ? Math.Max(1, WorkRate / ByteRate) : WorkPerByte;
+        _fork = !info.HasFork || before is null ? null
+            : _fork is { } running && isSameFork ? WithReport(running, at)
+            : WithReport(Begin(at, isSameFork ? null : before), at);
+
+        // A report is about a moment that may lie far back.
+        var needed = Earlier(at - RateSpan, _fork?.ReportedAt ?? at - (2 * Second));
+        _samples.RemoveRange(0, Math.Max(0, _samples.FindLastIndex(sample => sample.At <= needed)));
+    }
+
+    /// <summary>Counters start anew after a dump, a full copy and CONFIG RESETSTAT, so only rises count.</summary>
+    Sample Next(Sample last, TimeSpan at, RedisInfo info)
+    {
+        // A master without a backlog counts no offsets. The offset of a replica leaps with a full copy.
+        var bytes = info.IsReplica && !(info.IsMasterLinkUp && Info.IsMasterLinkUp) ? 0
+            : Rise(info.Number("repl_backlog_active") == 1 ? "master_repl_offset" : "total_net_input_bytes");
+        var changes = Rise("rdb_changes_since_last_save") + Rise("evicted_keys") + Rise("expired_keys");
+        return new Sample(at, last.Work + (changes * WorkPerChange) + bytes, last.Bytes + bytes);
+
+        double Rise(string field) => Math.Max(0, info.Number(field) - Info.Number(field));
+    }
+
+    /// <param name="at">Now.</param>
+    /// <param name="notBefore">When the server last answered without this fork.</param>
+    Fork Begin(TimeSpan at, TimeSpan? notBefore)
+    {
+        var age = Math.Max(Info.Number("rdb_current_bgsave_time_sec"), Info.Number("aof_current_rewrite_time_sec"));
+        var began = Later(at - (Second * (Math.Max(0, age) + 1)), notBefore ?? TimeSpan.MinValue);
+        var work = ValueAt(began, one => one.Work);
+        return new Fork(began, Info.ResidentMemory, work, IsSeenWhole: notBefore is not null) { ReportedAt = began };
+    }
+
+    /// <summary>A report has its age in whole seconds, so each answer narrows down when it was made.</summary>
+    Fork WithReport(Fork fork, TimeSpan at)
+    {
+        var earliest = Info.CopiedMemory == 0 ? fork.Began : at - (Second * (Info.Number("current_cow_size_age") + 1));
+        var reportedAt = Later(earliest, fork.ReportedAt);
+        var work = ValueAt(reportedAt, one => one.Work);
+        return fork with { Reported = Info.CopiedMemory, ReportedAt = reportedAt, ReportedWork = work };
+    }
+
+    double RateOf(Func<Sample, double> value) => _samples is [.., var last]
+        ? (value(last) - ValueAt(last.At - RateSpan, value)) / RateSpan.TotalSeconds
+        : 0;
+
+    /// <summary>On the line between two answers; before the first answer, on that between the first two.</summary>
+    double ValueAt(TimeSpan at, Func<Sample, double> value)
+    {
+        if (_samples.Count < 2)
+        {
+            return value(_samples[0]);
+        }
+
+        var index = Math.Clamp(_samples.FindLastIndex(sample => sample.At <= at), 0, _samples.Count - 2);
+        var (one, next) = (_samples[index], _samples[index + 1]);
+        return next.At == one.At
+            ? value(one)
+            : value(one) + ((value(next) - value(one)) * ((at - one.At) / (next.At - one.At)));
+    }
+
+    static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
+    static TimeSpan Later(TimeSpan one, TimeSpan other) => one > other ? one : other;
+
+    /// <summary>The sums of work and of written bytes up to an answer.</summary>
+    readonly record struct Sample(TimeSpan At, double Work, double Bytes);
+
+    /// <summary>The times are the earliest that fit the answers, so that no write is overlooked.</summary>
+    sealed record Fork(TimeSpan Began, long Resident, double FirstWork, bool IsSeenWhole)
+    {
+        public long Reported { get; init; }
+
+        public TimeSpan ReportedAt { get; init; }
+
+        public double ReportedWork { get; init; }
+    }
+}

@@ -1,0 +1,273 @@
+using Slotwise.Kubernetes.Events;
+using Slotwise.Reconcilers.State;
+using Slotwise.Redis.Sizes;
+
+namespace Slotwise.Reconcilers.Forks;
+
+/// <summary>The loop that looks at the servers of one shard, and does what <see cref="ShardPace"/> decides.</summary>
+/// <param name="index">The shard.</param>
+/// <param name="first">What the last pass knows of it.</param>
+/// <param name="ports">What it works with.</param>
+/// <param name="calmLook">The time between two looks while writes threaten nothing.</param>
+/// <param name="onChange">Is called when <see cref="Trouble"/> has changed.</param>
+sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<TimeSpan> calmLook, Action onChange)
+{
+    /// <summary>Forks for append-only files come every few seconds, and the condition must not come and go.</summary>
+    static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(1);
+
+    /// <summary>For a fork that no command can end. After that it is taken to hang, and writes go on slowly.</summary>
+    static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(30);
+
+    readonly long _started = ports.Time.GetTimestamp();
+    readonly ShardPace _pace = new();
+    readonly SortedDictionary<string, Watched> _servers = new(StringComparer.Ordinal);
+    volatile GuardedShard? _shard = first;
+    volatile TaskCompletionSource _news = new();
+    Watched? _master;
+    TimeSpan _pausedUntil;
+    TimeSpan _troubledAt;
+    TimeSpan? _heldSince;
+    TimeSpan _delay;
+
+    /// <summary>Why writes were slowed or a copy given up within the last minute; null if they were not.</summary>
+    public SlowedShard? Trouble { get; private set; }
+
+    public TimeSpan Paused { get; private set; }
+
+    public int GivenUp { get; private set; }
+
+    /// <summary>Whether writes are using up some room right now.</summary>
+    public bool IsNeeded => _pace.Budgets is not [];
+
+    TimeSpan Now => ports.Time.GetElapsedTime(_started);
+
+    /// <param name="shard">Null ends the loop.</param>
+    public void Follow(GuardedShard? shard)
+    {
+        var isNews = shard?.AwaitsReplica != _shard?.AwaitsReplica;
+        _shard = shard;
+        if (isNews)
+        {
+            _news.TrySetResult();
+        }
+    }
+
+    public async Task RunAsync()
+    {
+        while (_shard is { } shard)
+        {
+            _news = new();
+            var lookAgain = await TryLookAsync(shard);
+            if (Trouble is not null && Now - _troubledAt > ReportedFor && _pace.Copies.Delay == TimeSpan.Zero)
+            {
+                Report(null);
+            }
+
+            if (lookAgain != TimeSpan.Zero)
+            {
+                var wait = lookAgain < calmLook() ? lookAgain.Value : calmLook();
+                await Task.WhenAny(Task.Delay(wait, ports.Time), _news.Task);
+            }
+        }
+    }
+
+    async Task<TimeSpan?> TryLookAsync(GuardedShard shard)
+    {
+        try
+        {
+            return await LookAsync(shard);
+        }
+        catch (Exception e) when (e is RedisException or FormatException)
+        {
+            // A master that has handed over ends the connection. Its successor may fork at once.
+            _master = null;
+            return IsNeeded || _pace.LookAgain is not null ? ShardPace.Cycle / 4 : null;
+        }
+    }
+
+    /// <returns>When to look again; null for no hurry.</returns>
+    async Task<TimeSpan?> LookAsync(GuardedShard shard)
+    {
+        Update(shard);
+        var master = _master ??= await FindMasterAsync();
+        if (master is null)
+        {
+            return null;
+        }
+
+        var info = await (_pace.Share < 1 ? PaceAsync(master) : master.Commands.AskAsync());
+        master.Track.Add(Now, info);
+        if (!info.IsMaster)
+        {
+            _master = null;
+            return ShardPace.Cycle / 4;
+        }
+
+        // A replica holds what its master holds, so it needs no look while the master has room.
+        var others = _servers.Values.Where(server => server != master).ToList();
+        var tracks = others.ConvertAll(other => other.Take());
+        var isTight = _servers.Values.Any(one => ForkMemory.Of(info, one.Track.Limit) is { IsTight: true });
+        if (isTight || shard.AwaitsReplica || info.Number("mem_clients_slaves") > 0)
+        {
+            others.ForEach(other => other.Asking = other.Asking.IsCompleted ? AskAsync(other, info) : other.Asking);
+        }
+
+        _pace.Advance(master.Track, tracks, shard.BufferLimit, shard.AwaitsReplica);
+        await ActAsync(shard, master);
+        return _pace.Share < 1 ? TimeSpan.Zero : _pace.LookAgain;
+    }
+
+    void Update(GuardedShard shard)
+    {
+        var gone = _servers.Keys.Except(shard.Servers.Select(one => one.Server.PodUid)).ToList();
+        gone.ForEach(uid => _servers.Remove(uid));
+        _master = _servers.Values.Contains(_master) ? _master : null;
+        foreach (var (server, limit) in shard.Servers)
+        {
+            var watched = _servers[server.PodUid] = _servers.GetValueOrDefault(server.PodUid) ?? new Watched(server.Pod);
+            watched.Commands = new GuardCommands(ports.Redis, server, shard.Login);
+            (watched.Track.Limit, watched.Track.AppendsOnly) = (limit, RedisConfig.IsAppendOnly(shard.Cluster.Spec));
+        }
+    }
+
+    /// <summary>A new server is a master too, until it is attached. It is empty, and has no replicas.</summary>
+    async Task<Watched?> FindMasterAsync()
+    {
+        var servers = _servers.Values.ToList();
+        var answers = await Task.WhenAll(servers.Select(server => AskAsync(server, master: null)));
+        return (
+            from one in servers.Zip(answers)
+            let info = one.Second?.Info
+            where info is { IsMaster: true }
+            orderby info.UsedMemory descending
+            select one.First).FirstOrDefault();
+    }
+
+    async Task<Answer?> AskAsync(Watched server, RedisInfo? master)
+    {
+        try
+        {
+            var info = await server.Commands.AskAsync();
+            return new Answer(Now, info, master?.MasterOffset ?? 0);
+        }
+        catch (Exception e) when (e is RedisException or FormatException)
+        {
+            return null;
+        }
+    }
+
+    async Task<RedisInfo> PaceAsync(Watched master)
+    {
+        var open = Now - _heldSince < LongestHold ? TimeSpan.Zero : ShardPace.Cycle * _pace.Share;
+        var (began, pause) = (Now, ShardPace.Cycle - open);
+        var info = await master.Commands.PaceAsync(_pausedUntil > began ? _pausedUntil - began : pause, open, pause);
+        Paused += Now - began > open ? Now - began - open : TimeSpan.Zero;
+        _pausedUntil = Now + pause;
+        return info;
+    }
+
+    async Task ActAsync(GuardedShard shard, Watched master)
+    {
+        if (_pace.Budgets.FirstOrDefault(budget => budget.IsExhausted) is not { } exhausted)
+        {
+            _heldSince = null;
+        }
+        else if (_heldSince is null && await TryGiveUpAsync(shard, exhausted.Server))
+        {
+            GivenUp++;
+            var message = GuardWords.OfGivenUp(exhausted);
+            ports.Events.Record(shard.Cluster, EventType.Warning, GuardWords.CopyGivenUp, "GuardForks", message);
+            Report(new SlowedShard(index, GuardWords.CopyGivenUp, message, DelaysCopies: false));
+        }
+        else
+        {
+            _heldSince ??= Now;
+        }
+
+        await DelayCopiesAsync(shard, master);
+        if (_pace.Share < 1)
+        {
+            // The first cause stands for as long as the condition does, so that the status is written once.
+            Report(Trouble ?? GuardWords.OfSlowed(index, _pace.Budgets[0]));
+        }
+    }
+
+    /// <summary>False for a fork that no command ends, such as the rewrite of an append-only file.</summary>
+    async Task<bool> TryGiveUpAsync(GuardedShard shard, ServerTrack forking)
+    {
+        var (server, info) = (_servers.Values.First(one => one.Track == forking), forking.Info);
+        var hasReaders = info.IsSaving && info.Replicas.Any(reader => reader.State != "online");
+        var mayMove = info.IsMaster && (info.IsSaving || info.IsForkingForSlots);
+        if (server.GivenUpFork == info.Number("total_forks")
+            || !((mayMove && await server.Commands.TryCancelMoveAsync(info)) || hasReaders))
+        {
+            return false;
+        }
+
+        server.GivenUpFork = info.Number("total_forks");
+        _pace.Copies.NoteFailure(Now);
+        if (hasReaders)
+        {
+            // Before the replica can ask again.
+            await DelayCopiesAsync(shard, _master!);
+            await server.Commands.DropCopiesAsync(info);
+        }
+
+        return true;
+    }
+
+    /// <summary>A pass gives the server its usual delay back, as soon as the report no longer asks for this one.</summary>
+    async Task DelayCopiesAsync(GuardedShard shard, Watched master)
+    {
+        var delay = shard.AwaitsReplica ? _pace.Copies.Delay : TimeSpan.Zero;
+        if (delay > _delay)
+        {
+            Report(GuardWords.OfDelayed(index, master.Track, shard.BufferLimit, delay));
+            await master.Commands.DelayCopiesAsync(delay);
+        }
+        else if (delay == TimeSpan.Zero && Trouble is { DelaysCopies: true })
+        {
+            Report(null);
+        }
+
+        _delay = delay;
+    }
+
+    void Report(SlowedShard? trouble)
+    {
+        _troubledAt = Now;
+        if (trouble != Trouble && (Trouble is not { DelaysCopies: true } || trouble is not { DelaysCopies: false }))
+        {
+            Trouble = trouble;
+            onChange();
+        }
+    }
+
+    sealed record Answer(TimeSpan At, RedisInfo Info, long MasterOffset);
+
+    /// <summary>Replicas are asked beside the loop, as one that loads or hangs must not delay the next pause.</summary>
+    sealed class Watched(string pod)
+    {
+        static readonly Task<Answer?> NoQuestion = Task.FromResult<Answer?>(null);
+
+        public ServerTrack Track { get; } = new(pod);
+
+        public GuardCommands Commands { get; set; } = null!;
+
+        public Task<Answer?> Asking { get; set; } = NoQuestion;
+
+        public long? GivenUpFork { get; set; }
+
+        /// <summary>The track, with the answer that has come meanwhile.</summary>
+        public ServerTrack Take()
+        {
+            if (Asking is { IsCompleted: true, Result: { } answer })
+            {
+                Track.Add(answer.At, answer.Info, answer.MasterOffset);
+                Asking = NoQuestion;
+            }
+
+            return Track;
+        }
+    }
+}

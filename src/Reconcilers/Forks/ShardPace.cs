@@ -1,0 +1,175 @@
+using Slotwise.Redis.Sizes;
+
+namespace Slotwise.Reconcilers.Forks;
+
+/// <summary>
+/// Decides how fast the master of one shard may take writes, from the answers of the shard's servers alone. Only
+/// writes use the memory of a fork up, and a replica gets its writes from the master. So it is always the master that
+/// pauses, whichever server forks.
+/// </summary>
+public sealed class ShardPace
+{
+    /// <summary>A pause and the writes after it. With a server's timer of 0.1 s, no write waits for 0.5 s.</summary>
+    public static readonly TimeSpan Cycle = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>One millisecond of a cycle, in which a server carries out the commands that have waited.</summary>
+    const double LeastShare = 0.005;
+
+    /// <summary>From one cycle to the next. Clients that were idle for a moment may be back.</summary>
+    const double MostSpeedUp = 2;
+
+    /// <summary>Bytes a second that a fork is taken to write until it tells its progress.</summary>
+    const double UsualSpeed = 100 << 20;
+
+    /// <summary>Writes to a few keys copy nothing, but the next writes may be others.</summary>
+    const double LeastCost = 1.0 / 32;
+
+    /// <summary>A replica that applies fewer bytes a second has a fault, and writes do not wait for it.</summary>
+    const double LeastCatchUp = 1 << 20;
+
+    /// <summary>Between two looks, writes may use one part in so many of a room.</summary>
+    const int LooksPerRoom = 8;
+
+    static readonly TimeSpan ShortestLook = TimeSpan.FromMilliseconds(20);
+    static readonly TimeSpan AlertLook = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>An older answer says nothing about a replica.</summary>
+    static readonly TimeSpan AnswerLasts = TimeSpan.FromSeconds(5);
+
+    static readonly TimeSpan CostLasts = TimeSpan.FromMinutes(10);
+
+    /// <summary>The buffers for replicas, and for the slot migrations of Valkey and of Redis.</summary>
+    static readonly string[] BufferFields =
+        ["mem_clients_slaves", "mem_cluster_slot_export", "mem_cluster_slot_migration_output_buffer"];
+
+    (double Value, TimeSpan At)? _cost;
+
+    /// <summary>The part of the time in which the master takes writes; 1 while it is not paused.</summary>
+    public double Share { get; private set; } = 1;
+
+    public CopyAttempts Copies { get; } = new();
+
+    /// <summary>What writes use up right now, the tightest first.</summary>
+    public IReadOnlyList<Budget> Budgets { get; private set; } = [];
+
+    /// <summary>When to look again at the latest; null if writes threaten nothing.</summary>
+    public TimeSpan? LookAgain { get; private set; }
+
+    /// <summary>Takes the newest answers in.</summary>
+    /// <param name="master">The master, which has just answered.</param>
+    /// <param name="others">The other servers of the shard.</param>
+    /// <param name="bufferLimit">The bytes of writes at which the master drops a replica; null for no limit.</param>
+    /// <param name="awaitsReplica">Whether a replica is missing, so that a fork may begin at any moment.</param>
+    public void Advance(ServerTrack master, IEnumerable<ServerTrack> others, long? bufferLimit, bool awaitsReplica)
+    {
+        var now = master.AnsweredAt!.Value;
+        var replicas = others.Where(one => one.Info.IsReplica && now - one.AnsweredAt < AnswerLasts).ToList();
+        List<ServerTrack> servers = [master, .. replicas];
+        var cost = LearnCost(servers, now);
+        Copies.Follow(master, replicas);
+        Budgets =
+        [
+            .. servers.Select(server => OfFork(server, master, cost))
+                .Concat(replicas.Select(replica => OfComingFork(replica, master, cost)))
+                .Append(OfBuffer(master, replicas, bufferLimit))
+                .OfType<Budget>()
+                .OrderBy(budget => budget.Leeway(Copies.Failures)),
+        ];
+        Share = Budgets is [var tightest, ..]
+            ? Math.Clamp(Share * Math.Min(tightest.Leeway(Copies.Failures), MostSpeedUp), LeastShare, 1)
+            : 1;
+        var isAlert = awaitsReplica || servers.Exists(server => server.Info.HasFork);
+        LookAgain = FindLookAgain(master, bufferLimit, cost, isAlert);
+    }
+
+    /// <summary>What an earlier fork has measured counts twice, as the writes may have changed.</summary>
+    double LearnCost(List<ServerTrack> servers, TimeSpan now)
+    {
+        if (servers.Max(server => server.MeasuredCost) is { } measured)
+        {
+            _cost = (Math.Max(LeastCost, measured), now);
+            return _cost.Value.Value;
+        }
+
+        return _cost is var (last, at) && now - at < CostLasts ? Math.Max(last, Math.Min(1, 2 * last)) : 1;
+    }
+
+    static Budget? OfFork(ServerTrack server, ServerTrack master, double cost)
+    {
+        if (server is not { ForkedWith: { } resident, Limit: { } limit })
+        {
+            return null;
+        }
+
+        // A fork copies each page once at most.
+        var room = new ForkMemory(resident, limit).Room;
+        var growth = Math.Max(0, server.Info.ResidentMemory - resident);
+        var spent = growth + server.EstimateCopied(cost);
+        return resident + growth <= room * ForkMemory.Aim
+            ? null
+            : new(BudgetKind.Fork, server, room, spent, RateOf(master, cost), TimeLeft(server));
+    }
+
+    /// <summary>The replica gets all writes of the copy's time at once when it forks. No pause helps then.</summary>
+    Budget? OfComingFork(ServerTrack replica, ServerTrack master, double cost)
+    {
+        if (Copies.Running is not { } copy
+            || replica is not { Info.IsMasterLinkUp: false, AppendsOnly: true, Limit: { } limit }
+            || new ForkMemory(copy.Resident, limit) is not { IsTight: true } memory)
+        {
+            return null;
+        }
+
+        var spent = (long)((master.Work - copy.FirstWork) * cost);
+        var timeLeft = CopyTimeLeft(master) + UsualTime(copy.Resident);
+        return new(BudgetKind.ComingFork, replica, memory.Room, spent, RateOf(master, cost), timeLeft);
+    }
+
+    /// <summary>A buffer that overflows starts a full copy, and the next buffer would overflow too.</summary>
+    Budget? OfBuffer(ServerTrack master, List<ServerTrack> replicas, long? limit)
+    {
+        // The first bytes lie in the backlog, and count towards the limit too.
+        var info = master.Info;
+        var isCopying = Copies.Running is not null || info.IsSaving || info.IsForkingForSlots;
+        var lag = replicas.Where(one => one.ByteRate >= LeastCatchUp).Max(one => (long?)one.Lag);
+        var spent = isCopying ? BufferFields.Sum(info.Number) : lag - info.BacklogMemory;
+        if (limit is null || spent is not > 0)
+        {
+            return null;
+        }
+
+        var room = Math.Max(limit.Value - info.BacklogMemory, 1 << 20);
+        var timeLeft = isCopying ? CopyTimeLeft(master) : TimeSpan.FromSeconds(1);
+        return new(BudgetKind.Buffer, master, room, spent.Value, master.ByteRate, timeLeft);
+    }
+
+    TimeSpan? FindLookAgain(ServerTrack master, long? bufferLimit, double cost, bool isAlert)
+    {
+        var memory = ForkMemory.Of(master.Info, master.Limit);
+        var isTight = memory is { IsTight: true };
+        double?[] seconds =
+        [
+            memory?.Room / (isTight ? RateOf(master, cost) : master.ByteRate) / LooksPerRoom,
+            bufferLimit / master.ByteRate / LooksPerRoom,
+            Budgets is not [] || (isAlert && isTight) ? AlertLook.TotalSeconds : null,
+        ];
+        return seconds.Min() is < 60 and var least
+            ? TimeSpan.FromSeconds(Math.Max(least, ShortestLook.TotalSeconds))
+            : null;
+    }
+
+    /// <summary>Writes copy pages, and fill the buffers of replicas.</summary>
+    static double RateOf(ServerTrack master, double cost) => Math.Max(master.WorkRate * cost, master.ByteRate);
+
+    static TimeSpan TimeLeft(ServerTrack server)
+    {
+        var (age, progress) = (server.ForkAge, server.Info.ForkProgress);
+        var left = progress >= 0.02 ? age * ((1 - progress) / progress) : UsualTime(server.ForkedWith ?? 0);
+        return left + TimeSpan.FromSeconds(1);
+    }
+
+    /// <summary>A replica that stores its copy first has to load it afterwards.</summary>
+    static TimeSpan CopyTimeLeft(ServerTrack master) => TimeLeft(master) + (UsualTime(master.Info.UsedMemory) / 2);
+
+    static TimeSpan UsualTime(long bytes) => TimeSpan.FromSeconds(bytes / UsualSpeed);
+}

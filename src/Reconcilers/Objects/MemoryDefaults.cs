@@ -1,0 +1,49 @@
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>The directives that keep forks short, and buffers within a server's memory limit.</summary>
+public static class MemoryDefaults
+{
+    public const string Clients = "maxmemory-clients";
+    public const string Compression = "rdbcompression";
+    public const string DisklessLoad = "repl-diskless-load";
+
+    public static readonly IReadOnlyList<string> Names =
+        [Clients, OutputBufferLimits.Directive, Compression, DisklessLoad];
+
+    /// <summary>What the clients of a small server may take together, if that is a quarter of maxmemory at most.</summary>
+    const long LeastForClients = 32 << 20;
+
+    /// <summary>The servers' own hard limit.</summary>
+    const long BufferWithoutLimit = 256 << 20;
+
+    /// <summary>A volume holds a received dump, a base, the writes since that base, and the next base.</summary>
+    const int CopiesOnVolume = 4;
+
+    /// <param name="spec">The spec.</param>
+    /// <param name="memory">What each server may use, in bytes; null for no limit.</param>
+    public static IEnumerable<(string Name, string Value)> Of(RedisClusterSpec spec, decimal? memory)
+    {
+        // Buffers of clients count towards maxmemory, so without a limit they evict keys, and then exceed the pod's.
+        var maxMemory = RedisConfig.MaxMemory(spec, memory);
+        yield return (Clients, $"{Math.Clamp(LeastForClients * 100 / Math.Max(1, maxMemory ?? long.MaxValue), 10, 25)}%");
+        yield return (OutputBufferLimits.Directive, OutputBufferLimits.Complete($"replica {ReplicaLimits(spec, memory)}"));
+
+        // Packing takes two thirds of a fork's time. But a volume may have been sized for packed files.
+        var hasRoom = spec.Storage is null || spec.Storage.Size.Amount >= maxMemory * CopiesOnVolume;
+        yield return (Compression, hasRoom ? "no" : "yes");
+
+        // An empty replica loads its copy as that arrives. Without an append-only file, a volume needs the copy itself.
+        var needsDump = spec.Storage is not null && !RedisConfig.IsAppendOnly(spec);
+        yield return (DisklessLoad, needsDump ? "disabled" : "on-empty-db");
+    }
+
+    /// <summary>
+    /// The writes that a master keeps for a replica lie outside maxmemory. They get two thirds of what the memory limit
+    /// leaves there, so that a frozen replica cannot kill its master. A soft limit would end every long copy.
+    /// </summary>
+    public static string ReplicaLimits(RedisClusterSpec spec, decimal? memory)
+    {
+        var bytes = (long?)(memory - RedisConfig.MaxMemory(spec, memory)) * 2 / 3 ?? BufferWithoutLimit;
+        return $"{Math.Max(bytes, 2 * RedisConfig.Backlog(spec, memory)) >> 20}mb 0 0";
+    }
+}

@@ -1,0 +1,27 @@
+using Slotwise.Redis.Sizes;
+
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>Whether the servers of a cluster have the memory to fork (law 22).</summary>
+public static class ForkRoom
+{
+    public const string Reason = "NoMemoryForFork";
+
+    /// <summary>
+    /// The memory limit of a pod's server; null for none. During a resize, the smaller of the limit that the kubelet
+    /// reports and the one that it was asked for.
+    /// </summary>
+    public static long? LimitOf(PodObservation pod) => (long?)
+        new[] { PodTemplates.RedisOf(new() { Spec = pod.Pod.Spec })?.Resources, pod.Container?.Resources }
+            .Min(RedisConfig.MemoryLimit);
+
+    public static ForkMemory? Of(Member member) => ForkMemory.Of(member.Server.Info, LimitOf(member.Pod));
+
+    /// <summary>Why a server cannot copy its keys to another, with the remedy; null if it can.</summary>
+    public static string? FindLack(Member member) =>
+        Of(member) is { CanFork: false } memory && member.Server.HoldsKeys
+            ? $"{member} needs a memory limit of {ByteText.Of(memory.LimitToFork)} to fork, and has "
+                + $"{ByteText.Of(memory.Limit)}: raise spec.resources.limits.memory where pods are resized in place; "
+                + "otherwise add shards, or lower spec.maxMemoryPercent"
+            : null;
+}

@@ -1,0 +1,51 @@
+namespace Slotwise.Redis.Sizes;
+
+/// <summary>
+/// The one model of a server's memory (law 22). A fork shares the server's pages, and each page that is written
+/// meanwhile is copied. So a fork takes between nothing and the whole resident memory, and the kernel kills the
+/// container at its limit.
+/// </summary>
+/// <param name="Resident">What the server takes without a fork, in bytes.</param>
+/// <param name="Limit">The memory limit of its container, in bytes.</param>
+public readonly record struct ForkMemory(long Resident, long Limit)
+{
+    /// <summary>The part of the room that a fork is meant to take. The rest is for what an estimate misses.</summary>
+    public const double Aim = 0.8;
+
+    /// <summary>For the probes and the sockets. start.sh keeps the same reserve.</summary>
+    const long FixedReserve = 8 << 20;
+
+    /// <summary>One part in so many of the limit is for the kernel's page tables and a pause that comes late.</summary>
+    const int ReservedPart = 50;
+
+    /// <summary>Even the slowest writes copy one page in so many while a fork runs.</summary>
+    const int LeastCopiedPart = 32;
+
+    /// <summary>Limits are named in such steps, so that a message does not change with every write.</summary>
+    const long Step = 64 << 20;
+
+    /// <summary>The most that a server and its fork may take together.</summary>
+    public long Ceiling => Limit - FixedReserve - (Limit / ReservedPart);
+
+    /// <summary>What a fork may take. A server that has eaten into the reserve gets half of what is left.</summary>
+    public long Room => Math.Max(Math.Max(Ceiling - Resident, (Limit - Resident) / 2), 1 << 20);
+
+    /// <summary>Whether writes can exhaust the room, so that they may have to be slowed during a fork.</summary>
+    public bool IsTight => Resident > Room * Aim;
+
+    /// <summary>Whether a fork can end if writes are slowed.</summary>
+    public bool CanFork => Resident + (Resident / LeastCopiedPart) <= Ceiling;
+
+    /// <summary>The limit with which <see cref="CanFork"/> holds.</summary>
+    public long LimitToFork => LimitFor(Resident + (Resident / LeastCopiedPart));
+
+    /// <summary>The limit with which the server is not <see cref="IsTight"/>.</summary>
+    public long LimitForFullSpeed => LimitFor(Resident + (long)(Resident / Aim));
+
+    /// <summary>Null for a server without a limit.</summary>
+    public static ForkMemory? Of(RedisInfo info, long? limit) =>
+        limit > 0 ? new ForkMemory(info.ResidentMemory, limit.Value) : null;
+
+    static long LimitFor(long ceiling) =>
+        (((ceiling + FixedReserve) * ReservedPart / (ReservedPart - 1) / Step) + 1) * Step;
+}

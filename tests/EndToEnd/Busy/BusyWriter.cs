@@ -1,0 +1,161 @@
+using System.Diagnostics;
+using System.Text;
+using Slotwise.Redis;
+
+namespace Slotwise.EndToEnd.Busy;
+
+/// <summary>What a <see cref="BusyWriter"/> has seen.</summary>
+/// <param name="Acknowledged">Writes that a server has confirmed.</param>
+/// <param name="Took">For how long it wrote.</param>
+/// <param name="LongestWait">The longest time from sending a write to its confirmation.</param>
+/// <param name="Errors">Error replies other than redirections, and broken connections.</param>
+sealed record BusyReport(long Acknowledged, TimeSpan Took, TimeSpan LongestWait, IReadOnlyList<string> Errors)
+{
+    public double Rate => Acknowledged / Took.TotalSeconds;
+
+    public override string ToString() =>
+        $"{Rate:N0} writes/s for {Took.TotalSeconds:0.0} s, longest wait {LongestWait.TotalSeconds:0.00} s, "
+        + $"{Errors.Count} errors";
+}
+
+/// <summary>
+/// Overwrites random keys with values of 1,000 bytes, as fast as the servers take them or at a rate. It repeats nothing
+/// but redirections. Each value begins with its version, so a lost write shows as an older version.
+/// </summary>
+/// <param name="first">The address of a master.</param>
+/// <param name="keys">How many keys there are.</param>
+/// <param name="isText">Whether values are words, which pack well, or hexadecimal digits, which do not.</param>
+sealed class BusyWriter(string first, int keys, bool isText = false)
+{
+    /// <summary>What a key takes in a server, at least.</summary>
+    public const int BytesPerKey = 1060;
+
+    const int Connections = 4;
+    const int Pipeline = 100;
+
+    /// <summary>The keys of one pipeline share one of so many hash tags, and so their server.</summary>
+    const int Tags = 256;
+
+    readonly int[] _acknowledged = new int[keys / Tags * Tags];
+    readonly byte[][] _values = [.. Enumerable.Range(0, 256).Select(seed => MakeValue(new Random(seed), isText))];
+
+    /// <summary>The server that last answered for each tag.</summary>
+    readonly string[] _owners = [.. Enumerable.Repeat(first, Tags)];
+
+    public int Keys => _acknowledged.Length;
+
+    /// <summary>Writes every key once.</summary>
+    public Task<BusyReport> FillAsync() => RunAsync(rate: null, (lane, _) =>
+        from start in Enumerable.Range(0, (Keys / Tags / Pipeline) + 1).Select(index => index * Pipeline)
+        from tag in TagsOf(lane)
+        let rows = Enumerable.Range(start, Math.Min(Pipeline, (Keys / Tags) - start))
+        select rows.Select(row => (row * Tags) + tag).ToArray());
+
+    /// <param name="rate">Writes a second; null for as many as the servers take.</param>
+    /// <param name="stop">Ends it.</param>
+    public Task<BusyReport> OverwriteAsync(int? rate, CancellationToken stop) => RunAsync(rate, (lane, random) =>
+        from _ in Enumerable.Range(0, int.MaxValue).TakeWhile(_ => !stop.IsCancellationRequested)
+        let tag = (random.Next(Tags / Connections) * Connections) + lane
+        let rows = Enumerable.Range(0, Pipeline).Select(_ => random.Next(Keys / Tags)).Distinct()
+        select rows.Select(row => (row * Tags) + tag).ToArray());
+
+    /// <summary>How many keys are gone, and how many have an older version than was acknowledged.</summary>
+    public (int Missing, int Outdated) Check()
+    {
+        using var links = new Links();
+        var (missing, outdated) = (0, 0);
+        foreach (var some in Enumerable.Range(0, Keys).GroupBy(key => key % Tags).SelectMany(tag => tag.Chunk(1000)))
+        {
+            var replies = Send(links, some, (key, to) => to.Write(Ascii($"GETRANGE {NameOf(key)} 0 7\r\n")));
+            missing += replies.Count(reply => reply == "");
+            outdated += some.Zip(replies).Count(one =>
+                one.Second != "" && Convert.ToInt32(one.Second, 16) < _acknowledged[one.First]);
+        }
+
+        return (missing, outdated);
+    }
+
+    /// <summary>Each connection has keys of its own, so that their versions arrive in order.</summary>
+    static IEnumerable<int> TagsOf(int lane) => Enumerable.Range(0, Tags).Where(tag => tag % Connections == lane);
+
+    static string NameOf(int key) => $"{{{key % Tags}}}{key}";
+
+    static byte[] Ascii(string text) => Encoding.ASCII.GetBytes(text);
+
+    static byte[] MakeValue(Random random, bool isText)
+    {
+        string[] words = ["order", "customer", "the", "price", "status", "shipped", "of", "address", "item", "total"];
+        var text = isText
+            ? string.Concat(Enumerable.Range(0, 200).Select(_ => $"{words[random.Next(10)]} {random.Next(100)}, "))
+            : random.GetHexString(992);
+        return Ascii($"{text[..992]}\r\n");
+    }
+
+    async Task<BusyReport> RunAsync(int? rate, Func<int, Random, IEnumerable<int[]>> pipelines)
+    {
+        var lanes = await Task.WhenAll(Enumerable.Range(0, Connections).Select(lane => Task.Factory.StartNew(
+            () => Write(pipelines(lane, new Random(lane)), rate / Connections), TaskCreationOptions.LongRunning)));
+        return new BusyReport(
+            lanes.Sum(lane => lane.Acknowledged),
+            lanes.Max(lane => lane.Took),
+            lanes.Max(lane => lane.LongestWait),
+            [.. lanes.SelectMany(lane => lane.Errors)]);
+    }
+
+    /// <summary>A writer that had to wait does not make up for it, so its rate shows what the waits have cost.</summary>
+    BusyReport Write(IEnumerable<int[]> pipelines, int? rate)
+    {
+        using var links = new Links();
+        var (clock, errors) = (Stopwatch.StartNew(), new List<string>());
+        var (count, longest, due) = (0L, TimeSpan.Zero, TimeSpan.Zero);
+        foreach (var some in pipelines.Where(some => some.Length > 0).TakeWhile(_ => errors.Count < 1000))
+        {
+            var sent = clock.Elapsed;
+            foreach (var (key, reply) in some.Zip(Send(links, some, WriteSet)))
+            {
+                (reply == "+OK" ? null : errors)?.Add($"after {sent.TotalSeconds:0.0} s: {reply}");
+                _acknowledged[key] += reply == "+OK" ? 1 : 0;
+                count += reply == "+OK" ? 1 : 0;
+            }
+
+            longest = clock.Elapsed - sent > longest ? clock.Elapsed - sent : longest;
+            due = new[] { due + TimeSpan.FromSeconds((double)some.Length / rate ?? 0), sent }.Max();
+            Thread.Sleep(new[] { due - clock.Elapsed, TimeSpan.Zero }.Max());
+        }
+
+        return new BusyReport(count, clock.Elapsed, longest, errors);
+    }
+
+    void WriteSet(int key, Stream to)
+    {
+        var name = NameOf(key);
+        to.Write(Ascii($"*3\r\n$3\r\nSET\r\n${name.Length}\r\n{name}\r\n$1000\r\n{_acknowledged[key] + 1:x8}"));
+        to.Write(_values[key / Tags % _values.Length]);
+    }
+
+    /// <summary>Sends a command for each key of one tag, and follows redirections.</summary>
+    string[] Send(Links links, int[] some, Action<int, Stream> command, string? asked = null)
+    {
+        var tag = some[0] % Tags;
+        var replies = links.Send(asked ?? _owners[tag], some, command, isAsking: asked is not null);
+        var redirected = some.Index().Where(key => replies[key.Index].Split(' ') is ["-MOVED" or "-ASK", _, _]);
+        foreach (var same in redirected.GroupBy(key => replies[key.Index]).ToList())
+        {
+            var address = same.Key.Split(' ')[2];
+            var (host, isAsk) = (address[..address.LastIndexOf(':')], same.Key.StartsWith("-ASK"));
+            _owners[tag] = isAsk ? _owners[tag] : host;
+            var again = Send(links, [.. same.Select(key => key.Item)], command, isAsk ? host : null);
+            same.Zip(again).ToList().ForEach(one => replies[one.First.Index] = one.Second);
+            if (!isAsk && links.AskOwners(host) is { } table)
+            {
+                Enumerable.Range(0, Tags).ToList().ForEach(other => _owners[other] = OwnerIn(table, other) ?? host);
+            }
+        }
+
+        return replies;
+    }
+
+    /// <summary>As a client does after MOVED: a former master may be gone before the next write of another tag.</summary>
+    static string? OwnerIn(ClusterNodesTable table, int tag) =>
+        table.Nodes.FirstOrDefault(node => node.Slots.Contains(SlotHash.Of(Ascii($"{tag}"))))?.Ip;
+}

@@ -1,0 +1,162 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using Slotwise.EndToEnd.Clusters;
+using Slotwise.Redis;
+
+namespace Slotwise.EndToEnd.Busy;
+
+/// <summary>A cache of one shard at its maxmemory, with default settings, and what must hold while it is written to.</summary>
+sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
+{
+    static readonly TimeSpan Within = TimeSpan.FromMinutes(6);
+
+    /// <summary>The evictions of each server process, as last seen.</summary>
+    readonly ConcurrentDictionary<string, long> _evicted = [];
+
+    readonly ConcurrentDictionary<string, bool> _kills = [];
+    readonly ConcurrentDictionary<string, bool> _slowed = [];
+    BusyWriter _writer = null!;
+
+    public TestCluster Cluster => cluster;
+
+    /// <summary>The reasons that the condition WritesSlowed has had.</summary>
+    public ICollection<string> Slowed => _slowed.Keys;
+
+    public async Task FillAsync(params string[] more)
+    {
+        string[] storage = hasVolumes ? [$"storage: {{size: {mebibytes * 4}Mi}}"] : [];
+        await cluster.ApplyAsync(
+            1,
+            1,
+            [
+                $"resources: {{limits: {{memory: {mebibytes}Mi}}, requests: {{cpu: 500m}} }}",
+                "config: {maxmemory-policy: allkeys-lru}", .. storage, .. more,
+            ]);
+        await cluster.WaitUntilReadyAsync();
+        var master = await AddressOfAsync(await PodAsync("master"));
+        var maxMemory = RedisInfo.Parse(await cluster.AskAsync(master, "INFO", "memory")).MaxMemory;
+        _writer = new BusyWriter(master, (int)(maxMemory / BusyWriter.BytesPerKey));
+        Assert.Empty((await _writer.FillAsync()).Errors);
+        Assert.True(RedisInfo.Parse(await cluster.AskAsync(master, "INFO", "stats")).EvictedKeys > 0, "it is not full");
+    }
+
+    /// <summary>Does something under writes. No server may be killed, no write fail, and none be lost.</summary>
+    /// <param name="what">For the test's output.</param>
+    /// <param name="act">Ends when the cluster has settled.</param>
+    public async Task<BusyReport> UnderWritesAsync(string what, Func<Task> act)
+    {
+        using var stop = new CancellationTokenSource();
+        var writing = _writer.OverwriteAsync(rate: null, stop.Token);
+        var acting = act();
+        try
+        {
+            while (await Task.WhenAny(acting, Task.Delay(500)) != acting)
+            {
+                await LookAsync();
+                Assert.Empty(_kills.Keys);
+            }
+
+            await acting;
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            TestContext.Current.TestOutputHelper!.WriteLine($"{what}: {await writing}; {string.Join(' ', Slowed)}");
+        }
+
+        await LookAsync();
+        Assert.Empty(_kills.Keys);
+        Assert.Empty((await writing).Errors.Distinct().Take(10));
+
+        // The keys are a tenth more than fit. Clients' buffers may take another tenth.
+        var (missing, outdated) = _writer.Check();
+        Assert.Equal(0, outdated);
+        Assert.InRange(missing, 0, Math.Min(_evicted.Values.Sum(), _writer.Keys / 4));
+        return await writing;
+    }
+
+    public async Task RestartAsync()
+    {
+        var before = await UidsAsync();
+        await KubectlAsync("annotate", "rdc", cluster.Name, "--overwrite", $"slotwise.dev/restart={Guid.NewGuid()}");
+        await WaitUntilReplacedAsync(before);
+    }
+
+    /// <summary>Evicts the master's pod, as a drain of its node does.</summary>
+    public async Task DrainAsync()
+    {
+        var pod = await PodAsync("master");
+        var uid = await KubectlAsync("get", "pod", pod, "-o", "jsonpath={.metadata.uid}");
+        var path = $"/api/v1/namespaces/{cluster.Namespace}/pods/{pod}/eviction";
+        var eviction = $$"""{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "{{pod}}"} }""";
+        await Eventually.SeenAsync($"{pod} is evicted", Within, async () =>
+            await cluster.Kubernetes.TryKubectlAsync(eviction, "create", "--raw", path, "-f", "-")
+                is { ExitCode: not 0 } refused ? refused.Errors : null);
+        await WaitUntilReplacedAsync([uid]);
+    }
+
+    public async Task ScaleAsync(int shards)
+    {
+        await cluster.ChangeAsync($"\"shards\": {shards}");
+        await cluster.WaitUntilShapedAsync(shards, 1, Within);
+    }
+
+    public async Task<string> PodAsync(string role) => (await cluster.GetAsync())["status"]!["shards"]![0] is var shard
+        && role == "master" ? $"{shard!["master"]}" : $"{shard!["replicas"]![0]}";
+
+    public Task<string> AddressOfAsync(string pod) => KubectlAsync("get", "pod", pod, "-o", "jsonpath={.status.podIP}");
+
+    public Task<string> KubectlAsync(params string[] words) =>
+        cluster.Kubernetes.KubectlAsync(["-n", cluster.Namespace, .. words]);
+
+    public async Task<List<string>> UidsAsync() => [.. (await PodsAsync()).Select(pod => $"{pod["metadata"]!["uid"]}")];
+
+    public async Task WaitUntilReplacedAsync(List<string> uids)
+    {
+        await Eventually.SeenAsync("the pods are replaced", Within, async () =>
+            (await UidsAsync()).Intersect(uids).Any() ? string.Join("; ", (await cluster.ConditionsAsync()).Values) : null);
+        await Eventually.SeenAsync("the new pods are ready", Within, async () => (await PodsAsync()).Count(pod =>
+            (bool?)pod["status"]?["containerStatuses"]?[0]?["ready"] == true) >= 2 ? null : "fewer are");
+        await cluster.WaitUntilReadyAsync();
+    }
+
+    async Task<List<JsonNode>> PodsAsync()
+    {
+        var selector = Uri.EscapeDataString($"{cluster.Selector},slotwise.dev/shard");
+        var list = await cluster.Kubernetes.ReadAsync($"/api/v1/namespaces/{cluster.Namespace}/pods?labelSelector={selector}");
+        return [.. list["items"]!.AsArray().OfType<JsonNode>()];
+    }
+
+    async Task LookAsync()
+    {
+        if ((await cluster.ConditionsAsync()).GetValueOrDefault("WritesSlowed") is { Status: "True" } slowed)
+        {
+            _slowed[slowed.Reason] = true;
+        }
+
+        foreach (var pod in await PodsAsync())
+        {
+            var container = pod["status"]?["containerStatuses"]?[0];
+            if ((int?)container?["restartCount"] > 0 || $"{container?["state"]}".Contains("OOMKilled"))
+            {
+                _kills[$"{pod["metadata"]!["name"]}: {container!["state"]} {container["lastState"]}"] = true;
+            }
+
+            await CountEvictionsAsync($"{pod["status"]?["podIP"]}");
+        }
+    }
+
+    async Task CountEvictionsAsync(string address)
+    {
+        try
+        {
+            await using var server = await RedisConnection.ConnectAsync(new RedisEndpoint(address, 6379));
+            var info = await server.ExecuteAsync(ServerCommands.Info("server", "stats"));
+            _evicted[info.RunId] = info.EvictedKeys;
+        }
+        catch (Exception error) when (error is RedisException or ArgumentException)
+        {
+            // Its pod starts or ends.
+        }
+    }
+}
