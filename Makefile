@@ -16,7 +16,7 @@ SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/
 	conformance end-to-end availability secured families clients backups scenarios simulate mutants walks soak \
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
-	capacity bench-history bench-import bench-shards bench-resp release rehearsal endurance
+	capacity bench-history bench-import bench-shards bench-resp bench-copy full-and-busy release rehearsal endurance
 
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
@@ -121,6 +121,9 @@ following: ## moving in from other servers, and a standby in a second Kubernetes
 capacity: ## balance by memory and load, autoscaling and resizing
 	@build/test.sh $@
 
+full-and-busy: ## full shards under the most writes: restart, drain, backup and scaling
+	@build/test.sh $@
+
 endurance: ## one cluster with everything on, under faults (MINUTES=60, SEED=1)
 	@build/test.sh $@
 
@@ -164,6 +167,10 @@ bench-outage: ## how long clients wait in failovers (RUNS=20, PART=cut)
 bench-addresses: ## failovers with Service addresses
 	@build/compile.sh bench/Bench
 	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench addresses
+
+bench-copy: ## a new replica of a full, busy shard; PART=hex, text, link, link-packed or large
+	@build/compile.sh bench/Bench
+	@IMAGES=$${IMAGES-redis:8.8} build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench copy $(PART)
 
 bench-forward: ## slotwise port-forward
 	@build/compile.sh bench/Bench

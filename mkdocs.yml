@@ -57,6 +57,7 @@ nav:
       - CLI: cli.md
       - Metrics: metrics.md
       - Guarantees and limits: availability.md
+      - Memory and forks: reference-memory.md
       - What success means: claims.md
       - Installation: reference-install.md
       - Changes: reference-changes.md

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using Slotwise.Bench;
 using Slotwise.Bench.Backups;
+using Slotwise.Bench.Copy;
 using Slotwise.Bench.Footprint;
 using Slotwise.Bench.Form;
 using Slotwise.Bench.Forward;
@@ -50,6 +51,10 @@ switch (args)
         return await OnClusterAsync(ReadyBenchmark.RunAsync);
     case ["scale"]:
         return await OnClusterAsync(ScaleBenchmark.RunAsync);
+    case ["copy"]:
+        return await OnClusterAsync(token => CopyBenchmark.RunAsync(CopyBenchmark.Cases, token));
+    case ["copy", var part] when CopyBenchmark.Cases.FirstOrDefault(one => one.Name == part) is { } chosen:
+        return await OnClusterAsync(token => CopyBenchmark.RunAsync([chosen], token));
     case ["idle"]:
         await IdleBenchmark.RunAsync(stop.Token);
         return 0;
@@ -111,6 +116,7 @@ switch (args)
     default:
         Console.Error.WriteLine(
             "usage: Bench backup|restore|import [once]|form|ready|scale|idle [pod]|footprint [one]|shards N|forward"
+            + "|copy [hex|text|link|link-packed|large]"
             + "|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]]"
             + "|moves [empty|keys|many|big|jobs [PRODUCT VERSION KEYS RUNS]]|outage [cut] [RUNS]|addresses|local|resp");
         return 2;

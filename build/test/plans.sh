@@ -149,6 +149,7 @@ plan_families() { build_as_root tests/EndToEnd && run_families; }
 plan_backups() { need_root && one_suite Stores && single "$few_images" All.Backups; }
 plan_following() { need_root && one_suite Follower && single "$few_images" All.Following; }
 plan_capacity() { need_root && one_suite Simulation.Capacity && single "$few_images" All.Capacity; }
+plan_full_and_busy() { single "$few_images" All.Busy; }
 plan_walks() { single "$all_images" Walks; }
 plan_soak() { single "$all_images" Soak; }
 plan_endurance() { single "localhost/modules/redis:8.8 $exporter" Endurance; }

@@ -3,7 +3,7 @@
 
 # Folders of tests/EndToEnd that make test-all runs as suites of their own, the longest first.
 areas='Mistakes Manual Capacity Availability Following Backups Monitoring Exposure Healing Networks Access Scaling'
-areas+=' Images'
+areas+=' Images Busy'
 
 # usage: tests PROJECT SECONDS [OPTION...]: a suite of xunit. The bound ends one that hangs.
 tests() { project=$1 bound=$2 command=(-preEnumerateTheories "${@:3}"); }
@@ -134,6 +134,7 @@ describe_single() {
         All.Availability) tests EndToEnd 5400 "${serial[@]}" && each -namespace '*.'{Availability,Large} ;;
         All.Backups) tests EndToEnd 1800 -namespace '*.Backups' ;;
         All.Following | All.Capacity) tests EndToEnd 3000 "${serial[@]}" -showLiveOutput -namespace "*.${1#*.}" ;;
+        All.Busy) tests EndToEnd 5400 "${serial[@]}" -showLiveOutput -explicit on -namespace '*.Busy' ;;
         All.Clients) tests EndToEnd 2400 -explicit only && each -class '*.'{ClientEvent,DefaultClient}Tests ;;
         All.Secured)
             export SECURED=1

@@ -20,6 +20,8 @@ sealed class OperatedCluster(BenchNamespace home, string name) : IMeasuredCluste
 
     public string? Announce { get; init; } = Environment.GetEnvironmentVariable("ANNOUNCE");
 
+    public string Image { get; init; } = PlainCluster.Image;
+
     /// <summary>Further fields of its spec.</summary>
     public JsonObject MoreSpec { get; } = [];
 
@@ -32,7 +34,7 @@ sealed class OperatedCluster(BenchNamespace home, string name) : IMeasuredCluste
         _shards = shards;
         var spec = MoreSpec.DeepClone();
         spec["shards"] = shards;
-        spec["image"] = PlainCluster.Image;
+        spec["image"] = Image;
         if (onVolumes)
         {
             spec["storage"] = new JsonObject { ["size"] = PlainCluster.VolumeSize, ["whenDeleted"] = "Delete" };

@@ -1,5 +1,3 @@
-using Slotwise.Redis.Sizes;
-
 namespace Slotwise.Reconcilers.Forks;
 
 public enum BudgetKind
@@ -23,21 +21,27 @@ public enum BudgetKind
 /// <param name="TimeLeft">For how long the work will go on, probably.</param>
 public sealed record Budget(BudgetKind Kind, ServerTrack Server, long Room, long Spent, double Rate, TimeSpan TimeLeft)
 {
+    /// <summary>The part of the room that is meant to be used in the end. The rest is for what estimates miss.</summary>
+    const double Aim = 0.8;
+
     /// <summary>The part of the room that writes may use at any pace. Most forks end within it.</summary>
-    const double FreePart = 0.5;
+    const double FreePart = 0.6;
+
+    /// <summary>No part of so many bytes is free, as even the slowest writes may need them all.</summary>
+    const long NeverFree = 96 << 20;
 
     /// <summary>What writes do within this time cannot be taken back by the next decision.</summary>
     static readonly TimeSpan Reaction = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Whether the next writes may kill the server. A fork beside no writes endangers nothing.</summary>
-    public bool IsExhausted => Kind == BudgetKind.Fork && Spent >= Room && Server.ForkWork >= 1 << 20;
+    /// <summary>Whether the next writes may kill the server.</summary>
+    public bool IsExhausted { get; init; }
 
     /// <summary>The factor by which writes may speed up. Below 1, they have to slow down.</summary>
     /// <param name="failures">How many copies have failed in a row. Each makes the next one more frugal.</param>
     public double Leeway(int failures)
     {
-        var even = ((Room * ForkMemory.Aim / (1 + failures)) - Spent) / TimeLeft.TotalSeconds;
-        var free = failures > 0 ? 0 : ((Room * FreePart) - Spent) / Reaction.TotalSeconds;
+        var even = ((Room * Aim / (1 + failures)) - Spent) / TimeLeft.TotalSeconds;
+        var free = failures > 0 ? 0 : (((Room - NeverFree) * FreePart) - Spent) / Reaction.TotalSeconds;
         return Math.Max(0, Math.Max(even, free)) / Math.Max(1, Rate);
     }
 }

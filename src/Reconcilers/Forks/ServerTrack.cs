@@ -14,7 +14,7 @@ public sealed class ServerTrack(string pod)
     const long LeastWork = 1000 * WorkPerChange;
 
     /// <summary>Rates are averaged over this time, which spans a pause and the writes after it.</summary>
-    static readonly TimeSpan RateSpan = TimeSpan.FromMilliseconds(200);
+    static readonly TimeSpan RateSpan = ShardPace.Cycle;
 
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
@@ -55,9 +55,10 @@ public sealed class ServerTrack(string pod)
     public TimeSpan ForkAge => AnsweredAt - _fork?.Began ?? TimeSpan.Zero;
 
     /// <summary>Bytes that one byte of work has really copied in this fork; null until its reports tell.</summary>
+    /// <remarks>The first writes copy the most, so only those since an earlier report count.</remarks>
     public double? MeasuredCost =>
-        _fork is { IsSeenWhole: true } fork && fork.ReportedWork - fork.FirstWork is >= LeastWork and var work
-            ? fork.Reported / work
+        _fork is { Earlier: var (copied, before) } fork && fork.ReportedWork - before is >= LeastWork and var work
+            ? Math.Max(0, fork.Reported - copied) / work
             : null;
 
     /// <summary>The work since the running fork began.</summary>
@@ -114,16 +115,38 @@ public sealed class ServerTrack(string pod)
         var age = Math.Max(Info.Number("rdb_current_bgsave_time_sec"), Info.Number("aof_current_rewrite_time_sec"));
         var began = Later(at - (Second * (Math.Max(0, age) + 1)), notBefore ?? TimeSpan.MinValue);
         var work = ValueAt(began, one => one.Work);
-        return new Fork(began, Info.ResidentMemory, work, IsSeenWhole: notBefore is not null) { ReportedAt = began };
+        return new Fork(began, at, Info.ResidentMemory, work)
+        {
+            ReportedAt = began,
+            ReportedWork = work,
+
+            // The work of a fork that was found running is a guess.
+            Earlier = notBefore is null ? null : (0, Work),
+        };
     }
 
-    /// <summary>A report has its age in whole seconds, so each answer narrows down when it was made.</summary>
+    /// <summary>
+    /// A report has its age in whole seconds, so each answer narrows down when it was made. The first report comes as
+    /// the fork starts, and tells nothing about the writes around it.
+    /// </summary>
     Fork WithReport(Fork fork, TimeSpan at)
     {
-        var earliest = Info.CopiedMemory == 0 ? fork.Began : at - (Second * (Info.Number("current_cow_size_age") + 1));
+        var earliest = at - (Second * (Info.Number("current_cow_size_age") + 1));
+        if (Info.CopiedMemory == 0 || (earliest < fork.SeenAt + Second && fork.IsSeenEarly))
+        {
+            return fork;
+        }
+
         var reportedAt = Later(earliest, fork.ReportedAt);
         var work = ValueAt(reportedAt, one => one.Work);
-        return fork with { Reported = Info.CopiedMemory, ReportedAt = reportedAt, ReportedWork = work };
+        var isNew = fork.Reported > 0 && Info.CopiedMemory != fork.Reported && work - fork.ReportedWork >= LeastWork;
+        return fork with
+        {
+            Earlier = isNew ? (fork.Reported, fork.ReportedWork) : fork.Earlier,
+            Reported = Info.CopiedMemory,
+            ReportedAt = reportedAt,
+            ReportedWork = work,
+        };
     }
 
     double RateOf(Func<Sample, double> value) => _samples is [.., var last]
@@ -153,12 +176,18 @@ public sealed class ServerTrack(string pod)
     readonly record struct Sample(TimeSpan At, double Work, double Bytes);
 
     /// <summary>The times are the earliest that fit the answers, so that no write is overlooked.</summary>
-    sealed record Fork(TimeSpan Began, long Resident, double FirstWork, bool IsSeenWhole)
+    sealed record Fork(TimeSpan Began, TimeSpan SeenAt, long Resident, double FirstWork)
     {
+        /// <summary>False for a fork that an earlier operator has watched so far.</summary>
+        public bool IsSeenEarly => SeenAt - Began <= 2 * Second;
+
         public long Reported { get; init; }
 
         public TimeSpan ReportedAt { get; init; }
 
         public double ReportedWork { get; init; }
+
+        /// <summary>The bytes and the work of the report before; null if there is none to compare with.</summary>
+        public (long Copied, double Work)? Earlier { get; init; }
     }
 }

@@ -18,6 +18,8 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
     /// <summary>For a fork that no command can end. After that it is taken to hang, and writes go on slowly.</summary>
     static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(30);
 
+    static readonly TimeSpan ReplicaAnswersWithin = TimeSpan.FromMilliseconds(20);
+
     readonly long _started = ports.Time.GetTimestamp();
     readonly ShardPace _pace = new();
     readonly SortedDictionary<string, Watched> _servers = new(StringComparer.Ordinal);
@@ -105,16 +107,30 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
 
         // A replica holds what its master holds, so it needs no look while the master has room.
         var others = _servers.Values.Where(server => server != master).ToList();
-        var tracks = others.ConvertAll(other => other.Take());
         var isTight = _servers.Values.Any(one => ForkMemory.Of(info, one.Track.Limit) is { IsTight: true });
         if (isTight || shard.AwaitsReplica || info.Number("mem_clients_slaves") > 0)
         {
-            others.ForEach(other => other.Asking = other.Asking.IsCompleted ? AskAsync(other, info) : other.Asking);
+            await AskReplicasAsync(others, info);
         }
 
+        var tracks = others.ConvertAll(other => other.Take());
         _pace.Advance(master.Track, tracks, shard.BufferLimit, shard.AwaitsReplica);
+        foreach (var b in _pace.Budgets) { Console.WriteLine($"DBG {Now.TotalSeconds:0.00} {b.Kind} {b.Server.Pod} room={b.Room >> 20} spent={b.Spent >> 20} rate={b.Rate / 1e6:0} left={b.TimeLeft.TotalSeconds:0.0} share={_pace.Share:0.000} rep={b.Server.Info.CopiedMemory >> 20}/{b.Server.Info["current_cow_size_age"]} cost={b.Server.MeasuredCost:0.00} work={b.Server.ForkWork / 1e6:0} lag={b.Server.Lag >> 20} rss={b.Server.Info.ResidentMemory >> 20} x={b.IsExhausted}"); }
         await ActAsync(shard, master);
         return _pace.Share < 1 ? TimeSpan.Zero : _pace.LookAgain;
+    }
+
+    /// <summary>A replica that loads or hangs must not delay the next pause. A later look takes its answer.</summary>
+    async Task AskReplicasAsync(List<Watched> replicas, RedisInfo master)
+    {
+        var free = replicas.FindAll(replica => replica.Asking.IsCompleted);
+        foreach (var replica in free)
+        {
+            replica.Take();
+            replica.Asking = AskAsync(replica, master);
+        }
+
+        await Task.WhenAny(Task.WhenAll(free.Select(one => one.Asking)), Task.Delay(ReplicaAnswersWithin, ports.Time));
     }
 
     void Update(GuardedShard shard)
@@ -245,7 +261,6 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
 
     sealed record Answer(TimeSpan At, RedisInfo Info, long MasterOffset);
 
-    /// <summary>Replicas are asked beside the loop, as one that loads or hangs must not delay the next pause.</summary>
     sealed class Watched(string pod)
     {
         static readonly Task<Answer?> NoQuestion = Task.FromResult<Answer?>(null);

@@ -10,10 +10,16 @@ namespace Slotwise.Reconcilers.Forks;
 public sealed class ShardPace
 {
     /// <summary>A pause and the writes after it. With a server's timer of 0.1 s, no write waits for 0.5 s.</summary>
-    public static readonly TimeSpan Cycle = TimeSpan.FromMilliseconds(200);
+    public static readonly TimeSpan Cycle = TimeSpan.FromMilliseconds(300);
 
     /// <summary>One millisecond of a cycle, in which a server carries out the commands that have waited.</summary>
-    const double LeastShare = 0.005;
+    const double LeastShare = 1.0 / 300;
+
+    /// <summary>
+    /// The cost of writes is not known before a fork reports. They are slowed for the worst case, 1, but a copy is given
+    /// up only for the usual one.
+    /// </summary>
+    const double UsualCost = 0.5;
 
     /// <summary>From one cycle to the next. Clients that were idle for a moment may be back.</summary>
     const double MostSpeedUp = 2;
@@ -34,7 +40,7 @@ public sealed class ShardPace
     static readonly TimeSpan AlertLook = TimeSpan.FromMilliseconds(100);
 
     /// <summary>An older answer says nothing about a replica.</summary>
-    static readonly TimeSpan AnswerLasts = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan AnswerLasts = TimeSpan.FromSeconds(3);
 
     static readonly TimeSpan CostLasts = TimeSpan.FromMinutes(10);
 
@@ -82,7 +88,7 @@ public sealed class ShardPace
         LookAgain = FindLookAgain(master, bufferLimit, cost, isAlert);
     }
 
-    /// <summary>What an earlier fork has measured counts twice, as the writes may have changed.</summary>
+    /// <summary>What an earlier fork has measured counts for more, as the writes may have changed.</summary>
     double LearnCost(List<ServerTrack> servers, TimeSpan now)
     {
         if (servers.Max(server => server.MeasuredCost) is { } measured)
@@ -91,7 +97,7 @@ public sealed class ShardPace
             return _cost.Value.Value;
         }
 
-        return _cost is var (last, at) && now - at < CostLasts ? Math.Max(last, Math.Min(1, 2 * last)) : 1;
+        return _cost is var (last, at) && now - at < CostLasts ? Math.Max(last, Math.Min(1, 1.5 * last)) : 1;
     }
 
     static Budget? OfFork(ServerTrack server, ServerTrack master, double cost)
@@ -101,13 +107,21 @@ public sealed class ShardPace
             return null;
         }
 
-        // A fork copies each page once at most.
+        // A fork copies each page once at most. The server itself may grow for another second.
         var room = new ForkMemory(resident, limit).Room;
         var growth = Math.Max(0, server.Info.ResidentMemory - resident);
+        if (resident + growth + master.ByteRate <= room)
+        {
+            return null;
+        }
+
+        // A fork beside no writes endangers nothing, however small its room is.
+        var likely = growth + server.EstimateCopied(server.MeasuredCost ?? Math.Min(cost, UsualCost));
         var spent = growth + server.EstimateCopied(cost);
-        return resident + growth <= room * ForkMemory.Aim
-            ? null
-            : new(BudgetKind.Fork, server, room, spent, RateOf(master, cost), TimeLeft(server));
+        return new(BudgetKind.Fork, server, room, spent, RateOf(master, cost), TimeLeft(server))
+        {
+            IsExhausted = likely >= room && server.ForkWork >= 1 << 20,
+        };
     }
 
     /// <summary>The replica gets all writes of the copy's time at once when it forks. No pause helps then.</summary>

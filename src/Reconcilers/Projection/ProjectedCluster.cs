@@ -179,6 +179,7 @@ public sealed class ProjectedCluster
             Slots = server.IsMaster ? server.Slots : SlotSet.Empty,
             Data = (info.KeyCount, info.KeyMemory, info.FunctionLibraries, info.SearchIndexes),
             Overhead = Math.Max(0, info.UsedMemory - data.KeyMemory),
+            Unused = info.ResidentMemory - info.UsedMemory,
             Process = info.RunId,
             EvictablePart = info.EvictablePart,
             Version = ServerVersion.Of(info),

@@ -31,6 +31,9 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
     /// <summary>Bytes that it uses besides the data.</summary>
     public long Overhead { get; init; }
 
+    /// <summary>Bytes that its process holds and does not use.</summary>
+    public long Unused { get; init; }
+
     public double EvictablePart { get; init; }
 
     /// <summary>Its run_id.</summary>
@@ -122,6 +125,7 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
             master_link_status:up
             connected_slaves:{(IsMaster ? replicas : 0)}
             used_memory:{Overhead + master.Data.Bytes}
+            used_memory_rss:{Overhead + master.Data.Bytes + Unused}
             used_memory_dataset:{master.Data.Bytes}
             maxmemory:{DirectiveText.Amount(Config.GetValueOrDefault("maxmemory", "0"))}
             maxmemory_policy:{Config.GetValueOrDefault("maxmemory-policy")}

@@ -9,9 +9,6 @@ namespace Slotwise.Redis.Sizes;
 /// <param name="Limit">The memory limit of its container, in bytes.</param>
 public readonly record struct ForkMemory(long Resident, long Limit)
 {
-    /// <summary>The part of the room that a fork is meant to take. The rest is for what an estimate misses.</summary>
-    public const double Aim = 0.8;
-
     /// <summary>For the probes and the sockets. start.sh keeps the same reserve.</summary>
     const long FixedReserve = 8 << 20;
 
@@ -31,7 +28,7 @@ public readonly record struct ForkMemory(long Resident, long Limit)
     public long Room => Math.Max(Math.Max(Ceiling - Resident, (Limit - Resident) / 2), 1 << 20);
 
     /// <summary>Whether writes can exhaust the room, so that they may have to be slowed during a fork.</summary>
-    public bool IsTight => Resident > Room * Aim;
+    public bool IsTight => Resident > Room;
 
     /// <summary>Whether a fork can end if writes are slowed.</summary>
     public bool CanFork => Resident + (Resident / LeastCopiedPart) <= Ceiling;
@@ -40,7 +37,7 @@ public readonly record struct ForkMemory(long Resident, long Limit)
     public long LimitToFork => LimitFor(Resident + (Resident / LeastCopiedPart));
 
     /// <summary>The limit with which the server is not <see cref="IsTight"/>.</summary>
-    public long LimitForFullSpeed => LimitFor(Resident + (long)(Resident / Aim));
+    public long LimitForFullSpeed => LimitFor(2 * Resident);
 
     /// <summary>Null for a server without a limit.</summary>
     public static ForkMemory? Of(RedisInfo info, long? limit) =>

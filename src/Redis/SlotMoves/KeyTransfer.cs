@@ -96,6 +96,7 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
 
     async Task MigrateAsync(List<ListedSlot> batches, CancellationToken cancellationToken)
     {
+        await room.AdmitAsync(batches, cancellationToken);
         var timeout = Timeout(batches);
         var started = time.GetTimestamp();
         var replies = await move.Source.Session.ExecuteAsync([.. batches.Select(batch => Migrate(batch, timeout, isReplacing: false))], timeout * batches.Count * 4, cancellationToken);

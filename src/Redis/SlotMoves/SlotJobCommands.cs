@@ -74,6 +74,10 @@ public static class SlotJobCommands
         {
             "completed" => SlotMoveJobState.Done,
             "failed" => SlotMoveJobState.Failed,
+
+            // Redis ends its tasks at every CLIENT PAUSE. Nobody has asked for that.
+            "canceled" when Text(task, "last_error").Contains("client pause", StringComparison.Ordinal) =>
+                SlotMoveJobState.Failed,
             "canceled" => SlotMoveJobState.Cancelled,
             _ => SlotMoveJobState.InProgress,
         },

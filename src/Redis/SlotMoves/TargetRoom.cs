@@ -3,8 +3,24 @@ namespace Slotwise.Redis.SlotMoves;
 /// <summary>Keeps a tenth of the target's memory free: what it evicts to make room is lost.</summary>
 sealed class TargetRoom(SlotMove move, SlotMoveObstacles obstacles)
 {
+    /// <summary>Batches of smaller keys have this size at most, which fits the limit of the smallest server.</summary>
+    const long LargeKey = 4 << 20;
+
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
     static readonly RedisCommand<RedisInfo> Memory = ServerCommands.Info("memory");
+    static readonly RedisCommand NoClientLimit = ServerCommands.ConfigSet("maxmemory-clients", "0");
+
+    /// <summary>
+    /// The target takes the source for a client, and MIGRATE cannot exempt itself from <c>maxmemory-clients</c>. So a
+    /// large key needs that limit lifted. The next reconcile sets it again, as any directive that a server lacks.
+    /// </summary>
+    public async Task AdmitAsync(IReadOnlyList<ListedSlot> batches, CancellationToken cancellationToken)
+    {
+        if (batches.Any(batch => batch.Keys.Any(key => key.Bytes > LargeKey)))
+        {
+            await move.Target.Session.ExecuteAsync([NoClientLimit], AnswerWithin, cancellationToken);
+        }
+    }
 
     /// <summary>Asked before each batch, since clients write meanwhile; stops the move if there is no room.</summary>
     public async Task<bool> HoldsAsync(IReadOnlyList<ListedSlot> listed, CancellationToken cancellationToken)

@@ -81,6 +81,15 @@ static class Remarks
             yield return "No shard has a replica: its keys cannot be reached while its pod is replaced.";
         }
 
+        var isForking = (replaced.Count > 0 && spec.ReplicasPerShard > 0) || !moving.IsEmpty
+            || last.Members.Count > first.Members.Count;
+        var fullest = first.Masters.Where(master => master.Server.HoldsKeys).MinBy(master => ForkRoom.Of(master)?.Room);
+        if (isForking && fullest is not null && ForkRoom.Of(fullest) is { IsTight: true } memory)
+        {
+            yield return $"Heavy writes are slowed while keys are copied: a fork of {fullest} has "
+                + $"{ByteText.Of(memory.Room)} of room. No write waits for more than 0.5 s.";
+        }
+
         if (replaced.Count > 0 && spec.Modules is not null
             && first.Members.Any(member => ModuleLines.Of(member.Pod.Pod.Spec) != ModuleState.Of(last).Lines))
         {

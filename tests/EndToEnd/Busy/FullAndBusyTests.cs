@@ -1,33 +1,132 @@
+using System.Net.Sockets;
 using Slotwise.EndToEnd.Backups;
 using Slotwise.EndToEnd.Clusters;
 
 namespace Slotwise.EndToEnd.Busy;
 
-/// <summary>Law 22 on a shard at its maxmemory, under a real memory limit and as many writes as the machine gives.</summary>
+/// <summary>Law 22 on a shard at its maxmemory, under a real memory limit and heavy writes.</summary>
 public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(kubernetes)
 {
+    const string Redis7 = "redis:7.0";
+    const string Redis8 = "redis:8.8";
     const string Valkey = "docker.io/valkey/valkey:9.1";
 
+    [Fact]
+    [Trait("Suite", "Cluster")]
+    public async Task A_small_full_shard_outlasts_stalled_clients_and_a_drain()
+    {
+        var shard = await CreateAsync(Redis8, mebibytes: 256);
+        await shard.FillAsync("");
+        await AssertStalledClientsAreDisconnectedAsync(shard);
+
+        // As on a server that an earlier release has started.
+        await shard.Cluster.AskAllAsync("ACL", "SETUSER", "slotwise-operator", "-client|pause", "-client|list");
+        shard.Rate = 20_000;
+        await shard.UnderWritesAsync("drain", shard.DrainAsync);
+
+        Assert.NotEmpty(shard.Slowed);
+    }
+
     [Theory(Explicit = true)]
-    [InlineData("redis:7.0", false)]
-    [InlineData("redis:7.0", true)]
-    [InlineData("redis:8.8", false)]
-    [InlineData("redis:8.8", true)]
+    [InlineData(Redis7, false)]
+    [InlineData(Redis7, true)]
+    [InlineData(Redis8, false)]
+    [InlineData(Redis8, true)]
     [InlineData(Valkey, false)]
     [InlineData(Valkey, true)]
     public async Task A_restart_a_drain_a_backup_and_scaling_end_and_lose_nothing(string image, bool hasVolumes)
     {
         var shard = await CreateAsync(image, mebibytes: 512, hasVolumes);
         await CreateClaimAsync(shard.Cluster);
-        await shard.FillAsync(ToClaim);
+        await shard.FillAsync("", ToClaim);
+
         await shard.UnderWritesAsync($"{image}, volumes {hasVolumes}: restart", shard.RestartAsync);
         await shard.UnderWritesAsync("backup", () => BackUpAsync(shard.Cluster, "busy"));
         await shard.UnderWritesAsync("drain", shard.DrainAsync);
         await shard.UnderWritesAsync("scaling", () => shard.ScaleAsync(2));
+
         Assert.NotEmpty(shard.Slowed);
     }
 
-    async Task<FullShard> CreateAsync(string image, int mebibytes, bool hasVolumes)
+    [Fact]
+    [Trait("Needs", "Processors")]
+    public async Task A_copy_does_not_overflow_a_small_buffer_beside_a_fence()
+    {
+        var shard = await CreateAsync(Redis7, mebibytes: 512);
+        await shard.FillAsync(
+            ", client-output-buffer-limit: replica 24mb 0 0", "maxMemoryPercent: 30", "recovery: {nodeLoss: Fast}");
+
+        await shard.UnderWritesAsync("restart", shard.RestartAsync);
+
+        Assert.Contains("BufferNearlyFull", shard.Slowed);
+    }
+
+    [Fact]
+    [Trait("Needs", "Processors")]
+    public async Task An_operator_that_dies_leaves_no_pause_and_the_pod_ends_its_fork_by_itself()
+    {
+        var ns = await CreateNamespaceAsync("busy", hasOperator: false);
+        var dying = await ns.StartOperatorAsync();
+        var shard = new FullShard(ns.Cluster("cache") with { Image = Redis8, IsSecured = false }, 512, false);
+        await shard.FillAsync(", rdb-key-save-delay: 20");
+        var (master, replica) = (await shard.PodAsync("master"), await shard.PodAsync("replica"));
+        shard.Rate = 10_000;
+
+        await shard.UnderWritesAsync("without an operator", async () =>
+        {
+            await shard.KubectlAsync("delete", "pod", replica);
+            await shard.Cluster.WaitForConditionAsync("WritesSlowed", "ForkNeedsRoom");
+            dying.Kill();
+            await EventuallyAsync("the pod ends the fork", async () =>
+                (await shard.KubectlAsync("logs", master)).Contains("memory: ended the server's fork") ? null : "not yet");
+        });
+
+        await ns.StartOperatorAsync();
+        await shard.WaitUntilReplacedAsync([]);
+    }
+
+    [Fact]
+    public async Task A_restart_without_room_for_a_fork_deletes_nothing_until_the_limit_is_as_it_asks()
+    {
+        var shard = await CreateAsync(Redis8, mebibytes: 256);
+        await shard.FillAsync(", maxmemory: 226mb, maxmemory-clients: 2mb");
+        var before = await shard.UidsAsync();
+
+        var restarting = shard.RestartAsync();
+        await shard.Cluster.WaitForConditionAsync("Stalled", "NoMemoryForFork", "needs a memory limit of 320.0 MiB");
+        var doctor = await Kubernetes.SlotwiseAsync("doctor", "cache", "-n", shard.Cluster.Namespace);
+        var plan = await Kubernetes.SlotwiseAsync("plan", "cache", "-n", shard.Cluster.Namespace);
+
+        Assert.Equal(before, await shard.UidsAsync());
+        Assert.Matches(@"limit\s+of\s+320.0\s+MiB", doctor.Output);
+        Assert.Matches(@"limit\s+of\s+320.0\s+MiB", plan.Output);
+        var keys = await shard.Cluster.CountKeysAsync();
+        await shard.Cluster.ChangeAsync("\"resources\": {\"limits\": {\"memory\": \"320Mi\"}}");
+        await restarting;
+        Assert.InRange(await shard.Cluster.CountKeysAsync(), keys * 0.99, keys);
+    }
+
+    /// <summary>Forty clients ask for 30 MB each, several times the pod's memory, and read nothing.</summary>
+    static async Task AssertStalledClientsAreDisconnectedAsync(FullShard shard)
+    {
+        var (master, keys) = (await shard.AddressOfAsync(await shard.PodAsync("master")), await CountAsync());
+        await shard.Cluster.AskAsync(master, "SETRANGE", "large", "1000000", "x");
+        var clients = Enumerable.Range(0, 40).Select(_ => new TcpClient(master, 6379)).ToList();
+        var questions = Enumerable.Repeat("GET large\r\n"u8.ToArray(), 30).SelectMany(bytes => bytes).ToArray();
+        clients.ForEach(client => client.GetStream().Write(questions));
+
+        await EventuallyAsync("they are disconnected", async () =>
+            (await shard.AskMasterAsync()).Number("evicted_clients") is < 30 and var count ? $"{count} are" : null);
+        clients.ForEach(client => client.Dispose());
+
+        // A cache that is full to the brim evicts for as much as clients may take: 16 % at this size.
+        Assert.InRange(await CountAsync(), keys * 0.78, keys + 1);
+        Assert.Equal(1, (await shard.AskMasterAsync()).Number("sync_full"));
+
+        async Task<long> CountAsync() => (await shard.AskMasterAsync()).KeyCount;
+    }
+
+    async Task<FullShard> CreateAsync(string image, int mebibytes, bool hasVolumes = false)
     {
         var cluster = (await CreateNamespaceAsync("busy")).Cluster("cache") with { Image = image, IsSecured = false };
         return new FullShard(cluster, mebibytes, hasVolumes);

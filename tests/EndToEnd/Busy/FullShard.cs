@@ -5,7 +5,7 @@ using Slotwise.Redis;
 
 namespace Slotwise.EndToEnd.Busy;
 
-/// <summary>A cache of one shard at its maxmemory, with default settings, and what must hold while it is written to.</summary>
+/// <summary>A cache of one shard at its maxmemory, and what must hold while clients write to it.</summary>
 sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
 {
     static readonly TimeSpan Within = TimeSpan.FromMinutes(6);
@@ -19,10 +19,15 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
 
     public TestCluster Cluster => cluster;
 
+    /// <summary>Writes a second; null for as many as the machine gives.</summary>
+    public int? Rate { get; set; }
+
     /// <summary>The reasons that the condition WritesSlowed has had.</summary>
     public ICollection<string> Slowed => _slowed.Keys;
 
-    public async Task FillAsync(params string[] more)
+    /// <param name="config">More settings, each after a comma.</param>
+    /// <param name="more">More lines of the spec.</param>
+    public async Task FillAsync(string config, params string[] more)
     {
         string[] storage = hasVolumes ? [$"storage: {{size: {mebibytes * 4}Mi}}"] : [];
         await cluster.ApplyAsync(
@@ -30,14 +35,13 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
             1,
             [
                 $"resources: {{limits: {{memory: {mebibytes}Mi}}, requests: {{cpu: 500m}} }}",
-                "config: {maxmemory-policy: allkeys-lru}", .. storage, .. more,
+                $"config: {{maxmemory-policy: allkeys-lru{config}}}", .. storage, .. more,
             ]);
         await cluster.WaitUntilReadyAsync();
         var master = await AddressOfAsync(await PodAsync("master"));
-        var maxMemory = RedisInfo.Parse(await cluster.AskAsync(master, "INFO", "memory")).MaxMemory;
-        _writer = new BusyWriter(master, (int)(maxMemory / BusyWriter.BytesPerKey));
+        _writer = new BusyWriter(master, (int)((await AskMasterAsync()).MaxMemory / BusyWriter.BytesPerKey));
         Assert.Empty((await _writer.FillAsync()).Errors);
-        Assert.True(RedisInfo.Parse(await cluster.AskAsync(master, "INFO", "stats")).EvictedKeys > 0, "it is not full");
+        Assert.True((await AskMasterAsync()).EvictedKeys > 0, "it is not full");
     }
 
     /// <summary>Does something under writes. No server may be killed, no write fail, and none be lost.</summary>
@@ -46,7 +50,7 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
     public async Task<BusyReport> UnderWritesAsync(string what, Func<Task> act)
     {
         using var stop = new CancellationTokenSource();
-        var writing = _writer.OverwriteAsync(rate: null, stop.Token);
+        var writing = _writer.OverwriteAsync(Rate, stop.Token);
         var acting = act();
         try
         {
@@ -95,14 +99,21 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
         await WaitUntilReplacedAsync([uid]);
     }
 
+    public async Task<RedisInfo> AskMasterAsync() =>
+        RedisInfo.Parse(await cluster.AskAsync(await AddressOfAsync(await PodAsync("master")), "INFO", "everything"));
+
     public async Task ScaleAsync(int shards)
     {
         await cluster.ChangeAsync($"\"shards\": {shards}");
         await cluster.WaitUntilShapedAsync(shards, 1, Within);
     }
 
-    public async Task<string> PodAsync(string role) => (await cluster.GetAsync())["status"]!["shards"]![0] is var shard
-        && role == "master" ? $"{shard!["master"]}" : $"{shard!["replicas"]![0]}";
+    /// <param name="role">master or replica.</param>
+    public async Task<string> PodAsync(string role)
+    {
+        var shard = (await cluster.GetAsync())["status"]!["shards"]![0]!;
+        return $"{(role == "master" ? shard["master"] : shard["replicas"]![0])}";
+    }
 
     public Task<string> AddressOfAsync(string pod) => KubectlAsync("get", "pod", pod, "-o", "jsonpath={.status.podIP}");
 
@@ -114,7 +125,9 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
     public async Task WaitUntilReplacedAsync(List<string> uids)
     {
         await Eventually.SeenAsync("the pods are replaced", Within, async () =>
-            (await UidsAsync()).Intersect(uids).Any() ? string.Join("; ", (await cluster.ConditionsAsync()).Values) : null);
+            (await UidsAsync()).Intersect(uids).Any()
+                ? string.Join("; ", (await cluster.ConditionsAsync()).Values)
+                : null);
         await Eventually.SeenAsync("the new pods are ready", Within, async () => (await PodsAsync()).Count(pod =>
             (bool?)pod["status"]?["containerStatuses"]?[0]?["ready"] == true) >= 2 ? null : "fewer are");
         await cluster.WaitUntilReadyAsync();
@@ -123,8 +136,8 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
     async Task<List<JsonNode>> PodsAsync()
     {
         var selector = Uri.EscapeDataString($"{cluster.Selector},slotwise.dev/shard");
-        var list = await cluster.Kubernetes.ReadAsync($"/api/v1/namespaces/{cluster.Namespace}/pods?labelSelector={selector}");
-        return [.. list["items"]!.AsArray().OfType<JsonNode>()];
+        var path = $"/api/v1/namespaces/{cluster.Namespace}/pods?labelSelector={selector}";
+        return [.. (await cluster.Kubernetes.ReadAsync(path))["items"]!.AsArray().OfType<JsonNode>()];
     }
 
     async Task LookAsync()

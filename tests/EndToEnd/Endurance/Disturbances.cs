@@ -1,6 +1,4 @@
 using Slotwise.EndToEnd.Clusters;
-using Slotwise.EndToEnd.Following;
-using Slotwise.Redis;
 
 namespace Slotwise.EndToEnd.Endurance;
 
@@ -55,30 +53,38 @@ sealed class Disturbances(FullCluster full, Random random)
         new("a directive changes", () =>
             _primary.ChangeAsync($"\"config\": {{\"slowlog-max-len\": {random.Next(100, 1000)}}}")),
         new("the pods are resized", () =>
-            _primary.ChangeAsync($"\"resources\": {{\"limits\": {{\"memory\": \"{random.Next(240, 272)}Mi\"}}}}")),
+            _primary.ChangeAsync($"\"resources\": {{\"limits\": {{\"memory\": \"{random.Next(252, 261)}Mi\"}}}}")),
         new("a user comes", () => full.Namespace.KubectlAsync("patch", "rediscluster/orders", "--type=json", $$"""
             -p=[{"op": "add", "path": "/spec/users/-", "value":
                 {"name": "user{{random.Next()}}", "rules": "~* +@tally", "passwordSecrets": [{"name": "clients"}]} }]
             """)),
-        new("all pods restart", () => full.Namespace.KubectlAsync(
-            "annotate", "rediscluster/orders", "--overwrite", $"slotwise.dev/restart={random.Next()}")),
+        new("all pods restart", RestartUnderWritesAsync),
         new("the standby scales", async () => await full.Standby.ChangeAsync(
             $"\"shards\": {3 - (int)(await full.Standby.GetAsync())["spec"]!["shards"]!}")),
     ];
 
-    /// <summary>Adds or removes 120 MiB, and returns once autoscaling has begun to move slots.</summary>
-    async Task ChangeBallastAsync()
+    /// <summary>Scattered writes make the forks for the new replicas copy pages.</summary>
+    async Task RestartUnderWritesAsync()
     {
-        var (value, layout) = (new byte[4000], await ReadLayoutAsync());
-        _isFilled = !_isFilled;
-        await using var client = await FollowTest.ConnectAsync(_primary);
-        foreach (var keys in Enumerable.Range(0, 30_000).Chunk(50))
+        await full.Namespace.KubectlAsync(
+            "annotate", "rediscluster/orders", "--overwrite", $"slotwise.dev/restart={random.Next()}");
+        var (settling, keys) = (full.SettleAsync(), new Random(random.Next()));
+        while (await Task.WhenAny(settling, Task.Delay(TimeSpan.FromSeconds(1))) != settling)
         {
-            var replies = await client.ExecuteAsync(
-                [.. keys.Select(key => _isFilled ? new RedisCommand("SET", key, value) : new("DEL", key))]);
-            Assert.DoesNotContain(replies, reply => _isFilled ? reply.IsError : reply != RespValue.Integer(1));
+            await full.WriteBallastAsync(Enumerable.Range(0, 2000).Select(_ => keys.Next(FullCluster.LastingKeys)));
         }
 
+        await settling;
+    }
+
+    /// <summary>
+    /// Fills the shards to 94 % of their maxmemory, or takes that back. Returns once autoscaling has begun to move slots.
+    /// </summary>
+    async Task ChangeBallastAsync()
+    {
+        var layout = await ReadLayoutAsync();
+        _isFilled = !_isFilled;
+        await full.WriteBallastAsync(Enumerable.Range(FullCluster.LastingKeys, 38_000), deletes: !_isFilled);
         await Eventually.SeenAsync("autoscaling moves slots", FullCluster.SettlesWithin, async () =>
             await ReadLayoutAsync() == layout ? $"{(await _primary.GetAsync())["status"]}" : null);
 

@@ -1,5 +1,7 @@
 using Slotwise.EndToEnd.Backups;
 using Slotwise.EndToEnd.Clusters;
+using Slotwise.EndToEnd.Following;
+using Slotwise.Redis;
 using Slotwise.Testing;
 
 namespace Slotwise.EndToEnd.Endurance;
@@ -8,6 +10,10 @@ namespace Slotwise.EndToEnd.Endurance;
 sealed class FullCluster(TestNamespace ns) : IDisposable
 {
     public const int Counters = 50;
+
+    /// <summary>With these, three shards are at 68 % of their maxmemory, and every fork can exceed the limit.</summary>
+    public const int LastingKeys = 69_500;
+
     const string Modules = "modules: {fromImage: true}";
 
     /// <summary>A rolling update of ten pods has to fit, after a backup that holds it back.</summary>
@@ -39,14 +45,30 @@ sealed class FullCluster(TestNamespace ns) : IDisposable
         await BackupTest.CreateClaimAsync(Primary);
         await Primary.ApplyAsync(
             3, 1, Modules, "storage: {size: 1Gi}", "resources: {limits: {memory: 256Mi}, requests: {cpu: 100m}}",
-            "config: {repl-backlog-size: 32mb}", "metrics: {enabled: true}", "access: {type: NodePort}",
+            "maxMemoryPercent: 75", "config: {repl-backlog-size: 32mb}",
+            "metrics: {enabled: true}", "access: {type: NodePort}",
             "rebalance: {by: Memory}",
-            "autoscaling: {minShards: 3, maxShards: 4, targetMemoryPercent: 15, shrinkAfterSeconds: 15}",
+            "autoscaling: {minShards: 3, maxShards: 4, targetMemoryPercent: 67, shrinkAfterSeconds: 15}",
             $"backup: {{store: {BackupTest.Claim}, schedule: '*/4 * * * *', keep: {{last: 2}} }}");
         await Standby.ApplyAsync(
             1, 1, Modules, "storage: {size: 1Gi}", "resources: {limits: {memory: 1Gi}, requests: {cpu: 200m}}",
             $"follow: {{cluster: orders, tls: {{certificateSecret: {{name: {Primary.TlsSecret}}} }} }}");
         await SettleAsync();
+        await WriteBallastAsync(Enumerable.Range(0, LastingKeys));
+        await SettleAsync();
+    }
+
+    /// <summary>Writes keys of 4 KiB, or deletes them. No command may fail.</summary>
+    public async Task WriteBallastAsync(IEnumerable<int> numbers, bool deletes = false)
+    {
+        var value = new byte[4000];
+        await using var client = await FollowTest.ConnectAsync(Primary);
+        foreach (var keys in numbers.Chunk(50))
+        {
+            var replies = await client.ExecuteAsync(
+                [.. keys.Select(key => deletes ? new RedisCommand("DEL", key) : new("SET", key, value))]);
+            Assert.DoesNotContain(replies, reply => deletes ? reply != RespValue.Integer(1) : reply.IsError);
+        }
     }
 
     public Task RenewCertificateAsync() =>

@@ -29,6 +29,9 @@ static class GivenUpdate
     /// <summary>More than 100 MiB.</summary>
     public static void UsesMuchMemory(GivenServer server) => server.Info["used_memory"] = "200000000";
 
+    /// <summary>Its process takes 95 of the 100 MiB.</summary>
+    public static void NearsLimit(GivenServer server) => server.Info["used_memory_rss"] = $"{95 << 20}";
+
     public static string Changes(int shard) =>
         $"change the pod template of StatefulSet orders-{shard}: image redis:7.0 -> redis:7.2";
 

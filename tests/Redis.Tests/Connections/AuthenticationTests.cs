@@ -21,6 +21,22 @@ public sealed class AuthenticationTests
     }
 
     [Theory]
+    [InlineData("slotwise-restore", true)]
+    [InlineData("bob", false)]
+    public async Task Only_our_own_users_outlast_the_limit_for_clients(string user, bool isSpared)
+    {
+        await using var server = await RedisServer.StartAsync(
+            "--maxmemory-clients", "1mb", "--user", user, "on", ">secret", "~*", "+@all");
+        await using var connection = await RedisConnection.ConnectAsync(
+            server.Endpoint, new(user, "secret"), Patient with { IsSpared = true }, Stop);
+
+        var error = await Record.ExceptionAsync(() =>
+            connection.ExecuteAsync(new RedisCommand("SET", "large", new byte[8 << 20])));
+
+        Assert.Equal(isSpared, error is null);
+    }
+
+    [Theory]
     [InlineData("ERR unknown command `HELLO`, with args beginning with: `3`, ")]
     [InlineData("NOPROTO unsupported protocol version")]
     public async Task Where_hello_is_unknown_the_older_protocol_is_spoken(string refusal)

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Redis.Tests.SlotMoves;
@@ -27,6 +28,21 @@ public sealed class BoundsTests
         await cluster.AssertOwnerAsync(0, 1, SlotSet.Of(large));
 
         Assert.Empty(await cluster.MoveAsync(0, 1, SlotSet.Of(large), move => move with { MaxStall = obstacle.Stall }));
+        await cluster.AssertOwnerAsync(1, 0, Some);
+    }
+
+    [Fact]
+    public async Task A_key_above_the_limit_for_clients_moves()
+    {
+        await using var cluster = await MovingCluster.StartAsync("redis", "7.0");
+        await using var source = await cluster.ConnectAsync(0);
+        await using var target = await cluster.ConnectAsync(1);
+        var names = await FillAsync(source, keys: 3, bytes: 100);
+        await source.ExecuteAsync(new RedisCommand("SET", names[1], RandomNumberGenerator.GetBytes(12 << 20)));
+        await target.ExecuteAsync(ServerCommands.ConfigSet("maxmemory-clients", "8mb"));
+
+        Assert.Empty(await cluster.MoveAsync(0, 1, Some, move => move with { Slice = TimeSpan.FromSeconds(30) }));
+
         await cluster.AssertOwnerAsync(1, 0, Some);
     }
 

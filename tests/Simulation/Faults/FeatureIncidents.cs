@@ -92,6 +92,18 @@ public sealed record MemoryUse(int Megabytes, TimeSpan Time) : Incident(Kind)
     public override void Happen(IWorld world) => world.UseMemory(Megabytes, Time);
 }
 
+/// <summary>Applications overwrite so many scattered keys a second on each master, for a while.</summary>
+public sealed record WriteFlood(int Rate, TimeSpan Time) : Incident(Kind)
+{
+    public const string Kind = "flood-writes";
+
+    public override TimeSpan Lasts => Time;
+
+    protected override IEnumerable<string> Arguments => [$"{Rate}", Seconds(Time)];
+
+    public override void Happen(IWorld world) => world.FloodWrites(Rate, Time);
+}
+
 /// <summary>An application keeps keys of every module that it may call, for a while.</summary>
 public sealed record ModuleUse(TimeSpan Time) : Incident(Kind)
 {

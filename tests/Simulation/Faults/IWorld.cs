@@ -127,6 +127,9 @@ public interface IWorld
     /// <summary>See <see cref="MemoryUse"/>.</summary>
     void UseMemory(int megabytes, TimeSpan lasts);
 
+    /// <summary>See <see cref="WriteFlood"/>.</summary>
+    void FloodWrites(int rate, TimeSpan lasts);
+
     /// <summary>See <see cref="ModuleUse"/>.</summary>
     void UseModules(TimeSpan lasts);
 

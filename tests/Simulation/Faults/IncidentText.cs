@@ -53,6 +53,8 @@ public static class IncidentText
             [TrafficChange.Kind, var percent] => new TrafficChange(int.Parse(percent, CultureInfo.InvariantCulture)),
             [MemoryUse.Kind, var size, var time] => new MemoryUse(
                 int.Parse(size, CultureInfo.InvariantCulture), Time(time)),
+            [WriteFlood.Kind, var rate, var time] => new WriteFlood(
+                int.Parse(rate, CultureInfo.InvariantCulture), Time(time)),
             [ModuleUse.Kind, var time] => new ModuleUse(Time(time)),
             [VolumeUse.Kind, var time] => new VolumeUse(Time(time)),
             _ => throw new FormatException($"'{line}' is no incident"),

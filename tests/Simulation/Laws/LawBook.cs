@@ -37,6 +37,7 @@ public static class LawBook
         new NoHalfRestore(),
         new OneWritableSide(),
         new ModuleKeysLoad(),
+        new ForksKillNoServer(),
         new EndsWell(),
     ];
 }

@@ -24,6 +24,8 @@ sealed class ChangedNodes(IRedisNodes inner) : IRedisNodes
     /// <summary>Fences are set with a lag that lets a cut-off master write on, and nobody sees that.</summary>
     public bool LoosensFences { get; init; }
 
+    public bool OverlooksForks { get; init; }
+
     public bool TellsSourceFirst { get; init; }
 
     public bool IgnoresFailedMigrations { get; init; }
@@ -61,6 +63,7 @@ sealed class ChangedNodes(IRedisNodes inner) : IRedisNodes
             changed[index] = commands[index].Name switch
             {
                 "CLUSTER INFO" when TakesAllForServing => Replace(changed[index], State, "cluster_state:ok"),
+                "INFO" when OverlooksForks => Replace(changed[index], "bgsave_in_progress:1", "bgsave_in_progress:0"),
                 "INFO" when TakesAllForLinked => Replace(Replace(changed[index], Link, "master_link_status:up"), Known, Known + "1"),
                 "CONFIG GET" when LoosensFences => RespValue.Array(
                 [

@@ -6,6 +6,6 @@ public static class MutantList
     public static IReadOnlyList<Mutant> All { get; } =
     [
         .. PlanMutants.All, .. RollingMutants.All, .. FailoverMutants.All, .. TrialMutants.All, .. RedisMutants.All,
-        .. KubernetesMutants.All, .. ScriptMutants.All, .. FeatureMutants.All,
+        .. KubernetesMutants.All, .. ScriptMutants.All, .. FeatureMutants.All, .. ForkMutants.All,
     ];
 }

@@ -8,6 +8,7 @@ using Slotwise.Kubernetes.LeaderElection;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Fencing;
+using Slotwise.Reconcilers.Forks;
 using Slotwise.Reconcilers.State;
 using Slotwise.Simulation.Containers;
 using Slotwise.Simulation.Kubernetes;
@@ -110,15 +111,17 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
         };
         var passwords = new SeededPasswords(random);
         var fences = new FenceWatch(new(informers.Caches, api, redis, passwords, events, time, log));
+        var forks = new ForkGuard(new(redis, events, time));
         var reconciler = new RedisClusterController(
             informers.Caches, observer, api, redis, passwords, events, time, new TraceLog<RedisClusterController>(log),
             world.Plan)
         {
             Fences = fences,
+            Forks = forks,
         };
         using var controller = new Controller<RedisCluster>(reconciler, RedisClusterController.Options, time, log);
         informers.Attach(controller);
-        routes.Changed = cluster => controller.Queue.Add(cluster);
+        forks.Changed = routes.Changed = cluster => controller.Queue.Add(cluster);
         using var recording = new CancellationTokenSource();
         var recorder = world.WritesEvents ? events.RunAsync(recording.Token) : Task.CompletedTask;
         var work = fences.Beside(controller.RunAsync);

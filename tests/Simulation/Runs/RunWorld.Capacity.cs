@@ -47,6 +47,20 @@ public sealed partial class RunWorld
     public void UseMemory(int megabytes, TimeSpan lasts) =>
         _largeKeys = (((long)megabytes << 20) / LargeKeys.Length, Simulator.Now + lasts);
 
+    public void FloodWrites(int rate, TimeSpan lasts)
+    {
+        Redis.MemoryLimitOf = server => (long?)RedisConfig.MemoryLimit(
+            Kubernetes.Caches.Pods.Get(Key with { Name = server.Name })?.Spec?.Containers[0].Resources);
+        SetFlood(rate);
+        Simulator.After(lasts, () => SetFlood(0));
+
+        void SetFlood(int writes)
+        {
+            Servers.ToList().ForEach(server => server.Fork.CountWrites());
+            Redis.Flood = writes;
+        }
+    }
+
     public void UseVolumes(TimeSpan lasts)
     {
         Tell(" volume 80% full");

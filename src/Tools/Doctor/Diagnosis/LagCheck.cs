@@ -59,7 +59,7 @@ static class LagCheck
                 Urgency.Warning,
                 Name,
                 $"{replica} is copying all keys of {master}",
-                $"wait; if the copy starts again and again, {logs}, and raise client-output-buffer-limit for replicas");
+                $"wait; if the copy starts again and again, {logs}, and see the condition WritesSlowed");
         }
 
         if (!NodeHealth.IsInSyncWithItsShard(exam.View, replica))

@@ -1,3 +1,5 @@
+using Slotwise.Redis.Sizes;
+
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
 /// <summary>Keys fit into maxmemory, and servers into their pods.</summary>
@@ -22,18 +24,10 @@ static class MemoryUseCheck
                 yield return finding;
             }
 
-            var container = member.Pod.Pod.Spec?.Containers.FirstOrDefault(
-                container => container.Name == ClusterNames.RedisContainer);
-            var resident = facts.Number("used_memory_rss");
-            if (RedisConfig.MemoryLimit(container?.Resources) is > 0 and var limit
-                && resident * 100 >= limit * NearLimitPercent)
+            if (ForkMemory.Of(facts.Info, ForkRoom.LimitOf(member.Pod)) is { } memory
+                && JudgeProcess(member, memory) is { } lack)
             {
-                yield return new(
-                    Urgency.Warning,
-                    Name,
-                    $"the process of {member} takes {ByteText.Of(resident)}, and the kernel kills it at "
-                    + ByteText.Of((long)limit),
-                    LeaveMoreRoom);
+                yield return lack;
             }
         }
 
@@ -45,6 +39,24 @@ static class MemoryUseCheck
                 "the servers have no maxmemory: they grow until the kernel kills them",
                 "set spec.resources.limits.memory, from which maxmemory follows");
         }
+    }
+
+    static Finding? JudgeProcess(Member member, ForkMemory memory)
+    {
+        var use = $"the process of {member} takes {ByteText.Of(memory.Resident)}, and the kernel kills it at "
+            + ByteText.Of(memory.Limit);
+        return !memory.CanFork ? new(
+                Urgency.Warning,
+                Name,
+                $"{use}; new replicas, backups and updates wait for a limit of {ByteText.Of(memory.LimitToFork)}",
+                LeaveMoreRoom)
+            : memory.Resident * 100 >= memory.Limit * NearLimitPercent ? new(Urgency.Warning, Name, use, LeaveMoreRoom)
+            : memory.IsTight && member.Server is { IsMaster: true, HoldsKeys: true } ? new(
+                Urgency.Note,
+                Name,
+                $"a fork of {member} has {ByteText.Of(memory.Room)} of room, so heavy writes are slowed while one runs",
+                $"for full speed, give the same keys a memory limit of {ByteText.Of(memory.LimitForFullSpeed)}")
+            : null;
     }
 
     static Finding? JudgeKeys(Member master, ServerFacts facts)

@@ -18,6 +18,14 @@ static class CommandTable
             case "CLUSTER SETSLOT":
                 server.Cluster.SetSlot(command, reply);
                 return;
+            case "WAIT" when command.ArgumentText(2) != "1" || server.World.Flood > 0:
+                var replicas = server.Replication.Wait();
+                server.After(Milliseconds(command, 2), () => reply(RespValue.Integer(replicas)));
+                return;
+            case "CLIENT PAUSE":
+                server.Data.PauseClients(Milliseconds(command, 2));
+                reply(RespValue.Ok);
+                return;
             case "ACL LIST" when FatalValues.AbortsListing(server):
                 server.Abort();
                 return;
@@ -64,6 +72,12 @@ static class CommandTable
             "ACL LIST" => RespValue.Array([.. server.Users?.List(server.Profile).Select(RespValue.Text) ?? []]),
             "ACL SETUSER" => server.Users?.Set(command.ArgumentText(2), [.. Texts(command, 3)]) is { } error ? RespValue.Error(error) : RespValue.Ok,
             "ACL DELUSER" => RespValue.Integer(server.Users?.Delete(Texts(command, 2)) ?? 0),
+            "CLIENT LIST" when command.ArgumentText(3) == "replica" =>
+                RespValue.Text(server.Replication.ListReplicas()),
+            "CLIENT KILL" when command.ArgumentText(2) == "ID" =>
+                RespValue.Integer(server.Replication.KillReplicas(command.ArgumentText(3))),
+            "CLIENT KILL" when command.ArgumentText(3) == "replica" =>
+                RespValue.Integer(server.Replication.KillReplicas(id: null)),
             "CLIENT LIST" =>
                 RespValue.Text($"id=1 resp=3 lib-name={server.ClientLibrary}\n{server.JobClient?.Invoke()}"),
             "CLIENT KILL" => RespValue.Integer(server.Replication.KillMasterLink()),
@@ -88,6 +102,9 @@ static class CommandTable
             _ => RespValue.Error($"ERR unknown command '{name}'"),
         };
     }
+
+    static TimeSpan Milliseconds(RedisCommand command, int index) =>
+        TimeSpan.FromMilliseconds(long.Parse(command.ArgumentText(index), null));
 
     static RespValue LoadFunctions(ServerProcess server, string library)
     {

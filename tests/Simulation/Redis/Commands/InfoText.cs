@@ -54,8 +54,9 @@ static class InfoText
 
     static void AppendPersistence(StringBuilder text, ServerProcess server)
     {
-        text.Append(CultureInfo.InvariantCulture, $"\r\n# Persistence\r\nloading:{(server.Data.IsLoading ? 1 : 0)}\r\nrdb_bgsave_in_progress:0\r\nrdb_last_bgsave_status:ok\r\n");
-        text.Append(CultureInfo.InvariantCulture, $"rdb_changes_since_last_save:0\r\naof_enabled:{(server.Config.AppendsOnly ? 1 : 0)}\r\naof_rewrite_in_progress:{(server.Data.IsRewriting ? 1 : 0)}\r\n");
+        text.Append(CultureInfo.InvariantCulture, $"\r\n# Persistence\r\nloading:{(server.Data.IsLoading ? 1 : 0)}\r\nrdb_last_bgsave_status:ok\r\n");
+        server.Fork.AppendInfo(text);
+        text.Append(CultureInfo.InvariantCulture, $"aof_enabled:{(server.Config.AppendsOnly ? 1 : 0)}\r\naof_rewrite_in_progress:{(server.Data.IsRewriting ? 1 : 0)}\r\n");
         text.Append(CultureInfo.InvariantCulture, $"aof_last_write_status:{(server.Data.IsAppendBroken ? "err" : "ok")}\r\n");
     }
 

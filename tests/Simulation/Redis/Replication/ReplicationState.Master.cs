@@ -124,6 +124,18 @@ sealed partial class ReplicationState
         CountReplicas();
     }
 
+    /// <summary>CLIENT LIST TYPE replica. The id of a connection is made of its address.</summary>
+    public string ListReplicas() => string.Concat(_replicas.Select(link =>
+        $"id={link.Replica.Address} addr={link.Replica.Address}:40000 flags=S\n"));
+
+    /// <summary>CLIENT KILL, by such an id or of all replicas.</summary>
+    public int KillReplicas(string? id)
+    {
+        var links = _replicas.FindAll(link => id is null || link.Replica.Address == id);
+        links.ForEach(LoseReplica);
+        return links.Count;
+    }
+
     public void DropReplicas()
     {
         foreach (var link in _replicas)
@@ -178,6 +190,7 @@ sealed partial class ReplicationState
         link.Stage = ReplicaStage.SendsSnapshot;
         link.Sent = offset;
         var duration = _server.World.SyncMinimum + TimeSpan.FromSeconds(keys.Bytes / _server.World.SyncBytesPerSecond);
+        _server.Fork.Begin(link, duration);
         _server.After(duration, () => link.Tell(replica => replica.TakeCopy(link, keys, history, offset, () => replica._server.Cluster.TakeOpenSlots(open))));
     }
 }

@@ -47,6 +47,14 @@ public sealed class RedisWorld(Simulator simulator, Network network)
     /// <summary>Whether something takes a server's memory away that comes and goes faster than anybody can see, such as the buffers of clients.</summary>
     public Func<ServerProcess, bool> LacksMemory { get; set; } = _ => false;
 
+    /// <summary>Writes a second that every master with keys takes: see <see cref="ServerFork"/>.</summary>
+    public int Flood { get; set; }
+
+    /// <summary>The limit of a server's container, in bytes; null for none.</summary>
+    public Func<ServerProcess, long?> MemoryLimitOf { get; set; } = _ => null;
+
+    public List<ServerProcess> KilledForMemory { get; } = [];
+
     /// <summary>Told right before a fatal value ends a server, and when it has made one hang.</summary>
     public Action<ServerProcess>? Harming { get; set; }
 

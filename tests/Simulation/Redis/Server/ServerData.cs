@@ -13,6 +13,7 @@ sealed class ServerData(ServerProcess server)
     AppendOnlyFile? _file;
     TimeSpan? _pausedUntil;
     Appointment? _pauseEnd;
+    (TimeSpan Until, Appointment End)? _clientPause;
 
     public Keyspace Keys { get; private set; } = Keyspace.Empty;
 
@@ -25,7 +26,7 @@ sealed class ServerData(ServerProcess server)
     /// <summary>Whether keys of slots that it had lost were deleted here and not on the replicas: then it holds less than its history says.</summary>
     public bool LacksLostKeys { get; private set; }
 
-    public bool ArePaused => _pausedUntil is { } until && server.Now < until;
+    public bool ArePaused => (_pausedUntil is { } until && server.Now < until) || _clientPause is not null;
 
     /// <summary>Whether its file lacks what it copied.</summary>
     public bool IsRewriting { get; private set; }
@@ -148,6 +149,24 @@ sealed class ServerData(ServerProcess server)
         _pausedUntil = server.Now + duration;
         _pauseEnd?.Cancel();
         _pauseEnd = server.After(duration, ResumeWrites);
+    }
+
+    /// <summary>CLIENT PAUSE WRITE. It only ever gets longer, and ends apart from the pause of a failover.</summary>
+    public void PauseClients(TimeSpan duration)
+    {
+        if (!(_clientPause?.Until >= server.Now + duration))
+        {
+            server.Fork.CountWrites();
+            _clientPause?.End.Cancel();
+            _clientPause = (server.Now + duration, server.After(duration, End));
+        }
+
+        void End()
+        {
+            server.Fork.CountWrites(isPauseOver: true);
+            _clientPause = null;
+            Run(_whenWritable);
+        }
     }
 
     public void ResumeWrites()

@@ -36,6 +36,8 @@ public sealed class ServerProcess
 
     public SlotCounters Counters => field ??= new(this);
 
+    internal ServerFork Fork => field ??= new(this);
+
     public string Name => Setup.Name;
 
     public string Address => Setup.Address;
@@ -196,6 +198,12 @@ public sealed class ServerProcess
     {
         World.Harming?.Invoke(this);
         EndWith(new ServerEnd(134, "Error", FatalValues.LastWords));
+    }
+
+    internal void KillForMemory()
+    {
+        World.KilledForMemory.Add(this);
+        EndWith(new ServerEnd(137, "OOMKilled", ""));
     }
 
     internal void Exit() => EndWith(new ServerEnd(0, "Completed", ""));

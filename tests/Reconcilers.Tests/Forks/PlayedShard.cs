@@ -1,0 +1,111 @@
+using Slotwise.Reconcilers.Forks;
+using Slotwise.Redis;
+
+namespace Slotwise.Reconcilers.Tests.Forks;
+
+/// <summary>A master and its replica as INFO shows them, under clients that write as much as the pace lets them.</summary>
+sealed class PlayedShard(long limit, long resident)
+{
+    public const long Mega = 1 << 20;
+
+    const int ValueBytes = 1000;
+
+    readonly ServerTrack _master = new("master") { Limit = limit };
+    readonly ServerTrack _replica = new("replica") { Limit = limit };
+    TimeSpan _now;
+    double _writes;
+    double _applied;
+    int _forks;
+    (TimeSpan At, double Writes, TimeSpan Lasts)? _fork;
+    (TimeSpan At, double Copied) _report;
+
+    public ShardPace Pace { get; } = new();
+
+    /// <summary>Writes a second, if nothing slows them.</summary>
+    public double Rate { get; set; }
+
+    /// <summary>What each write really copies.</summary>
+    public double BytesPerWrite { get; set; } = 5000;
+
+    /// <summary>Writes that get through after each pause, however short the time for them is.</summary>
+    public int Waiting { get; set; } = 100;
+
+    /// <summary>Writes a second that the replica can apply.</summary>
+    public double ReplicaRate { get; set; } = double.PositiveInfinity;
+
+    public long BufferLimit { get; set; } = 1 << 30;
+
+    public bool IsReplicaInSync { get; set; } = true;
+
+    public double Peak { get; private set; }
+
+    public double LongestLag { get; private set; }
+
+    public double LeastShare { get; private set; } = 1;
+
+    public bool WasExhausted { get; private set; }
+
+    double Copied => _fork is { } fork ? Math.Min(resident, (_writes - fork.Writes) * BytesPerWrite) : 0;
+
+    /// <summary>The master forks for its replica, until that has the copy or the copy is given up.</summary>
+    public void Copy(double seconds)
+    {
+        (IsReplicaInSync, _applied) = (false, _writes);
+        Run(0.5);
+        (_fork, _report, _forks) = ((_now, _writes, TimeSpan.FromSeconds(seconds)), (_now, Mega), _forks + 1);
+        for (var end = _now + _fork.Value.Lasts; _now < end && !WasExhausted;)
+        {
+            Step();
+        }
+
+        _fork = null;
+    }
+
+    public void Run(double seconds)
+    {
+        for (var end = _now + TimeSpan.FromSeconds(seconds); _now < end;)
+        {
+            Step();
+        }
+    }
+
+    void Step()
+    {
+        var time = Pace.Share < 1 ? ShardPace.Cycle : new[] { Pace.LookAgain, TimeSpan.FromSeconds(1) }.Min()!.Value;
+        _now += time;
+        _writes += Math.Max(Rate * time.TotalSeconds * Pace.Share, Pace.Share < 1 && Rate > 0 ? Waiting : 0);
+        _applied = _fork is not null ? _applied : Math.Min(_writes, _applied + (ReplicaRate * time.TotalSeconds));
+        _report = _now - _report.At >= TimeSpan.FromSeconds(4) ? (_now, Copied) : _report;
+        (Peak, LongestLag) = (Math.Max(Peak, resident + Copied), Math.Max(LongestLag, (_writes - _applied) * ValueBytes));
+        _master.Add(_now, RedisInfo.Parse(MasterInfo()));
+        _replica.Add(_now, RedisInfo.Parse(ReplicaInfo()), (long)(_writes * ValueBytes));
+        Pace.Advance(_master, [_replica], BufferLimit, awaitsReplica: !IsReplicaInSync);
+        LeastShare = Math.Min(LeastShare, Pace.Share);
+        WasExhausted |= Pace.Budgets.Any(budget => budget.IsExhausted);
+    }
+
+    string MasterInfo() => FormattableString.Invariant($"""
+        role:master
+        used_memory:{resident}
+        total_forks:{_forks}
+        rdb_changes_since_last_save:{(long)_writes}
+        repl_backlog_active:1
+        master_repl_offset:{(long)(_writes * ValueBytes)}
+        mem_clients_slaves:{(long)((_writes - _applied) * ValueBytes)}
+        connected_slaves:1
+        slave0:ip=10.0.0.2,port=6379,state={(_fork is null ? "online" : "wait_bgsave")},offset=0,lag=0
+        rdb_bgsave_in_progress:{(_fork is null ? 0 : 1)}
+        rdb_current_bgsave_time_sec:{(long?)(_now - _fork?.At)?.TotalSeconds ?? -1}
+        current_cow_size:{(long)_report.Copied}
+        current_cow_size_age:{(long)(_now - _report.At).TotalSeconds}
+        current_fork_perc:{100 * ((_now - _fork?.At) / _fork?.Lasts) ?? 0:0.00}
+        """);
+
+    string ReplicaInfo() => FormattableString.Invariant($"""
+        role:slave
+        master_link_status:{(IsReplicaInSync ? "up" : "down")}
+        repl_backlog_active:1
+        master_repl_offset:{(long)(_applied * ValueBytes)}
+        slave_repl_offset:{(long)(_applied * ValueBytes)}
+        """);
+}

@@ -1,0 +1,121 @@
+using Slotwise.Redis.Sizes;
+using static Slotwise.Reconcilers.Tests.Forks.PlayedShard;
+
+namespace Slotwise.Reconcilers.Tests.Forks;
+
+public sealed class ShardPaceTests
+{
+    [Fact]
+    public void No_fork_exceeds_the_limit_and_every_copy_ends()
+    {
+        foreach (var random in Enumerable.Range(0, 300).Select(seed => new Random(seed)))
+        {
+            var limit = (512 * Mega) << random.Next(6);
+            var resident = (long)(limit * (0.3 + (0.5 * random.NextDouble())));
+            var shard = new PlayedShard(limit, resident)
+            {
+                Rate = Math.Pow(10, 2 + (3.3 * random.NextDouble())),
+                BytesPerWrite = random.Next(0, 3 * 4096),
+                BufferLimit = (limit - resident) * 2 / 3,
+            };
+            shard.Run(3);
+
+            shard.Copy(seconds: (double)resident / Mega / random.Next(50, 400));
+
+            var what = $"{limit / Mega} MiB, {resident / Mega} used, {shard.Rate:0}/s, {shard.BytesPerWrite} B each";
+            Assert.True(shard.Peak < limit, $"{what}: {shard.Peak / Mega:0} MiB at the peak");
+            Assert.True(shard.LongestLag < shard.BufferLimit, $"{what}: the buffer overflows");
+            Assert.False(shard.WasExhausted, $"{what}: the copy is given up");
+        }
+    }
+
+    [Theory]
+    [InlineData("the fork can copy every page", 800, 20_000)]
+    [InlineData("the writes are light", 1600, 1000)]
+    [InlineData("nobody writes", 1980, 0)]
+    public void Writes_keep_their_speed_where_the_room_suffices(string why, int used, int rate)
+    {
+        var shard = new PlayedShard(2048 * Mega, used * Mega) { Rate = rate };
+        shard.Run(3);
+
+        shard.Copy(seconds: 8);
+
+        Assert.True(rate == 0 || shard.LeastShare == 1, why);
+        Assert.False(shard.WasExhausted, why);
+    }
+
+    [Fact]
+    public void Writes_to_a_few_keys_are_slowed_only_until_the_fork_has_shown_that_they_copy_little()
+    {
+        var shard = new PlayedShard(2048 * Mega, 1600 * Mega) { Rate = 15_000, BytesPerWrite = 10 };
+        shard.Run(3);
+
+        shard.Copy(seconds: 12);
+
+        Assert.True(shard.LeastShare < 1);
+        Assert.Equal(1, shard.Pace.Share);
+    }
+
+    [Fact]
+    public void A_copy_is_given_up_before_the_limit_if_the_waiting_writes_alone_exhaust_the_room()
+    {
+        var shard = new PlayedShard(512 * Mega, 400 * Mega) { Rate = 50_000, Waiting = 2000 };
+        shard.Run(3);
+
+        shard.Copy(seconds: 20);
+
+        Assert.True(shard.WasExhausted);
+        Assert.InRange(shard.Peak, 0, 512 * Mega);
+    }
+
+    [Fact]
+    public void Writes_wait_for_a_slow_replica_before_its_buffer_overflows()
+    {
+        var shard = new PlayedShard(2048 * Mega, 100 * Mega) { Rate = 50_000, ReplicaRate = 20_000, BufferLimit = 64 * Mega };
+
+        shard.Run(60);
+
+        Assert.InRange(shard.LongestLag, 1, shard.BufferLimit);
+    }
+
+    [Fact]
+    public void Writes_do_not_wait_for_a_frozen_replica()
+    {
+        var shard = new PlayedShard(2048 * Mega, 100 * Mega) { Rate = 50_000, ReplicaRate = 0, BufferLimit = 64 * Mega };
+
+        shard.Run(5);
+
+        Assert.Equal(1, shard.LeastShare);
+    }
+
+    [Fact]
+    public void Copies_that_keep_failing_wait_longer_each_time_until_a_replica_has_caught_up()
+    {
+        var shard = new PlayedShard(2048 * Mega, 100 * Mega) { Rate = 5000 };
+        var delays = new List<double>();
+
+        for (var copies = 0; copies < 9; copies++)
+        {
+            shard.Copy(seconds: 1);
+            delays.Add(shard.Pace.Copies.Delay.TotalSeconds);
+        }
+
+        shard.IsReplicaInSync = true;
+        shard.Run(2);
+        Assert.Equal([0, 0, 15, 30, 60, 120, 240, 300, 300], delays);
+        Assert.Equal(TimeSpan.Zero, shard.Pace.Copies.Delay);
+    }
+
+    [Fact]
+    public void The_limits_that_messages_name_do_what_they_promise()
+    {
+        foreach (var resident in Enumerable.Range(1, 400).Select(step => step * step * Mega / 3))
+        {
+            var memory = new ForkMemory(resident, Limit: resident);
+
+            Assert.False(memory.CanFork);
+            Assert.True((memory with { Limit = memory.LimitToFork }).CanFork);
+            Assert.False((memory with { Limit = memory.LimitForFullSpeed }).IsTight);
+        }
+    }
+}

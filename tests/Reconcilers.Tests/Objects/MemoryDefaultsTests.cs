@@ -1,0 +1,41 @@
+using System.Text.Json;
+using Slotwise.Entities.Json;
+using Slotwise.Reconcilers.Objects;
+
+namespace Slotwise.Reconcilers.Tests.Objects;
+
+public sealed class MemoryDefaultsTests
+{
+    const string Buffers = "client-output-buffer-limit";
+
+    [Theory]
+    [InlineData(2048, "", "maxmemory-clients", "10%")]
+    [InlineData(128, "", "maxmemory-clients", "25%")]
+    [InlineData(2048, """ "config": {"maxmemory-clients": "0"} """, "maxmemory-clients", "0")]
+    [InlineData(2048, "", Buffers, "normal 0 0 0 replica 341mb 0 0 pubsub 32mb 8mb 60")]
+    [InlineData(0, "", Buffers, "normal 0 0 0 replica 256mb 0 0 pubsub 32mb 8mb 60")]
+    [InlineData(
+        512,
+        """ "config": {"client-output-buffer-limit": "pubsub 1mb 0 0"} """,
+        Buffers,
+        "normal 0 0 0 replica 85mb 0 0 pubsub 1mb 0 0")]
+    [InlineData(
+        512,
+        """ "config": {"client-output-buffer-limit": "slave 1gb 512mb 120"} """,
+        Buffers,
+        "normal 0 0 0 replica 1gb 512mb 120 pubsub 32mb 8mb 60")]
+    [InlineData(512, """ "config": {"client-output-buffer-limit": "pubsub 1mb"} """, Buffers, "pubsub 1mb")]
+    [InlineData(0, "", "rdbcompression", "no")]
+    [InlineData(1024, """ "storage": {"size": "3Gi"} """, "rdbcompression", "no")]
+    [InlineData(1024, """ "storage": {"size": "2Gi"} """, "rdbcompression", "yes")]
+    [InlineData(0, """ "storage": {"size": "2Gi"} """, "rdbcompression", "yes")]
+    [InlineData(0, """ "storage": {"size": "2Gi"} """, "repl-diskless-load", "on-empty-db")]
+    [InlineData(0, """ "storage": {"size": "2Gi"}, "config": {"appendonly": "no"} """, "repl-diskless-load", "disabled")]
+    public void A_setting_follows_from_the_memory_and_the_spec(int mebibytes, string spec, string name, string value)
+    {
+        var json = $$"""{"metadata": {"name": "orders"}, "spec": { {{spec}} } }""";
+        var cluster = JsonSerializer.Deserialize(json, RedisClusterJson.Default.RedisCluster)!;
+
+        Assert.Equal(value, RedisConfig.Directives(cluster, mebibytes == 0 ? null : (long)mebibytes << 20)[name]);
+    }
+}
