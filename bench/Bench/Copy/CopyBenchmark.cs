@@ -33,17 +33,18 @@ static class CopyBenchmark
         {
             var ours = await OursAsync(home, one, token);
             var peer = await PeerAsync(home, one, token);
+            var (name, seconds) = ($"{one}: from the fork until in sync", ours.InSync!.Value.TotalSeconds);
             if (peer.InSync is { } plain)
             {
-                Report.Line($"{one}: from the fork until in sync", ours.InSync!.Value.TotalSeconds, plain.TotalSeconds, "s");
+                Report.Line(name, seconds, plain.TotalSeconds, "s");
             }
             else
             {
-                Report.Alone($"{one}: from the fork until in sync", ours.InSync!.Value.TotalSeconds, "s");
+                Report.Alone(name, seconds, "s");
                 Report.Missing($"{one}: the plain server", $"not in sync after {CopyMeasure.MostCopies} copies");
             }
 
-            Report.Line($"{one}: peak, of the limit", 100.0 * ours.Peak / one.Limit, 100.0 * peer.Peak / one.Limit, "%");
+            Report.Line($"{one}: peak memory", 100.0 * ours.Peak / one.Limit, 100.0 * peer.Peak / one.Limit, "%");
             Report.Line($"{one}: writes", ours.Writes.Rate, peer.Writes.Rate, "a second");
             var (wait, plainWait) = (ours.Writes.LongestWait, peer.Writes.LongestWait);
             Report.Line($"{one}: longest wait", wait.TotalMilliseconds, plainWait.TotalMilliseconds, "ms");
@@ -65,7 +66,8 @@ static class CopyBenchmark
         var writer = await FillAsync(master, one);
         await cluster.WaitUntilWholeAsync([], token);
         await LimitLinkAsync(master, one, token);
-        var figures = await CopyMeasure.TakeAsync(master, writer, () => cluster.Pods.DeleteAsync(replica, token), token);
+        var figures =
+            await CopyMeasure.TakeAsync(master, writer, () => cluster.Pods.DeleteAsync(replica, token), token);
         await cluster.DeleteAsync(token);
         return figures.InSync is null ? throw new InvalidOperationException($"{one}: our copy does not end") : figures;
     }

@@ -20,7 +20,7 @@ static class RedisClusterHosting
         var observer = new ClusterObserver(caches, redis, time) { Gateways = gateways, Jobs = jobs, Place = place };
         var passwords = new RandomPasswordSource();
         var fences = new FenceWatch(new(caches, api, redis, passwords, events, time, log));
-        var forks = new ForkGuard(new(redis, events, time));
+        var forks = new ForkGuard(redis, time);
         var passes = new RedisClusterController(caches, observer, api, redis, passwords, events, time, log)
         {
             Figures = telemetry?.Clusters,

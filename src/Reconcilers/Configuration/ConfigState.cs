@@ -164,7 +164,7 @@ public sealed class ConfigState
     bool Has(Member member, string name, string value)
     {
         if (CopyHold.Needs(member.Server, name)
-            || (name == CopyHold.Delay && _view.Observation.Forks.DelaysCopies(member.Shard))
+            || (name == CopyHold.Delay && _view.Observation.Forks.Of(member.Shard)?.Cause == SlowCause.CopiesDelayed)
             || (name == WriteBar.Directive && KeepsBar(member, value))
             || ((name == WriteBar.Directive || Fence.Periods.Contains(name)) && IsReplacedBehindFence(member)))
         {

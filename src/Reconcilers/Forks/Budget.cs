@@ -21,7 +21,7 @@ public enum BudgetKind
 /// <param name="TimeLeft">For how long the work will go on, probably.</param>
 public sealed record Budget(BudgetKind Kind, ServerTrack Server, long Room, long Spent, double Rate, TimeSpan TimeLeft)
 {
-    /// <summary>The part of the room that is meant to be used in the end. The rest is for what estimates miss.</summary>
+    /// <summary>The part of the room that may be used in the end. The rest is for what estimates miss.</summary>
     const double Aim = 0.8;
 
     /// <summary>The part of the room that writes may use at any pace. Most forks end within it.</summary>

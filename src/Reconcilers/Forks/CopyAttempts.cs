@@ -18,6 +18,10 @@ public sealed class CopyAttempts
 
     bool _isRunning;
     int _caughtUp;
+
+    /// <summary>A backup that fails must not delay the next replica.</summary>
+    int _ofReplicas;
+
     TimeSpan _failedAt;
 
     /// <summary>Copies that were given up, or that broke off under writes.</summary>
@@ -26,13 +30,13 @@ public sealed class CopyAttempts
     /// <summary>The copy that a replica is getting or loading; null if there is none.</summary>
     public Attempt? Running => _isRunning ? _last : null;
 
-    /// <summary>How long the master waits before it forks for a replica again. The second try follows at once.</summary>
-    public TimeSpan Delay => Failures < 2
+    /// <summary>How long the master waits before it forks for a replica again. A second try follows at once.</summary>
+    public TimeSpan Delay => _ofReplicas < 2
         ? TimeSpan.Zero
-        : TimeSpan.FromSeconds(Math.Min(LongestDelay.TotalSeconds, FirstDelay.TotalSeconds * Math.Pow(2, Failures - 2)));
+        : new[] { LongestDelay, FirstDelay * Math.Pow(2, Math.Min(_ofReplicas - 2, 10)) }.Min();
 
     /// <summary>Whether a master's line is that of a replica, not of a reader, which still lacks its copy.</summary>
-    public static bool IsUnfinished(ReplicaInfo replica) => replica is { Port: not 0, State: not "online" };
+    static bool IsUnfinished(ReplicaInfo replica) => replica is { Port: not 0, State: not "online" };
 
     public void Follow(ServerTrack master, IReadOnlyList<ServerTrack> replicas)
     {
@@ -42,18 +46,19 @@ public sealed class CopyAttempts
         var caughtUp = replicas.Count(replica => replica is { Info.IsMasterLinkUp: true, Lag: <= CaughtUp });
         if (_last is not null && caughtUp > _caughtUp)
         {
-            (Failures, _last) = (0, null);
+            (Failures, _ofReplicas, _last) = (0, 0, null);
         }
         else if (now - _failedAt > RememberedFor)
         {
-            Failures = 0;
+            (Failures, _ofReplicas) = (0, 0);
         }
 
         if (isSending && _last?.Fork != fork)
         {
-            if (_last is { } failed && failed.Fork.RunId == info.RunId && master.Work - failed.FirstWork >= 1 << 20)
+            if (_last is { HasFailed: false } former && former.Fork.RunId == info.RunId
+                && master.Work - former.FirstWork >= 1 << 20)
             {
-                NoteFailure(now);
+                NoteFailure(now, isOfReplica: true);
             }
 
             _last = new Attempt(fork, master.Work - master.ForkWork, info.ResidentMemory);
@@ -64,7 +69,19 @@ public sealed class CopyAttempts
         _isRunning = isSending || replicas.Any(replica => replica.Info.IsMasterSyncInProgress && !IsAwaited(info));
     }
 
-    public void NoteFailure(TimeSpan now) => (Failures, _failedAt, _last) = (Failures + 1, now, null);
+    /// <param name="now">The time.</param>
+    /// <param name="isOfMaster">Whether the fork was the master's, and so the one for a running copy.</param>
+    public void NoteGivenUp(TimeSpan now, bool isOfMaster) => NoteFailure(now, isOfMaster && Running is not null);
+
+    void NoteFailure(TimeSpan now, bool isOfReplica)
+    {
+        (Failures, _failedAt) = (Failures + 1, now);
+        if (isOfReplica)
+        {
+            _ofReplicas++;
+            _last = _last! with { HasFailed = true };
+        }
+    }
 
     /// <summary>Whether a replica waits for a fork that has not begun. Nothing piles up for such a replica.</summary>
     static bool IsAwaited(RedisInfo master) => master.Replicas.Any(replica => replica.State == "wait_bgsave");
@@ -72,5 +89,8 @@ public sealed class CopyAttempts
     /// <param name="Fork">The master's process, and the number of its fork.</param>
     /// <param name="FirstWork">The master's work when the fork began.</param>
     /// <param name="Resident">The master's memory then.</param>
-    public sealed record Attempt((string RunId, long Number) Fork, double FirstWork, long Resident);
+    public sealed record Attempt((string RunId, long Number) Fork, double FirstWork, long Resident)
+    {
+        public bool HasFailed { get; init; }
+    }
 }

@@ -1,16 +1,12 @@
-using Slotwise.Kubernetes.Events;
 using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Forks;
-
-/// <summary>What the guard of forks works with. It makes no request to the API server, except for events.</summary>
-public sealed record GuardPorts(IRedisNodes Redis, IEventRecorder Events, TimeProvider Time);
 
 /// <summary>
 /// Keeps every fork within its server's memory limit, whoever has started it (law 22): it slows writes, and gives up a
 /// copy where that does not suffice. It runs beside the passes, as writes can exhaust the room in less than a second.
 /// </summary>
-public sealed class ForkGuard(GuardPorts ports)
+public sealed class ForkGuard(IRedisNodes redis, TimeProvider time)
 {
     /// <summary>Calm shards share this many looks, so that a large fleet costs little processor time.</summary>
     const double CalmLooksPerSecond = 100;
@@ -52,9 +48,9 @@ public sealed class ForkGuard(GuardPorts ports)
     /// <summary>For an operator that is asked to end: it guards running forks while its successor starts.</summary>
     public async Task FinishAsync()
     {
-        for (var began = ports.Time.GetTimestamp(); IsNeeded() && ports.Time.GetElapsedTime(began) < FinishesWithin;)
+        for (var began = time.GetTimestamp(); IsNeeded() && time.GetElapsedTime(began) < FinishesWithin;)
         {
-            await Task.Delay(ShardPace.Cycle, ports.Time);
+            await Task.Delay(ShardPace.Cycle, time);
         }
     }
 
@@ -66,7 +62,7 @@ public sealed class ForkGuard(GuardPorts ports)
         }
     }
 
-    /// <summary>Passes over one cluster never overlap. Loops start and wake outside the lock, as they run at once.</summary>
+    /// <summary>Passes over one cluster never overlap. A loop runs at once, so it starts outside the lock.</summary>
     void Follow(NamespacedName key, Dictionary<int, GuardedShard?> wanted)
     {
         GuardedCluster? cluster;
@@ -84,7 +80,7 @@ public sealed class ForkGuard(GuardPorts ports)
             running?.Guard.Follow(shard);
             if (running is null && shard is not null)
             {
-                var guard = new ShardGuard(index, shard, ports, CalmLook, () => Changed?.Invoke(key));
+                var guard = new ShardGuard(index, shard, redis, time, CalmLook, () => Changed?.Invoke(key));
                 Replace(cluster, index, new Running(guard, guard.RunAsync()));
             }
             else if (running is not null && (shard is null || running.Loop.IsCompleted))

@@ -40,7 +40,7 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
     /// <summary>Ends the connections that wait for a fork's dump, and with them the fork.</summary>
     public async Task DropCopiesAsync(RedisInfo info)
     {
-        var addresses = info.Replicas.Where(replica => replica.State != "online").Select(replica => replica.Ip).ToList();
+        var addresses = info.Replicas.Where(one => one.State != "online").Select(one => one.Ip).ToList();
         var lines = ((await SendAsync([ListReplicas]))[0].AsText() ?? "").Split('\n');
         RedisCommand[] kills =
         [
@@ -55,13 +55,8 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         await SendAsync(kills is [] ? [new("CLIENT", "KILL", "TYPE", "replica")] : kills);
     }
 
-    /// <summary>Ends the server's own slot migration, if one runs. Its keys stay with the source.</summary>
-    public async Task<bool> TryCancelMoveAsync(RedisInfo info)
-    {
-        RedisCommand cancel = info.IsValkey ? SlotJobCommands.CancelValkeyJobs : SlotJobCommands.CancelRedisTasks;
-        var reply = (await Node.ExecuteAsync([cancel], AnswerWithin, CancellationToken.None))[0];
-        return !reply.IsError && (info.IsValkey || SlotJobCommands.CancelRedisTasks.Read(reply) > 0);
-    }
+    /// <summary>For Valkey, where the keys stay with the source. Redis ends its migration at the first pause.</summary>
+    public Task CancelMoveAsync() => SendAsync([SlotJobCommands.CancelValkeyJobs]);
 
     public Task DelayCopiesAsync(TimeSpan delay) =>
         SendAsync([ServerCommands.ConfigSet(CopyHold.Delay, $"{(long)delay.TotalSeconds}")]);
@@ -73,7 +68,7 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
     /// <summary>At least 1, as WAIT takes 0 for no end.</summary>
     static long Milliseconds(TimeSpan time) => Math.Max(1, (long)time.TotalMilliseconds);
 
-    /// <summary>A server that an earlier release has started gets the missing permissions at the first refusal.</summary>
+    /// <summary>A server of an earlier release gets the missing permissions at the first refusal.</summary>
     async Task<IReadOnlyList<RespValue>> SendAsync(RedisCommand[] commands)
     {
         var replies = await Node.ExecuteAsync(commands, AnswerWithin, CancellationToken.None);

@@ -4,13 +4,13 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Forks;
 
 /// <summary>The little that the guard keeps of a shard from the last pass.</summary>
-/// <param name="Cluster">For events.</param>
+/// <param name="AppendsOnly">Whether servers keep an append-only file.</param>
 /// <param name="Login">The operator's.</param>
 /// <param name="Servers">The pods that have an address, each with its memory limit.</param>
 /// <param name="BufferLimit">The bytes of writes at which the master drops a replica; null for no limit.</param>
 /// <param name="AwaitsReplica">Whether a replica is missing or not in sync.</param>
 sealed record GuardedShard(
-    RedisCluster Cluster,
+    bool AppendsOnly,
     RedisCredentials Login,
     IReadOnlyList<(ServerReference Server, long? Limit)> Servers,
     long? BufferLimit,
@@ -39,7 +39,7 @@ sealed record GuardedShard(
 
         var limits = (view.MasterOf(shard) ?? members.FirstOrDefault() ?? view.Members.FirstOrDefault())?.Server.Config;
         return new GuardedShard(
-            view.Observation.Cluster,
+            RedisConfig.IsAppendOnly(view.Spec),
             login,
             [.. pods.Select(pod => (pod.Reference!, ForkRoom.LimitOf(pod)))],
             ReadBufferLimit(limits?.GetValueOrDefault(OutputBufferLimits.Directive)),

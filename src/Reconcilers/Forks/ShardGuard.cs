@@ -1,4 +1,3 @@
-using Slotwise.Kubernetes.Events;
 using Slotwise.Reconcilers.State;
 using Slotwise.Redis.Sizes;
 
@@ -7,10 +6,12 @@ namespace Slotwise.Reconcilers.Forks;
 /// <summary>The loop that looks at the servers of one shard, and does what <see cref="ShardPace"/> decides.</summary>
 /// <param name="index">The shard.</param>
 /// <param name="first">What the last pass knows of it.</param>
-/// <param name="ports">What it works with.</param>
+/// <param name="redis">The servers.</param>
+/// <param name="time">The clock.</param>
 /// <param name="calmLook">The time between two looks while writes threaten nothing.</param>
 /// <param name="onChange">Is called when <see cref="Trouble"/> has changed.</param>
-sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<TimeSpan> calmLook, Action onChange)
+sealed class ShardGuard(
+    int index, GuardedShard first, IRedisNodes redis, TimeProvider time, Func<TimeSpan> calmLook, Action onChange)
 {
     /// <summary>Forks for append-only files come every few seconds, and the condition must not come and go.</summary>
     static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(1);
@@ -18,9 +19,10 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
     /// <summary>For a fork that no command can end. After that it is taken to hang, and writes go on slowly.</summary>
     static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(30);
 
+    static readonly TimeSpan ForkEndsWithin = TimeSpan.FromSeconds(2);
     static readonly TimeSpan ReplicaAnswersWithin = TimeSpan.FromMilliseconds(20);
 
-    readonly long _started = ports.Time.GetTimestamp();
+    readonly long _started = time.GetTimestamp();
     readonly ShardPace _pace = new();
     readonly SortedDictionary<string, Watched> _servers = new(StringComparer.Ordinal);
     volatile GuardedShard? _shard = first;
@@ -41,7 +43,7 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
     /// <summary>Whether writes are using up some room right now.</summary>
     public bool IsNeeded => _pace.Budgets is not [];
 
-    TimeSpan Now => ports.Time.GetElapsedTime(_started);
+    TimeSpan Now => time.GetElapsedTime(_started);
 
     /// <param name="shard">Null ends the loop.</param>
     public void Follow(GuardedShard? shard)
@@ -60,7 +62,7 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
         {
             _news = new();
             var lookAgain = await TryLookAsync(shard);
-            if (Trouble is not null && Now - _troubledAt > ReportedFor && _pace.Copies.Delay == TimeSpan.Zero)
+            if (Trouble is { Cause: not SlowCause.CopiesDelayed } && Now - _troubledAt > ReportedFor)
             {
                 Report(null);
             }
@@ -68,7 +70,7 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
             if (lookAgain != TimeSpan.Zero)
             {
                 var wait = lookAgain < calmLook() ? lookAgain.Value : calmLook();
-                await Task.WhenAny(Task.Delay(wait, ports.Time), _news.Task);
+                await Task.WhenAny(Task.Delay(wait, time), _news.Task);
             }
         }
     }
@@ -115,7 +117,6 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
 
         var tracks = others.ConvertAll(other => other.Take());
         _pace.Advance(master.Track, tracks, shard.BufferLimit, shard.AwaitsReplica);
-        foreach (var b in _pace.Budgets) { Console.WriteLine($"DBG {Now.TotalSeconds:0.00} {b.Kind} {b.Server.Pod} room={b.Room >> 20} spent={b.Spent >> 20} rate={b.Rate / 1e6:0} left={b.TimeLeft.TotalSeconds:0.0} share={_pace.Share:0.000} rep={b.Server.Info.CopiedMemory >> 20}/{b.Server.Info["current_cow_size_age"]} cost={b.Server.MeasuredCost:0.00} work={b.Server.ForkWork / 1e6:0} lag={b.Server.Lag >> 20} rss={b.Server.Info.ResidentMemory >> 20} x={b.IsExhausted}"); }
         await ActAsync(shard, master);
         return _pace.Share < 1 ? TimeSpan.Zero : _pace.LookAgain;
     }
@@ -130,7 +131,7 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
             replica.Asking = AskAsync(replica, master);
         }
 
-        await Task.WhenAny(Task.WhenAll(free.Select(one => one.Asking)), Task.Delay(ReplicaAnswersWithin, ports.Time));
+        await Task.WhenAny(Task.WhenAll(free.Select(one => one.Asking)), Task.Delay(ReplicaAnswersWithin, time));
     }
 
     void Update(GuardedShard shard)
@@ -140,9 +141,10 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
         _master = _servers.Values.Contains(_master) ? _master : null;
         foreach (var (server, limit) in shard.Servers)
         {
-            var watched = _servers[server.PodUid] = _servers.GetValueOrDefault(server.PodUid) ?? new Watched(server.Pod);
-            watched.Commands = new GuardCommands(ports.Redis, server, shard.Login);
-            (watched.Track.Limit, watched.Track.AppendsOnly) = (limit, RedisConfig.IsAppendOnly(shard.Cluster.Spec));
+            var watched = _servers.GetValueOrDefault(server.PodUid) ?? new Watched(server.Pod);
+            _servers[server.PodUid] = watched;
+            watched.Commands = new GuardCommands(redis, server, shard.Login);
+            (watched.Track.Limit, watched.Track.AppendsOnly) = (limit, shard.AppendsOnly);
         }
     }
 
@@ -184,27 +186,15 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
 
     async Task ActAsync(GuardedShard shard, Watched master)
     {
-        if (_pace.Budgets.FirstOrDefault(budget => budget.IsExhausted) is not { } exhausted)
-        {
-            _heldSince = null;
-        }
-        else if (_heldSince is null && await TryGiveUpAsync(shard, exhausted.Server))
-        {
-            GivenUp++;
-            var message = GuardWords.OfGivenUp(exhausted);
-            ports.Events.Record(shard.Cluster, EventType.Warning, GuardWords.CopyGivenUp, "GuardForks", message);
-            Report(new SlowedShard(index, GuardWords.CopyGivenUp, message, DelaysCopies: false));
-        }
-        else
-        {
-            _heldSince ??= Now;
-        }
-
+        var exhausted = _pace.Budgets.FirstOrDefault(budget => budget.IsExhausted)?.Server;
+        var isEnding = exhausted is null || await TryGiveUpAsync(shard, exhausted);
+        _heldSince = isEnding ? null : _heldSince ?? Now;
         await DelayCopiesAsync(shard, master);
         if (_pace.Share < 1)
         {
-            // The first cause stands for as long as the condition does, so that the status is written once.
-            Report(Trouble ?? GuardWords.OfSlowed(index, _pace.Budgets[0]));
+            // The first cause stands for as long as it holds, so that the status is written once.
+            var isOver = Trouble is null || (Trouble.Cause == SlowCause.CopyGivenUp && _pace.Copies.Failures == 0);
+            Report(isOver ? GuardWords.OfSlowed(index, _pace.Budgets[0]) : Trouble);
         }
     }
 
@@ -212,36 +202,39 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
     async Task<bool> TryGiveUpAsync(GuardedShard shard, ServerTrack forking)
     {
         var (server, info) = (_servers.Values.First(one => one.Track == forking), forking.Info);
-        var hasReaders = info.IsSaving && info.Replicas.Any(reader => reader.State != "online");
-        var mayMove = info.IsMaster && (info.IsSaving || info.IsForkingForSlots);
-        if (server.GivenUpFork == info.Number("total_forks")
-            || !((mayMove && await server.Commands.TryCancelMoveAsync(info)) || hasReaders))
+        if (server.GivenUp is var (fork, at) && fork == info.Number("total_forks"))
+        {
+            return Now - at < ForkEndsWithin;
+        }
+
+        if (!info.IsForkingForSlots && !(info.IsSaving && info.Replicas.Any(reader => reader.State != "online")))
         {
             return false;
         }
 
-        server.GivenUpFork = info.Number("total_forks");
-        _pace.Copies.NoteFailure(Now);
-        if (hasReaders)
+        // The delay comes first, as a replica asks again at once.
+        _pace.Copies.NoteGivenUp(Now, isOfMaster: info.IsMaster);
+        await DelayCopiesAsync(shard, _master!);
+        await (info.IsForkingForSlots ? server.Commands.CancelMoveAsync() : server.Commands.DropCopiesAsync(info));
+        (server.GivenUp, GivenUp) = ((info.Number("total_forks"), Now), GivenUp + 1);
+        if (_delay == TimeSpan.Zero)
         {
-            // Before the replica can ask again.
-            await DelayCopiesAsync(shard, _master!);
-            await server.Commands.DropCopiesAsync(info);
+            Report(GuardWords.OfGivenUp(index, forking));
         }
 
         return true;
     }
 
-    /// <summary>A pass gives the server its usual delay back, as soon as the report no longer asks for this one.</summary>
+    /// <summary>A pass gives the master its usual delay back, once the report no longer asks for this one.</summary>
     async Task DelayCopiesAsync(GuardedShard shard, Watched master)
     {
         var delay = shard.AwaitsReplica ? _pace.Copies.Delay : TimeSpan.Zero;
         if (delay > _delay)
         {
-            Report(GuardWords.OfDelayed(index, master.Track, shard.BufferLimit, delay));
+            Report(GuardWords.OfDelayed(index, master.Track, delay));
             await master.Commands.DelayCopiesAsync(delay);
         }
-        else if (delay == TimeSpan.Zero && Trouble is { DelaysCopies: true })
+        else if (delay == TimeSpan.Zero && Trouble?.Cause == SlowCause.CopiesDelayed)
         {
             Report(null);
         }
@@ -252,7 +245,7 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
     void Report(SlowedShard? trouble)
     {
         _troubledAt = Now;
-        if (trouble != Trouble && (Trouble is not { DelaysCopies: true } || trouble is not { DelaysCopies: false }))
+        if (trouble != Trouble)
         {
             Trouble = trouble;
             onChange();
@@ -271,7 +264,7 @@ sealed class ShardGuard(int index, GuardedShard first, GuardPorts ports, Func<Ti
 
         public Task<Answer?> Asking { get; set; } = NoQuestion;
 
-        public long? GivenUpFork { get; set; }
+        public (long Fork, TimeSpan At)? GivenUp { get; set; }
 
         /// <summary>The track, with the answer that has come meanwhile.</summary>
         public ServerTrack Take()

@@ -16,8 +16,8 @@ public sealed class ShardPace
     const double LeastShare = 1.0 / 300;
 
     /// <summary>
-    /// The cost of writes is not known before a fork reports. They are slowed for the worst case, 1, but a copy is given
-    /// up only for the usual one.
+    /// The cost of writes is not known before a fork reports. They are slowed for the worst case, which is 1, but a
+    /// copy is given up only for the usual one.
     /// </summary>
     const double UsualCost = 0.5;
 

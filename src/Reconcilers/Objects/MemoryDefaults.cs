@@ -4,13 +4,14 @@ namespace Slotwise.Reconcilers.Objects;
 public static class MemoryDefaults
 {
     public const string Clients = "maxmemory-clients";
-    public const string Compression = "rdbcompression";
-    public const string DisklessLoad = "repl-diskless-load";
+
+    const string Compression = "rdbcompression";
+    const string DisklessLoad = "repl-diskless-load";
 
     public static readonly IReadOnlyList<string> Names =
         [Clients, OutputBufferLimits.Directive, Compression, DisklessLoad];
 
-    /// <summary>What the clients of a small server may take together, if that is a quarter of maxmemory at most.</summary>
+    /// <summary>What the clients of a small server may take together, up to a quarter of maxmemory.</summary>
     const long LeastForClients = 32 << 20;
 
     /// <summary>The servers' own hard limit.</summary>
@@ -25,8 +26,11 @@ public static class MemoryDefaults
     {
         // Buffers of clients count towards maxmemory, so without a limit they evict keys, and then exceed the pod's.
         var maxMemory = RedisConfig.MaxMemory(spec, memory);
-        yield return (Clients, $"{Math.Clamp(LeastForClients * 100 / Math.Max(1, maxMemory ?? long.MaxValue), 10, 25)}%");
-        yield return (OutputBufferLimits.Directive, OutputBufferLimits.Complete($"replica {ReplicaLimits(spec, memory)}"));
+        var percent = Math.Clamp(LeastForClients * 100 / Math.Max(1, maxMemory ?? long.MaxValue), 10, 25);
+        yield return (Clients, $"{percent}%");
+
+        var limits = OutputBufferLimits.Complete($"replica {ReplicaLimits(spec, memory)}");
+        yield return (OutputBufferLimits.Directive, limits);
 
         // Packing takes two thirds of a fork's time. But a volume may have been sized for packed files.
         var hasRoom = spec.Storage is null || spec.Storage.Size.Amount >= maxMemory * CopiesOnVolume;

@@ -165,10 +165,10 @@ public static class ReplaceOutdatedPods
             : PlanMaster(view, shard, master, members);
     }
 
-    /// <summary>The next pod gets its keys from a fork of the master, so a whole copy stays unless that can end.</summary>
+    /// <summary>The next pod needs a fork of the master. A whole copy stays if that fork cannot end.</summary>
     static RuleResult PlanReplica(ClusterView view, ShardRoll shard, Member master, Member replica) =>
         replica.Server.IsInSync && ForkRoom.FindLack(master) is { } lack
-            ? RuleResult.Refuse(ForkRoom.Reason, $"{replica} is not replaced ({shard.Reason}), as {lack}")
+            ? RuleResult.Refuse("NoMemoryForFork", $"{replica} is not replaced ({shard.Reason}), as {lack}")
             : RuleResult.Of([RollSteps.Replace(view, shard, replica.Pod)]);
 
     /// <summary>

@@ -42,9 +42,10 @@ public static class MakeRoomForPods
                 : RuleResult.Nothing;
     }
 
-    static RuleResult Remove(ClusterView view, V1StatefulSet set, Member master) => ForkRoom.FindLack(master) is { } lack
-        ? RuleResult.Refuse(ForkRoom.Reason, $"the surplus replicas of shard {master.Shard} stay, as {lack}")
-        : RemoveReplicas.Remove(view, set, master);
+    static RuleResult Remove(ClusterView view, V1StatefulSet set, Member master) =>
+        ForkRoom.FindLack(master) is { } lack
+            ? RuleResult.Refuse("NoMemoryForFork", $"the surplus replicas of shard {master.Shard} stay, as {lack}")
+            : RemoveReplicas.Remove(view, set, master);
 
     /// <summary>
     /// A shard without surplus pods has had its turn. Until its missing pod runs, the other shards keep theirs: that

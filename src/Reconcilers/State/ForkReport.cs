@@ -8,12 +8,21 @@ public sealed record ForkReport(IReadOnlyList<SlowedShard> Shards, TimeSpan Paus
 {
     public static readonly ForkReport None = new([], TimeSpan.Zero, 0);
 
-    /// <summary>Whether the guard has raised <see cref="CopyHold.Delay"/> in this shard, and still needs that.</summary>
-    public bool DelaysCopies(int shard) => Shards.Any(one => one.Shard == shard && one.DelaysCopies);
+    public SlowedShard? Of(int shard) => Shards.FirstOrDefault(one => one.Shard == shard);
 }
 
 /// <param name="Shard">Its index.</param>
-/// <param name="Reason">One CamelCase word, for the condition.</param>
+/// <param name="Cause">Why.</param>
 /// <param name="Message">What is done, and the remedy.</param>
-/// <param name="DelaysCopies">See <see cref="ForkReport.DelaysCopies"/>.</param>
-public sealed record SlowedShard(int Shard, string Reason, string Message, bool DelaysCopies);
+public sealed record SlowedShard(int Shard, SlowCause Cause, string Message);
+
+/// <summary>The mildest first.</summary>
+public enum SlowCause
+{
+    Fork,
+    Buffer,
+    CopyGivenUp,
+
+    /// <summary>The guard has raised <see cref="CopyHold.Delay"/> on the master, and still needs that.</summary>
+    CopiesDelayed,
+}

@@ -5,8 +5,6 @@ namespace Slotwise.Reconcilers.State;
 /// <summary>Whether the servers of a cluster have the memory to fork (law 22).</summary>
 public static class ForkRoom
 {
-    public const string Reason = "NoMemoryForFork";
-
     /// <summary>
     /// The memory limit of a pod's server; null for none. During a resize, the smaller of the limit that the kubelet
     /// reports and the one that it was asked for.

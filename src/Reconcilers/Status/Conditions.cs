@@ -213,9 +213,18 @@ public static class Conditions
             : new(VolumeNearlyFull, false, "HasRoom", "every volume has room");
     }
 
-    static IEnumerable<Condition> JudgeForks(ForkReport report) => report.Shards is [var first, ..]
-        ? [new(WritesSlowed, true, first.Reason, Join(report.Shards.Select(shard => shard.Message)))]
-        : [];
+    static IEnumerable<Condition> JudgeForks(ForkReport report)
+    {
+        var shards = report.Shards.OrderByDescending(shard => shard.Cause).ToList();
+        var message = Join(shards.Select(shard => shard.Message));
+        return shards.FirstOrDefault()?.Cause switch
+        {
+            null => [],
+            SlowCause.Fork => [new(WritesSlowed, true, "ForkNeedsRoom", message)],
+            SlowCause.Buffer => [new(WritesSlowed, true, "BufferNearlyFull", message)],
+            _ => [new(WritesSlowed, true, "CopyGivenUp", message)],
+        };
+    }
 
     /// <summary>Keeps the time of the last transition while the condition's status stays the same.</summary>
     static V1Condition Stamp(ClusterView view, Condition verdict)

@@ -36,8 +36,8 @@ public readonly record struct ForkMemory(long Resident, long Limit)
     /// <summary>The limit with which <see cref="CanFork"/> holds.</summary>
     public long LimitToFork => LimitFor(Resident + (Resident / LeastCopiedPart));
 
-    /// <summary>The limit with which the server is not <see cref="IsTight"/>.</summary>
-    public long LimitForFullSpeed => LimitFor(2 * Resident);
+    /// <summary>The limit with which the server is not <see cref="IsTight"/>, even if it grows a little.</summary>
+    public long LimitForFullSpeed => LimitFor(2 * (Resident + (Resident / LeastCopiedPart)));
 
     /// <summary>Null for a server without a limit.</summary>
     public static ForkMemory? Of(RedisInfo info, long? limit) =>

@@ -18,10 +18,6 @@ public static class SlotJobCommands
     /// <summary>To the target, which tries again if only the source is told; answers a count (Redis 8.4).</summary>
     public static RedisCommand<long> CancelRedisTask(string id) => new(Replies.Integer, "CLUSTER", "MIGRATION", "CANCEL", "ID", id);
 
-    /// <summary>Ends all tasks of a server, and answers their count (Redis 8.4).</summary>
-    public static RedisCommand<long> CancelRedisTasks { get; } =
-        new(Replies.Integer, "CLUSTER", "MIGRATION", "CANCEL", "ALL");
-
     /// <summary>To the source: one job for all slots, at least one, or a refusal (Valkey 9.0).</summary>
     public static RedisCommand<string> StartValkeyJob(SlotSet slots, NodeId target) =>
         new(Replies.Done, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", .. Ends(slots), "NODE", target]);

@@ -102,7 +102,7 @@ sealed class BusyWriter(string first, int keys, bool isText = false)
             [.. lanes.SelectMany(lane => lane.Errors)]);
     }
 
-    /// <summary>A writer that had to wait does not make up for it, so its rate shows what the waits have cost.</summary>
+    /// <summary>A writer that had to wait does not make up for it, so its rate shows what waits cost.</summary>
     BusyReport Write(IEnumerable<int[]> pipelines, int? rate)
     {
         using var links = new Links();
@@ -155,7 +155,7 @@ sealed class BusyWriter(string first, int keys, bool isText = false)
         return replies;
     }
 
-    /// <summary>As a client does after MOVED: a former master may be gone before the next write of another tag.</summary>
+    /// <summary>As a client does after MOVED: a former master may be gone before another tag is written.</summary>
     static string? OwnerIn(ClusterNodesTable table, int tag) =>
         table.Nodes.FirstOrDefault(node => node.Slots.Contains(SlotHash.Of(Ascii($"{tag}"))))?.Ip;
 }

@@ -78,7 +78,7 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
             await shard.Cluster.WaitForConditionAsync("WritesSlowed", "ForkNeedsRoom");
             dying.Kill();
             await EventuallyAsync("the pod ends the fork", async () =>
-                (await shard.KubectlAsync("logs", master)).Contains("memory: ended the server's fork") ? null : "not yet");
+                (await shard.KubectlAsync("logs", master)).Contains("ended the server's fork") ? null : "not yet");
         });
 
         await ns.StartOperatorAsync();

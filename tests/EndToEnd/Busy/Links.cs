@@ -9,7 +9,7 @@ sealed class Links : IDisposable
 {
     readonly Dictionary<string, (TcpClient Client, BufferedStream Out, StreamReader In)> _links = [];
 
-    /// <summary>The reply for each key: a line, or the text of a string. A broken connection is an error for all.</summary>
+    /// <summary>A line or a string for each key. A broken connection is an error for all keys.</summary>
     public string[] Send(string host, int[] keys, Action<int, Stream> command, bool isAsking)
     {
         try

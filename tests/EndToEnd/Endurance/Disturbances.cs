@@ -78,7 +78,7 @@ sealed class Disturbances(FullCluster full, Random random)
     }
 
     /// <summary>
-    /// Fills the shards to 94 % of their maxmemory, or takes that back. Returns once autoscaling has begun to move slots.
+    /// Fills the shards to 94 % of their maxmemory, or takes that back. Returns once autoscaling moves slots.
     /// </summary>
     async Task ChangeBallastAsync()
     {

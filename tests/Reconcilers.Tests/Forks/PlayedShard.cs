@@ -3,7 +3,7 @@ using Slotwise.Redis;
 
 namespace Slotwise.Reconcilers.Tests.Forks;
 
-/// <summary>A master and its replica as INFO shows them, under clients that write as much as the pace lets them.</summary>
+/// <summary>A master and its replica as INFO shows them, under clients that write as much as they may.</summary>
 sealed class PlayedShard(long limit, long resident)
 {
     public const long Mega = 1 << 20;
@@ -76,7 +76,8 @@ sealed class PlayedShard(long limit, long resident)
         _writes += Math.Max(Rate * time.TotalSeconds * Pace.Share, Pace.Share < 1 && Rate > 0 ? Waiting : 0);
         _applied = _fork is not null ? _applied : Math.Min(_writes, _applied + (ReplicaRate * time.TotalSeconds));
         _report = _now - _report.At >= TimeSpan.FromSeconds(4) ? (_now, Copied) : _report;
-        (Peak, LongestLag) = (Math.Max(Peak, resident + Copied), Math.Max(LongestLag, (_writes - _applied) * ValueBytes));
+        Peak = Math.Max(Peak, resident + Copied);
+        LongestLag = Math.Max(LongestLag, (_writes - _applied) * ValueBytes);
         _master.Add(_now, RedisInfo.Parse(MasterInfo()));
         _replica.Add(_now, RedisInfo.Parse(ReplicaInfo()), (long)(_writes * ValueBytes));
         Pace.Advance(_master, [_replica], BufferLimit, awaitsReplica: !IsReplicaInSync);

@@ -71,7 +71,8 @@ public sealed class ShardPaceTests
     [Fact]
     public void Writes_wait_for_a_slow_replica_before_its_buffer_overflows()
     {
-        var shard = new PlayedShard(2048 * Mega, 100 * Mega) { Rate = 50_000, ReplicaRate = 20_000, BufferLimit = 64 * Mega };
+        var shard = new PlayedShard(2048 * Mega, 100 * Mega) { Rate = 50_000, ReplicaRate = 20_000 };
+        shard.BufferLimit = 64 * Mega;
 
         shard.Run(60);
 
@@ -81,7 +82,8 @@ public sealed class ShardPaceTests
     [Fact]
     public void Writes_do_not_wait_for_a_frozen_replica()
     {
-        var shard = new PlayedShard(2048 * Mega, 100 * Mega) { Rate = 50_000, ReplicaRate = 0, BufferLimit = 64 * Mega };
+        var shard = new PlayedShard(2048 * Mega, 100 * Mega) { Rate = 50_000, ReplicaRate = 0 };
+        shard.BufferLimit = 64 * Mega;
 
         shard.Run(5);
 

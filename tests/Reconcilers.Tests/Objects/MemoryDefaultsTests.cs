@@ -30,10 +30,12 @@ public sealed class MemoryDefaultsTests
     [InlineData(1024, """ "storage": {"size": "2Gi"} """, "rdbcompression", "yes")]
     [InlineData(0, """ "storage": {"size": "2Gi"} """, "rdbcompression", "yes")]
     [InlineData(0, """ "storage": {"size": "2Gi"} """, "repl-diskless-load", "on-empty-db")]
-    [InlineData(0, """ "storage": {"size": "2Gi"}, "config": {"appendonly": "no"} """, "repl-diskless-load", "disabled")]
+    [InlineData(0, """ "storage": {"size": "2Gi"}, "config": {"appendonly": "no"} """,
+        "repl-diskless-load", "disabled")]
     public void A_setting_follows_from_the_memory_and_the_spec(int mebibytes, string spec, string name, string value)
     {
-        var json = $$"""{"metadata": {"name": "orders"}, "spec": { {{spec}} } }""";
+        var more = spec == "" ? "" : $", {spec}";
+        var json = $$"""{"metadata": {"name": "orders"}, "spec": {"shards": 1, "image": "redis:8.8"{{more}} } }""";
         var cluster = JsonSerializer.Deserialize(json, RedisClusterJson.Default.RedisCluster)!;
 
         Assert.Equal(value, RedisConfig.Directives(cluster, mebibytes == 0 ? null : (long)mebibytes << 20)[name]);

@@ -18,19 +18,29 @@ static class GivenUpdate
             .Wants(change ?? (spec => spec));
 
     /// <summary>The spec wants pods of 100 MiB.</summary>
-    public static RedisClusterSpec LessMemory(RedisClusterSpec spec) => spec with
+    public static RedisClusterSpec LessMemory(RedisClusterSpec spec) => spec with { Resources = HundredMebibytes };
+
+    static V1ResourceRequirements HundredMebibytes => new()
     {
-        Resources = new V1ResourceRequirements
-        {
-            Limits = new SortedDictionary<string, Quantity>(StringComparer.Ordinal) { ["memory"] = new("100Mi") },
-        },
+        Limits = new SortedDictionary<string, Quantity>(StringComparer.Ordinal) { ["memory"] = new("100Mi") },
     };
 
     /// <summary>More than 100 MiB.</summary>
     public static void UsesMuchMemory(GivenServer server) => server.Info["used_memory"] = "200000000";
 
-    /// <summary>Its process takes 95 of the 100 MiB.</summary>
-    public static void NearsLimit(GivenServer server) => server.Info["used_memory_rss"] = $"{95 << 20}";
+    /// <summary>The process of the pod's server takes 95 of its 100 MiB.</summary>
+    public static Given NearsLimit(this Given given, string name) => given
+        .Server(name, server => server.Info["used_memory_rss"] = $"{95 << 20}")
+        .Pod(name, pod => pod with
+        {
+            Pod = pod.Pod with
+            {
+                Spec = pod.Pod.Spec! with
+                {
+                    Containers = [new() { Name = "redis", Resources = HundredMebibytes }],
+                },
+            },
+        });
 
     public static string Changes(int shard) =>
         $"change the pod template of StatefulSet orders-{shard}: image redis:7.0 -> redis:7.2";

@@ -92,8 +92,7 @@ public sealed class ReplaceOutdatedPodsTests
         { "a replica goes before its master", NewImage(3).Rolled(0), Replaces("orders-0-1") },
         {
             "the master has no memory to copy its keys to the next replica",
-            Given.Cluster(3).MadeFrom(LessMemory).Wants(spec => spec with { Image = "redis:7.2" })
-                .Rolled(0).Server("orders-0-0", NearsLimit),
+            NewImage(3).Rolled(0).NearsLimit("orders-0-0"),
             "refuses: NoMemoryForFork"
         },
         { "of two replicas the last goes first", NewImage(3, replicas: 2).Rolled(0), Replaces("orders-0-2") },

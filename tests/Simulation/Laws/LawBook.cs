@@ -6,6 +6,7 @@ public static class LawBook
     /// <summary>A set of them for one run, as they remember what they saw.</summary>
     public static IReadOnlyList<Law> Open() =>
     [
+        new ForksKillNoServer(),
         new KeysSurvive(),
         new SlotsStayOwned(),
         new OwnersAreRemembered(),
@@ -37,7 +38,6 @@ public static class LawBook
         new NoHalfRestore(),
         new OneWritableSide(),
         new ModuleKeysLoad(),
-        new ForksKillNoServer(),
         new EndsWell(),
     ];
 }

@@ -23,8 +23,8 @@ static class ForkMutants
         cluster {{{cluster}}} 5000ms
         clients 4 keys 400ms
         features {"resources":{"limits":{"memory":"128Mi"}},"maxMemoryPercent":75}
-        at 15 use-memory 90 150s
-        at 20 flood-writes {{{rate}}} 140s
+        at 15 use-memory 90 65s
+        at 20 flood-writes {{{rate}}} 55s
         {{{incidents}}}
         """);
 }

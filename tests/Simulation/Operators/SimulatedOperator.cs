@@ -111,7 +111,7 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
         };
         var passwords = new SeededPasswords(random);
         var fences = new FenceWatch(new(informers.Caches, api, redis, passwords, events, time, log));
-        var forks = new ForkGuard(new(redis, events, time));
+        var forks = new ForkGuard(redis, time);
         var reconciler = new RedisClusterController(
             informers.Caches, observer, api, redis, passwords, events, time, new TraceLog<RedisClusterController>(log),
             world.Plan)

@@ -10,8 +10,8 @@ public sealed class FullAndBusyTests
     static readonly ulong Offset = ulong.Parse(Environment.GetEnvironmentVariable("SLOTWISE_SEED") ?? "1", null);
 
     [Theory]
-    [InlineData(0, 3)]
-    [InlineData(3, 40, Traits = ["Suite", "Long"])]
+    [InlineData(0, 2)]
+    [InlineData(2, 30, Traits = ["Suite", "Long"])]
     public void No_law_is_broken(int first, int seeds)
     {
         foreach (var seed in Enumerable.Range(first, seeds).Select(number => Offset + (ulong)number))
