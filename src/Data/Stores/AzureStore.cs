@@ -60,21 +60,20 @@ sealed class AzureStore : IRangeStore
 
     public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token)
     {
-        var (blob, what, ids) = (Blob(name), $"write {name} to", new List<string>());
-        using var blocks = new ChunkWriter(RemoteCalls.PartSize(largestSize), block =>
-        {
-            if (block.Count > 0)
-            {
-                ids.Add(Convert.ToBase64String(BitConverter.GetBytes(ids.Count)));
-                _calls.Call(what, limit => blob.StageBlockAsync(ids[^1], Content(), options: null, limit), token);
-            }
-
-            MemoryStream Content() => new(block.Array!, 0, block.Count);
-        });
-        write(blocks);
-        blocks.EndChunk();
+        var blob = Blob(name);
+        var what = $"write {name} to";
+        var ids = PartUpload.Run(PartBuffers.Shared, PartUpload.PartSize(largestSize), write, Stage, token);
         _calls.CallPatiently(
             what, limit => blob.CommitBlockListAsync(ids, new CommitBlockListOptions(), limit), token);
+
+        string Stage(int index, ArraySegment<byte> block, CancellationToken stop)
+        {
+            var id = Convert.ToBase64String(BitConverter.GetBytes(index));
+            _calls.Call(what, limit => blob.StageBlockAsync(id, Content(), options: null, limit), stop);
+            return id;
+
+            MemoryStream Content() => new(block.Array!, 0, block.Count);
+        }
     }
 
     public void Put(string name, ArraySegment<byte> content, CancellationToken token)

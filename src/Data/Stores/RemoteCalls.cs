@@ -22,9 +22,6 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
 
     public StoreLogin? Login { get; init; }
 
-    /// <summary>S3 takes at most 10,000 parts, of at least 5 MiB.</summary>
-    public static int PartSize(long largestSize) => (int)Math.Clamp(largestSize / 10_000, 5 << 20, 1 << 30);
-
     /// <summary>Reads by ranges, so no connection has to outlast a slow reader.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Read(IRangeStore store, StoredFile file, CancellationToken token)
     {

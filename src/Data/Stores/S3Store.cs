@@ -91,10 +91,8 @@ sealed class S3Store : IRangeStore
         upload.Begin(_address, token);
         try
         {
-            using var parts = new ChunkWriter(RemoteCalls.PartSize(largestSize), part => upload.Add(part, token));
-            write(parts);
-            parts.EndChunk();
-            upload.Complete(token);
+            var size = PartUpload.PartSize(largestSize);
+            upload.Complete(PartUpload.Run(PartBuffers.Shared, size, write, upload.Send, token), token);
         }
         catch
         {

@@ -10,7 +10,6 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
 {
     static readonly TimeSpan AbortsWithin = TimeSpan.FromSeconds(5);
 
-    readonly List<PartETag> _parts = [];
     string? _id;
     long _size;
 
@@ -67,17 +66,12 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
         }
     }
 
-    public void Add(ArraySegment<byte> part, CancellationToken token)
+    /// <inheritdoc cref="PartSender"/>
+    public string Send(int index, ArraySegment<byte> part, CancellationToken token)
     {
-        if (part.Count == 0)
-        {
-            return;
-        }
-
-        var number = _parts.Count + 1;
         var digest = DigestOf(part);
-        _parts.Add(new PartETag(number, calls.Call(what, SendAsync, token)));
-        _size += part.Count;
+        Interlocked.Add(ref _size, part.Count);
+        return calls.Call(what, SendAsync, token);
 
         async Task<string> SendAsync(CancellationToken limit)
         {
@@ -87,7 +81,7 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
                 BucketName = bucket,
                 Key = key,
                 UploadId = _id,
-                PartNumber = number,
+                PartNumber = index + 1,
                 InputStream = new MemoryStream(part.Array!, 0, part.Count),
                 UseChunkEncoding = false,
                 MD5Digest = digest,
@@ -97,7 +91,11 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
         }
     }
 
-    public void Complete(CancellationToken token) => calls.CallPatiently(what, CompleteAsync, token);
+    public void Complete(List<string> tags, CancellationToken token)
+    {
+        List<PartETag> parts = [.. tags.Select((tag, index) => new PartETag(index + 1, tag))];
+        calls.CallPatiently(what, limit => CompleteAsync(parts, limit), token);
+    }
 
     /// <summary>By its id, as not every store lists its uploads. Where this fails, the next backup tries.</summary>
     public void TryAbort()
@@ -122,12 +120,12 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
         + "the bucket and its KMS key, and which encryption the bucket's policy demands "
         + "(s3.serverSideEncryption and s3.kmsKeyId, or --sse and --sse-kms-key-id)");
 
-    async Task<bool> CompleteAsync(CancellationToken limit)
+    async Task<bool> CompleteAsync(List<PartETag> parts, CancellationToken limit)
     {
         try
         {
             await client.CompleteMultipartUploadAsync(
-                new() { BucketName = bucket, Key = key, UploadId = _id, PartETags = _parts }, limit);
+                new() { BucketName = bucket, Key = key, UploadId = _id, PartETags = parts }, limit);
         }
         catch (AmazonS3Exception error) when (error.ErrorCode == "NoSuchUpload")
         {
