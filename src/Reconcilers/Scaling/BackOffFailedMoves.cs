@@ -8,6 +8,7 @@ namespace Slotwise.Reconcilers.Scaling;
 /// <summary>
 /// Since Valkey 9.0 and Redis 8.4 servers migrate slots in jobs of their own. When a job fails, this rule reports it,
 /// stops Redis from retrying it every second, and has the next attempt wait longer and move fewer slots.
+/// After repeated failures, <see cref="MoveMethods"/> does without jobs.
 /// </summary>
 public static class BackOffFailedMoves
 {
@@ -32,7 +33,7 @@ public static class BackOffFailedMoves
         return RuleResult.Join([new([.. cancellations], waits, []), BackOff(view, source, jobs, running)]);
     }
 
-    /// <summary>Whether no slot may leave the shard yet because the last job failed.</summary>
+    /// <summary>Whether the shard may start no job yet because the last one failed.</summary>
     public static bool IsPaused(ClusterView view, int shard) =>
         RetryOf(view, shard) is { } retry && retry.NextTry > view.Observation.At;
 
@@ -43,6 +44,29 @@ public static class BackOffFailedMoves
     public static SlotSet Limit(ClusterView view, int shard, SlotSet slots) => RetryOf(view, shard) is { } retry
         ? slots.Take(Math.Max(1, slots.Count >> Math.Min(retry.Attempt, 14)))
         : slots;
+
+    /// <summary>How many jobs have failed in a row, with one that is not recorded yet.</summary>
+    public static int CountFailures(ClusterView view, Member source)
+    {
+        var last = FindLast(FindOutgoing(view, source).ConvertAll(report => report.Job));
+        var recorded = RetryOf(view, source.Shard);
+        return (recorded?.Attempt ?? 0) + (IsNewFailure(view, last, recorded) ? 1 : 0);
+    }
+
+    static SlotMoveJob? FindLast(List<SlotMoveJob> jobs) => jobs.Find(job => job.State == SlotMoveJobState.InProgress)
+        ?? jobs.MaxBy(job => job.UpdatedAt ?? DateTimeOffset.MinValue);
+
+    /// <summary>Servers also list the failures of earlier operations, which MIGRATE has finished.</summary>
+    static bool IsNewFailure(ClusterView view, SlotMoveJob? job, MoveRetry? recorded) =>
+        job is { State: SlotMoveJobState.Failed }
+        && job.Id != recorded?.JobId
+        && !(job.UpdatedAt < (SlotPlan.Of(view)?.Operation?.Start ?? view.Observation.At));
+
+    /// <summary>Whether no slot that has yet to leave the source waits for a job.</summary>
+    static bool NeedsNoJob(ClusterView view, SlotPlan plan, Member source) => plan.Transfers
+        .Where(transfer => plan.Holders[transfer.From].Master?.Id == source.Id)
+        .All(transfer => plan.Holders[transfer.To].Master is { } target
+            && MoveMethods.Choose(view, source, target) == SlotMoveMethod.SetSlot);
 
     /// <summary>Outgoing migrations. Valkey reports them on the source, Redis on the target.</summary>
     static List<(Member Reporter, SlotMoveJob Job)> FindOutgoing(ClusterView view, Member source) =>
@@ -68,7 +92,7 @@ public static class BackOffFailedMoves
         }
 
         var recorded = RetryOf(view, source.Shard);
-        var last = running ?? jobs.MaxBy(job => job.UpdatedAt ?? DateTimeOffset.MinValue);
+        var last = FindLast(jobs);
         if (plan.Remaining == 0 || last is { State: SlotMoveJobState.Done })
         {
             return recorded is null
@@ -76,8 +100,16 @@ public static class BackOffFailedMoves
                 : RuleResult.Of([Record(set, null, $"end the retry delay of shard {source.Shard}")]);
         }
 
-        var failure = last?.State == SlotMoveJobState.Failed && last.Id != recorded?.JobId ? last : null;
+        var failure = IsNewFailure(view, last, recorded) ? last : null;
         var retry = failure is null ? recorded : MoveRetry.After(recorded, failure.Id, view.Observation.At);
+        if (retry is not null && running is null && NeedsNoJob(view, plan, source))
+        {
+            var purpose = $"record that {source} moves its slots key by key, as a job has failed: {failure?.Message}";
+            return failure is null
+                ? RuleResult.Nothing
+                : RuleResult.Of([Record(set, retry, purpose) with { Event = "MovingKeyByKey" }]);
+        }
+
         List<IStep> steps = failure is null
             ? []
             : [Record(set, retry, $"record when shard {source.Shard} may move slots again")];

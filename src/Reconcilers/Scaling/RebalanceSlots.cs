@@ -78,8 +78,14 @@ public static class RebalanceSlots
     {
         if (plan.Holders[transfer.From].Master is not { } source
             || plan.Holders[transfer.To].Master is not { } target
-            || BackOffFailedMoves.IsPaused(view, source.Shard)
             || plan.Jobs.Any(job => job.Involves(transfer.From) || job.Involves(transfer.To)))
+        {
+            return RuleResult.Nothing;
+        }
+
+        var method = MoveMethods.Choose(view, source, target);
+        var isJob = method != SlotMoveMethod.SetSlot;
+        if (isJob && BackOffFailedMoves.IsPaused(view, source.Shard))
         {
             return RuleResult.Nothing;
         }
@@ -89,8 +95,8 @@ public static class RebalanceSlots
             return RuleResult.Of(unstable);
         }
 
-        var open = source.Server.MarkedSlots.Union(target.Server.MarkedSlots);
-        var slots = BackOffFailedMoves.Limit(view, source.Shard, transfer.Slots.Except(open));
+        var closed = transfer.Slots.Except(source.Server.MarkedSlots.Union(target.Server.MarkedSlots));
+        var slots = isJob ? BackOffFailedMoves.Limit(view, source.Shard, closed) : closed;
         if (slots.IsEmpty)
         {
             return RuleResult.Nothing;
@@ -101,10 +107,6 @@ public static class RebalanceSlots
             return RuleResult.Of(obstacle);
         }
 
-        // Servers refuse every job while any of their slots is open.
-        var method = open.IsEmpty && ModuleMoves.MethodOf(source) == ModuleMoves.MethodOf(target)
-            ? ModuleMoves.MethodOf(source)
-            : SlotMoveMethod.SetSlot;
         if (ModuleMoves.FindLack(view, source, target) is { } lack)
         {
             return RuleResult.Of(lack);

@@ -70,6 +70,8 @@ public sealed record ServerObservation(
     public bool CountsSlotLoad =>
         Config.GetValueOrDefault(SlotStats.Directive)?.Split(' ').Any(word => word is "yes" or "cpu") == true;
 
+    public bool HasIoThreads => Config.GetValueOrDefault("io-threads") is not (null or "1");
+
     public bool HoldsKeys => Info.KeysByDatabase.Values.Any(keys => keys > 0);
 
     /// <summary>Redis 8.4 and later count no keys in a slot that they neither own nor import.</summary>

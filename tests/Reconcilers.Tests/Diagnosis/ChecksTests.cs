@@ -197,6 +197,10 @@ public sealed class ChecksTests
         ["an advisory is no alarm"] = (Healthy().Runs("redis_version:7.0.15"), ["Note versions: set spec.image to 7.2.11 or later"]),
         ["a line has the fix"] = (Healthy().Runs("redis_version:7.4.6"), []),
         ["a later line lacks it"] = (Healthy().Runs("redis_version:8.0.3"), ["Note versions: set spec.image to 8.0.4"]),
+        ["a fault needs io-threads"] = (Healthy().Runs("valkey_version:9.0.5"), ["Note versions: 9.0.8"]),
+        ["io-threads break migration jobs"] = (
+            Healthy().Runs("valkey_version:9.0.5").Server("orders-0-0", server => server.Config["io-threads"] = "4"),
+            ["Warning versions: set spec.image to 9.0.6", "Note versions: 9.0.8"]),
         ["Valkey is not taken for the Redis that it imitates"] = (Healthy().Runs("redis_version:7.2.4", "valkey_version:9.1.4"), []),
         ["a tag has moved"] = (Healthy().Says("orders-1-1", "redis_version:8.8.1"), ["Warning versions: Redis 8.8.1 on orders-1-1"]),
 

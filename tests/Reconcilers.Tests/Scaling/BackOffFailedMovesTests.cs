@@ -21,7 +21,8 @@ public sealed class BackOffFailedMovesTests
         { "a Valkey job failed", Valkey(SlotMoveJobState.Failed), Records, "waits: MoveFailed", "refuses: MoveFailed" },
         {
             "a Redis job failed, which the target retries until it is cancelled",
-            ScalingOut().Server("orders-1-0", Imports(Half, "orders-0-0", SlotMoveJobState.Failed)),
+            ScalingOutBy(SlotMoveMethod.RedisTask)
+                .Server("orders-1-0", Imports(Half, "orders-0-0", SlotMoveJobState.Failed)),
             "cancel slot migrations of orders-1-0", Records, "waits: MoveFailed", "refuses: MoveFailed"
         },
         {
@@ -37,11 +38,17 @@ public sealed class BackOffFailedMovesTests
         {
             "the next job failed as well",
             Valkey(SlotMoveJobState.Failed).Retrying("1 job-0 2026-01-01T11:59:00Z"),
-            Records, "waits: MoveFailed", "refuses: MoveFailed"
+            "record that orders-0-0 moves its slots key by key, as a job has failed: timeout"
+        },
+        { "slots move key by key by now", Valkey(SlotMoveJobState.Failed).Retrying("2 job-1 2026-01-01T12:00:20Z") },
+        {
+            "a job of an earlier operation has failed",
+            Valkey(SlotMoveJobState.Failed).Server("orders-0-0", source =>
+                source.Jobs = [source.Jobs[0] with { UpdatedAt = Given.Now.AddHours(-1) }])
         },
         {
             "the server restarted and forgot the failed job",
-            ScalingOut().Retrying("1 job-1 2026-01-01T12:00:05Z"),
+            ScalingOutBy(SlotMoveMethod.ValkeyJob).Retrying("1 job-1 2026-01-01T12:00:05Z"),
             "waits: MoveFailed", "refuses: MoveFailed"
         },
         { "a user cancelled the job", Valkey(SlotMoveJobState.Cancelled) },
@@ -103,5 +110,5 @@ public sealed class BackOffFailedMovesTests
 
     /// <summary>Half of the slots are to move to the new shard, in a job of the source.</summary>
     static Given Valkey(SlotMoveJobState state) =>
-        ScalingOut().Server("orders-0-0", Exports(Half, "orders-1-0", state));
+        ScalingOutBy(SlotMoveMethod.ValkeyJob).Server("orders-0-0", Exports(Half, "orders-1-0", state));
 }

@@ -17,6 +17,10 @@ static class GivenScaling
         .Server("orders-1-0", master => master.Keys = 0)
         .Recorded(OperationKind.ScalingOut);
 
+    /// <summary>The same with servers that have such jobs.</summary>
+    public static Given ScalingOutBy(SlotMoveMethod method) =>
+        ScalingOut().Servers(server => server.MoveMethod = method);
+
     /// <summary>Shard 2 is to be removed, and still has its slots.</summary>
     public static Given ScalingIn() => Given.Cluster(3)
         .Wants(spec => spec with { Shards = 2 })

@@ -153,11 +153,14 @@ public sealed class RebalanceSlotsTests
         },
 
         // Failures before
-        { "the last job failed a moment ago", ScalingOut().Retrying("1 job-1 2026-01-01T12:00:01Z") },
         {
-            "two jobs failed, and the pause is over",
-            ScalingOut().Retrying("2 job-2 2026-01-01T12:00:00Z"),
-            "move 2048 slots from orders-0-0 to orders-1-0"
+            "the last job failed a moment ago",
+            ScalingOutBy(SlotMoveMethod.ValkeyJob).Retrying("1 job-1 2026-01-01T12:00:01Z")
+        },
+        {
+            "a job failed, and the pause is over",
+            ScalingOutBy(SlotMoveMethod.ValkeyJob).Retrying("1 job-1 2026-01-01T12:00:00Z"),
+            "move 4096 slots from orders-0-0 to orders-1-0"
         },
 
         // The two servers

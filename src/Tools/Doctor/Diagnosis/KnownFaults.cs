@@ -11,6 +11,9 @@ public sealed record KnownFault(bool IsValkey, string Since, IReadOnlyList<strin
     /// <summary>It takes an attacker. Distributions also mend these without changing the version.</summary>
     public bool IsAdvisory => Source.StartsWith("CVE-", StringComparison.Ordinal);
 
+    /// <summary>Whether only servers with <c>io-threads</c> have it.</summary>
+    public bool NeedsIoThreads { get; init; }
+
     /// <summary>The nearest release without the fault; null if this one does not have it.</summary>
     public Version? FixFor(Version version)
     {
@@ -20,8 +23,8 @@ public sealed record KnownFault(bool IsValkey, string Since, IReadOnlyList<strin
 }
 
 /// <summary>
-/// Faults that crash a cluster's servers, lose keys or let a client run code, from the release notes of Redis and
-/// Valkey and from CVE records. It is a selection; docs/cli.md lists it.
+/// Faults that crash a cluster's servers, lose keys, break slot moves or let a client run code, from the release notes
+/// of Redis and Valkey and from CVE records. It is a selection; docs/cli.md lists it.
 /// </summary>
 public static class KnownFaults
 {
@@ -41,6 +44,11 @@ public static class KnownFaults
         Valkey("7.2.0", ["7.2.7"], "the append-only file can stay off after data was loaded", "valkey #1001"),
         Valkey("7.2.0", ["7.2.7"], "a replica can miss the new address of its master", "valkey #965"),
         Valkey("9.0.0", ["9.0.5"], "a server can crash when it starts to import slots", "valkey #3283"),
+        Valkey(
+            "9.0.5",
+            ["9.0.6", "9.1.2"],
+            "with io-threads, the migration of slots that take writes fails, so slots move key by key",
+            "valkey #4104") with { NeedsIoThreads = true },
         Valkey(
             "9.1.0",
             ["9.1.2"],

@@ -37,7 +37,9 @@ static class VersionCheck
                     "use Redis 7.0 to 8.x or Valkey 7.2 to 9, or a newer Slotwise");
             }
 
-            foreach (var fault in KnownFaults.All.Where(fault => fault.IsValkey == info.IsValkey))
+            var hasIoThreads = release.Any(member => member.Server.HasIoThreads);
+            var faults = KnownFaults.All.Where(fault => fault.IsValkey == info.IsValkey);
+            foreach (var fault in faults.Where(fault => hasIoThreads || !fault.NeedsIoThreads))
             {
                 if (Version.TryParse(NumberOf(info), out var version) && fault.FixFor(version) is { } fix)
                 {

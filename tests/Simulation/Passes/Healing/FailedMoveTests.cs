@@ -3,31 +3,24 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Simulation.Passes.Healing;
 
-/// <summary>Moves by the servers themselves that fail: said once each, tried again later and later, never spinning (valkey-operator #444).</summary>
+/// <summary>Moves by the servers themselves that fail: said once each, tried again once, never spinning (valkey-operator #444).</summary>
 public sealed class FailedMoveTests
 {
     const string Note = "slotwise.dev/move-retry";
 
-    [Fact]
-    public void A_failed_job_is_reported_and_tried_again_later_and_later_and_forgotten_after_a_success()
+    [Theory]
+    [InlineData("valkey:9.0")]
+    [InlineData("redis:8.4", Traits = ["Suite", "Long"])]
+    public void After_two_failed_jobs_of_a_source_its_slots_move_key_by_key(string image)
     {
-        var world = ScalingOut("valkey:9.0");
-        while (world.Simulator.Now < TimeSpan.FromSeconds(400))
-        {
-            world.RunUntil(() => Jobs(world).Any(job => job.State == SlotMoveJobState.InProgress), within: 400);
-            world.Server("orders-2-0").Kill();
-            world.RunUntil(() => world.Servers.Count == 3, within: 400);
-        }
+        var world = ScalingOut(image);
+        world.Redis.BreaksTransfers = true;
 
-        // Both shards give slots away: after 10, 20, 40, 80 and 160 seconds.
-        Assert.InRange(Tries(world), 6, 14);
-        Assert.Equal("MoveFailed", world.Condition("Stalled").Reason);
-        Assert.Contains("Connection lost to target", world.Condition("Stalled").Message, StringComparison.Ordinal);
-        Assert.InRange(world.Events.Count(entry => entry.StartsWith("Warning MoveFailed", StringComparison.Ordinal)), 1, Tries(world));
-        Assert.NotNull(world.Note("orders-0", Note) ?? world.Note("orders-1", Note));
-        world.AssertServed();
+        world.RunUntil(() => world.Condition("Stalled").Reason == "MoveFailed");
+        Assert.Contains("Protocol error", world.Condition("Stalled").Message, StringComparison.Ordinal);
+        world.Settle(within: 90);
 
-        world.Settle(within: 1200);
+        Assert.Equal(2, world.Events.Count(entry => entry.Contains("MovingKeyByKey", StringComparison.Ordinal)));
         Assert.Null(world.Note("orders-0", Note) ?? world.Note("orders-1", Note));
         Assert.Equal("False", world.Condition("Stalled").Status);
         world.AssertWhole(3, 0);
@@ -55,8 +48,6 @@ public sealed class FailedMoveTests
     }
 
     static int Cancellations(ClusterCase world) => world.Commands.Count(seen => seen.Command.Name == "CLUSTER MIGRATION" && seen.Command.ArgumentText(2) == "CANCEL");
-
-    static int Tries(ClusterCase world) => world.Commands.Count(seen => seen.Command.Name == "CLUSTER MIGRATESLOTS");
 
     /// <summary>Moves that take a second, by servers that keep their keys when they end.</summary>
     static ClusterCase ScalingOut(string image)

@@ -107,6 +107,12 @@ sealed class SlotTransfer
     /// <summary>At the source: it holds writes back and says what was written until then.</summary>
     void HandOver()
     {
+        if (Source.World.BreaksTransfers)
+        {
+            Fail("Protocol error");
+            return;
+        }
+
         if (!SourceRecord.IsRunning)
         {
             return;

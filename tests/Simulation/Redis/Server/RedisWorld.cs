@@ -56,6 +56,9 @@ public sealed class RedisWorld(Simulator simulator, Network network)
     /// <summary>How long a full copy takes at least: fork, write and read.</summary>
     public TimeSpan SyncMinimum { get; set; } = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>Whether every job that moves slots fails when it would hand them over.</summary>
+    public bool BreaksTransfers { get; set; }
+
     /// <summary>How fast a server reads its files at its start, in bytes per second.</summary>
     public double LoadBytesPerSecond { get; set; } = 50e6;
 

@@ -1,0 +1,29 @@
+using Slotwise.Reconcilers.Modules;
+using Slotwise.Reconcilers.State;
+using Slotwise.Redis.SlotMoves;
+
+namespace Slotwise.Reconcilers.Scaling;
+
+/// <summary>Whether slots move in a job of the servers, or key by key with MIGRATE.</summary>
+public static class MoveMethods
+{
+    /// <summary>One failure may be bad luck. After two in a row, MIGRATE is quicker than more pauses.</summary>
+    const int MostFailures = 2;
+
+    public static SlotMoveMethod Choose(ClusterView view, Member source, Member target)
+    {
+        var job = ModuleMoves.MethodOf(source);
+
+        // Servers refuse every job while any of their slots is open.
+        var isImpossible = job != ModuleMoves.MethodOf(target)
+            || !source.Server.MarkedSlots.IsEmpty
+            || !target.Server.MarkedSlots.IsEmpty;
+        var isUnwise = BreaksJobs(source.Server) || BackOffFailedMoves.CountFailures(view, source) >= MostFailures;
+        var isNeeded = ModuleMoves.Refuse(source, target, SlotMoveMethod.SetSlot) is not null;
+        return isImpossible || (isUnwise && !isNeeded) ? SlotMoveMethod.SetSlot : job;
+    }
+
+    /// <summary>Such a source mixes its clients' writes into the copy of the slots (valkey #4104).</summary>
+    static bool BreaksJobs(ServerObservation source) =>
+        source.HasIoThreads && source.Info.ValkeyVersion is "9.0.5" or "9.1.0" or "9.1.1";
+}
