@@ -34,7 +34,7 @@ sealed class FencedTakeover(
 
         if (!await AwaitFenceAsync())
         {
-            return StepOutcome.Skipped($"{_master} answers again");
+            return StepOutcome.Skipped($"{_master} answers again, or a replica was elected");
         }
 
         NodeId master = default;
@@ -48,13 +48,14 @@ sealed class FencedTakeover(
             : StepOutcome.Skipped($"{_master} is not replaced yet: {obstacle}") with { Event = "FastFailoverSkipped" };
     }
 
-    /// <returns>False as soon as the master is back.</returns>
+    /// <returns>False as soon as the master is back, or the shard has another.</returns>
     async Task<bool> AwaitFenceAsync()
     {
-        var closing = Task.Delay(Fence.ClosesWithin, Time, cancellationToken);
+        var closing = Task.Delay(_master.FenceClosesWithin, Time, cancellationToken);
         while (await Task.WhenAny(closing, Task.Delay(FenceWatch.Tick, Time, cancellationToken)) != closing)
         {
-            if (now().Shard.Servers.Any(server => server.Answers && server.Server == _master.Server))
+            if (now().Shard.Servers.Any(server => server.Answers
+                && (server.Server == _master.Server || server.Info.IsMaster)))
             {
                 return false;
             }
@@ -81,8 +82,15 @@ sealed class FencedTakeover(
                 ?? await SendAsync([Candidate], takeOver, (nodes, answers) => FindContact(nodes, answers)
                     ?? (Time.GetElapsedTime(began) > NoteLasts ? "the API server answered too late" : null));
         return obstacle is null
-            ? StepOutcome.Done("Promoted", $"{Candidate} replaced {_master}, which is fenced on a node out of reach")
+            ? StepOutcome.Done("Promoted", DescribePromotion())
             : StepOutcome.Skipped(obstacle);
+    }
+
+    string DescribePromotion()
+    {
+        var promoted = $"{Candidate} replaced {_master}, which is fenced on a node out of reach";
+        var longer = Math.Round((_master.FenceClosesWithin - Fence.ClosesWithin).TotalSeconds);
+        return longer > 0 ? $"{promoted}; this took {longer} s longer, as that master may be saturated" : promoted;
     }
 
     async Task<StepOutcome> NoteAsync(NodeId master)
@@ -105,7 +113,7 @@ sealed class FencedTakeover(
     string? FindContact(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers)
     {
         var downFor = ServerProbe.Info.Read(answers[0]).MasterLinkDownFor;
-        var isUnlinked = downFor?.TotalSeconds >= Fence.ClosesWithin.Seconds
+        var isUnlinked = downFor?.TotalSeconds >= Math.Floor(_master.FenceClosesWithin.TotalSeconds)
             && answers[1] is { IsError: false, Items: [_, _, _, var state, ..] }
             && state.AsText() is "connect" or "connecting";
         return !isUnlinked ? "a replica has reached its node again"

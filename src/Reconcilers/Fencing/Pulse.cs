@@ -29,6 +29,9 @@ public sealed record Pulse(ServerReference Server)
     /// <summary>For how long the replication offset has stayed the same.</summary>
     public TimeSpan StillFor { get; init; }
 
+    /// <summary>See <see cref="AnswerTimes"/>.</summary>
+    public TimeSpan FenceClosesWithin { get; init; } = Fence.ClosesUnmeasuredWithin;
+
     public bool Answers => Reach == Reach.Answers;
 
     public override string ToString() => Server.Pod;

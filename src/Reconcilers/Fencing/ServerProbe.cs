@@ -27,6 +27,7 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
     /// <summary>Longer than the limits for connecting and greeting, whose errors tell dark from busy.</summary>
     static readonly TimeSpan ConnectsWithin = TimeSpan.FromSeconds(2);
 
+    readonly AnswerTimes _answerTimes = new();
     Pulse _pulse = new(server);
     Task<Pulse>? _asking;
     Task _prompting = Task.CompletedTask;
@@ -70,13 +71,21 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
     async Task<Pulse> AskAsync(Pulse last, RedisCredentials? login)
     {
         var knocking = last.Answers ? Task.FromResult(false) : IsNodeAliveAsync();
+        var began = ports.Time.GetTimestamp();
         try
         {
             var replies = await ports.Redis.Get(server.Endpoint, $"{server.PodUid}/pulse", login).ExecuteAsync(
                 [Info, Config, ClusterCommands.MyId, Role],
                 last.Answers ? AnswerWithin : ConnectsWithin,
                 CancellationToken.None);
-            return Read(replies) ?? last with { Reach = Reach.Silent };
+            var took = ports.Time.GetElapsedTime(began);
+            if (Read(replies) is not { } pulse)
+            {
+                return last with { Reach = Reach.Silent };
+            }
+
+            _answerTimes.Add(took, pulse.Info);
+            return pulse with { FenceClosesWithin = _answerTimes.FenceClosesWithin };
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {

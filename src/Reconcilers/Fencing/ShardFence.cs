@@ -97,13 +97,16 @@ sealed class ShardFence(int shard, FencePorts ports)
     async Task ActAsync(FenceAction action, FenceSight sight, TimeSpan lasted, CancellationToken stopping)
     {
         var seen = sight.Cluster.Observation;
-        using var limit = new CancellationTokenSource(ActionLasts, Time);
+        var server = sight.Shard.Servers.First(pulse => pulse.Server == action.Server);
+        var longer = action.Change == FenceChange.ReplaceMaster
+            ? server.FenceClosesWithin - Fence.ClosesWithin
+            : TimeSpan.Zero;
+        using var limit = new CancellationTokenSource(ActionLasts + longer, Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, limit.Token);
         var steps = new FenceSteps(
             new StepContext(seen, ports.Kubernetes, ports.Redis, ports.Passwords, Time),
             new() { Name = ClusterNames.Shard(seen.Key.Name, shard), NamespaceProperty = seen.Key.Namespace },
             either.Token);
-        var server = sight.Shard.Servers.First(pulse => pulse.Server == action.Server);
         TimeSpan? cutFor = action.After > TimeSpan.Zero ? lasted : null;
         StepOutcome outcome;
         try

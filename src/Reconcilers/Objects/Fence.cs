@@ -18,11 +18,17 @@ public static class Fence
     /// <summary>How old a replica's last confirmation may be, and how often a master pings, in seconds.</summary>
     public static readonly IReadOnlyList<string> Periods = ["min-replicas-max-lag", "repl-ping-replica-period"];
 
+    /// <summary>For the usual delays of a master's timer.</summary>
+    public static readonly TimeSpan Margin = TimeSpan.FromSeconds(0.1);
+
     /// <summary>
-    /// From the last confirmation to the last write. A master compares whole seconds, so a lag of 1 lasts up to 2 s,
-    /// and it counts its replicas once a second.
+    /// From the last confirmation to the last write, on a master that is not saturated. A master compares whole
+    /// seconds, so a lag of 1 lasts up to 2 s, and it counts its replicas once a second.
     /// </summary>
-    public static readonly TimeSpan ClosesWithin = TimeSpan.FromSeconds(3.1);
+    public static readonly TimeSpan ClosesWithin = TimeSpan.FromSeconds(3) + Margin;
+
+    /// <summary>The same for a master that this operator never heard. It allows for commands of 300 ms.</summary>
+    public static readonly TimeSpan ClosesUnmeasuredWithin = ClosesWithin + TimeSpan.FromSeconds(3.6);
 
     /// <summary>
     /// Whether a master counts others than its own replicas. After a cut, it lists a replica's dead link too.

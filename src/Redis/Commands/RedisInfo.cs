@@ -34,6 +34,9 @@ public sealed class RedisInfo
     /// <summary>The server's own clock, in milliseconds since 1970; null where it does not tell.</summary>
     public long? ClockMilliseconds => _fields.FindNumber("server_time_usec") / 1000;
 
+    /// <summary>How often a second its timer is meant to tick. It may raise that for many clients.</summary>
+    public long? Hz => _fields.FindNumber("hz");
+
     public bool IsLoading => _fields.IsSet("loading");
 
     public bool IsMaster => _fields.Has("role", "master"u8);

@@ -31,6 +31,31 @@ public sealed class NodeLossTests
         Assert.Same(successor, master.View.Master);
     });
 
+    /// <summary>Commands of 300 ms can make ten ticks last 4 s. The cut comes shortly before a count.</summary>
+    [Fact]
+    public void A_saturated_master_is_replaced_only_when_its_fence_has_closed() => _run.Run(1, 1, async () =>
+    {
+        var (master, replica) = _run.Shard(0);
+        master.Replication.CronPeriod = TimeSpan.FromSeconds(4);
+        await RunCommandsAsync(25);
+
+        _run.Cut([master.Address]);
+        await RunCommandsAsync(40);
+
+        _run.Expect(Writes(replica), "the replica takes no writes");
+
+        async Task RunCommandsAsync(int count)
+        {
+            for (var command = 0; command < count; command++)
+            {
+                master.IsPaused = true;
+                await _run.WatchAsync(0.295);
+                master.IsPaused = false;
+                await _run.WatchAsync(0.005);
+            }
+        }
+    });
+
     [Fact]
     [Trait("Suite", "Long")]
     public void A_cut_that_heals_around_the_promotion_makes_no_second_writer()
@@ -176,7 +201,9 @@ public sealed class NodeLossTests
 
         _run.World.Operator.Crash();
         _run.Cut([master.Address]);
-        await _run.WatchAsync(10);
+        await _run.WatchAsync(7);
+        _run.Expect(!Writes(replica), "the master may be saturated, and is replaced too early");
+        await _run.WatchAsync(3);
 
         _run.Expect(Writes(replica), "the replica takes no writes");
     });

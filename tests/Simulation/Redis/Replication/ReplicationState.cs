@@ -28,6 +28,9 @@ sealed partial class ReplicationState
         server.After(TimeSpan.FromSeconds(server.Random.NextDouble()), RunCron);
     }
 
+    /// <summary>Longer on a saturated server, as it is counted in timer ticks.</summary>
+    public TimeSpan CronPeriod { get; set; } = TimeSpan.FromSeconds(1);
+
     public string? MasterIp { get; private set; }
 
     public int MasterPort { get; private set; }
@@ -323,7 +326,7 @@ sealed partial class ReplicationState
         Cron();
         if (_server.IsRunning)
         {
-            _server.After(TimeSpan.FromSeconds(1), RunCron);
+            _server.After(CronPeriod, RunCron);
         }
     }
 
