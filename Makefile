@@ -202,9 +202,11 @@ bench-growth: setup ## how the cost of moves grows
 	@build/compile.sh bench/Bench
 	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench growth
 
-bench-backup: setup ## a backup, beside redis-cli
+bench-backup: setup ## a backup, beside redis-cli; PART=uploads only measures a distant store
 	@build/compile.sh bench/Bench
-	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench backup
+	@$(if $(filter uploads,$(PART)),true,bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench backup)
+	@# With the heap of a backup Job that has its default limit of 128 MiB.
+	@DOTNET_GCHeapHardLimit=6000000 bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench uploads
 
 bench-restore: setup ## a restore, beside redis-cli
 	@build/compile.sh bench/Bench

@@ -28,6 +28,9 @@ switch (args)
     case ["import", .. var importRuns]:
         await ImportBenchmark.RunAsync(importRuns is ["once"] ? 1 : 5, stop.Token);
         return 0;
+    case ["uploads"]:
+        await UploadBenchmark.MeasureAsync(stop.Token);
+        return 0;
     case ["backup" or "restore"]:
         await BackupBenchmark.RunAsync(isRestore: args[0] == "restore", stop.Token);
         return 0;
@@ -110,8 +113,8 @@ switch (args)
         return 0;
     default:
         Console.Error.WriteLine(
-            "usage: Bench backup|restore|import [once]|form|ready|scale|idle [pod]|footprint [one]|shards N|forward"
-            + "|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]]"
+            "usage: Bench backup|uploads|restore|import [once]|form|ready|scale|idle [pod]|footprint [one]|shards N"
+            + "|forward|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]]"
             + "|moves [empty|keys|many|big|jobs [PRODUCT VERSION KEYS RUNS]]|outage [cut] [RUNS]|addresses|local|resp");
         return 2;
 }

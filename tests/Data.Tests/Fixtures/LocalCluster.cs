@@ -175,15 +175,15 @@ sealed class LocalCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Writes keys with 100 hexadecimal digits each.</summary>
-    public async Task FillAsync(int keys, bool isMixed = false)
+    /// <summary>Writes keys whose values are hexadecimal digits.</summary>
+    public async Task FillAsync(int keys, bool isMixed = false, int digits = 100)
     {
         var random = new Random(1);
-        foreach (var batch in Enumerable.Range(0, keys).Select(number => $"key:{number}").Chunk(10_000))
+        foreach (var batch in Enumerable.Range(0, keys).Select(number => $"key:{number}").Chunk(1_000_000 / digits))
         {
             await Task.WhenAll(batch.GroupBy(key => ShardOf(SlotHash.Of(key))).Select(shard =>
                 Nodes[shard.Key].Connection.ExecuteAsync(
-                    [.. shard.Select(key => Write(key, random.GetHexString(100)))],
+                    [.. shard.Select(key => Write(key, random.GetHexString(digits)))],
                     Patience, default)));
         }
 
