@@ -29,6 +29,9 @@ switch (args)
     case ["import", .. var importRuns]:
         await ImportBenchmark.RunAsync(importRuns is ["once"] ? 1 : 5, stop.Token);
         return 0;
+    case ["uploads"]:
+        await UploadBenchmark.MeasureAsync(stop.Token);
+        return 0;
     case ["backup" or "restore"]:
         await BackupBenchmark.RunAsync(isRestore: args[0] == "restore", stop.Token);
         return 0;
@@ -115,9 +118,9 @@ switch (args)
         return 0;
     default:
         Console.Error.WriteLine(
-            "usage: Bench backup|restore|import [once]|form|ready|scale|idle [pod]|footprint [one]|shards N|forward"
+            "usage: Bench backup|uploads|restore|import [once]|form|ready|scale|idle [pod]|footprint [one]|shards N"
             + "|copy [hex|text|link|link-packed|large]"
-            + "|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]]"
+            + "|forward|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]]"
             + "|moves [empty|keys|many|big|jobs [PRODUCT VERSION KEYS RUNS]]|outage [cut] [RUNS]|addresses|local|resp");
         return 2;
 }
