@@ -18,9 +18,20 @@ public static class MoveMethods
         var isImpossible = job != ModuleMoves.MethodOf(target)
             || !source.Server.MarkedSlots.IsEmpty
             || !target.Server.MarkedSlots.IsEmpty;
-        var isUnwise = BreaksJobs(source.Server) || BackOffFailedMoves.CountFailures(view, source) >= MostFailures;
+        var isUnwise = BreaksJobs(source.Server)
+            || BackOffFailedMoves.CountFailures(view, source) >= MostFailures
+            || LacksRoomForJob(view, source, target, job);
         var isNeeded = ModuleMoves.Refuse(source, target, SlotMoveMethod.SetSlot) is not null;
         return isImpossible || (isUnwise && !isNeeded) ? SlotMoveMethod.SetSlot : job;
+    }
+
+    /// <summary>A job forks its source, and MIGRATE does not. Redis cancels its job when either side pauses.</summary>
+    static bool LacksRoomForJob(ClusterView view, Member source, Member target, SlotMoveMethod job)
+    {
+        var forks = view.Observation.Forks;
+        return ForkRoom.Of(source) is { CanFork: false }
+            || forks.Of(source.Shard)?.Cause >= SlowCause.CopyGivenUp
+            || (job == SlotMoveMethod.RedisTask && (forks.Of(source.Shard) ?? forks.Of(target.Shard)) is not null);
     }
 
     /// <summary>Such a source mixes its clients' writes into the copy of the slots (valkey #4104).</summary>

@@ -1,6 +1,8 @@
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.Slots;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Tests.Rollout;
 using Slotwise.Redis;
 using Slotwise.Redis.SlotMoves;
 using static Slotwise.Reconcilers.Tests.Scaling.GivenScaling;
@@ -37,6 +39,23 @@ public sealed class MoveMethodsTests
     [InlineData(RedisTask)]
     public void After_two_failures_all_slots_move_key_by_key_without_a_pause(SlotMoveMethod best) =>
         Assert.Equal([(SetSlot, Half)], MovesOf(ScalingOutBy(best).Retrying(FailedTwice)));
+
+    [Theory]
+    [InlineData(RedisTask, 0, SlowCause.Fork, SetSlot)]
+    [InlineData(RedisTask, 1, SlowCause.Fork, SetSlot)]
+    [InlineData(ValkeyJob, 0, SlowCause.Fork, ValkeyJob)]
+    [InlineData(ValkeyJob, 0, SlowCause.CopyGivenUp, SetSlot)]
+    public void A_shard_whose_writes_are_slowed_starts_no_job_that_would_fail(
+        SlotMoveMethod best, int shard, SlowCause cause, SlotMoveMethod method)
+    {
+        var report = ForkReport.None with { Shards = [new(shard, cause, "")] };
+
+        Assert.Equal([(method, Half)], MovesOf(ScalingOutBy(best).Observed(seen => seen with { Forks = report })));
+    }
+
+    [Fact]
+    public void A_source_that_cannot_fork_starts_no_job() =>
+        Assert.Equal([(SetSlot, Half)], MovesOf(ScalingOutBy(ValkeyJob).NearsLimit("orders-0-0")));
 
     [Fact]
     public void The_second_failure_counts_before_it_is_recorded()
