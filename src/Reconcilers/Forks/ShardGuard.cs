@@ -188,7 +188,10 @@ sealed class ShardGuard(
     {
         var exhausted = _pace.Budgets.FirstOrDefault(budget => budget.IsExhausted)?.Server;
         var isEnding = exhausted is null || await TryGiveUpAsync(shard, exhausted);
-        _heldSince = isEnding ? null : _heldSince ?? Now;
+
+        // A new replica forks while it catches up, so the estimate is at its worst, and the master is not in danger.
+        var isGuess = exhausted is { Info.IsReplica: true, MeasuredCost: null };
+        _heldSince = isEnding || isGuess ? null : _heldSince ?? Now;
         await DelayCopiesAsync(shard, master);
         if (_pace.Share < 1)
         {

@@ -88,7 +88,7 @@ public sealed class ShardPace
         LookAgain = FindLookAgain(master, bufferLimit, cost, isAlert);
     }
 
-    /// <summary>What an earlier fork has measured counts for more, as the writes may have changed.</summary>
+    /// <summary>The writes may have changed since an earlier fork, so its cost counts for more.</summary>
     double LearnCost(List<ServerTrack> servers, TimeSpan now)
     {
         if (servers.Max(server => server.MeasuredCost) is { } measured)
@@ -97,7 +97,9 @@ public sealed class ShardPace
             return _cost.Value.Value;
         }
 
-        return _cost is var (last, at) && now - at < CostLasts ? Math.Max(last, Math.Min(1, 1.5 * last)) : 1;
+        return _cost is var (last, at) && now - at < CostLasts
+            ? Math.Max(last, Math.Clamp(1.5 * last, UsualCost, 1))
+            : 1;
     }
 
     static Budget? OfFork(ServerTrack server, ServerTrack master, double cost)
