@@ -30,8 +30,8 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         && lost.Fate.End == ProcessEnd.Proven
         && FindUnreachableReplica() is null;
 
-    string Loss => lost.Returned is null
-        ? $"{lost.Name} does not answer ({lost.Fate.Description})"
+    string Loss => lost.Fate.RanOutOfMemory ? $"{lost.Name} {MemoryKill.Words}"
+        : lost.Returned is null ? $"{lost.Name} does not answer ({lost.Fate.Description})"
         : $"{lost.Name} came back without its keys";
 
     public RuleResult Plan()
@@ -181,10 +181,11 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
 
         if (view.Spec.Storage is not null)
         {
+            var loss = best.Server.HoldsKeys ? "its last writes are lost" : "all keys of the shard are gone";
             return RuleResult.Of([new Refusal(
                 "StaleReplica",
                 $"{Loss}, and {lack}. Bring {lost.Name} back with its volume, "
-                    + $"or accept that its last writes are lost and {HowToPromote(best)}")]);
+                    + $"or accept that {loss} and {HowToPromote(best)}")]);
         }
 
         // Without volumes nothing can bring back more than the replicas have.
@@ -213,7 +214,9 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             VoteRequests = mode == FailoverMode.Force ? replica.Server.Cluster.VoteRequestsSent : null,
             ReplicationId = replica.Server.Info.ReplicationId,
             Fate = lost.Fate.Description,
+            RanOutOfMemory = lost.Fate.RanOutOfMemory,
             Despite = despite,
+            IsEmpty = !replica.Server.HoldsKeys,
         }]);
     }
 

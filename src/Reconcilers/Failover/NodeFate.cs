@@ -18,6 +18,9 @@ public sealed record NodeFate(ProcessEnd End, string Description)
     /// </summary>
     public bool IsProvenInTime { get; init; }
 
+    /// <summary>Whether its kubelet reports that the kernel killed it for memory.</summary>
+    public bool RanOutOfMemory { get; init; }
+
     /// <summary>The fate of a node that does not answer, from what was observed.</summary>
     public static NodeFate Of(ClusterView view, NodeId id)
     {
@@ -84,7 +87,10 @@ public sealed record NodeFate(ProcessEnd End, string Description)
         {
             (false, true) => new NodeFate(ProcessEnd.Unknown, "its container runs"),
             (false, false) => new NodeFate(ProcessEnd.Unknown, $"its node {pod.Host} does not report"),
-            (true, true) => new NodeFate(ProcessEnd.Proven, $"node {pod.Host} reports that its process ended"),
+            (true, true) => new NodeFate(ProcessEnd.Proven, $"node {pod.Host} reports that its process ended")
+            {
+                RanOutOfMemory = pod.RanOutOfMemory,
+            },
             (true, false) => new NodeFate(
                 ProcessEnd.Likely, $"its process ended, and its node {pod.Host} does not report any more"),
         };

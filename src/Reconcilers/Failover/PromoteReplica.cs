@@ -63,6 +63,12 @@ public sealed record PromoteReplica(
     /// </summary>
     public string? Despite { get; init; }
 
+    /// <summary>Whether the candidate had no keys when this was decided.</summary>
+    public bool IsEmpty { get; init; }
+
+    /// <summary>See <see cref="NodeFate.RanOutOfMemory"/>.</summary>
+    public bool RanOutOfMemory { get; init; }
+
     /// <summary>What is known of the end of the master, for messages.</summary>
     public required string Fate { get; init; }
 
@@ -103,8 +109,12 @@ public sealed record PromoteReplica(
     StepOutcome Report()
     {
         var mode = Mode == FailoverMode.Takeover ? " without votes, as no election is possible" : "";
-        var asked = $"asked {Candidate} to replace {MasterName}{mode}: {Fate}";
-        var loss = Despite is null ? "" : $". Its last writes may be lost, as no replica has more: {Despite}";
+        var asked = RanOutOfMemory
+            ? $"{MasterName} {MemoryKill.Words}: asked {Candidate} to replace it{mode}"
+            : $"asked {Candidate} to replace {MasterName}{mode}: {Fate}";
+        var loss = Despite is null ? ""
+            : IsEmpty ? $". The shard's keys are gone, as {Candidate} is empty and no replica has more: {Despite}"
+            : $". Its last writes may be lost, as no replica has more: {Despite}";
         return StepOutcome.Done("Promoted", asked + loss) with { IsWarning = Despite is not null };
     }
 

@@ -83,6 +83,7 @@ public static class WaitForPods
         .FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" })?.Message;
 
     static string Explain(ClusterView view, PodObservation pod) => string.Concat(
+        pod is { RanOutOfMemory: true, HasEnded: false } ? $"{MemoryKill.Words}, and starts again: " : "",
         Unschedulable(pod) ?? pod.WhyNoAnswer,
         string.Concat(UnreadyPods.FaultsOf(pod).Select(fault => $", and {fault}")),
         HintOnClaim(view, pod),

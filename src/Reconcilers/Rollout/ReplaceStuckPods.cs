@@ -158,14 +158,17 @@ public static class ReplaceStuckPods
            where shard.IsCurrent(pod) && pod.StartProblem is not null && !(pod.Server is not null && pod.IsReady)
            where pod.Host.Length > 0 || AgeOf(view, pod) > Scheduling
            let isNoted = MemberNote.ReadAll(shard.Set).Any(note => note.PodUid == pod.Uid)
+           where !isNoted || LastWords.FindDamagedFile(pod.LastEnd) is null
            let past = isNoted && (pod.Restarts > 0 || pod.HasEnded) ? "has served before and "
                : !ShardNotes.Update.IsOn(shard.Set) ? ""
                : $"was replaced ({shard.Reason}) and "
            select new Refusal(
                pod.StartProblem!.Reason,
-               $"{pod.Name} {past}does not start: {pod.StartProblem.Message}. "
-               + "No other pod is replaced until it does. "
-               + $"{AdviseOnAffinity(view, shard, pod)}Correct the spec, or revert the change"),
+               pod is { RanOutOfMemory: true, HasEnded: true }
+                   ? $"{pod.Name} {MemoryKill.Words}: {MemoryKill.Remedy}. No other pod is replaced until it runs"
+                   : $"{pod.Name} {past}does not start: {pod.StartProblem.Message}. "
+                       + "No other pod is replaced until it does. "
+                       + $"{AdviseOnAffinity(view, shard, pod)}Correct the spec, or revert the change"),
     ];
 
     /// <summary>

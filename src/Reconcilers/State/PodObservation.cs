@@ -107,6 +107,9 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     /// <summary>How the server's container ended last; null if it never has.</summary>
     public V1ContainerStateTerminated? LastEnd => Container?.State?.Terminated ?? Container?.LastState?.Terminated;
 
+    /// <summary>Whether the kernel killed its last server for memory, and the next one has not started yet.</summary>
+    public bool RanOutOfMemory => MemoryKill.Is(LastEnd) && (HasEnded || IsLoading || Container?.Started != true);
+
     /// <summary>
     /// Whether the process that ran after this many restarts has ended: no container runs, or a later one runs whose
     /// startup probe has not succeeded yet. The restarts must be compared, as a kubelet that was restarted itself

@@ -28,7 +28,7 @@ sealed class ServerObserver(
     const string CrashLoop = "CrashLoopBackOff";
 
     static readonly string[] Sections =
-        ["server", "clients", "memory", "persistence", "replication", "keyspace", "modules"];
+        ["server", "clients", "memory", "persistence", "replication", "keyspace", "modules", "errorstats"];
 
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info(Sections);
     static readonly RedisCommand<RedisInfo> InfoWithCounters = ServerCommands.Info([.. Sections, "cpu", "stats"]);
@@ -78,6 +78,7 @@ sealed class ServerObserver(
     string? ReasonNotToAsk(PodObservation pod) => pod switch
     {
         { Address: null or "" } => WhyWaiting(pod) ?? "the pod has no address yet",
+        { HasEnded: true, RanOutOfMemory: true } => $"{MemoryKill.Words}: {MemoryKill.Remedy}",
         { Container.State.Terminated: { } end } =>
             $"its container ended: {end.Reason ?? $"exit code {end.ExitCode}"}",
         { Container.State.Waiting: not null } => WhyWaiting(pod),

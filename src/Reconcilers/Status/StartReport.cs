@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>The events for what gates decided before their servers started, above all where keys were lost.</summary>
+/// <summary>The events for kills for memory, and for what gates decided, above all where keys were lost.</summary>
 public static class StartReport
 {
     /// <summary>Longer ago than that, it was reported already or has stopped to be news.</summary>
@@ -12,6 +12,13 @@ public static class StartReport
 
     public static IEnumerable<(EventType Type, string Reason, string Note)> Of(ClusterObservation observation)
     {
+        var killed = observation.Pods
+            .Where(pod => MemoryKill.Is(pod.LastEnd) && observation.At - pod.LastEnd!.FinishedAt < Young);
+        foreach (var pod in killed)
+        {
+            yield return (EventType.Warning, "OutOfMemory", $"{pod.Name} {MemoryKill.Words}: {MemoryKill.Remedy}");
+        }
+
         var young = observation.Members.Where(pod => pod.Server!.Info.Uptime < Young).ToList();
         if (observation.Cluster.Spec.Modules is null && UnloadedModules.Describe(observation, young) is { } unloaded)
         {

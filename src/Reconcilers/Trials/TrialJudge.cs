@@ -62,6 +62,11 @@ sealed class TrialJudge(ClusterView view, NewValue value)
             return Interrupt($"the node of {Run.Pod} was lost");
         }
 
+        if (MemoryKill.Is(end))
+        {
+            return Fail(MemoryKill.Words, $"If the value needs more memory, {MemoryKill.Remedy}");
+        }
+
         if (end is not null)
         {
             var words = LastWords.Of(end) is { Length: > 0 } said ? $"Its last words: \"{said}\"" : "It said nothing";

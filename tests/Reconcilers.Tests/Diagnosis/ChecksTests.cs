@@ -68,7 +68,7 @@ public sealed class ChecksTests
             Healthy().Is(given => given.Host("host-1", host => host with { ReadySince = null })),
             ["Warning pods: node host-1 does not report"]),
         ["a server crashed an hour ago"] = (Healthy().Restarted("Error", hoursAgo: 1), ["Note pods: --previous"]),
-        ["a server ran out of memory an hour ago"] = (Healthy().Restarted("OOMKilled", hoursAgo: 1), ["Warning memory: the kernel killed the server of orders-1-1"]),
+        ["a server ran out of memory an hour ago"] = (Healthy().Restarted("OOMKilled", hoursAgo: 1), ["Warning memory: orders-1-1 ran out of memory"]),
         ["a server ran out of memory last week"] = (Healthy().Restarted("OOMKilled", hoursAgo: 170), []),
 
         // ---- access

@@ -60,8 +60,8 @@ public sealed class BypassTests
         "KubernetesApiException PodDialer LivePlan:2 ServiceRefusals NewPods ReplaceStatefulSet ApplyExternalService:3",
         "LackingPrograms:2 UsualStart ReplaceStuckPods ReplacePod MakeRoomForPods:2 ReportExporters",
         // the words of servers and of their settings
-        "ClusterWriter BusProtection LastWords UserState ReplacePasswords WaitForPods ReportFullServers ConfigFile:3",
-        "ConfigureServers:3 ProjectedNode",
+        "ClusterWriter BusProtection LastWords:2 UserState ReplacePasswords WaitForPods ReportFullServers",
+        "ConfigFile:3 ConfigureServers:3 ProjectedNode",
         // only cut into lines, or shortened
         "JobObservation KeyLossCheck ClusterText PromoteRun OrderedRestore"));
 

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Provisioning;
+using Slotwise.Reconcilers.State;
 using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
@@ -39,11 +40,11 @@ static class PodCheck
             if (pod.Container?.LastState?.Terminated is { FinishedAt: { } at } end && seen.At - at < Recent)
             {
                 var when = $"{at.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
-                yield return end.Reason == "OOMKilled"
+                yield return MemoryKill.Is(end)
                     ? new(
                         Urgency.Warning,
                         MemoryUseCheck.Name,
-                        $"the kernel killed the server of {pod.Name} at {when}, as it ran out of memory",
+                        $"{pod.Name} {MemoryKill.Words} at {when}",
                         MemoryUseCheck.LeaveMoreRoom)
                     : new(
                         Urgency.Note,

@@ -107,6 +107,9 @@ public sealed class ServerProcess
     /// <summary>SIGKILL; what it had written is in its files.</summary>
     public void Kill() => EndWith(new ServerEnd(137, "Error", ""));
 
+    /// <summary>The kernel kills it for memory, in the middle of what it logs.</summary>
+    public void KillForMemory() => EndWith(new ServerEnd(137, "OOMKilled", "Background RDB transfer started"));
+
     /// <summary>The host lost its power: what was not yet on its disk is lost, too.</summary>
     public void LosePower()
     {
