@@ -109,7 +109,7 @@ plan_test_all() {
     lane Lint Simulation.{Passes,Features,Long} Mutants Crashes &
     # A host is lost after 10 s, so that its tests need not wait for a minute.
     IMAGES=$all_images GRACE=10 on_kubernetes run_shared || code=1
-    lane Localkube Data.Explicit Operator.Slow &
+    lane Localkube Data.Explicit Operator.Slow Scripts.Explicit &
     FAMILY=ipv6 run_families || code=1
     wait
     return $code

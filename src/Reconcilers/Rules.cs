@@ -107,6 +107,7 @@ public static class Rules
         RefuseImage.Plan,
         RefuseUpdate.Plan,
         ReportStrayKeys.Plan,
+        ReportDamagedFiles.Plan,
         ReportIncompleteImage.ForStart,
         RefuseLessMemory.Plan,
         ReportExporters.Plan,
@@ -217,6 +218,7 @@ public static class Rules
             plan.Add(WindDownRestore.Plan(view));
             plan.Add(RestoreInPlace.Plan(view));
             plan.Add(MarkCatchUp.Await(view));
+            plan.Add(RewriteAofs.Plan(view));
             return plan.Build();
         }
 
@@ -236,6 +238,7 @@ public static class Rules
         plan.Add(ExposeServers.Plan(view));
         plan.Add(Autoscale.Plan(view, plan.Build().IsSettled));
         plan.Add(ReportFullServers.Plan(view));
+        plan.Add(RewriteAofs.Plan(view));
 
         // Last, so that not even autoscaling waits for an archiver.
         plan.Add(KeepArchiver.Plan(view));

@@ -126,6 +126,10 @@ public sealed class GateSituationTests
             case VolumeState.DamagedEnd:
                 await File.AppendAllBytesAsync(Find("*.incr.aof"), new byte[4096]);
                 break;
+            case VolumeState.Hole:
+                var commands = await File.ReadAllBytesAsync(Find("*.incr.aof"));
+                await File.WriteAllBytesAsync(Find("*.incr.aof"), [.. new byte[765], .. commands]);
+                break;
             case VolumeState.TooNew:
                 await File.WriteAllTextAsync(Find("*.base.rdb"), "REDIS0099");
                 break;

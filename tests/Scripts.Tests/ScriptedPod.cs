@@ -156,7 +156,11 @@ sealed class ScriptedPod : IAsyncDisposable
     /// <summary>Waits until the container has ended by itself.</summary>
     public Task EndedAsync() => Eventually.HoldsAsync($"the container of {Name} ended", () => Task.FromResult(HasEnded ? null : "it runs"));
 
-    public async Task AllowEmptyStartAsync(NodeId id) => await File.WriteAllTextAsync(Path.Combine(_directory, "pod", "start-empty"), $"{id}");
+    public Task AllowEmptyStartAsync(NodeId id) => AnnotateAsync($"{id}");
+
+    /// <summary>Sets <c>slotwise.dev/start-empty</c>.</summary>
+    public Task AnnotateAsync(string value) =>
+        File.WriteAllTextAsync(Path.Combine(_directory, "pod", "start-empty"), value);
 
     public string ReadLog()
     {

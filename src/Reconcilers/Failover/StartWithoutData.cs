@@ -25,6 +25,12 @@ public static class StartWithoutData
                 : null;
         }
 
+        // Only the user may give up what damaged files hold.
+        if (ReleasedWords.DamageOf(pod) is not null)
+        {
+            return null;
+        }
+
         var step = ReleasedWords.OfferOf(pod) is { } offer ? AllowVolume(view, pod, offer) : AllowEmptyStart(view, pod);
         return step?.Note.Changes(pod.Pod) == true ? step : null;
     }

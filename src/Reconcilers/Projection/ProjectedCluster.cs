@@ -165,7 +165,7 @@ public sealed class ProjectedCluster
     static ProjectedNode Copy(ClusterView view, Member member)
     {
         var (server, info) = (member.Server, member.Server.Info);
-        var metadata = member.Pod.Pod.Metadata;
+        var metadata = member.Pod.Pod.Metadata.With(AofRepair.Annotation.Removal);
 
         // Every pod is ready here, so none needs the label that keeps it in the Service.
         var labels = ProjectedObjects.With(metadata.Labels, [new(ClusterMetadata.ServingLabel, null)]);

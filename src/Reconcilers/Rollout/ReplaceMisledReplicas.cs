@@ -37,6 +37,7 @@ public static class ReplaceMisledReplicas
             && view.Members.All(member => member.Pod.IsServerReady || TlsState.CopiesFromWrongPort(member))
             && view.ShortestUptime > Calm
             && isOverdue
+            && !view.MembersOf(replica.Shard).Any(member => AofRepair.IsDue(view, member))
             && (view.MasterOf(replica.Shard)?.Server.HoldsKeys == true || !replica.Server.HoldsKeys);
         return new RuleResult(
             isDue ? [RollSteps.Replace(view, shard, replica.Pod) with { Reason = reason }] : [],

@@ -43,7 +43,7 @@ public static class ReplaceOutdatedPods
         }
 
         var turns = RollState.Of(view).Shards
-            .Select(shard => (Roll: shard, WhyUnready: WhyUnready(view, shard), Full: view.FindFullVolume(shard.Shard)))
+            .Select(shard => (Roll: shard, WhyUnready: WhyUnready(view, shard), Full: FindFull(view, shard)))
             .Where(turn => turn.Roll.IsDue || turn.WhyUnready is not null)
             .ToList();
 
@@ -237,10 +237,15 @@ public static class ReplaceOutdatedPods
             + "Set spec.replicasPerShard to 1, which can be undone afterwards, or revert the change");
     }
 
+    /// <summary>A member whose volume is full, or was full and may have a damaged append-only file.</summary>
+    static Member? FindFull(ClusterView view, ShardRoll shard) => view.FindFullVolume(shard.Shard)
+        ?? view.MembersOf(shard.Shard).FirstOrDefault(member => AofRepair.IsDue(view, member));
+
     static RuleResult WaitForRoom(ClusterView view, Member full)
     {
-        var why = $"no pod of shard {full.Shard} is replaced: "
-            + $"the volume of {full} is full to 95 % or cannot be written to; raise spec.storage.size";
+        var why = $"no pod of shard {full.Shard} is replaced: " + (full.Server.Volume == VolumeLevel.Full
+            ? $"the volume of {full} is full to 95 % or cannot be written to; raise spec.storage.size"
+            : $"the volume of {full} was full, and its append-only file has not been rewritten yet");
         return RuleResult.Of(new Wait("VolumeFull", why, view.GossipInterval) { IsLocal = true });
     }
 

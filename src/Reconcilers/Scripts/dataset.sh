@@ -1,11 +1,12 @@
 # Sourced by start.sh: what is on the volume. The gate needs to know whether it holds everything that the server knew,
-# and whether a server could start from it at all. The second part chooses the modules with which it can.
+# and whether a server could start from it at all. The second part heals damaged files, and the third chooses the
+# modules with which a server can start.
 
 # Whether the server will read everything that it knew from its append-only file. Two files do not count: one that is
 # older than the mark of a life in memory, from before appendonly was switched off; and one beside an unfinished new
 # file, as after a full copy from a master, when the old file stays until all of the copy is written.
 loads_aof() {
-    [ "$(directive appendonly)" = yes ] && aof_is_whole && [ ! -e "$unfinished" ] && ! has_damaged_end || return 1
+    [ "$(directive appendonly)" = yes ] && aof_is_whole && [ ! -e "$unfinished" ] && ! has_damage || return 1
     [ ! -e "$data/memory-only" ] || [ "$manifest" -nt "$data/memory-only" ]
 }
 
@@ -17,7 +18,7 @@ find_aof() {
 
 aof_is_whole() {
     find_aof
-    [ -s "$manifest" ] || return 1
+    grep -qs '^file ' "$manifest" && is_text "$manifest" || return 1
     newest=$manifest
     while read -r _ name _ _ _ type _; do
         [ "$type" != h ] || continue
@@ -39,7 +40,7 @@ has_dump() {
 
 prepare_dataset() {
     if [ "$(directive appendonly)" = yes ]; then
-        find_aof
+        heal_aof
         rm -f "$data/memory-only" "$unfinished"
         # A server does not start with an append-only file that lacks parts.
         if ! aof_is_whole && [ -d "$folder" ] && ! rmdir "$folder" 2> /dev/null; then
@@ -50,11 +51,7 @@ prepare_dataset() {
     else
         touch "$data/memory-only" || true
     fi
-    if is_too_new; then
-        leave_it_to_the_master "a newer server wrote $written" || true
-    elif has_damaged_end; then
-        cut_end || leave_it_to_the_master "$written is damaged" || true
-    fi
+    ! is_too_new || leave_it_to_the_master "a newer server wrote $written" || true
 }
 
 # Makes an append-only file of the dump. A server with appendonly ignores dumps, and its next save would replace this
@@ -65,39 +62,6 @@ adopt_dump() {
     base=$aof.1.base.rdb
     ln -f "$dump" "$folder/$base" 2> /dev/null || cp "$dump" "$folder/$base"
     echo "file $base seq 1 type b" > "$manifest"
-}
-
-# Whether the last start failed because the end of the append-only file is damaged. A host that lost its power leaves
-# zeros there, and no server reads past them (redis #5177). The check takes as long as reading the file, so it runs only
-# after a failed start.
-has_damaged_end() {
-    [ -e "$data/unread" ] && [ "$(directive appendonly)" = yes ] && aof_is_whole || return 1
-    written=$folder file=$folder/$(sed -n 's/^file \([^ ]*\) .*type i.*/\1/p' "$manifest" | tail -n 1)
-    if [ -z "${damaged:-}" ]; then
-        damaged=0
-        [ -f "$file" ] && ! checked=$("${server%-server}-check-aof" "$file" 2>&1 < /dev/null) || return 1
-        damaged=$(printf '%s\n' "$checked" | sed -n 's/^AOF analyzed: .*diff=\([0-9]*\)$/\1/p')
-    fi
-    [ "${damaged:=0}" -gt 0 ]
-}
-
-# Cuts off the damaged end: writes of the last moments that had not reached the disk, and are lost. If it holds more
-# than zeros, there may be whole writes behind the first unreadable one, so a copy is kept.
-cut_end() {
-    unreadable="the last $damaged bytes of $file cannot be read"
-    [ "$damaged" -le 67108864 ] || {
-        echo "gate: $unreadable: too many to cut off automatically (${server%-server}-check-aof --fix does it)" \
-            && return 1
-    }
-    if [ "$(tail -c "$damaged" "$file" | tr -d '\000' | head -c 1 | wc -c)" -gt 0 ]; then
-        kept="$folder-cut-off-$(date +%s)"
-        tail -c "$damaged" "$file" > "$kept" 2> /dev/null || true
-        [ "$(wc -c 2> /dev/null < "$kept" || echo 0)" -eq "$damaged" ] || {
-            rm -f "$kept" && echo "gate: $unreadable, and the volume has no room to keep a copy of them" && return 1
-        }
-    fi
-    echo "gate: $unreadable, and were cut off"
-    echo y | "${server%-server}-check-aof" --fix "$file" > /dev/null 2>&1
 }
 
 # Whether a newer server wrote these files in a format that this one cannot read, so that it would not start. The
@@ -132,26 +96,307 @@ replace_table() {
 # usage: leave_it_to_the_master REASON [CHECK OF THE MASTER]
 leave_it_to_the_master() {
     grep -q ' myself,slave' "$data/nodes.conf" 2> /dev/null || return 1
-    left=no
+    find_master "${2:-true}" || return 1
+    if [ "$has_keys" = yes ]; then
+        echo "gate: $1; this one copies the master ${host%%.*}"
+        rm -rf "$written"
+    else
+        echo "gate: $1, and is kept as $written-set-aside-TIME, because the master ${host%%.*} has no keys"
+        mv "$written" "$written-set-aside-$(date +%s)"
+    fi
+}
+
+# Sets $host to another pod of this shard whose server serves slots, and $has_keys to whether it has keys.
+# usage: find_master [CHECK OF THE MASTER]
+find_master() {
+    is_found=no
     find_siblings
-    others=
-    ask_all
+    rm -rf "$answers"
+    mkdir -p "$answers"
+    ask_these $siblings
     for host in $siblings; do
         read_answer "$host"
-        [ "$answer $is_loading $is_replica" = 'server no no' ] && is_in_service || continue
-        "${2:-true}" "$host" || continue
-        if [ "$has_keys" = yes ]; then
-            echo "gate: $1; this one copies the master ${host%%.*}"
-            rm -rf "$written"
-        else
-            echo "gate: $1, and is kept as $written-set-aside-TIME, because the master ${host%%.*} has no keys"
-            mv "$written" "$written-set-aside-$(date +%s)"
-        fi
-        left=yes
+        [ "$answer $is_loading $is_replica" = 'server no no' ] && is_in_service && "${1:-true}" "$host" || continue
+        is_found=yes
         break
     done
     rm -rf "$answers"
-    [ "$left" = yes ]
+    [ "$is_found" = yes ]
+}
+
+# --- damaged files (docs/pods.md): set aside where the shard has a master, repaired where they are the last copy ---
+
+is_text() {
+    [ "$(tr -cd '\000-\011\013-\037' < "$1" | wc -c)" -eq 0 ]
+}
+
+# Waits with closed ports until a check succeeds. The operator reads these words, and says what the user can do.
+# usage: wait_at_damage FILE CHECK
+wait_at_damage() {
+    began=$(uptime_seconds) said= said_at=0 window= lack=
+    trap 'close_window; exit 143' TERM INT
+    while :; do
+        waited=$(($(uptime_seconds) - began))
+        say "$1 is damaged$lack: waiting for a master of this shard to copy, or for a repair of node $my_id"
+        open_window
+        sleep 1
+        was_secure=$secure
+        read_tls
+        [ "$secure" = "$was_secure" ] || close_window
+        ! "$2" || break
+    done
+    trap 'exit 143' TERM INT
+    close_window
+}
+
+# Moves files out of the server's way, after find_master. Where the master's keys might not fit beside them, they go.
+# usage: set_aside FILE OR FOLDER
+set_aside() {
+    if [ "$has_keys" = yes ] && ! has_room 2 "$1" "$1"/*; then
+        echo "gate: $1 is deleted, as the volume needs its room; this one copies the master ${host%%.*}"
+        rm -rf "$1"
+    else
+        echo "gate: $1 is kept as $1-set-aside-TIME; this one copies the master ${host%%.*}"
+        mv "$1" "$1-set-aside-$(date +%s)"
+    fi
+}
+
+# Whether the volume has room for so many more copies of these files. Where that is unknown, it has.
+# usage: has_room COPIES FILE...
+has_room() {
+    copies=$1 needed=0
+    shift
+    for one; do
+        [ ! -f "$one" ] || needed=$((needed + copies * $(stat -c %s "$one" || echo 0) / 1024))
+    done
+    ! look_at_volume || [ "$free" -gt "$needed" ]
+}
+
+# Without its nodes.conf a server cannot tell whether it was the master, so the gate could not protect its replicas.
+# It starts as a new node once another server has the slots, or if it has no keys, like one that has lost its volume.
+heal_table() {
+    [ -e "$data/nodes.conf" ] && ! is_table "$data/nodes.conf" || return 0
+    echo "gate: $data/nodes.conf is damaged, and will be kept as $data/nodes.conf-set-aside-TIME"
+    my_id=$(printf '%028d' 0)$id_end my_ranges= successors= service_ip=
+    if has_dump || has_aof_parts; then
+        find_master || wait_at_damage "$data/nodes.conf" may_replace_table
+        if [ "$is_found" = yes ]; then
+            has_aof_parts && written=$folder || written=$dump
+            set_aside "$written"
+        else
+            ln "$data/nodes.conf" "$data/nodes.conf-set-aside-$(date +%s)" || true
+            mv "$data/nodes.conf.new" "$data/nodes.conf"
+            echo "gate: $data/nodes.conf was made anew from the pod's annotation"
+            return 0
+        fi
+    fi
+    mv "$data/nodes.conf" "$data/nodes.conf-set-aside-$(date +%s)"
+}
+
+is_table() {
+    is_text "$1" && grep -q '^[0-9a-f]* [^ ]* myself,' "$1" && grep -q '^vars currentEpoch [0-9]' "$1" \
+        && ! grep -qv -e '^[0-9a-f]\{40\} [^ ]*:[0-9][^ ]*\( [^ ]\{1,\}\)\{6\}' -e '^vars ' -e '^$' "$1"
+}
+
+may_replace_table() {
+    find_master || write_given_table
+}
+
+# Writes nodes.conf.new from the annotation ID,EPOCH,SLOTS..., which the operator works out (LostTable.cs).
+write_given_table() {
+    given=$(grep -sx '[0-9a-f]\{40\},[0-9]\{1,\}\(,[0-9][0-9-]*\)*' /etc/slotwise/pod/start-empty) || return 1
+    set -- $(echo "$given" | tr , ' ')
+    id=$1 epoch=$2
+    shift 2
+    printf '%s\n' "$id :0@0,,shard-id=$(make_id) myself,master - 0 0 $epoch connected${*:+ $*}" \
+        "vars currentEpoch $epoch lastVoteEpoch $epoch" > "$data/nodes.conf.new" && is_table "$data/nodes.conf.new"
+}
+
+# Whether the append-only file is damaged. Sets $damaged to the file, and for a file of commands $unreadable to the
+# number of bytes from the first unreadable command on. Checking the parts takes as long as reading them, so it runs
+# only after a failed start.
+has_damage() {
+    [ -n "${is_checked:-}" ] || find_damage
+    [ -n "$damaged" ]
+}
+
+find_damage() {
+    is_checked=yes damaged= unreadable=0
+    if ! aof_is_whole; then
+        ! has_aof_parts || damaged=$manifest
+        return 0
+    fi
+    [ -e "$data/unread" ] && ! is_too_new || return 0
+    for part in $(sed -n 's/^file \([^ ]*\) .*type [bi].*/\1/p' "$manifest"); do
+        is_readable "$folder/$part" || { damaged=$folder/$part && return 0; }
+    done
+}
+
+# Asks the server's own checkers. One that is missing or crashes proves no damage.
+is_readable() {
+    case $1 in *.rdb)
+        checked=$("${server%-server}-check-rdb" "$1" 2>&1 < /dev/null | tail -n 30)
+        case $checked in *'Server crash'*) return 0 ;; *'RDB ERROR DETECTED'*) return 1 ;; *) return 0 ;; esac
+    esac
+    unreadable=$(check_commands "$1" < /dev/null | sed -n 's/^AOF analyzed: .*diff=\([0-9]*\)$/\1/p')
+    [ "${unreadable:=0}" -eq 0 ]
+}
+
+# The checker gets a manifest of this part alone. Redis 7.0 takes a part for a manifest if a key in it begins with
+# "file", and Valkey 9 takes the base of the real manifest for damaged.
+# usage: check_commands FILE [OPTION]
+check_commands() {
+    ln -sf "$1" "$run/part" && echo 'file part seq 1 type i' > "$run/part.manifest" \
+        && "${server%-server}-check-aof" ${2:-} "$run/part.manifest" 2>&1
+}
+
+has_aof_parts() {
+    find_aof
+    [ "$(directive appendonly)" = yes ] && [ -e "$manifest" ] && [ -n "$(list_parts base)$(list_parts incr)" ]
+}
+
+# Prints the names of the parts of one kind that are in the folder, the oldest first.
+# usage: list_parts base|incr
+list_parts() {
+    for part in "$folder/$aof".*."$1".*; do
+        [ ! -f "$part" ] || echo "${part#"$folder/$aof".}"
+    done | sort -n | while read -r part; do echo "$aof.$part"; done
+}
+
+# Runs after the gate, so a replica with the keys has taken over by now.
+heal_aof() {
+    find_aof
+    has_damage || return 0
+    is_whole=yes kept=
+    while has_damage; do
+        if is_hole && has_room 1 "$damaged"; then
+            echo "gate: $gap zeros between two commands of $damaged, as a full volume leaves them, are cut out"
+            cut_out
+        elif is_at_end && cut_end; then
+            is_whole=no
+        elif { [ "$my_role" != master ] || [ "$decision" = replaced ]; } && find_master; then
+            echo "gate: $damaged is damaged"
+            set_aside "$folder"
+        elif has_permission && has_room 1 "$damaged"; then
+            is_whole=no
+            salvage
+        else
+            wait_at_damage "$damaged" may_leave_damage
+            # A replica may have come back meanwhile.
+            [ "$my_role" != master ] || wait_for_what_was_lost
+        fi
+        is_checked=
+    done
+    case $decision in restored | emptied | resigned)
+        decision=restored
+        [ "$is_whole" = no ] || ! loads_aof || decision=
+    esac
+}
+
+may_leave_damage() {
+    lack=
+    has_room 1 "$damaged" || lack=', and its volume has no room for a repair'
+    find_master || { [ -z "$lack" ] && { has_permission || is_hole; }; }
+}
+
+unreadable_bytes() {
+    tail -c "$unreadable" "$damaged"
+}
+
+# Sets $gap to the number of bytes from the first unreadable command to the next line that begins a command.
+measure_gap() {
+    gap=$(($(unreadable_bytes | tail -c +2 | tr '\000' '\n' | sed -n "/^\*[1-9][0-9]*$cr\$/q;p" | wc -c) + 1))
+    [ "$gap" -le "$unreadable" ] || gap=$unreadable
+}
+
+# Whether only zeros stand between two commands. A server that could write only a part of its commands takes that part
+# back, and later writes all of them behind the place where it had ended. So no command is missing.
+is_hole() {
+    [ "$unreadable" -gt 0 ] && measure_gap && [ "$gap" -lt "$unreadable" ] \
+        && [ "$(unreadable_bytes | head -c "$gap" | tr -d '\000' | wc -c)" -eq 0 ]
+}
+
+# Whether no command follows the damage, except in a transaction that does not end. A host that lost its power leaves
+# zeros there, and no server reads past them (redis #5177).
+is_at_end() {
+    [ "$unreadable" -gt 0 ] && [ "$damaged" = "$folder/$(list_parts incr | tail -n 1)" ] && measure_gap || return 1
+    [ "$gap" -eq "$unreadable" ] || {
+        unreadable_bytes | head -c 15 | tr '\000' '\n' | grep -qi "^MULTI$cr" \
+            && ! unreadable_bytes | tr '\000' '\n' | grep -qi "^EXEC$cr"
+    }
+}
+
+# Cuts off the damaged end: writes of the last moments that had not reached the disk, and are lost. If it holds more
+# than zeros, a copy is kept.
+cut_end() {
+    [ "$unreadable" -le 67108864 ] || return 1
+    if [ "$(unreadable_bytes | tr -d '\000' | head -c 1 | wc -c)" -gt 0 ]; then
+        end="$folder-cut-off-$(date +%s)"
+        unreadable_bytes > "$end" 2> /dev/null || true
+        [ "$(wc -c 2> /dev/null < "$end" || echo 0)" -eq "$unreadable" ] || { rm -f "$end" && return 1; }
+    fi
+    echo "gate: the last $unreadable bytes of $damaged cannot be read, and were cut off"
+    echo y | check_commands "$damaged" --fix > /dev/null
+}
+
+# Takes $gap bytes out of the damaged file.
+cut_out() {
+    size=$(wc -c < "$damaged")
+    {
+        head -c $((size - unreadable)) "$damaged"
+        unreadable_bytes | tail -c +$((gap + 1))
+    } > "$data/repaired" || true
+    replace_damaged $((size - gap))
+}
+
+# usage: replace_damaged SIZE
+replace_damaged() {
+    [ "$(wc -c < "$data/repaired")" -eq "$1" ] && mv "$data/repaired" "$damaged" && return 0
+    rm -f "$data/repaired"
+    echo "start: $damaged cannot be repaired: the volume needs room" >&2
+    exit 1
+}
+
+# Gives up the first thing that cannot be read. Links keep the files as they were.
+salvage() {
+    if [ -z "$kept" ]; then
+        kept=$folder-set-aside-$(date +%s)
+        mkdir "$kept"
+        ln "$folder"/* "$kept" || cp "$folder"/* "$kept"
+        echo "gate: the damaged files are kept in $kept"
+    fi
+    case $damaged:${checked:-} in
+        "$manifest":*)
+            echo "gate: $manifest is made anew from the parts that are left"
+            write_manifest
+            ;;
+        *.rdb:*'CRC error'*)
+            echo "gate: $damaged is read without its checksum: a key or a value in it may be wrong"
+            size=$(wc -c < "$damaged")
+            { head -c $((size - 8)) "$damaged" && head -c 8 /dev/zero; } > "$data/repaired" || true
+            replace_damaged "$size"
+            ;;
+        *.rdb:*)
+            echo "gate: $damaged is left out: its keys are lost, unless they were written again later"
+            rm "$damaged"
+            write_manifest
+            ;;
+        *)
+            measure_gap
+            echo "gate: $gap unreadable bytes of $damaged are cut out, with the writes in them"
+            cut_out
+            ;;
+    esac
+}
+
+write_manifest() {
+    entries=$(
+        list_parts base | tail -n 1 | sed 's/.*\.\([0-9]*\)\.base\..*/file & seq \1 type b/'
+        list_parts incr | sed 's/.*\.\([0-9]*\)\.incr\..*/file & seq \1 type i/'
+    )
+    damaged=$manifest
+    echo "$entries" > "$data/repaired" || true
+    replace_damaged $((${#entries} + 1))
 }
 
 # --- modules (docs/modules.md): which ones the data needs, and which ones clients may use ---

@@ -122,7 +122,7 @@ forget_other_cluster
 [ -f "$data/cluster" ] && [ "$(cat "$data/cluster")" = "$CLUSTER_UID" ] || echo "$CLUSTER_UID" > "$data/cluster" || true
 
 # Files that a killed server was writing, each as large as the dataset. No server ever deletes them (redis #3065).
-rm -f "$data"/temp-*.rdb "$data"/temp-rewriteaof-*.aof
+rm -f "$data"/temp-*.rdb "$data"/temp-rewriteaof-*.aof "$data/repaired"
 
 # Nothing falls back to the clear.
 [ -z "${ONLY_TLS:-}" ] || [ -n "$secure" ] || {
@@ -136,6 +136,7 @@ bus_directive=cluster-bus-port-protected-mode
 printf '%s\n' 'cluster-enabled yes' 'port 0' 'cluster-config-file /dev/null/nodes.conf' > "$run/bus.conf"
 "$server" "$run/bus.conf" 2>&1 | grep -q "$bus_directive" || bus_directive=
 
+heal_table
 pass_gate
 prepare_modules
 

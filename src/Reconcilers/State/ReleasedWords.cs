@@ -12,6 +12,12 @@ public static class ReleasedWords
     /// <summary>Of a gate whose file lacks only its last second, unless the master was replaced.</summary>
     public const string FearsTakeover = "a replica may have taken over";
 
+    /// <summary>Of a gate whose files are damaged. The file begins the message, and its node id ends it.</summary>
+    public const string AwaitsRepair = "or for a repair of node ";
+
+    /// <summary>Of such a gate, if a repaired file would not fit.</summary>
+    public const string LacksRoom = "no room for a repair";
+
     /// <summary>Of a promotion that lost nothing.</summary>
     public const string Arrived = "every write has arrived";
 
@@ -32,6 +38,14 @@ public static class ReleasedWords
         return new(NodeId.TryParse(message.Split('=')[^1], out var id) ? id : null, Says(message, FearsTakeover));
     }
 
+    /// <summary>Null unless the pod's gate waits because a file is damaged.</summary>
+    public static FileDamage? DamageOf(PodObservation pod) =>
+        pod is { IsAtGate: true, WhyNoAnswer: { } said }
+        && said.Split(AwaitsRepair) is [var start, var end]
+        && NodeId.TryParse(end, out var id)
+            ? new(start.Split(' ')[0], id, Says(said, LacksRoom))
+            : null;
+
     /// <summary>The programs for lack of which start.sh has ended.</summary>
     public static string[] ProgramsLackedIn(string lastWords) =>
         lastWords.Split("start: the image lacks ", 2) is [_, var rest] ? rest.Split('\n')[0].Split(',') : [];
@@ -49,6 +63,12 @@ public static class ReleasedWords
 
 /// <summary>A gate asks for permission to start this node from its volume.</summary>
 public sealed record VolumeOffer(NodeId? Node, bool FearsTakeover);
+
+/// <summary>A gate holds this node back, as a file is damaged and no master of its shard answers.</summary>
+public sealed record FileDamage(string File, NodeId Node, bool LacksRoom)
+{
+    public bool IsOfTable => Path.GetFileName(File) == "nodes.conf";
+}
 
 /// <summary>The facts in <see cref="WriteRecord.Result"/>.</summary>
 /// <param name="IsClean">Whether no write was lost, and the user has nothing left to do.</param>

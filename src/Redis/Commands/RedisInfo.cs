@@ -145,6 +145,20 @@ public sealed class RedisInfo
 
     public bool IsAofWriteOk => this["aof_last_write_status"] is null or "ok";
 
+    public bool IsAofRewriteOk => this["aof_last_bgrewrite_status"] is null or "ok";
+
+    /// <summary>How many rewrites have begun.</summary>
+    public long AofRewrites => Number("aof_rewrites");
+
+    /// <summary>In bytes, of all its parts.</summary>
+    public long AofSize => Number("aof_current_size");
+
+    /// <summary>How many commands were refused as the disk could not be written to, from errorstats.</summary>
+    public long DiskRefusals =>
+        this["errorstat_MISCONF"]?.Split('=', ',') is [_, var text, ..] && long.TryParse(text, out var count)
+            ? count
+            : 0;
+
     /// <summary>Without empty databases.</summary>
     public IReadOnlyDictionary<int, long> KeysByDatabase
     {

@@ -11,6 +11,8 @@ public static class ServerCommands
     /// </summary>
     public static RedisCommand<string> AclLoad { get; } = new(Replies.Done, "ACL", "LOAD");
 
+    public static RedisCommand<string> RewriteAof { get; } = new(Replies.Text, "BGREWRITEAOF");
+
     /// <summary>A line for each user, in the form of the file.</summary>
     public static RedisCommand<IReadOnlyList<string>> AclList { get; } = new(Replies.Texts, "ACL", "LIST");
 

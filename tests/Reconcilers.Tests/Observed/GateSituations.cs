@@ -93,6 +93,11 @@ static class GateSituations
             ["damaged file: there is no replica"] = (
                 Always with { Volume = VolumeState.DamagedEnd, Sibling = Sibling.None },
                 new(null, "redis-restored.conf with keys") { Failures = 1 }),
+            ["file with a hole: the replica has the keys"] =
+                (Always with { Volume = VolumeState.Hole }, new(ForHeir, null) { Failures = 1 }),
+            ["file with a hole: there is no replica"] = (
+                Always with { Volume = VolumeState.Hole, Sibling = Sibling.None },
+                new(null, "redis.conf with keys") { Failures = 1 }),
 
             ["replica: its master runs"] = (InMemory with { IsReplica = true }, new(null, "redis.conf as a replica")),
             ["replica: its master is gone"] =
@@ -223,6 +228,9 @@ enum VolumeState
     /// <summary>The server ran without its append-only file after it wrote it.</summary>
     Outdated,
     DamagedEnd,
+
+    /// <summary>A full volume has left zeros between two commands.</summary>
+    Hole,
     TooNew,
     OfAnotherCluster,
 }

@@ -97,7 +97,12 @@ public sealed class StartGate
 
     /// <summary>The script checks the file only after a start that failed.</summary>
     bool IsKnownToBeDamaged =>
-        _appendsOnly && Data.Read(VolumeMarks.Unread) is not null && AppendOnlyFile.Read(Data)?.HasDamagedEnd == true;
+        _appendsOnly && Data.Read(VolumeMarks.Unread) is not null && AppendOnlyFile.Read(Data) is { } file
+        && (file.HasDamagedEnd || (file.HasHole && KnowsHoles));
+
+    /// <summary>The scripts of earlier releases do not.</summary>
+    bool KnowsHoles =>
+        StartFiles.ReadScript(_start, "dataset.sh")?.Contains("is_hole", StringComparison.Ordinal) == true;
 
     /// <summary>What it tells an operator.</summary>
     internal RespValue Answer(RedisCredentials? login, RedisCommand question) => question switch
@@ -274,6 +279,12 @@ public sealed class StartGate
     void Open(string? decision)
     {
         IsWaiting = false;
+        if (IsKnownToBeDamaged && KnowsHoles && AppendOnlyFile.Read(Data) is { HasHole: true } holed)
+        {
+            holed.HasHole = false;
+            decision = decision == "restored" && LoadsEverything ? null : decision;
+        }
+
         if (_appendsOnly)
         {
             Data.Delete(VolumeMarks.MemoryOnly);

@@ -140,6 +140,9 @@ public sealed class StartGateTests
             case VolumeState.DamagedEnd:
                 file!.HasDamagedEnd = true;
                 break;
+            case VolumeState.Hole:
+                file!.HasHole = true;
+                break;
             case VolumeState.TooNew:
                 file!.Rewrite(file.Keys, format: 99, world.Simulator.Now);
                 break;

@@ -22,6 +22,7 @@ public sealed class FullVolumeTests
         Assert.Contains(words, world.Condition("VolumeNearlyFull").Message, StringComparison.Ordinal);
         Assert.Contains("spec.storage.size, which is 1Gi", world.Condition("VolumeNearlyFull").Message, StringComparison.Ordinal);
         Assert.Equal("True", world.Condition("Ready").Status);
+        world.Pass();
         var writes = world.Writes;
         world.Pass();
         Assert.Equal(writes, world.Writes);

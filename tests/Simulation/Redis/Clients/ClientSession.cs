@@ -175,7 +175,7 @@ sealed class ClientSession(ServerProcess server)
     {
         if (server.Data.IsAppendBroken)
         {
-            return RespValue.Error("MISCONF Errors writing to the AOF file: No space left on device");
+            return server.Data.RefuseForDisk();
         }
 
         if (!server.Replication.IsOff)

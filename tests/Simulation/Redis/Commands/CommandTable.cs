@@ -58,6 +58,7 @@ static class CommandTable
             "DBSIZE" => RespValue.Integer(keys.Count),
             "MEMORY USAGE" => keys.TryGet(command.ArgumentText(2), out var value) ? RespValue.Integer(Keyspace.SizeOf(command.ArgumentText(2), value)) : RespValue.Null,
             "INFO" => RespValue.Text(InfoText.Of(server)),
+            "BGREWRITEAOF" => server.Data.RewriteOnRequest(),
             "CONFIG GET" => GetConfig(server, command),
             "CONFIG SET" => SetConfig(server, command),
             "ACL LOAD" => LoadUsers(server),

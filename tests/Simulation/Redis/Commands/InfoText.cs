@@ -57,6 +57,11 @@ static class InfoText
         text.Append(CultureInfo.InvariantCulture, $"\r\n# Persistence\r\nloading:{(server.Data.IsLoading ? 1 : 0)}\r\nrdb_bgsave_in_progress:0\r\nrdb_last_bgsave_status:ok\r\n");
         text.Append(CultureInfo.InvariantCulture, $"rdb_changes_since_last_save:0\r\naof_enabled:{(server.Config.AppendsOnly ? 1 : 0)}\r\naof_rewrite_in_progress:{(server.Data.IsRewriting ? 1 : 0)}\r\n");
         text.Append(CultureInfo.InvariantCulture, $"aof_last_write_status:{(server.Data.IsAppendBroken ? "err" : "ok")}\r\n");
+        text.Append(CultureInfo.InvariantCulture, $"aof_rewrites:{server.Data.Rewrites}\r\n");
+        if (server.Data.DiskRefusals > 0)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"errorstat_MISCONF:count={server.Data.DiskRefusals}\r\n");
+        }
     }
 
     static void AppendReplication(StringBuilder text, ServerProcess server)

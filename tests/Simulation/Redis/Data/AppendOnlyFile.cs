@@ -30,6 +30,9 @@ public sealed class AppendOnlyFile
     /// <summary>Whether it ends in zeros, which no server reads past (redis #5177).</summary>
     public bool HasDamagedEnd { get; set; }
 
+    /// <summary>Whether a full volume has left zeros between two commands. No server reads past these either.</summary>
+    public bool HasHole { get; set; }
+
     internal void Write(Keyspace keys, TimeSpan now)
     {
         if (now - SyncInterval >= _syncedAt)
@@ -45,6 +48,7 @@ public sealed class AppendOnlyFile
     internal void Rewrite(Keyspace keys, int format, TimeSpan now)
     {
         HasDamagedEnd = false;
+        HasHole = false;
         Format = format;
         Keys = keys;
         _synced = keys;

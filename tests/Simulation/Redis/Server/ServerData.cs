@@ -30,6 +30,12 @@ sealed class ServerData(ServerProcess server)
     /// <summary>Whether its file lacks what it copied.</summary>
     public bool IsRewriting { get; private set; }
 
+    /// <summary>How many writes it has refused for a full volume.</summary>
+    public int DiskRefusals { get; private set; }
+
+    /// <summary>How many rewrites clients have asked for.</summary>
+    public int Rewrites { get; private set; }
+
     /// <summary>What it finds on its volume at its start.</summary>
     public void Load()
     {
@@ -59,7 +65,7 @@ sealed class ServerData(ServerProcess server)
             return;
         }
 
-        if (_file.HasDamagedEnd)
+        if (_file.HasDamagedEnd || _file.HasHole)
         {
             server.Fail("Bad file format reading the append only file");
             return;
@@ -163,6 +169,27 @@ sealed class ServerData(ServerProcess server)
     public void WhenReplicated(Func<bool> tryGoOn) => _whenReplicated.Add(tryGoOn);
 
     public void ReplicaAdvanced() => _whenReplicated.RemoveAll(tryGoOn => tryGoOn());
+
+    /// <summary>A write that found no room has left its mark in the file.</summary>
+    public RespValue RefuseForDisk()
+    {
+        DiskRefusals++;
+        _file!.HasHole = true;
+        return RespValue.Error("MISCONF Errors writing to the AOF file: No space left on device");
+    }
+
+    /// <summary>BGREWRITEAOF, which takes no time here.</summary>
+    public RespValue RewriteOnRequest()
+    {
+        if (IsAppendBroken || IsRewriting)
+        {
+            return RespValue.Error("ERR Can't execute an AOF background rewriting.");
+        }
+
+        Rewrites++;
+        _file?.Rewrite(Keys, server.Profile.Format, server.Now);
+        return RespValue.SimpleString("Background append only file rewriting started");
+    }
 
     public void LosePower() => _file?.LosePower(server.Now);
 

@@ -1,0 +1,94 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Storage;
+
+/// <summary>
+/// Says what to do about damaged files that a pod does not heal by itself (dataset.sh): they are the last copy of a
+/// shard, or its scripts do not see the damage.
+/// </summary>
+public static class ReportDamagedFiles
+{
+    /// <summary>The scripts check the files only after a failed start.</summary>
+    const int RestartsToHeal = 2;
+
+    public static RuleResult Plan(ClusterView view) => RuleResult.Of(
+    [
+        .. from pod in view.Observation.Pods
+           where pod is { Server: null, IsTerminating: false }
+           let advice = ReleasedWords.DamageOf(pod) is { } damage ? AdviseAtGate(view, pod, damage)
+               : AdviseOnCrash(view, pod)
+           where advice is not null
+           select new Refusal("DamagedFiles", advice),
+    ]);
+
+    static string? AdviseAtGate(ClusterView view, PodObservation pod, FileDamage damage)
+    {
+        var problem = $"{damage.File} of {pod.Name} is damaged";
+        if (damage.LacksRoom)
+        {
+            return $"{problem}, and its volume has no room for a repair: raise spec.storage.size";
+        }
+
+        var value = damage.IsOfTable ? LostTable.Describe(view, pod, damage.Node) : damage.Node.ToString();
+        if (value is null || !IsBestCopy(view, pod))
+        {
+            return null;
+        }
+
+        var silent = Siblings(view, pod)
+            .Where(other => other.Server is null && ReleasedWords.DamageOf(other) is null)
+            .Select(other => $"Bring {other.Name} back if you can, as it may have a whole copy. ");
+        var effect = damage.IsOfTable ? "with all its keys"
+            : IsSnapshot(damage) ? "with what can be read, which may be few keys, so that a backup may have more"
+            : "with every write that can still be read";
+        return $"{problem}, and no other server has the keys of shard {pod.Shard}. {string.Concat(silent)}"
+            + $"To start it {effect}, run: kubectl annotate pod {pod.Name} -n {view.Observation.Key.Namespace} "
+            + $"--overwrite {PodNotes.StartEmpty}={value}";
+    }
+
+    static bool IsSnapshot(FileDamage damage) => Path.GetExtension(damage.File) == ".rdb";
+
+    /// <summary>No sibling has keys or is about to answer, and of damaged ones the last master has the most.</summary>
+    static bool IsBestCopy(ClusterView view, PodObservation pod) => Siblings(view, pod).All(other => other switch
+    {
+        { Server: { } server } => !server.HoldsKeys && server.Slots.IsEmpty,
+        _ when ReleasedWords.DamageOf(other) is not null =>
+            (WasMaster(view, pod), -pod.Ordinal).CompareTo((WasMaster(view, other), -other.Ordinal)) > 0,
+        _ => !other.IsStarting,
+    });
+
+    static string? AdviseOnCrash(ClusterView view, PodObservation pod)
+    {
+        if (pod is not { Restarts: >= RestartsToHeal, IsAtGate: false, Container.Started: not true }
+            || LastWords.FindDamagedFile(pod.LastEnd) is not { } file)
+        {
+            return null;
+        }
+
+        var (ns, cluster) = view.Observation.Key;
+        var problem = $"{pod.Name} does not start, as its {file} is damaged";
+        if (view.MasterOf(pod.Shard) is { Server: { HoldsKeys: true, Slots.IsEmpty: false } } master)
+        {
+            var claim = view.Observation.ClaimOf(pod.Name) is { } found
+                ? $"kubectl delete pvc {found.Metadata.Name} -n {ns} --wait=false && "
+                : "";
+            return $"{problem}. {master} has the keys of its shard. "
+                + $"To copy them, run: {claim}kubectl delete pod {pod.Name} -n {ns}";
+        }
+
+        return view.Spec.Storage is not null && HasEarlierScripts(view, pod)
+            ? $"{problem}, and may be the last copy: keep its PVC. To give all pods the scripts that repair it, run: "
+                + $"kubectl annotate rdc {cluster} -n {ns} --overwrite {RedisClusterAnnotations.Restart}={pod.Uid}"
+            : $"{problem}, and may be the last copy: delete neither its pod nor its PVC";
+    }
+
+    static bool HasEarlierScripts(ClusterView view, PodObservation pod) => ScriptState.Of(view).Stored.Any(set =>
+        set.Number == PodTemplates.ScriptSetOf(pod.Pod.Metadata) && set.Scripts.Hash != view.Observation.Scripts.Hash);
+
+    static bool WasMaster(ClusterView view, PodObservation pod) =>
+        view.Notes.Any(note => note.Pod == pod.Name && note.IsMaster);
+
+    static IEnumerable<PodObservation> Siblings(ClusterView view, PodObservation pod) =>
+        view.Observation.Pods.Where(other => other.Shard == pod.Shard && other.Name != pod.Name);
+}
