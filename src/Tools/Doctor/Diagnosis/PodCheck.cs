@@ -1,5 +1,4 @@
 using Slotwise.Reconcilers.Provisioning;
-using Slotwise.Reconcilers.State;
 using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
