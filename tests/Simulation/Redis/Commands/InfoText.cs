@@ -58,6 +58,11 @@ static class InfoText
         server.Fork.AppendInfo(text);
         text.Append(CultureInfo.InvariantCulture, $"aof_enabled:{(server.Config.AppendsOnly ? 1 : 0)}\r\naof_rewrite_in_progress:{(server.Data.IsRewriting ? 1 : 0)}\r\n");
         text.Append(CultureInfo.InvariantCulture, $"aof_last_write_status:{(server.Data.IsAppendBroken ? "err" : "ok")}\r\n");
+        text.Append(CultureInfo.InvariantCulture, $"aof_rewrites:{server.Data.Rewrites}\r\n");
+        if (server.Data.DiskRefusals > 0)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"errorstat_MISCONF:count={server.Data.DiskRefusals}\r\n");
+        }
     }
 
     static void AppendReplication(StringBuilder text, ServerProcess server)
