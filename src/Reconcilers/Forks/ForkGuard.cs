@@ -24,8 +24,13 @@ public sealed class ForkGuard(IRedisNodes redis, TimeProvider time)
     /// <summary>Takes the pods and their limits from a pass.</summary>
     public void Follow(ClusterView view)
     {
-        var shards = view.Observation.Pods.Select(pod => pod.Shard).Distinct();
-        Follow(view.Observation.Key, shards.ToDictionary(shard => shard, shard => GuardedShard.Of(view, shard)));
+        SortedDictionary<int, GuardedShard?> shards = [];
+        foreach (var shard in view.Observation.Pods.Select(pod => pod.Shard).Distinct())
+        {
+            shards[shard] = GuardedShard.Of(view, shard);
+        }
+
+        Follow(view.Observation.Key, shards);
     }
 
     public void Forget(NamespacedName key)
@@ -63,7 +68,7 @@ public sealed class ForkGuard(IRedisNodes redis, TimeProvider time)
     }
 
     /// <summary>Passes over one cluster never overlap. A loop runs at once, so it starts outside the lock.</summary>
-    void Follow(NamespacedName key, Dictionary<int, GuardedShard?> wanted)
+    void Follow(NamespacedName key, SortedDictionary<int, GuardedShard?> wanted)
     {
         GuardedCluster? cluster;
         lock (_lock)

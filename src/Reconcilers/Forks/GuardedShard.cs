@@ -37,7 +37,7 @@ sealed record GuardedShard(
             return null;
         }
 
-        var limits = (view.MasterOf(shard) ?? members.FirstOrDefault() ?? view.Members.FirstOrDefault())?.Server.Config;
+        var limits = (view.MasterOf(shard) ?? members.Concat(view.Members).FirstOrDefault())?.Server.Config;
         return new GuardedShard(
             RedisConfig.IsAppendOnly(view.Spec),
             login,

@@ -138,7 +138,7 @@ sealed class ShardGuard(
     {
         var gone = _servers.Keys.Except(shard.Servers.Select(one => one.Server.PodUid)).ToList();
         gone.ForEach(uid => _servers.Remove(uid));
-        _master = _servers.Values.Contains(_master) ? _master : null;
+        _master = _master is not null && _servers.ContainsValue(_master) ? _master : null;
         foreach (var (server, limit) in shard.Servers)
         {
             var watched = _servers.GetValueOrDefault(server.PodUid) ?? new Watched(server.Pod);

@@ -45,6 +45,11 @@ public static class RewriteAofs
             return Await(member, "a new one may not fit beside it: raise spec.storage.size");
         }
 
+        if (ForkRoom.FindLack(member) is { } lack)
+        {
+            return Await(member, $"a rewrite needs a fork. {lack}");
+        }
+
         if (now - noted?.AskedAt < BetweenAttempts)
         {
             var logs = $"kubectl logs {member} -n {view.Observation.Key.Namespace} -c {ClusterNames.RedisContainer}";

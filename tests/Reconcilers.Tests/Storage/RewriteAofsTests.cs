@@ -4,6 +4,7 @@ using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Storage;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Tests.Rollout;
 using Slotwise.Tools.Plan;
 
 namespace Slotwise.Reconcilers.Tests.Storage;
@@ -41,6 +42,7 @@ public sealed class RewriteAofsTests
             Rewrite,
             Waits
         },
+        { "the server lacks the memory to fork", Says(WasFull).NearsLimit(Pod), Waits },
         { "the rewrite runs", Says(JustAsked, Refused, Begun, "aof_rewrite_in_progress:1"), Waits },
         { "it has succeeded", Says(JustAsked, Refused, Begun) },
         { "it has just failed", Says(JustAsked, Refused, Begun, "aof_last_bgrewrite_status:err"), Waits },

@@ -1,4 +1,3 @@
-using Slotwise.Data.Backups;
 using Slotwise.Data.Following.Applying;
 using Slotwise.Data.Following.State;
 using Slotwise.Data.Servers;
