@@ -100,7 +100,7 @@ public sealed class DamagedFileTests(KubernetesFixture kubernetes) : EndToEndTes
     }
 
     /// <param name="leaving">In KiB. The reserve counts as taken, so that its release makes no room.</param>
-    Task FillAsync(TestCluster cluster, string pod, int leaving) => RunInAsync(
+    Task<string> FillAsync(TestCluster cluster, string pod, int leaving) => RunInAsync(
         cluster,
         pod,
         ": > /data/nodes.conf.reserve; set -- $(df -Pk /data | tail -n 1); "
