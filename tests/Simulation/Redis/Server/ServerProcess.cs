@@ -203,10 +203,10 @@ public sealed class ServerProcess
         EndWith(new ServerEnd(134, "Error", FatalValues.LastWords));
     }
 
-    internal void KillForMemory()
+    internal void DieOfFork()
     {
         World.KilledForMemory.Add(this);
-        EndWith(new ServerEnd(137, "OOMKilled", ""));
+        KillForMemory();
     }
 
     internal void Exit() => EndWith(new ServerEnd(0, "Completed", ""));
