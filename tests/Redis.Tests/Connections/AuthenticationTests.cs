@@ -31,7 +31,7 @@ public sealed class AuthenticationTests
             server.Endpoint, new(user, "secret"), Patient with { IsSpared = true }, Stop);
 
         var error = await Record.ExceptionAsync(() =>
-            connection.ExecuteAsync(new RedisCommand("SET", "large", new byte[8 << 20])));
+            connection.ExecuteAsync(new RedisCommand("ECHO", new byte[8 << 20])));
 
         Assert.Equal(isSpared, error is null);
     }

@@ -30,7 +30,7 @@ public sealed class FullAndBusyTests
         Assert.StartsWith("law 22", SimulatedRun.Of(mutant.Case!, mutant).Violation?.Law);
     }
 
-    static Scenario Draw(ulong seed)
+    internal static Scenario Draw(ulong seed)
     {
         var random = new Random((int)seed);
         var keys = Pick("memory", "volumes");
