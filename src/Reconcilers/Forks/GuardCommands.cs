@@ -55,6 +55,15 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         await SendAsync(kills is [] ? [new("CLIENT", "KILL", "TYPE", "replica")] : kills);
     }
 
+    public async Task DropStrandedClientsAsync()
+    {
+        var list = (await SendAsync([new("CLIENT", "LIST", "TYPE", "normal")]))[0].AsText() ?? "";
+        if (StrandedClients.In(list).ToList() is [_, ..] ids)
+        {
+            await SendAsync([.. ids.Select(id => new RedisCommand("CLIENT", "KILL", "ID", id))]);
+        }
+    }
+
     /// <summary>For Valkey, where the keys stay with the source. Redis ends its migration at the first pause.</summary>
     public Task CancelMoveAsync() => SendAsync([SlotJobCommands.CancelValkeyJobs]);
 

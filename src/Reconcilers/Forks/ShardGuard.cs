@@ -24,6 +24,7 @@ sealed class ShardGuard(
 
     readonly long _started = time.GetTimestamp();
     readonly ShardPace _pace = new();
+    readonly StrandedClients _stranded = new();
     readonly SortedDictionary<string, Watched> _servers = new(StringComparer.Ordinal);
     volatile GuardedShard? _shard = first;
     volatile TaskCompletionSource _news = new();
@@ -118,6 +119,11 @@ sealed class ShardGuard(
         var tracks = others.ConvertAll(other => other.Take());
         _pace.Advance(master.Track, tracks, shard.BufferLimit, shard.AwaitsReplica);
         await ActAsync(shard, master);
+        if (_stranded.TryBeginSweep(Now))
+        {
+            await master.Commands.DropStrandedClientsAsync();
+        }
+
         return _pace.Share < 1 ? TimeSpan.Zero : _pace.LookAgain;
     }
 
@@ -181,6 +187,7 @@ sealed class ShardGuard(
         var info = await master.Commands.PaceAsync(_pausedUntil > began ? _pausedUntil - began : pause, open, pause);
         Paused += Now - began > open ? Now - began - open : TimeSpan.Zero;
         _pausedUntil = Now + pause;
+        _stranded.NotePause(info, _pausedUntil);
         return info;
     }
 

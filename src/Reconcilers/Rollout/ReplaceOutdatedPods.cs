@@ -167,9 +167,10 @@ public static class ReplaceOutdatedPods
 
     /// <summary>The next pod needs a fork of the master. A whole copy stays if that fork cannot end.</summary>
     static RuleResult PlanReplica(ClusterView view, ShardRoll shard, Member master, Member replica) =>
-        replica.Server.IsInSync && ForkRoom.FindLack(master) is { } lack
-            ? RuleResult.Refuse("NoMemoryForFork", $"{replica} is not replaced ({shard.Reason}), as {lack}")
-            : RuleResult.Of([RollSteps.Replace(view, shard, replica.Pod)]);
+        !replica.Server.IsInSync || ForkRoom.FindLack(master) is not { } lack
+            ? RuleResult.Of([RollSteps.Replace(view, shard, replica.Pod)])
+            : GrowMaster.Find(master, shard.Pattern) is { } growth ? RuleResult.Of([growth])
+            : RuleResult.Refuse("NoMemoryForFork", $"{replica} is not replaced ({shard.Reason}), as {lack}");
 
     /// <summary>
     /// Why the next pod may not end yet as far as another member of its shard is concerned. That one has to be ready,

@@ -27,43 +27,53 @@ public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceR
 
         var api = context.Kubernetes;
         await Pod.NoteAsync<V1Pod>(api, ResizeNote.Annotation.To(Note), cancellationToken);
-        var container = new JsonObject
-        {
-            ["name"] = ClusterNames.RedisContainer,
-            ["resources"] = JsonSerializer.SerializeToNode(Resources, KubernetesJson.Default.V1ResourceRequirements),
-        };
-        var patch = new JsonObject
-        {
-            ["metadata"] = new JsonObject { ["uid"] = Pod.Uid },
-            ["spec"] = new JsonObject { ["containers"] = new JsonArray(container) },
-        };
-        try
-        {
-            await api.MergePatchAsync<V1Pod>(Pod.Namespace, Pod.Name, patch, V1Pod.Resize, cancellationToken);
-            return new(StepResult.Done, Description);
-        }
-        catch (KubernetesApiException error) when (error.IsInvalid || error.IsForbidden || error.IsNotFound)
-        {
-            var failure = string.Concat(error.Message.ReplaceLineEndings(" ").Take(LongestFailure));
-            return await new EndResize(Pod, Note with { Failure = failure }).ExecuteAsync(api, cancellationToken);
-        }
+        return await RequestAsync(api, Pod, Resources, cancellationToken) is { } failure
+            ? await new EndResize(Pod, Note with { Failure = failure }).ExecuteAsync(api, cancellationToken)
+            : new(StepResult.Done, Description);
     }
 
     public void Project(ProjectedCluster cluster)
     {
-        cluster.Change(Pod.Name, node => node.Pod = node.Pod with
-        {
-            Spec = node.Pod.Spec! with
-            {
-                Containers =
-                [
-                    .. from one in node.Pod.Spec.Containers
-                       select one.Name == ClusterNames.RedisContainer ? one with { Resources = Resources } : one,
-                ],
-            },
-        });
+        cluster.Change(Pod.Name, node => node.Pod = With(node.Pod, Resources));
         new EndResize(Pod, Note).Project(cluster);
     }
+
+    /// <returns>Why the API server refuses; null if it does not.</returns>
+    internal static async Task<string?> RequestAsync(
+        IKubernetesApi api, ObjectReference pod, V1ResourceRequirements resources, CancellationToken cancellationToken)
+    {
+        var container = new JsonObject
+        {
+            ["name"] = ClusterNames.RedisContainer,
+            ["resources"] = JsonSerializer.SerializeToNode(resources, KubernetesJson.Default.V1ResourceRequirements),
+        };
+        var patch = new JsonObject
+        {
+            ["metadata"] = new JsonObject { ["uid"] = pod.Uid },
+            ["spec"] = new JsonObject { ["containers"] = new JsonArray(container) },
+        };
+        try
+        {
+            await api.MergePatchAsync<V1Pod>(pod.Namespace, pod.Name, patch, V1Pod.Resize, cancellationToken);
+            return null;
+        }
+        catch (KubernetesApiException error) when (error.IsInvalid || error.IsForbidden || error.IsNotFound)
+        {
+            return string.Concat(error.Message.ReplaceLineEndings(" ").Take(LongestFailure));
+        }
+    }
+
+    internal static V1Pod With(V1Pod pod, V1ResourceRequirements resources) => pod with
+    {
+        Spec = pod.Spec! with
+        {
+            Containers =
+            [
+                .. from one in pod.Spec.Containers
+                   select one.Name == ClusterNames.RedisContainer ? one with { Resources = resources } : one,
+            ],
+        },
+    };
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         [this.Changes<V1Pod>(Pod.Name, "the resources", "spec.resources") with { Text = Description }];

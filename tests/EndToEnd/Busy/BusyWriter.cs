@@ -31,7 +31,6 @@ sealed class BusyWriter(string first, int keys, bool isText = false)
     public const int BytesPerKey = 1060;
 
     const int Connections = 4;
-    const int Pipeline = 100;
 
     /// <summary>The keys of one pipeline share one of so many hash tags, and so their server.</summary>
     const int Tags = 256;
@@ -41,6 +40,9 @@ sealed class BusyWriter(string first, int keys, bool isText = false)
 
     /// <summary>The server that last answered for each tag.</summary>
     readonly string[] _owners = [.. Enumerable.Repeat(first, Tags)];
+
+    /// <summary>Writes that a connection sends before it reads their replies.</summary>
+    public int Pipeline { get; set; } = 100;
 
     public int Keys => _acknowledged.Length;
 

@@ -86,6 +86,18 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
     }
 
     [Fact]
+    [Trait("Needs", "Processors")]
+    public async Task A_pipeline_that_Valkey_strands_after_a_pause_does_not_wait_for_ever()
+    {
+        var shard = await CreateAsync(Valkey, mebibytes: 256);
+        await shard.FillAsync("");
+
+        var report = await shard.ReplaceReplicaUnderLongPipelinesAsync();
+
+        Assert.DoesNotContain(report.Errors, error => error.Contains("timed out"));
+    }
+
+    [Fact]
     public async Task A_restart_without_room_for_a_fork_deletes_nothing_until_the_limit_is_as_it_asks()
     {
         var shard = await CreateAsync(Redis8, mebibytes: 256);
@@ -112,7 +124,10 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
         var (master, keys) = (await shard.AddressOfAsync(await shard.PodAsync("master")), await CountAsync());
         await shard.Cluster.AskAsync(master, "SETRANGE", "large", "1000000", "x");
         var clients = Enumerable.Range(0, 40).Select(_ => new TcpClient(master, 6379)).ToList();
-        var questions = Enumerable.Repeat("GET large\r\n"u8.ToArray(), 30).SelectMany(bytes => bytes).ToArray();
+
+        // To GET, Redis 8.8 replies with a reference that takes no memory.
+        var question = "GETRANGE large 1 -1\r\n"u8.ToArray();
+        var questions = Enumerable.Repeat(question, 30).SelectMany(bytes => bytes).ToArray();
         clients.ForEach(client => client.GetStream().Write(questions));
 
         await EventuallyAsync("they are disconnected", async () =>

@@ -40,6 +40,9 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
         await cluster.WaitUntilReadyAsync();
         var master = await AddressOfAsync(await PodAsync("master"));
         _writer = new BusyWriter(master, (int)((await AskMasterAsync()).MaxMemory / BusyWriter.BytesPerKey));
+
+        // Valkey 9.1.0 strands a paused pipeline that is longer than one read of 16 KiB (valkey #4531).
+        _writer.Pipeline = cluster.Image.Contains("valkey") ? 15 : _writer.Pipeline;
         Assert.Empty((await _writer.FillAsync()).Errors);
         Assert.True((await AskMasterAsync()).EvictedKeys > 0, "it is not full");
     }
@@ -76,6 +79,27 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
         var (missing, outdated) = _writer.Check();
         Assert.Equal(0, outdated);
         Assert.InRange(missing, 0, Math.Min(_evicted.Values.Sum(), _writer.Keys / 4));
+        return await writing;
+    }
+
+    /// <summary>Has the replica replaced under long pipelines, whatever becomes of them.</summary>
+    public async Task<BusyReport> ReplaceReplicaUnderLongPipelinesAsync()
+    {
+        using var stop = new CancellationTokenSource();
+        _writer.Pipeline = 100;
+        var writing = _writer.OverwriteAsync(Rate, stop.Token);
+        try
+        {
+            await KubectlAsync("delete", "pod", await PodAsync("replica"));
+            await WaitUntilReplacedAsync([]);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"long pipelines: {await writing}");
+        Assert.Equal(0, _writer.Check().Outdated);
         return await writing;
     }
 

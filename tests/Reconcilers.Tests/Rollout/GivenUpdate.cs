@@ -20,9 +20,13 @@ static class GivenUpdate
     /// <summary>The spec wants pods of 100 MiB.</summary>
     public static RedisClusterSpec LessMemory(RedisClusterSpec spec) => spec with { Resources = HundredMebibytes };
 
-    static V1ResourceRequirements HundredMebibytes => new()
+    public static RedisClusterSpec MoreMemory(RedisClusterSpec spec) => spec with { Resources = Limit("200Mi") };
+
+    static V1ResourceRequirements HundredMebibytes => Limit("100Mi");
+
+    static V1ResourceRequirements Limit(string memory) => new()
     {
-        Limits = new SortedDictionary<string, Quantity>(StringComparer.Ordinal) { ["memory"] = new("100Mi") },
+        Limits = new SortedDictionary<string, Quantity>(StringComparer.Ordinal) { ["memory"] = new(memory) },
     };
 
     /// <summary>More than 100 MiB.</summary>
@@ -38,6 +42,10 @@ static class GivenUpdate
                 Spec = pod.Pod.Spec! with
                 {
                     Containers = [new() { Name = "redis", Resources = HundredMebibytes }],
+                },
+                Status = pod.Pod.Status! with
+                {
+                    ContainerStatuses = [pod.Container! with { Resources = HundredMebibytes }],
                 },
             },
         });

@@ -95,6 +95,11 @@ public sealed class ReplaceOutdatedPodsTests
             NewImage(3).Rolled(0).NearsLimit("orders-0-0"),
             "refuses: NoMemoryForFork"
         },
+        {
+            "the update brings the memory that the master lacks",
+            NewImage(3, MoreMemory).Rolled(0).NearsLimit("orders-0-0"),
+            "raise the memory limit of orders-0-0 in place"
+        },
         { "of two replicas the last goes first", NewImage(3, replicas: 2).Rolled(0), Replaces("orders-0-2") },
         {
             "a replica that is not ready goes first",

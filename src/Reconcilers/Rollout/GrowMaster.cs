@@ -1,0 +1,67 @@
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>
+/// Gives a master the memory of the new template in place, so that it can fork for the replicas that an update
+/// replaces. The pod keeps its stamp, and is replaced in its turn.
+/// </summary>
+public sealed record GrowMaster(ObjectReference Pod, V1ResourceRequirements Resources) : IObjectStep
+{
+    const string Memory = "memory";
+
+    public string Description => $"raise the memory limit of {Pod} in place";
+
+    /// <summary>Null if the new limit does not suffice, cannot be had in place, or has been asked for.</summary>
+    public static GrowMaster? Find(Member master, V1PodTemplateSpec template)
+    {
+        var container = PodTemplates.RedisOf(new() { Spec = master.Pod.Pod.Spec });
+        var (present, wanted) = (container?.Resources, PodTemplates.RedisOf(template)?.Resources);
+        var limit = RedisConfig.MemoryLimit(wanted);
+        if (master.Pod.Container?.Resources is null
+            || container?.ResizePolicy?.Any(one => one.RestartPolicy == "RestartContainer") == true
+            || !(limit > RedisConfig.MemoryLimit(present))
+            || (ForkRoom.Of(master)!.Value with { Limit = (long)limit.Value }) is { CanFork: false })
+        {
+            return null;
+        }
+
+        // In a pod, a limit is also the request unless there is one.
+        var request = wanted!.Requests?.ContainsKey(Memory) == true ? wanted.Requests : wanted.Limits!;
+        return new(ObjectReference.Of(master.Pod.Pod), new()
+        {
+            Limits = WithMemory(present!.Limits, wanted.Limits!),
+            Requests = WithMemory(present.Requests, request),
+        });
+    }
+
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken) =>
+        await ResizePod.RequestAsync(api, Pod, Resources, cancellationToken) is { } failure
+            ? StepOutcome.Refused(
+                $"{Pod} lacks the memory to fork, and cannot be resized in place: {failure}. Add shards, or lower "
+                    + "spec.maxMemoryPercent",
+                "NoMemoryForFork")
+            : StepOutcome.Done("Resized", $"{Pod} gets its higher memory limit first, so that it can fork");
+
+    public void Project(ProjectedCluster cluster) => cluster.Change(Pod.Name, node =>
+        node.Pod = ResizePod.With(node.Pod, Resources) with
+        {
+            Status = node.Pod.Status! with
+            {
+                ContainerStatuses =
+                [
+                    .. from one in node.Pod.Status.ContainerStatuses ?? []
+                       select one.Name == ClusterNames.RedisContainer ? one with { Resources = Resources } : one,
+                ],
+            },
+        });
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Changes<V1Pod>(Pod.Name, "the resources", "spec.resources") with { Text = Description }];
+
+    static SortedDictionary<string, Quantity> WithMemory(
+        IReadOnlyDictionary<string, Quantity>? present, IReadOnlyDictionary<string, Quantity> wanted) =>
+        new(present?.ToDictionary() ?? [], StringComparer.Ordinal) { [Memory] = wanted[Memory] };
+}
