@@ -38,6 +38,10 @@ public sealed class CopyAttempts
     /// <summary>Whether a master's line is that of a replica, not of a reader, which still lacks its copy.</summary>
     static bool IsUnfinished(ReplicaInfo replica) => replica is { Port: not 0, State: not "online" };
 
+    /// <summary>Whether a copy that has failed is about to be tried again.</summary>
+    public bool IsRetryDue(ServerTrack master) => _ofReplicas > 0 && !master.Info.HasFork && IsAwaited(master.Info)
+        && master.AnsweredAt - _failedAt >= Delay - TimeSpan.FromSeconds(1);
+
     public void Follow(ServerTrack master, IReadOnlyList<ServerTrack> replicas)
     {
         var (info, now) = (master.Info, master.AnsweredAt!.Value);

@@ -77,6 +77,7 @@ public sealed class ShardPace
         [
             .. servers.Select(server => OfFork(server, master, cost))
                 .Concat(replicas.Select(replica => OfComingFork(replica, master, cost)))
+                .Append(OfRetry(master, cost))
                 .Append(OfBuffer(master, replicas, bufferLimit))
                 .OfType<Budget>()
                 .OrderBy(budget => budget.Leeway(Copies.Failures)),
@@ -125,6 +126,13 @@ public sealed class ShardPace
             IsExhausted = likely >= room && server.ForkWork >= 1 << 20,
         };
     }
+
+    /// <summary>At full speed, writes can use a small room up before the first look sees the fork.</summary>
+    Budget? OfRetry(ServerTrack master, double cost) =>
+        Copies.IsRetryDue(master) && ForkMemory.Of(master.Info, master.Limit) is { IsTight: true } memory
+            ? new(BudgetKind.Fork, master, memory.Room, Spent: 0, RateOf(master, cost), CopyTimeLeft(master)
+                + UsualTime(memory.Resident))
+            : null;
 
     /// <summary>The replica gets all writes of the copy's time at once when it forks. No pause helps then.</summary>
     Budget? OfComingFork(ServerTrack replica, ServerTrack master, double cost)

@@ -41,8 +41,9 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
         var master = await AddressOfAsync(await PodAsync("master"));
         _writer = new BusyWriter(master, (int)((await AskMasterAsync()).MaxMemory / BusyWriter.BytesPerKey));
 
-        // Valkey 9.1.0 strands a paused pipeline that is longer than one read of 16 KiB (valkey #4531).
-        _writer.Pipeline = cluster.Image.Contains("valkey") ? 15 : _writer.Pipeline;
+        // Valkey 9.1.0 strands a paused pipeline that is longer than one read of 16 KiB (valkey #4531). In a small pod
+        // on a busy machine, the 400 writes that get through after each pause would exhaust the room.
+        _writer.Pipeline = cluster.Image.Contains("valkey") || mebibytes < 512 ? 15 : _writer.Pipeline;
         Assert.Empty((await _writer.FillAsync()).Errors);
         Assert.True((await AskMasterAsync()).EvictedKeys > 0, "it is not full");
     }

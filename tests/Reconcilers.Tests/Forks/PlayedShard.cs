@@ -35,6 +35,9 @@ sealed class PlayedShard(long limit, long resident)
 
     public long BufferLimit { get; set; } = 1 << 30;
 
+    /// <summary>Whether the replica has asked for a copy, and waits for the fork.</summary>
+    public bool IsReplicaWaiting { get; set; }
+
     public bool IsReplicaInSync { get; set; } = true;
 
     public double Peak { get; private set; }
@@ -94,7 +97,7 @@ sealed class PlayedShard(long limit, long resident)
         master_repl_offset:{(long)(_writes * ValueBytes)}
         mem_clients_slaves:{(long)((_writes - _applied) * ValueBytes)}
         connected_slaves:1
-        slave0:ip=10.0.0.2,port=6379,state={(_fork is null ? "online" : "wait_bgsave")},offset=0,lag=0
+        slave0:ip=10.0.0.2,port=6379,state={(_fork is null && !IsReplicaWaiting ? "online" : "wait_bgsave")},offset=0,lag=0
         rdb_bgsave_in_progress:{(_fork is null ? 0 : 1)}
         rdb_current_bgsave_time_sec:{(long?)(_now - _fork?.At)?.TotalSeconds ?? -1}
         current_cow_size:{(long)_report.Copied}

@@ -109,6 +109,20 @@ public sealed class ShardPaceTests
     }
 
     [Fact]
+    public void After_a_failed_copy_writes_are_slowed_just_before_the_next_fork()
+    {
+        var shard = new PlayedShard(512 * Mega, 400 * Mega) { Rate = 20_000 };
+        Enumerable.Range(0, 3).ToList().ForEach(_ => shard.Copy(seconds: 1));
+        shard.IsReplicaWaiting = true;
+
+        shard.Run(10);
+        Assert.Equal(1, shard.Pace.Share);
+
+        shard.Run(4);
+        Assert.InRange(shard.Pace.Share, 0, 0.1);
+    }
+
+    [Fact]
     public void The_limits_that_messages_name_do_what_they_promise()
     {
         foreach (var resident in Enumerable.Range(1, 400).Select(step => step * step * Mega / 3))
