@@ -78,7 +78,9 @@ public sealed class TlsProbeTests
             await pod.AskAsync(ServerCommands.ConfigSet(shown.Directives));
         }
 
-        Assert.Equal((0, ""), await replica.RunAsync(ConfigMaps.ProbeScript, "readiness"));
+        // A replica connects anew when it hears that its master has another port.
+        await Eventually.HoldsAsync("the replica is ready", async () =>
+            await replica.RunAsync(ConfigMaps.ProbeScript, "readiness") is not (0, "") and var said ? $"{said}" : null);
         Assert.Equal((0, $"handover: {replica.Address} has the slots\n"), await master.HandOverAsync());
         Assert.True((await replica.MyselfAsync()).IsMaster);
     }

@@ -17,11 +17,11 @@ public sealed record GrowMaster(ObjectReference Pod, V1ResourceRequirements Reso
     /// <summary>Null if the new limit does not suffice, cannot be had in place, or has been asked for.</summary>
     public static GrowMaster? Find(Member master, V1PodTemplateSpec template)
     {
-        var container = PodTemplates.RedisOf(new() { Spec = master.Pod.Pod.Spec });
-        var (present, wanted) = (container?.Resources, PodTemplates.RedisOf(template)?.Resources);
+        var present = PodResize.ContainerOf(master.Pod)?.Resources;
+        var wanted = PodTemplates.RedisOf(template)?.Resources;
         var limit = RedisConfig.MemoryLimit(wanted);
         if (master.Pod.Container?.Resources is null
-            || container?.ResizePolicy?.Any(one => one.RestartPolicy == "RestartContainer") == true
+            || PodResize.WouldRestart(master.Pod)
             || !(limit > RedisConfig.MemoryLimit(present))
             || (ForkRoom.Of(master)!.Value with { Limit = (long)limit.Value }) is { CanFork: false })
         {

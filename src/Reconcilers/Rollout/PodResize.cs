@@ -63,8 +63,7 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
             _ when Drops(former.Requests, Wanted.Requests) => "a request is removed",
             _ when Wanted.Requests!.Except(former.Requests!).Any(entry => !Resizable.Contains(entry.Key)) =>
                 "more than processor and memory changes",
-            _ when ContainerOf(Pod)?.ResizePolicy?.Any(one => one.RestartPolicy == "RestartContainer") == true =>
-                "its resizePolicy would restart the server",
+            _ when WouldRestart(Pod) => "its resizePolicy would restart the server",
             { IsRequested: true } => null,
             _ when Lowered("cpu") < LeastCores => "a processor limit below 100m has to prove itself on a new pod",
             { Shrinks: true, Pod.Server: null } => "its server does not answer",
@@ -85,7 +84,10 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
         return Has(ContainerOf(pod)?.Resources, wanted, slack: 0) && Has(pod.Container?.Resources, wanted, 0.001m);
     }
 
-    static V1Container? ContainerOf(PodObservation pod) => PodTemplates.RedisOf(new() { Spec = pod.Pod.Spec });
+    public static bool WouldRestart(PodObservation pod) =>
+        ContainerOf(pod)?.ResizePolicy?.Any(one => one.RestartPolicy == "RestartContainer") == true;
+
+    public static V1Container? ContainerOf(PodObservation pod) => PodTemplates.RedisOf(new() { Spec = pod.Pod.Spec });
 
     static decimal? Amount(IReadOnlyDictionary<string, Quantity>? amounts, string name) =>
         amounts?.GetValueOrDefault(name).Amount is > 0 and var amount ? amount : null;
