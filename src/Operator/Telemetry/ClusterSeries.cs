@@ -50,7 +50,7 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         },
         Counter("handovers", "Masters that handed over to a replica.", cluster => cluster.MasterChanges[(int)MasterChange.Handover]),
         Counter("writes_paused", "Time for which masters paused writes to keep forks within their memory.", cluster =>
-            (long)cluster.Forks.Paused.TotalMilliseconds) with { Unit = "ms" },
+            (long)Math.Ceiling(cluster.Forks.Paused.TotalSeconds)) with { Unit = "s" },
         Counter("copies_given_up", "Forks that were ended to save their server.", cluster => cluster.Forks.GivenUp),
         ByShard("replication_lag", "What the slowest replica of a shard lacks.", shard => shard.Lag),
         ByShard("memory_used", "Memory that the master of a shard uses.", shard => shard.UsedMemory),

@@ -30,7 +30,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         Shards = [new(0) { Lag = 7, UsedMemory = 8, MemoryLimit = 9 }, new(1)],
         Moved = new MoveCounts(10, 11, 12),
         MasterChanges = [13, 14, 15, 16],
-        Forks = new([], TimeSpan.FromMilliseconds(24), 25),
+        Forks = new([], TimeSpan.FromSeconds(23.2), 25),
     };
 
     static readonly ClusterFigures Following = Figures with
@@ -69,7 +69,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
             $$"""follow_keys_left{{{Orders}}} 19""", $$"""follow_recopies_total{{{Orders}}} 21""",
             $$"""follow_phase{{{Orders}}} 0""", $$"""archive_lag_seconds{{{Orders}}} 23""",
             $$"""memory_skew_percent{{{Orders}}} 41""", $$"""load_skew_percent{{{Orders}}} 22""",
-            $$"""writes_paused_milliseconds_total{{{Orders}}} 24""", $$"""copies_given_up_total{{{Orders}}} 25""",
+            $$"""writes_paused_seconds_total{{{Orders}}} 24""", $$"""copies_given_up_total{{{Orders}}} 25""",
         ];
         Assert.Equal(expected.Select(line => $"slotwise_cluster_{line}").Order(StringComparer.Ordinal), (await ClusterLinesAsync()).Order(StringComparer.Ordinal));
     }
