@@ -205,7 +205,8 @@ may_replace_table() {
 # Writes nodes.conf.new from the annotation ID,EPOCH,SLOTS..., which the operator works out (LostTable.cs).
 write_given_table() {
     given=$(grep -sx '[0-9a-f]\{40\},[0-9]\{1,\}\(,[0-9][0-9-]*\)*' /etc/slotwise/pod/start-empty) || return 1
-    set -- $(echo "$given" | tr , ' ')
+    fields=$(echo "$given" | tr , ' ')
+    set -- $fields
     id=$1 epoch=$2
     shift 2
     printf '%s\n' "$id :0@0,,shard-id=$(make_id) myself,master - 0 0 $epoch connected${*:+ $*}" \
