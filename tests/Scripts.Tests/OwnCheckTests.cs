@@ -41,7 +41,7 @@ public sealed class OwnCheckTests
 
         var lines = ConfigMaps.Build(cluster).Data![ConfigMaps.ShardScript].TrimEnd().Split('\n');
 
-        Assert.All(lines, line => Assert.Matches("^[a-z_]+=[a-z0-9]+$", line));
+        Assert.All(lines, line => Assert.Matches("^([a-z_]+=[a-z0-9]+|export (JE_)?MALLOC_CONF=.*)$", line));
         Assert.Empty(released.Except(lines.Select(line => line.Split('=')[0])));
     }
 }

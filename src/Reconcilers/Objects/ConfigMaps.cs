@@ -115,6 +115,7 @@ public static class ConfigMaps
         node_mark={new NodeNames(NamespacedName.Of(cluster)).Mark}
         hostnames={(hostnames ? "yes" : "no")}
         {HandoverLimits.Script}
+        {MemoryDefaults.AllocatorScript}
 
         """);
 

@@ -5,6 +5,16 @@ public static class MemoryDefaults
 {
     public const string Clients = "maxmemory-clients";
 
+    /// <summary>
+    /// For shard.sh, which reaches the next server process of released pods too. jemalloc does not split a large freed
+    /// extent for a small request, and keeps its pages for 10 s. So a replica that flushes its keys for a full copy
+    /// would hold both, and be killed. The first variable is for a bundled jemalloc, the second for that of the system.
+    /// </summary>
+    public const string AllocatorScript = """
+        export JE_MALLOC_CONF="${JE_MALLOC_CONF:-lg_extent_max_active_fit:32}"
+        export MALLOC_CONF="${MALLOC_CONF:-lg_extent_max_active_fit:32}"
+        """;
+
     const string Compression = "rdbcompression";
     const string DisklessLoad = "repl-diskless-load";
 

@@ -97,6 +97,8 @@ data:
     reserved_seconds=25
     busy_seconds=15
     name_memory=35
+    export JE_MALLOC_CONF="${JE_MALLOC_CONF:-lg_extent_max_active_fit:32}"
+    export MALLOC_CONF="${MALLOC_CONF:-lg_extent_max_active_fit:32}"
   start.sh: as in Scripts/start.sh
   volume.sh: as in Scripts/volume.sh
 ---
