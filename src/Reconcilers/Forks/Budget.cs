@@ -10,6 +10,9 @@ public enum BudgetKind
 
     /// <summary>The master's buffer of writes for a copy, or for a replica that is behind.</summary>
     Buffer,
+
+    /// <summary>The writes that a server keeps from its append-only file while the disk syncs.</summary>
+    AofBuffer,
 }
 
 /// <summary>Memory that writes use up until some work has ended.</summary>

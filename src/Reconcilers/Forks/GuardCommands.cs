@@ -55,12 +55,20 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         await SendAsync(kills is [] ? [new("CLIENT", "KILL", "TYPE", "replica")] : kills);
     }
 
-    public async Task DropStrandedClientsAsync()
+    public async Task DropStrandedClientsAsync(TimeSpan silence)
     {
-        var list = (await SendAsync([new("CLIENT", "LIST", "TYPE", "normal")]))[0].AsText() ?? "";
-        if (StrandedClients.In(list).ToList() is [_, ..] ids)
+        try
         {
-            await SendAsync([.. ids.Select(id => new RedisCommand("CLIENT", "KILL", "ID", id))]);
+            await AskAsync();
+            var list = (await SendAsync([new("CLIENT", "LIST", "TYPE", "normal")]))[0].AsText() ?? "";
+            if (StrandedClients.In(list, silence).ToList() is [_, ..] ids)
+            {
+                await SendAsync([.. ids.Select(id => new RedisCommand("CLIENT", "KILL", "ID", id))]);
+            }
+        }
+        catch (Exception e) when (e is RedisException or FormatException)
+        {
+            // The server is down, or another has its address. The next sweep asks again.
         }
     }
 

@@ -6,17 +6,24 @@ namespace Slotwise.Reconcilers.Forks;
 /// <summary>What the guard of forks tells people: what it does, and how they can spare themselves that.</summary>
 static class GuardWords
 {
-    public static SlowedShard OfSlowed(int shard, Budget budget) => budget.Kind == BudgetKind.Buffer
-        ? new(
+    public static SlowedShard OfSlowed(int shard, Budget budget) => budget.Kind switch
+    {
+        BudgetKind.Buffer => new(
             shard,
             SlowCause.Buffer,
             $"writes to shard {shard} are slowed, so that the replication buffer of {budget.Server.Pod} does not "
-            + "overflow: raise spec.resources.limits.memory, or client-output-buffer-limit in spec.config")
-        : new(
+            + "overflow: raise spec.resources.limits.memory, or client-output-buffer-limit in spec.config"),
+        BudgetKind.AofBuffer => new(
+            shard,
+            SlowCause.Buffer,
+            $"writes to shard {shard} are slowed, so that {budget.Server.Pod} stays within its memory while writes "
+            + "wait for its disk: use faster volumes, or raise spec.resources.limits.memory"),
+        _ => new(
             shard,
             SlowCause.Fork,
             $"writes to shard {shard} are slowed, so that {budget.Server.Pod} stays within its memory while it forks: "
-            + Remedy(budget.Server));
+            + Remedy(budget.Server)),
+    };
 
     public static SlowedShard OfGivenUp(int shard, ServerTrack server) => new(
         shard,

@@ -102,7 +102,10 @@ public sealed class ServerTrack(string pod)
         // A master without a backlog counts no offsets. The offset of a replica leaps with a full copy.
         var bytes = info.IsReplica && !(info.IsMasterLinkUp && Info.IsMasterLinkUp) ? 0
             : Rise(info.Number("repl_backlog_active") == 1 ? "master_repl_offset" : "total_net_input_bytes");
-        var changes = Rise("rdb_changes_since_last_save") + Rise("evicted_keys") + Rise("expired_keys");
+
+        // What a server loads counts as changes too, and the server may fork right after the load.
+        var changes = Info.IsLoading ? 0
+            : Rise("rdb_changes_since_last_save") + Rise("evicted_keys") + Rise("expired_keys");
         return new Sample(at, last.Work + (changes * WorkPerChange) + bytes, last.Bytes + bytes);
 
         double Rise(string field) => Math.Max(0, info.Number(field) - Info.Number(field));

@@ -28,6 +28,7 @@ sealed class ShardGuard(
     readonly SortedDictionary<string, Watched> _servers = new(StringComparer.Ordinal);
     volatile GuardedShard? _shard = first;
     volatile TaskCompletionSource _news = new();
+    Task _sweep = Task.CompletedTask;
     Watched? _master;
     TimeSpan _pausedUntil;
     TimeSpan _troubledAt;
@@ -119,9 +120,10 @@ sealed class ShardGuard(
         var tracks = others.ConvertAll(other => other.Take());
         _pace.Advance(master.Track, tracks, shard.BufferLimit, shard.AwaitsReplica);
         await ActAsync(shard, master);
-        if (_stranded.TryBeginSweep(Now))
+        if (_sweep.IsCompleted && _stranded.TryBeginSweep(Now, info) is { } silence)
         {
-            await master.Commands.DropStrandedClientsAsync();
+            // A former master has such clients too. No server's answer may delay the next pause.
+            _sweep = Task.WhenAll(_servers.Values.Select(one => one.Commands.DropStrandedClientsAsync(silence)));
         }
 
         return _pace.Share < 1 ? TimeSpan.Zero : _pace.LookAgain;
@@ -187,7 +189,7 @@ sealed class ShardGuard(
         var info = await master.Commands.PaceAsync(_pausedUntil > began ? _pausedUntil - began : pause, open, pause);
         Paused += Now - began > open ? Now - began - open : TimeSpan.Zero;
         _pausedUntil = Now + pause;
-        _stranded.NotePause(info, _pausedUntil);
+        _stranded.NotePause(_pausedUntil);
         return info;
     }
 

@@ -42,6 +42,9 @@ public sealed class ShardPace
     /// <summary>An older answer says nothing about a replica.</summary>
     static readonly TimeSpan AnswerLasts = TimeSpan.FromSeconds(3);
 
+    /// <summary>After that time, a server writes its append-only file although the disk still syncs.</summary>
+    static readonly TimeSpan LongestAofDelay = TimeSpan.FromSeconds(2);
+
     static readonly TimeSpan CostLasts = TimeSpan.FromMinutes(10);
 
     /// <summary>The buffers for replicas, and for the slot migrations of Valkey and of Redis.</summary>
@@ -77,6 +80,7 @@ public sealed class ShardPace
         [
             .. servers.Select(server => OfFork(server, master, cost))
                 .Concat(replicas.Select(replica => OfComingFork(replica, master, cost)))
+                .Concat(servers.Select(server => OfAofBuffer(server, master)))
                 .Append(OfRetry(master, cost))
                 .Append(OfBuffer(master, replicas, bufferLimit))
                 .OfType<Budget>()
@@ -147,6 +151,19 @@ public sealed class ShardPace
         var spent = (long)((master.Work - copy.FirstWork) * cost);
         var timeLeft = CopyTimeLeft(master) + UsualTime(copy.Resident);
         return new(BudgetKind.ComingFork, replica, memory.Room, spent, RateOf(master, cost), timeLeft);
+    }
+
+    /// <summary>That buffer lies outside maxmemory. A fork's budget has it already.</summary>
+    static Budget? OfAofBuffer(ServerTrack server, ServerTrack master)
+    {
+        var spent = server.Info.Number("aof_buffer_length");
+        if (spent < 1 << 20 || server is not { ForkedWith: null, Limit: { } limit })
+        {
+            return null;
+        }
+
+        var room = new ForkMemory(server.Info.ResidentMemory - spent, limit).Room;
+        return new(BudgetKind.AofBuffer, server, room, spent, master.ByteRate, LongestAofDelay);
     }
 
     /// <summary>A buffer that overflows starts a full copy, and the next buffer would overflow too.</summary>

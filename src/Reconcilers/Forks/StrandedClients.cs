@@ -7,36 +7,39 @@ namespace Slotwise.Reconcilers.Forks;
 /// </summary>
 public sealed class StrandedClients
 {
-    /// <summary>Servers count whole seconds, so this is at least one.</summary>
-    const int LeastIdleSeconds = 2;
+    /// <summary>After the guard's own pauses. Servers count whole seconds, so this is at least one.</summary>
+    static readonly TimeSpan ShortSilence = TimeSpan.FromSeconds(2);
 
-    static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
+    /// <summary>Handovers, backups and migrations pause unseen. A client that sends slowly is spared then.</summary>
+    static readonly TimeSpan LongSilence = TimeSpan.FromSeconds(10);
+
+    static readonly TimeSpan SweepAfterPauses = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan RoutineSweep = TimeSpan.FromSeconds(30);
 
     TimeSpan _sweptAt;
-    TimeSpan _sweepUntil;
+    TimeSpan _hurryUntil;
 
     /// <summary>The ids of the clients in a CLIENT LIST that are not blocked, and whose input lies unread.</summary>
-    public static IEnumerable<string> In(string list) =>
+    public static IEnumerable<string> In(string list, TimeSpan silence) =>
         from line in list.Split('\n')
         let fields = line.Split(' ').Select(field => field.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1])
         where fields["flags"].Any(flags => !flags.Contains('b'))
             && fields["qbuf"].Any(bytes => bytes != "0")
-            && fields["idle"].Any(idle => int.TryParse(idle, out var seconds) && seconds >= LeastIdleSeconds)
+            && fields["idle"].Any(idle => int.TryParse(idle, out var seconds) && seconds >= silence.TotalSeconds)
         select fields["id"].First();
 
-    public void NotePause(RedisInfo master, TimeSpan until)
-    {
-        if (master.ValkeyVersion is ['9', '.', '0' or '1', '.', ..])
-        {
-            _sweepUntil = until + TimeSpan.FromSeconds(LeastIdleSeconds);
-        }
-    }
+    public void NotePause(TimeSpan until) => _hurryUntil = until + ShortSilence;
 
-    /// <summary>Whether to look for such clients now. The next look is due a second later.</summary>
-    public bool TryBeginSweep(TimeSpan now)
+    /// <summary>For how long a client must have been silent to be disconnected now; null if no sweep is due.</summary>
+    public TimeSpan? TryBeginSweep(TimeSpan now, RedisInfo master)
     {
-        var isDue = _sweptAt < _sweepUntil && now - _sweptAt >= Every;
-        _sweptAt = isDue ? now : _sweptAt;
-        return isDue;
+        var (every, silence) = _sweptAt < _hurryUntil ? (SweepAfterPauses, ShortSilence) : (RoutineSweep, LongSilence);
+        if (master.ValkeyVersion is not ['9', '.', '0' or '1', '.', ..] || now - _sweptAt < every)
+        {
+            return null;
+        }
+
+        _sweptAt = now;
+        return silence;
     }
 }

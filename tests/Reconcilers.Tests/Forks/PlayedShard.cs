@@ -15,6 +15,7 @@ sealed class PlayedShard(long limit, long resident)
     TimeSpan _now;
     double _writes;
     double _applied;
+    double? _stalledAt;
     int _forks;
     (TimeSpan At, double Writes, TimeSpan Lasts)? _fork;
     (TimeSpan At, double Copied) _report;
@@ -40,6 +41,9 @@ sealed class PlayedShard(long limit, long resident)
 
     public bool IsReplicaInSync { get; set; } = true;
 
+    /// <summary>What the master keeps from its append-only file.</summary>
+    public long AofBuffer => (long)((_writes - _stalledAt) * ValueBytes ?? 0);
+
     public double Peak { get; private set; }
 
     public double LongestLag { get; private set; }
@@ -64,6 +68,14 @@ sealed class PlayedShard(long limit, long resident)
         _fork = null;
     }
 
+    /// <summary>The disk syncs for 2 s, and the master writes no file meanwhile.</summary>
+    public void StallDisk()
+    {
+        _stalledAt = _writes;
+        Run(2);
+        _stalledAt = null;
+    }
+
     public void Run(double seconds)
     {
         for (var end = _now + TimeSpan.FromSeconds(seconds); _now < end;)
@@ -79,7 +91,7 @@ sealed class PlayedShard(long limit, long resident)
         _writes += Math.Max(Rate * time.TotalSeconds * Pace.Share, Pace.Share < 1 && Rate > 0 ? Waiting : 0);
         _applied = _fork is not null ? _applied : Math.Min(_writes, _applied + (ReplicaRate * time.TotalSeconds));
         _report = _now - _report.At >= TimeSpan.FromSeconds(4) ? (_now, Copied) : _report;
-        Peak = Math.Max(Peak, resident + Copied);
+        Peak = Math.Max(Peak, resident + Copied + AofBuffer);
         LongestLag = Math.Max(LongestLag, (_writes - _applied) * ValueBytes);
         _master.Add(_now, RedisInfo.Parse(MasterInfo()));
         _replica.Add(_now, RedisInfo.Parse(ReplicaInfo()), (long)(_writes * ValueBytes));
@@ -90,7 +102,8 @@ sealed class PlayedShard(long limit, long resident)
 
     string MasterInfo() => FormattableString.Invariant($"""
         role:master
-        used_memory:{resident}
+        used_memory:{resident + AofBuffer}
+        aof_buffer_length:{AofBuffer}
         total_forks:{_forks}
         rdb_changes_since_last_save:{(long)_writes}
         repl_backlog_active:1

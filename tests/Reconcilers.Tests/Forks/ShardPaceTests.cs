@@ -44,6 +44,20 @@ public sealed class ShardPaceTests
         Assert.False(shard.WasExhausted, why);
     }
 
+    [Theory]
+    [InlineData(512, true)]
+    [InlineData(4096, false)]
+    public void Writes_that_wait_for_a_slow_disk_stay_within_the_limit(int limit, bool isSlowed)
+    {
+        var shard = new PlayedShard(limit * Mega, limit * Mega * 65 / 100) { Rate = 120_000 };
+        shard.Run(3);
+
+        shard.StallDisk();
+
+        Assert.InRange(shard.Peak, 0, new ForkMemory(0, limit * Mega).Ceiling);
+        Assert.Equal(isSlowed, shard.LeastShare < 1);
+    }
+
     [Fact]
     public void Writes_to_a_few_keys_are_slowed_only_until_the_fork_has_shown_that_they_copy_little()
     {

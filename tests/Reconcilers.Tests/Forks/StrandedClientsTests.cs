@@ -17,19 +17,24 @@ public sealed class StrandedClientsTests
 
             """;
 
-        Assert.Equal(["1", "5"], StrandedClients.In(List));
+        Assert.Equal(["1", "5"], StrandedClients.In(List, silence: TimeSpan.FromSeconds(2)));
     }
 
     [Theory]
-    [InlineData("valkey_version:9.1.0", new[] { 1, 2, 3 })]
-    [InlineData("valkey_version:8.1.1", new int[0])]
-    [InlineData("redis_version:9.1.0", new int[0])]
-    public void Clients_are_looked_at_until_those_of_the_last_pause_show(string version, int[] seconds)
+    [InlineData("valkey_version:9.1.0", "1:2 2:2 3:2 33:10 63:10")]
+    [InlineData("valkey_version:8.1.1", "")]
+    [InlineData("redis_version:9.1.0", "")]
+    public void Sweeps_hurry_until_the_clients_of_the_last_pause_show(string version, string secondsAndSilences)
     {
         var clients = new StrandedClients();
 
-        clients.NotePause(RedisInfo.Parse(version), until: TimeSpan.FromSeconds(0.3));
+        clients.NotePause(until: TimeSpan.FromSeconds(0.3));
 
-        Assert.Equal(seconds, Enumerable.Range(0, 9).Where(at => clients.TryBeginSweep(TimeSpan.FromSeconds(at))));
+        var sweeps =
+            from at in Enumerable.Range(0, 70)
+            let silence = clients.TryBeginSweep(TimeSpan.FromSeconds(at), RedisInfo.Parse(version))
+            where silence is not null
+            select $"{at}:{silence.Value.TotalSeconds}";
+        Assert.Equal(secondsAndSilences, string.Join(' ', sweeps));
     }
 }
