@@ -201,9 +201,9 @@ bench-shards: setup ## one large cluster, on replayed answers (SHARDS=250)
 	@build/program.sh dist/program
 	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench shards $(or $(SHARDS),250)
 
-bench-moves: setup ## slot moves
+bench-moves: setup ## slot moves; PART=empty, keys, many, big, packing or jobs
 	@build/compile.sh bench/Bench
-	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench moves
+	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench moves $(PART)
 
 bench-growth: setup ## how the cost of moves grows
 	@build/compile.sh bench/Bench

@@ -121,7 +121,8 @@ switch (args)
             "usage: Bench backup|uploads|restore|import [once]|form|ready|scale|idle [pod]|footprint [one]|shards N"
             + "|copy [hex|text|link|link-packed|large]"
             + "|forward|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]]"
-            + "|moves [empty|keys|many|big|jobs [PRODUCT VERSION KEYS RUNS]]|outage [cut] [RUNS]|addresses|local|resp");
+            + "|moves [empty|keys|many|big|packing|jobs [PRODUCT VERSION KEYS RUNS]]"
+            + "|outage [cut] [RUNS]|addresses|local|resp");
         return 2;
 }
 

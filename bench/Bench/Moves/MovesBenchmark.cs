@@ -22,6 +22,7 @@ static class MovesBenchmark
         ("keys", KeysAsync),
         ("many", ManyKeysBenchmark.RunAsync),
         ("big", BigKeyAsync),
+        ("packing", PackingBenchmark.RunAsync),
         ("jobs", JobsBenchmark.RunAsync),
     ];
 

@@ -61,6 +61,23 @@ sealed class BusyWriter(string first, int keys, bool isText = false)
         let rows = Enumerable.Range(0, Pipeline).Select(_ => random.Next(Keys / Tags)).Distinct()
         select rows.Select(row => (row * Tags) + tag).ToArray());
 
+    /// <summary>The longest wait of a read. No pause holds a read, so the server itself stood still as long.</summary>
+    public Task<TimeSpan> TimeReadsAsync(CancellationToken stop) => Task.Factory.StartNew(
+        () =>
+        {
+            using var links = new Links();
+            var longest = TimeSpan.Zero;
+            while (!stop.WaitHandle.WaitOne(20))
+            {
+                var clock = Stopwatch.StartNew();
+                Send(links, [0], (key, to) => to.Write(Ascii($"EXISTS {NameOf(key)}\r\n")));
+                longest = clock.Elapsed > longest ? clock.Elapsed : longest;
+            }
+
+            return longest;
+        },
+        TaskCreationOptions.LongRunning);
+
     /// <summary>How many keys are gone, and how many have an older version than was acknowledged.</summary>
     public (int Missing, int Outdated) Check()
     {

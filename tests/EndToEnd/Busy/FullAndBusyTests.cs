@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Slotwise.EndToEnd.Backups;
 using Slotwise.EndToEnd.Clusters;
+using Slotwise.Redis;
 
 namespace Slotwise.EndToEnd.Busy;
 
@@ -46,6 +47,32 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
         await shard.UnderWritesAsync("scaling", () => shard.ScaleAsync(2));
 
         Assert.NotEmpty(shard.Slowed);
+    }
+
+    [Fact]
+    public async Task A_replica_that_replaces_the_keys_of_its_volume_reuses_their_memory()
+    {
+        var shard = await CreateAsync(Redis8, mebibytes: 512, hasVolumes: true);
+        await shard.FillAsync("");
+        var replica = await shard.PodAsync("replica");
+        var address = await shard.AddressOfAsync(replica);
+        shard.Rate = 100;
+
+        // Keys that were loaded from a base are freed in the order of their addresses, which gives one large extent.
+        await AwaitRewriteAsync();
+        await shard.Cluster.AskAsync(address, "BGREWRITEAOF");
+        await AwaitRewriteAsync();
+        await shard.UnderWritesAsync("restart of the replica", async () =>
+        {
+            await shard.KubectlAsync("delete", "pod", replica);
+            await shard.WaitUntilReplacedAsync([]);
+        });
+
+        var peak = await shard.KubectlAsync("exec", replica, "--", "grep", "VmHWM", "/proc/1/status");
+        Assert.InRange(int.Parse(string.Concat(peak.Where(char.IsDigit))) >> 10, 256, 345);
+
+        Task AwaitRewriteAsync() => EventuallyAsync("the replica has no fork", async () =>
+            RedisInfo.Parse(await shard.Cluster.AskAsync(address, "INFO")).HasFork ? "it has one" : null);
     }
 
     [Fact]
@@ -95,6 +122,29 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
         var report = await shard.ReplaceReplicaUnderLongPipelinesAsync();
 
         Assert.DoesNotContain(report.Errors, error => error.Contains("timed out"));
+    }
+
+    [Fact]
+    public async Task Neither_does_a_pipeline_that_the_pause_of_a_backup_or_a_handover_strands()
+    {
+        var shard = await CreateAsync(Valkey, mebibytes: 256);
+        await shard.Cluster.ApplyAsync(1, 0, "resources: {limits: {memory: 256Mi} }");
+        await shard.Cluster.WaitUntilReadyAsync();
+        var master = await shard.AddressOfAsync(await shard.PodAsync("master"));
+        using var client = new TcpClient(master, 6379) { NoDelay = true, ReceiveTimeout = 60_000 };
+        using var idle = new TcpClient(master, 6379) { ReceiveTimeout = 5000 };
+
+        await shard.Cluster.AskAsync(master, "CLIENT", "PAUSE", "2000", "WRITE");
+        client.GetStream().Write("*2\r\n$4\r\nINCR\r\n$1\r\na\r\n*2\r\n$4\r\nINCR\r\n"u8);
+        await Task.Delay(300);
+        client.GetStream().Write("$1\r\na\r\n"u8);
+
+        // A server with the fix answers both commands.
+        using var replies = new StreamReader(client.GetStream());
+        Assert.Equal(":1", replies.ReadLine());
+        Assert.Contains(replies.ReadLine(), new[] { null, ":2" });
+        idle.GetStream().Write("PING\r\n"u8);
+        Assert.Equal('+', idle.GetStream().ReadByte());
     }
 
     [Fact]

@@ -41,9 +41,9 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
         var master = await AddressOfAsync(await PodAsync("master"));
         _writer = new BusyWriter(master, (int)((await AskMasterAsync()).MaxMemory / BusyWriter.BytesPerKey));
 
-        // Valkey 9.1.0 strands a paused pipeline that is longer than one read of 16 KiB (valkey #4531). In a small pod
-        // on a busy machine, the 400 writes that get through after each pause would exhaust the room.
-        _writer.Pipeline = cluster.Image.Contains("valkey") || mebibytes < 512 ? 15 : _writer.Pipeline;
+        // Valkey 9.1.0 strands a paused pipeline that arrives in pieces (valkey #4531), and a new connection sends
+        // 14 kB at first. In a small pod on a busy machine, the 400 writes after each pause would exhaust the room.
+        _writer.Pipeline = cluster.Image.Contains("valkey") ? 12 : mebibytes < 512 ? 15 : _writer.Pipeline;
         Assert.Empty((await _writer.FillAsync()).Errors);
         Assert.True((await AskMasterAsync()).EvictedKeys > 0, "it is not full");
     }
@@ -55,6 +55,7 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
     {
         using var stop = new CancellationTokenSource();
         var writing = _writer.OverwriteAsync(Rate, stop.Token);
+        var reading = _writer.TimeReadsAsync(stop.Token);
         var acting = act();
         try
         {
@@ -69,7 +70,9 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
         finally
         {
             await stop.CancelAsync();
-            TestContext.Current.TestOutputHelper!.WriteLine($"{what}: {await writing}; {string.Join(' ', Slowed)}");
+            var read = $"longest read {(await reading).TotalSeconds:0.00} s";
+            TestContext.Current.TestOutputHelper!.WriteLine(
+                $"{what}: {await writing}; {read}; {string.Join(' ', Slowed)}");
         }
 
         await LookAsync();
