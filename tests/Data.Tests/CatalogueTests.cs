@@ -45,7 +45,7 @@ public sealed class CatalogueTests : IDisposable
         await LocalCluster.UntilAsync(
             () => Task.FromResult(DateTimeOffset.UtcNow.AddMilliseconds(-100).ToUnixTimeSeconds() > restored.CreatedAt));
         var exact = await _store.NewBackup(cluster, restored).RunAsync(default);
-        Assert.Equal(exact.Id, new BackupCatalogue(_store.Store, default).Find("latest").Id);
+        Assert.Equal(exact.Id, _store.FindLatest(new()).Backup!.Id);
         var ofOriginal = await _store.BackUpAsync(cluster);
         var inexact = await _store.NewBackup(cluster, restored).RunAsync(default);
         var manifest = Path.Combine(_store.Root, inexact.Id, Manifest.FileName);

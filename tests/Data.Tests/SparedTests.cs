@@ -107,7 +107,8 @@ public sealed class SparedTests : IDisposable
 
         await restore.RunAsync(default);
 
-        Assert.Matches($"only 3 keys, and the earlier {full.Id} has 1,000, and .* has 7$", restore.Fuller);
+        Assert.Matches(
+            $"only 3 keys, and the earlier {full.Id} has 1,000, and .* has 7$", restore.Chosen.PassedOver.Fuller);
     }
 
     static Manifest Describe(string shards, int hour) => new()

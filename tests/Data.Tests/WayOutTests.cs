@@ -102,9 +102,9 @@ public sealed class WayOutTests : IDisposable
         Assert.Equal([pinned.Id, full.Id, last.Id], _store.Ids);
         Assert.Equal([note], Directory.GetFiles($"{_store.Root}/{empty.Id}"));
 
-        var catalogue = new BackupCatalogue(_store.Store, default);
-        Assert.Equal(last.Id, catalogue.Find("latest", last.Cluster, "shop").Id);
-        Assert.Throws<TransferException>(() => catalogue.Find("latest", last.Cluster, "staging"));
+        var latest = new LatestRequest { Cluster = last.Cluster, Namespace = "shop", AcceptsEmpty = true };
+        Assert.Equal(last.Id, _store.FindLatest(latest).Backup!.Id);
+        Assert.Throws<TransferException>(() => _store.FindLatest(latest with { Namespace = "staging" }));
 
         File.Delete($"{_store.Root}/{pinned.Id}/{Manifest.FileName}");
         File.Delete($"{_store.Root}/{full.Id}/{full.Shards[0].File}");

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using Slotwise.Bench.Backups;
-using Slotwise.Data.History.Reading;
 using Slotwise.Data.Replays;
+using Slotwise.Data.Restores.Choosing;
 using Slotwise.Data.Tests;
 using Slotwise.Redis;
 
@@ -121,7 +121,7 @@ static class HistoryBenchmark
         {
             peers.Add(await ImportBenchmark.LoadAsync(folder, token));
             var time = Stopwatch.StartNew();
-            var moment = new HistoryCatalogue(store, token).Find(time: null);
+            var moment = new RestoreFinder(store, token).FindLatest(new() { TakesSeconds = true }).Moment!;
             IReplayHost[] hosts = [new ProcessHost(ImportBenchmark.Program)];
             using var replayed = moment.Replay(SlotSet.Full, ArchiverProcess.Key, hosts, new(), token);
             ours.Add(time.Elapsed);

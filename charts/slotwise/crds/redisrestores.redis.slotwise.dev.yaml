@@ -216,12 +216,12 @@ spec:
                         required:
                         - name
                   id:
-                    description: A backup in the store, as slotwise backup list shows it. Or latest, or before-loss for the last backup or archived second from before the cluster lost a shard's keys. These two skip the backups that restores have made.
+                    description: A backup in the store, as slotwise backup list shows it. Or latest, or before-loss for the last backup or archived second from before the cluster lost a shard's keys. These two skip what restores have replaced.
                     type: string
                     minLength: 1
                     maxLength: 100
                   time:
-                    description: A second of the history in the store, with its zone, such as 2027-01-12T09:41:07Z. Or latest for the newest second.
+                    description: A second of the history in the store, with its zone, such as 2027-01-12T09:41:07Z. Or latest for the newest second, or the latest backup if that is newer.
                     type: string
                     minLength: 1
                     maxLength: 40

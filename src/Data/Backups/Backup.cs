@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Slotwise.Data.Catalogue;
+using Slotwise.Data.Restores.Choosing;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Stores;
 
@@ -25,6 +26,11 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
 
     /// <summary>See <see cref="Manifest.BeforeRestore"/>.</summary>
     public string? BeforeRestore { get; init; }
+
+    /// <summary>The source of that restore, if it replaces all keys.</summary>
+    public ChosenSource? ReplacedBy { get; set; }
+
+    public DataOrigin? RestoredFrom { get; init; }
 
     /// <summary>Whether the cluster follows a source.</summary>
     public bool IsOfStandby { get; init; }
@@ -98,6 +104,8 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
             await cut.MakeAsync();
         }
 
+        var writes = await WriteDigest.AskAsync(cluster, token);
+
         // All at once: each fork lives until it is read, and gives up on a reader that stalls.
         Progress.Begin("copying");
         var copying = Workers.RunAsync([.. cut.Snapshots.Index()], int.MaxValue, CopyShard, token);
@@ -120,6 +128,9 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
             PauseMilliseconds = Math.Round(cut.LongestPause.TotalMilliseconds, 1),
             Encrypted = Key is not null,
             BeforeRestore = BeforeRestore,
+            RestoresTo = ReplacedBy?.FindWrittenAt(ns, owner.Name),
+            RestoredFrom = RestoredFrom,
+            Writes = writes,
             Shards = await copying,
         };
 

@@ -18,90 +18,32 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
 
     IEnumerable<Manifest> ReadAll(string start, Action<BackupId, TransferException> onBroken)
     {
-        foreach (var folder in Folders(start).Where(HasManifest))
+        foreach (var (id, manifest, damage) in Folders(start).Where(HasManifest).Select(TryRead))
         {
-            Manifest manifest;
-            try
+            if (manifest is not null)
             {
-                manifest = Read(folder.Key.ToString());
-                AssertWhole(manifest, folder);
+                yield return manifest;
             }
-            catch (TransferException error) when (error.Reason == Failure.BadFile || error.IsArchived)
+            else
             {
-                onBroken(folder.Key, error);
-                continue;
+                onBroken(id, damage!.Reason == Failure.BadFile || damage.IsArchived ? damage : throw damage);
             }
-
-            yield return manifest;
         }
     }
 
-    /// <summary>A broken latest backup is an error: only the user may settle for an older one.</summary>
-    /// <param name="cluster">Whose latest backup is meant; null if the store has those of one cluster.</param>
-    /// <param name="ns">The namespace of that cluster; null for any.</param>
-    public Manifest Find(string id, string? cluster = null, string? ns = null)
-    {
-        var start = id != Latest ? id : cluster is null ? "" : $"{cluster}-";
-        var newest = Folders(start).Where(HasManifest).Select(folder => folder.Key)
-            .Where(one => id == Latest ? one.Owner.Name == (cluster ?? one.Owner.Name) : one.ToString() == id)
-            .Reverse().DistinctBy(one => one.Owner)
-            .Where(one => ns is null || Read($"{one}").Namespace == ns)
-            .ToList();
-        if (newest.Count == 0)
-        {
-            throw new TransferException(
-                Failure.NoSuchBackup,
-                $"{store.Place} has no backup{(id == Latest ? "" : $" {id}")}"
-                + $"{(cluster is null ? "" : $" of {cluster}")}{(ns is null ? "" : $" in namespace {ns}")}: "
-                + "check the prefix, and see slotwise backup list");
-        }
+    public Manifest Find(string id) => Folders(id).Exists(folder => $"{folder.Key}" == id && HasManifest(folder))
+        ? Read(id)
+        : throw new TransferException(
+            Failure.NoSuchBackup, $"{store.Place} has no backup {id}: check the prefix, and see slotwise backup list");
 
-        var backup = Read($"{newest[0]}");
-
-        // Predecessors are no rivals. Nor is a terminal, which does not know the lineage of a restored cluster.
-        var isClear = newest.Skip(1).All(one =>
-            (newest[0].Owner.Follows(one) || ((one.IsPinned || newest[0].IsPinned)
-                && one.Owner with { Lineage = newest[0].Owner.Lineage } == newest[0].Owner))
-            && Read($"{one}").Namespace == backup.Namespace);
-        return isClear ? backup : throw new TransferException(
-            Failure.NoSuchBackup,
-            $"{store.Place} has backups of {newest.Count} clusters, so latest is ambiguous: name the cluster, or "
-            + $"an id. The latest ones are {string.Join(", ", newest.Take(5))}");
-    }
-
-    /// <summary>
-    /// Names the earlier backups of the same cluster, or of its predecessors, that are held or have over twice the
-    /// keys: the newest, and those that are much fuller again. Null if there is none.
-    /// </summary>
-    public string? WarnOfFuller(Manifest backup)
-    {
-        try
-        {
-            var earlier =
-                from one in List($"{backup.Cluster}-", onBroken: _ => { })
-                where one.Cluster == backup.Cluster && one.Namespace == backup.Namespace && one.TakenAt < backup.TakenAt
-                select (one.Id, one.Keys);
-            var named = new List<string>();
-            var most = backup.Keys;
-            foreach (var (id, keys) in earlier.Reverse())
-            {
-                if (Spared.IsSharpFall(keys, most) || (keys > most && backup.Spared?.Held.Contains(id) == true))
-                {
-                    named.Insert(0, $"the earlier {id} has {keys:N0}");
-                    most = keys;
-                }
-            }
-
-            return named is []
-                ? null
-                : string.Join(
-                    ", and ", named.Take(3).Prepend($"{backup.Id} has only {Plural.Grouped(backup.Keys, "key")}"));
-        }
-        catch (TransferException error) when (error.Reason == Failure.StoreRefused)
-        {
-            return $"it is unknown whether an earlier backup has more keys than {backup.Id} ({error.Message})";
-        }
-    }
+    /// <summary>All backups whose ids begin so, the oldest first. Their manifests lack the files' names.</summary>
+    internal List<ListedBackup> Survey(string start) =>
+    [
+        .. from listed in Folders(start).Where(HasManifest).Select(TryRead)
+           select listed.Manifest is { } one
+               ? listed with { Manifest = one with { Shards = [.. one.Shards.Select(Shorten)] } }
+               : listed,
+    ];
 
     /// <summary>
     /// The backups that retention counts. Broken ones do not count, as a later release may have written them. Nor do
@@ -169,6 +111,20 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
         }
     }
 
+    ListedBackup TryRead(IGrouping<BackupId, StoredFile> folder)
+    {
+        try
+        {
+            var manifest = Read(folder.Key.ToString());
+            AssertWhole(manifest, folder);
+            return new ListedBackup(folder.Key, manifest, Damage: null);
+        }
+        catch (TransferException error) when (!error.MayPass)
+        {
+            return new ListedBackup(folder.Key, Manifest: null, error);
+        }
+    }
+
     /// <summary>A week of history fills over a hundred pages. A listing for each first character avoids them.</summary>
     List<StoredFile> ListBesideHistory(string start)
     {
@@ -210,3 +166,6 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
         }
     }
 }
+
+/// <summary>A backup that has a manifest: that manifest, or why the backup cannot be used.</summary>
+sealed record ListedBackup(BackupId Id, Manifest? Manifest, TransferException? Damage);

@@ -29,6 +29,14 @@ public sealed record Manifest
     /// <summary>The RedisRestore that has made this backup, as the way to undo it.</summary>
     public string? BeforeRestore { get; init; }
 
+    /// <summary>The last write of that restore's source, if the restore goes back to this cluster's keys.</summary>
+    public DateTimeOffset? RestoresTo { get; init; }
+
+    public DataOrigin? RestoredFrom { get; init; }
+
+    /// <summary>The digest of the masters' write counters after the cut; null up to commit 7130f71f.</summary>
+    public string? Writes { get; init; }
+
     public required IReadOnlyList<ShardFile> Shards { get; init; }
 
     /// <summary>Null in a backup from a terminal, and in one of commit f3a98a99.</summary>

@@ -1,6 +1,7 @@
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.Replays;
 using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Choosing;
 using Slotwise.Data.Stores;
 using static Slotwise.Data.Files.FileOpener;
 
@@ -86,26 +87,11 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
 
     void AddLatest(IStore store)
     {
-        const string Remedy = "slotwise restore --time restores a second of a history";
-        var catalogue = new BackupCatalogue(store, token);
-        var history = new HistorySearch(new(store, key), token);
-        Manifest backup;
-        try
-        {
-            backup = LatestBackup.Find(catalogue, cluster: null);
-        }
-        catch (TransferException error) when (error.Reason == Failure.NoSuchBackup)
-        {
-            var hint = history.DescribeNewer(backup: null) is { } found ? $". Besides, {found}: {Remedy}" : "";
-            throw new TransferException(error.Reason, error.Message + hint);
-        }
-
-        _found.AddRange(RdbFile.AllOf(store, backup, key, token));
-        _warnings.Add(catalogue.WarnOfFuller(backup) ?? $"the latest backup is {backup.Id}");
-        if (history.DescribeNewer(backup) is { } newer)
-        {
-            _warnings.Add($"{newer}: {Remedy}");
-        }
+        var request = new LatestRequest();
+        var latest = new RestoreFinder(store, token).FindLatest(request);
+        _found.AddRange(RdbFile.AllOf(store, latest.Backup!, key, token));
+        var warnings = latest.PassedOver.Describe(request.SecondsRemedy);
+        _warnings.AddRange(warnings.DefaultIfEmpty($"the latest backup is {latest.Backup!.Id}"));
     }
 
     List<ListedFile> List(IStore store, string folder)

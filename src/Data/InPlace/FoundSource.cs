@@ -2,21 +2,19 @@ using Slotwise.Data.Catalogue;
 using Slotwise.Data.Files;
 using Slotwise.Data.History.Reading;
 using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Choosing;
 
 namespace Slotwise.Data.InPlace;
 
 /// <summary>A second, a backup, or else plain files.</summary>
-sealed class FoundSource(RestoreSource source) : IDisposable
+sealed class FoundSource(RestoreSource source, ChosenSource chosen) : IDisposable
 {
     ReplayedMoment? _replayed;
     InputFiles? _input;
 
-    public HistoryMoment? Moment { get; init; }
+    HistoryMoment? Moment => chosen.Moment;
 
-    public Manifest? Backup { get; init; }
-
-    /// <summary>Why the user may want another source.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
+    Manifest? Backup => chosen.Backup;
 
     /// <summary>The files that may have keys of the slots. They can be read until this object ends.</summary>
     public IReadOnlyList<RdbFile> Open(SlotSet slots, TransferProgress progress, CancellationToken token)
@@ -34,7 +32,7 @@ sealed class FoundSource(RestoreSource source) : IDisposable
 
     public CheckedSource Complete(CheckedFiles files)
     {
-        List<string> warnings = [.. Warnings];
+        List<string> warnings = [.. chosen.PassedOver.Describe(SourceSearch.SecondsRemedy)];
         warnings.AddRange(Backup is { Consistent: false } ? ["its shards are of different moments"] : []);
         warnings.AddRange(files.Keys == 0 ? ["the source has none of the chosen keys"] : []);
         var name = Moment?.Id ?? RestoreSource.NameOf(Backup, files);

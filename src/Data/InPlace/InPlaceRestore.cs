@@ -55,7 +55,8 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
     {
         var grant = await RetryAsync(() => _link.AwaitAsync(RestoreStage.Checking, onReplicas: false, token));
         var search = new SourceSearch(source, token) { Namespace = Namespace, Owner = Owner, LostAt = LostAt };
-        using var found = await RetryAsync(() => Task.FromResult(search.Find(grant.Source)));
+        var chosen = await RetryAsync(() => Task.FromResult(search.Find(grant.Source)));
+        using var found = new FoundSource(source, chosen);
         var opened = await RetryAsync(() => Task.FromResult(found.Open(Choice.Slots ?? SlotSet.Full, Progress, token)));
         var replacesAll = IsExact && ChosenKeys.AreAll(Choice);
         var content = found.Complete(await RetryAsync(() => NewImport().CheckAsync(opened, replacesAll, token)));
@@ -72,7 +73,8 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
         {
             await Workers.RetryAsync(check.AssertRoomAsync, Progress, token);
             Progress.Begin("making the pinned backup");
-            _link.Signal = _link.Signal with { UndoBackup = (await Undo!.RunAsync(token)).Id };
+            Undo!.ReplacedBy = replacesAll ? chosen : null;
+            _link.Signal = _link.Signal with { UndoBackup = (await Undo.RunAsync(token)).Id };
         }
 
         await AwaitAsync(RestoreStage.Writing);

@@ -1,7 +1,8 @@
 using System.IO.Hashing;
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.Files;
-using Slotwise.Data.History.Reading;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.Restores.Choosing;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Stores;
 
@@ -26,17 +27,11 @@ public sealed class Restore(Import import, RestoreSource origin)
     /// </summary>
     string? _begun;
 
-    /// <summary>The backup that the id has led to.</summary>
-    public Manifest? Found { get; private set; }
+    /// <summary>The digest of the masters' write counters after the last key.</summary>
+    string? _writes;
 
-    /// <summary>See <see cref="BackupCatalogue.WarnOfFuller"/>.</summary>
-    public string? Fuller { get; private set; }
-
-    /// <summary>The second that the time has led to.</summary>
-    public HistoryMoment? Moment { get; private set; }
-
-    /// <summary>See <see cref="HistorySearch.DescribeNewer"/>.</summary>
-    public string? NewerHistory { get; private set; }
+    /// <summary>What the id or the time has led to.</summary>
+    public ChosenSource Chosen { get; private set; } = ChosenSource.Files;
 
     /// <summary>The cluster's name, if it may stay empty where the store has no backup.</summary>
     public string? MayStartEmptyAs { get; init; }
@@ -48,6 +43,14 @@ public sealed class Restore(Import import, RestoreSource origin)
     string? Id => origin.Id;
 
     string? Cluster => origin.Cluster;
+
+    bool IsNamed => origin.Time is not null || Id is not (null or BackupCatalogue.Latest);
+
+    /// <summary>Null unless the keys came from an earlier cluster with this name and namespace.</summary>
+    public DataOrigin? FindOrigin(string ns, string name) =>
+        Chosen.FindWrittenAt(ns, name) is { } writtenAt && _writes is not null
+            ? new DataOrigin(Chosen.Moment?.Id ?? Chosen.Backup!.Id, writtenAt, IsNamed, _writes)
+            : null;
 
     /// <returns>Null if the cluster was left alone: it has keys of its own, or starts empty.</returns>
     public Task<ImportResult?> RunAsync(CancellationToken token) =>
@@ -61,24 +64,20 @@ public sealed class Restore(Import import, RestoreSource origin)
             return null;
         }
 
-        var half = hasKeys ? begun : null;
-        var history = new HistorySearch(origin, token);
-        Moment = FindMoment(history, half?.Split(WithChoice)[0]);
-        var id = Moment is null ? Id : null;
-        var backup = Found = id is null ? null : FindBackup(id, half, begun is null, token);
-        HasStartedEmpty = id is not null && backup is null;
-        if (HasStartedEmpty)
+        var chosen = Choose(hasKeys ? begun?.Split(WithChoice)[0] : null, isUntouched: begun is null, token);
+        HasStartedEmpty = chosen is null;
+        if (chosen is null)
         {
             return null;
         }
 
-        Fuller = backup is null ? null : new BackupCatalogue(Store, token).WarnOfFuller(backup);
-        NewerHistory = id == BackupCatalogue.Latest ? history.DescribeNewer(backup) : null;
+        Chosen = chosen;
+        var (backup, moment) = (chosen.Backup, chosen.Moment);
         using var input = new InputFiles(origin.Key, import.Progress, token);
-        using var replayed = Moment is null ? null : origin.Replay(Moment, SlotSet.Full, import.Progress, token);
+        using var replayed = moment is null ? null : origin.Replay(moment, SlotSet.Full, import.Progress, token);
         var opened = replayed?.Files ?? origin.Open(input, backup, token);
         var files = await import.CheckAsync(opened, isNewCluster: true, token);
-        var source = (Moment?.Id ?? RestoreSource.NameOf(backup, files)) + DescribeChoice();
+        var source = (moment?.Id ?? RestoreSource.NameOf(backup, files)) + DescribeChoice();
 
         // Again, as the check may have taken an hour.
         (hasKeys, begun) = await LookAsync(token);
@@ -90,13 +89,13 @@ public sealed class Restore(Import import, RestoreSource origin)
                 + "restore into a cluster of another name");
         }
 
-        _begun = origin.Time is not null || Id is not (null or BackupCatalogue.Latest) ? ById + source : source;
+        _begun = IsNamed ? ById + source : source;
         var result = await WriteAsync(files, new RestoreMark(_begun, 0, files.Keys, 0, files.Bytes, 0), token);
         var why = backup?.WhyInconsistent is { } cause ? $", as {cause}" : "";
         string?[] warnings =
         [
             backup is { Consistent: false } ? $"its shards are of different moments{why}" : null,
-            origin.WantsNewestSecond ? NewerHistory : null,
+            IsNamed ? null : chosen.PassedOver.Undone,
         ];
         return result with { Warnings = [.. result.Warnings, .. warnings.OfType<string>()] };
     }
@@ -109,95 +108,65 @@ public sealed class Restore(Import import, RestoreSource origin)
         return text == "0" ? "" : $"{WithChoice}{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
     }
 
-    /// <summary>Half a restore keeps its second, though the history grows and retention moves on.</summary>
-    HistoryMoment? FindMoment(HistorySearch history, string? half)
+    /// <summary>Half a restore keeps its source, though the store grows, unless the user asks for another.</summary>
+    /// <returns>Null if the cluster starts empty.</returns>
+    ChosenSource? Choose(string? half, bool isUntouched, CancellationToken token)
     {
-        var begun = half?.Replace(ById, "", StringComparison.Ordinal);
-        var isOfCluster = begun?.StartsWith(Cluster ?? "", StringComparison.Ordinal) == true;
+        var finder = new RestoreFinder(Store, token);
+        var request = new LatestRequest
+        {
+            TakesSeconds = origin.WantsNewestSecond,
+            Cluster = Cluster,
+            SecondsRemedy = "write time: latest in place of the id",
+        };
+        var begun = half?.Replace(ById, "", StringComparison.Ordinal) ?? "";
+        var second = HistoryNames.ParseMoment(begun);
+        var isOfCluster = (second?.Owner ?? BackupId.Parse(begun)?.Owner) is { } owner && request.Means(owner);
         if (origin.Time is { } time)
         {
-            var kept = isOfCluster ? history.FindById(begun) : null;
-            return kept is { Mix: null } && kept.At.ToUnixTimeSeconds() == time.ToUnixTimeSeconds()
-                ? kept
-                : history.FindAt(time);
+            return isOfCluster && second is { IsMixed: false } && second.Value.Second == time.ToUnixTimeSeconds()
+                ? finder.FindById(begun)
+                : finder.FindAt(time, Cluster);
         }
 
-        if (!origin.WantsNewestSecond || (isOfCluster && begun == half))
+        return Id switch
         {
-            return history.FindById(origin.WantsNewestSecond ? begun : Id);
-        }
-
-        // On its first day, a cluster would get the keys of its neighbour in the store.
-        var newest = history.FindNewest();
-        return newest is null || Cluster is not null || newest.Cluster == (MayStartEmptyAs ?? newest.Cluster)
-            ? newest
-            : throw new TransferException(
-                Failure.NoSuchBackup,
-                $"{Store.Place} has only the history of {newest.Cluster}: set spec.restoreFrom.cluster to "
-                + $"{newest.Cluster} to restore it, or to {MayStartEmptyAs} to start empty");
+            null => ChosenSource.Files,
+            not BackupCatalogue.Latest => finder.Review(Id),
+            _ when isOfCluster && begun == half && (second is null || request.TakesSeconds) => finder.Review(begun),
+            _ => FindLatest(finder, request, isUntouched, token),
+        };
     }
 
-    string HintAtHistory(CancellationToken token) => new HistorySearch(origin, token).DescribeNewer(null) is { } newer
-        && !origin.WantsNewestSecond
-        ? $". Or write time: latest in place of the id, as {newer}"
-        : "";
-
-    /// <summary>Half a restore keeps the backup that was the latest, unless the user asks for another.</summary>
-    /// <returns>Null if the cluster starts empty.</returns>
-    Manifest? FindBackup(string id, string? half, bool isUntouched, CancellationToken token)
+    ChosenSource? FindLatest(RestoreFinder finder, LatestRequest request, bool isUntouched, CancellationToken token)
     {
-        var catalogue = new BackupCatalogue(Store, token);
-        var begun = half?.Split(WithChoice)[0] ?? "";
-        return id != BackupCatalogue.Latest ? catalogue.Find(id)
-            : BackupId.Parse(begun)?.Owner.Name is { } name && name == (Cluster ?? name) ? catalogue.Find(begun)
-            : isUntouched && MayStartEmptyAs is not null ? FindLatestIfAny(catalogue, token)
-            : FindLatest(catalogue, isUntouched, token);
-    }
-
-    Manifest FindLatest(BackupCatalogue catalogue, bool isUntouched, CancellationToken token)
-    {
+        ChosenSource latest;
         try
         {
-            return LatestBackup.Find(catalogue, Cluster);
+            latest = finder.FindLatest(request);
         }
         catch (TransferException error) when (error.Reason == Failure.NoSuchBackup && isUntouched)
         {
-            var hint = LatestBackup.FindTrace(Store, Cluster, token) is null
-                ? $". For a first install, set {StartEmpty}: true"
-                : HintAtHistory(token);
-            throw new TransferException(error.Reason, error.Message + hint, error);
-        }
-    }
-
-    Manifest? FindLatestIfAny(BackupCatalogue catalogue, CancellationToken token)
-    {
-        // The cluster's own backups count too, as the other name may be mistyped.
-        var trace = LatestBackup.FindTrace(Store, Cluster, token)
-            ?? LatestBackup.FindTrace(Store, MayStartEmptyAs, token);
-        if (trace is null)
-        {
-            return null;
-        }
-
-        Manifest latest;
-        try
-        {
-            latest = LatestBackup.Find(catalogue, Cluster);
-        }
-        catch (TransferException error) when (error.Reason == Failure.NoSuchBackup)
-        {
-            throw new TransferException(
-                error.Reason,
-                $"{error.Message}. The store is not empty, as it has {trace}: to start empty all the same, remove "
-                + $"spec.restoreFrom{HintAtHistory(token)}",
-                error);
+            // The cluster's own backups count too, as the other name may be mistyped.
+            var trace = StoreTraces.Find(Store, Cluster, token)
+                ?? (MayStartEmptyAs is null ? null : StoreTraces.Find(Store, MayStartEmptyAs, token));
+            var hint = (MayStartEmptyAs, trace) switch
+            {
+                (null, null) => $". For a first install, set {StartEmpty}: true",
+                (null, _) => "",
+                (_, null) => null,
+                _ => $". The store is not empty, as it has {trace}: to start empty all the same, remove "
+                    + "spec.restoreFrom",
+            };
+            return hint is null ? null : throw new TransferException(error.Reason, error.Message + hint, error);
         }
 
         // On its first day, a cluster would get the keys of its neighbour in the store.
-        return latest.Cluster == (Cluster ?? MayStartEmptyAs) ? latest : throw new TransferException(
+        var name = latest.Point!.Owner.Name;
+        return Cluster is not null || name == (MayStartEmptyAs ?? name) ? latest : throw new TransferException(
             Failure.NoSuchBackup,
-            $"{Store.Place} has only backups of {latest.Cluster}: set spec.restoreFrom.cluster to {latest.Cluster} to "
-            + $"restore those, or to {MayStartEmptyAs} to start empty");
+            $"{Store.Place} has only {(latest.Moment is null ? "backups" : "the history")} of {name}: set "
+            + $"spec.restoreFrom.cluster to {name} to restore its keys, or to {MayStartEmptyAs} to start empty");
     }
 
     /// <summary>Whether there are keys, and the source of a restore that has begun.</summary>
@@ -231,6 +200,7 @@ public sealed class Restore(Import import, RestoreSource origin)
             await shard.Master.RunAsync(RestoreMark.Remove, token);
         }
 
+        _writes = await WriteDigest.AskAsync(cluster, token);
         return result;
     }
 }

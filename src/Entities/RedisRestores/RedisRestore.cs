@@ -85,14 +85,14 @@ public sealed record RedisRestoreSource
 
     /// <summary>
     /// A backup in the store, as slotwise backup list shows it. Or latest, or before-loss for the last backup or
-    /// archived second from before the cluster lost a shard's keys. These two skip the backups that restores have made.
+    /// archived second from before the cluster lost a shard's keys. These two skip what restores have replaced.
     /// </summary>
     [StringLength(100, MinimumLength = 1)]
     public string? Id { get; init; }
 
     /// <summary>
     /// A second of the history in the store, with its zone, such as 2027-01-12T09:41:07Z. Or latest for the newest
-    /// second.
+    /// second, or the latest backup if that is newer.
     /// </summary>
     [StringLength(40, MinimumLength = 1)]
     public string? Time { get; init; }

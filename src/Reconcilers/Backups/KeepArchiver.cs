@@ -32,6 +32,7 @@ public static class KeepArchiver
             Days = view.Spec.Backup!.Continuous!.Days,
             IsOfStandby = servers.IsStandby,
             LostAt = LossNote.Of(seen.CredentialsSecret)?.At,
+            RestoredFrom = servers.RestoredFrom,
             Released = BackupJob.ReleasedBy(seen.Cluster),
         };
         var identity = JobSecret.IdentityOf(seen.Cluster, JobSecret.Find(seen.Key.Name, seen.Objects.Secrets));

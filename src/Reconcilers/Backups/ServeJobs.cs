@@ -63,6 +63,7 @@ public static class ServeJobs
             [.. present.UnionBy(pods, pod => pod.Name).OrderBy(pod => pod.Name, StringComparer.Ordinal)])
         {
             IsStandby = WriteState.Of(view).Now.Stage == FollowStage.Following,
+            RestoredFrom = RestoreState.Of(view).Result?.Origin,
             LackCpuRequest = view.Spec.Resources.Requests?.ContainsKey("cpu") != true
                 && view.Spec.Resources.Limits?.ContainsKey("cpu") != true,
         };

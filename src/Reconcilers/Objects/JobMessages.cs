@@ -112,8 +112,11 @@ public sealed record JobReport(string Reason, string Message)
     /// <summary>Of a restore: says that an earlier backup has many more keys.</summary>
     public string? Fuller { get; init; }
 
-    /// <summary>Of a restore of the latest backup: says that the history has later writes.</summary>
+    /// <summary>Of a restore: names writes in the store that the restored keys lack.</summary>
     public string? NewerHistory { get; init; }
+
+    /// <summary>Of a restore. The cluster's backups and its history get it.</summary>
+    public DataOrigin? Origin { get; init; }
 
     /// <summary>
     /// The RedisBackup that has this note. A copy of its manifest under another name is a new backup.
@@ -190,6 +193,8 @@ public sealed record JobServers(int Port, RedisTls? Tls, IReadOnlyList<JobServer
     public bool IsStandby { get; init; }
 
     public bool LackCpuRequest { get; init; }
+
+    public DataOrigin? RestoredFrom { get; init; }
 }
 
 public sealed record JobServer(string Name, long? MemoryLimit);

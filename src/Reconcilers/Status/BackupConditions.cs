@@ -90,6 +90,9 @@ public static class BackupConditions
             : "To delete them and restore instead, check the backup with slotwise backup verify, then run "
                 + $"kubectl delete rediscluster {name} -n {ns}{claims}, and apply the manifest again{password}");
         var why = restore.Result?.Reason == "KeysFound" ? "its PVCs held keys already" : "it is not new";
+        var naming = "naming the right id in spec.restoreFrom"
+            + (source.Time is null ? "" : " in place of the time")
+            + (source.StartEmptyIfNoBackup == true ? ", without startEmptyIfNoBackup" : "");
         return restore.Result switch
         {
             // Such a manifest is meant for the next disaster.
@@ -97,9 +100,13 @@ public static class BackupConditions
             not { Reason: JobReport.Restored } =>
                 new("RestoreSkipped", $"the cluster was not restored, as {why}", remedy),
             { Fuller: { } fuller } when source.Id is null or "latest" =>
-                new("FullerBackup", fuller, $"{remedy}, naming the right backup in spec.restoreFrom"),
-            { NewerHistory: { } newer } when source.Id == "latest" =>
-                new("NewerHistory", newer, $"{remedy}, with time: latest in place of the id"),
+                new("FullerBackup", fuller, $"{remedy}, {naming}"),
+            { NewerHistory: { } newer } when source.Id == "latest" => new(
+                "NewerHistory",
+                newer,
+                $"{remedy}, with time: latest in place of the id. If clients have written since, do so {naming}"),
+            { NewerHistory: { } newer } when source.Time == "latest" =>
+                new("NewerHistory", newer, $"{remedy}, {naming}"),
             _ => null,
         };
     }

@@ -18,6 +18,9 @@ public sealed record ArchiveOrders
 
     /// <summary>The ids of the <see cref="HistoryHold"/>s that the user has released.</summary>
     public IReadOnlyList<string>? Released { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DataOrigin? RestoredFrom { get; init; }
 }
 
 /// <summary>What an archiver says of itself.</summary>

@@ -1,4 +1,5 @@
 using Slotwise.Data.Catalogue;
+using Slotwise.Data.Restores.Choosing;
 using Slotwise.Data.Stores;
 using Slotwise.Data.Streams;
 using Slotwise.Kubernetes.Client;
@@ -51,14 +52,20 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
     public Manifest FindBackup(string? given, CancellationToken token)
     {
         var id = ChooseId(given) ?? Named?.RestoredId ?? BackupCatalogue.Latest;
-        var catalogue = new BackupCatalogue(Store, token);
-        var backup = catalogue.Find(id, Named?.Owner, id == BackupCatalogue.Latest ? Named?.OwnerNamespace : null);
-        if (id == BackupCatalogue.Latest && catalogue.WarnOfFuller(backup) is { } warning)
+        if (id != BackupCatalogue.Latest)
+        {
+            return new BackupCatalogue(Store, token).Find(id);
+        }
+
+        LatestRequest request =
+            new() { Cluster = Named?.Owner, Namespace = Named?.OwnerNamespace, AcceptsEmpty = true };
+        var latest = new RestoreFinder(Store, token).FindLatest(request);
+        foreach (var warning in latest.PassedOver.Describe(request.SecondsRemedy))
         {
             Console.Error.WriteLine($"Warning: {warning}.");
         }
 
-        return backup;
+        return latest.Backup!;
     }
 
     /// <summary>The key of the command line, or else that of the store's Secret.</summary>

@@ -16,6 +16,9 @@ sealed record HistoryListing(
 {
     public HistoryMix? Mixed { get; init; }
 
+    /// <summary>Of the last whole second.</summary>
+    public long Keys { get; init; }
+
     /// <summary>A RedisBackup stands for one backup, and has no history.</summary>
     public static HistoryListing[] Read(
         BackupSource source, Action<TransferException> onBroken, CancellationToken token) =>
@@ -33,6 +36,7 @@ sealed record HistoryListing(
             .. Held.Select(one => (one.At, $"held   {Show(one.At)}: {Plural.Grouped(one.Keys, "key")} as {one.Id}")),
         ];
         var texts = lines.OrderBy(line => line.At).Select(line => line.Text).DefaultIfEmpty("no second yet");
+        texts = Ranges is [] ? texts : texts.Append($"keys   {Keys:N0} in the last second");
         texts = Mixed is null ? texts : texts.Append($"latest {Show(Mixed.At)}: {Mixed.Describe()}");
         return string.Join("\n  ", texts.Prepend($"History {Id} in {Namespace}{(Encrypted ? ", encrypted" : "")}"));
     }
@@ -43,6 +47,7 @@ sealed record HistoryListing(
         return new(history.Id, history.Owner.Name, history.Namespace, history.Encrypted, ranges, gaps, flushes, held)
         {
             Mixed = history.Outline.Mixed,
+            Keys = history.NewestKeys,
         };
     }
 

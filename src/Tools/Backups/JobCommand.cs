@@ -94,6 +94,7 @@ static class JobCommand
             Orders = orders,
             PinsItself = task.IsPinned,
             IsOfStandby = ReadServers().IsStandby,
+            RestoredFrom = ReadServers().RestoredFrom,
         };
         backup.Warnings.AddRange(task.Remark is null ? [] : [task.Remark]);
 
@@ -163,9 +164,9 @@ static class JobCommand
             return new(JobReport.StartedEmpty, $"{store.Place} had no backup{whose}, so the cluster started empty");
         }
 
-        var found = restore.Moment is { } moment
+        var found = restore.Chosen.Moment is { } moment
             ? $"{moment.Cluster} at {HistoryTime.Format(moment.At)}"
-            : restore.Found?.Id ?? "the files";
+            : restore.Chosen.Backup?.Id ?? "the files";
 
         // The operator starts no Job on keys without a mark, and no client can write. So an earlier pod wrote those.
         return result is not null
@@ -173,8 +174,9 @@ static class JobCommand
                 JobReport.Restored,
                 $"{found}: {TransferOptions.Describe(result, "restored")}")
             {
-                Fuller = restore.Fuller,
-                NewerHistory = restore.NewerHistory,
+                Fuller = restore.Chosen.PassedOver.Fuller,
+                NewerHistory = restore.Chosen.PassedOver.Newer,
+                Origin = restore.FindOrigin(task.Namespace, task.Cluster),
             }
             : new JobReport(JobReport.Restored, "a pod finished the restore, but its figures and warnings are unknown");
     }

@@ -124,7 +124,7 @@ public sealed class MockBucketTests : IDisposable
     {
         _amazon.Answer = _ => Reply(200, "<html><body>Sign in</body></html>");
 
-        var error = Assert.Throws<TransferException>(() => new BackupCatalogue(Open(), default).Find("latest"));
+        var error = Assert.Throws<TransferException>(() => new RestoreFinder(Open(), default).FindLatest(new()));
 
         Assert.Equal(Failure.StoreUnavailable, error.Reason);
     }

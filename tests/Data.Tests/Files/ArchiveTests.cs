@@ -53,8 +53,8 @@ public sealed class ArchiveTests : FilesTest
         using var server = new StoreServer(kind);
         await server.StartAsync();
         Store.Store = server.Open();
-        Assert.Null(LatestBackup.FindTrace(Store.Store, null, default));
-        Assert.Throws<TransferException>(() => LatestBackup.FindTrace(server.Open("missing"), null, default));
+        Assert.Null(StoreTraces.Find(Store.Store, null, default));
+        Assert.Throws<TransferException>(() => StoreTraces.Find(server.Open("missing"), null, default));
         PutData();
         await ShellAsync("tar czf data.tgz data");
         foreach (var path in Directory.GetFiles(Store.Root, "*", SearchOption.AllDirectories))

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using Slotwise.Data.Backups;
+using Slotwise.Data.History.Reading;
 using Slotwise.Data.Rdb;
 using Slotwise.Data.Stores;
 using Slotwise.Data.Streams;
@@ -20,6 +21,8 @@ sealed class TestStore : IDisposable
 
     public List<string> Ids => [.. new BackupCatalogue(Store, default).List("", _ => { }).Select(backup => backup.Id)];
 
+    public HistoryMoment NewestSecond => FindLatest(new() { TakesSeconds = true }).Moment!;
+
     public static async Task FailsAsync(Failure reason, string words, Task work)
     {
         var error = await Assert.ThrowsAsync<TransferException>(() => work);
@@ -32,6 +35,8 @@ sealed class TestStore : IDisposable
         byte[] body = [.. "REDIS0012"u8, .. records, 255];
         return [.. body, .. BitConverter.GetBytes(Crc64.HashToUInt64(RdbInput.Crc, body))];
     }
+
+    public ChosenSource FindLatest(LatestRequest request) => new RestoreFinder(Store, default).FindLatest(request);
 
     public Backup NewBackup(LocalCluster cluster, BackupOwner? owner = null, bool isPinned = false) =>
         new(cluster.ListAsync, Store, "shop", owner ?? Owner) { Key = Key, IsPinned = isPinned };

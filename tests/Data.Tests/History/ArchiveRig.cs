@@ -77,7 +77,8 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
     }
 
     /// <summary>The names of a second's keys in order, as often as its files have them.</summary>
-    public List<string> ReadKeys(DateTimeOffset? time, SlotSet? slots = null) => ReadKeys(Catalogue.Find(time), slots);
+    public List<string> ReadKeys(DateTimeOffset? time, SlotSet? slots = null) =>
+        ReadKeys(time is null ? Files.NewestSecond : Catalogue.Find(time.Value), slots);
 
     public List<string> ReadKeys(HistoryMoment moment, SlotSet? slots = null)
     {

@@ -23,7 +23,7 @@ public sealed class ArchiverTests
 
         Assert.Equal("1", (await rig.Cluster.InfoAsync(0))["total_forks"]);
         Assert.Single(rig.Outline.Held);
-        Assert.Contains("has no keys", Assert.Throws<TransferException>(() => rig.Catalogue.Find(null)).Message);
+        Assert.Contains("has no keys", Assert.Throws<TransferException>(() => rig.Files.NewestSecond).Message);
         await rig.RestoreAsync(Assert.Single(rig.Outline.Flushes).Before!.Value, rig.Cluster);
         Assert.Equal(contents, await Contents.DescribeAsync(rig.Cluster.Masters));
     }

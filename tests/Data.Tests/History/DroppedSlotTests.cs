@@ -101,7 +101,7 @@ public sealed class DroppedSlotTests
     public async Task A_move_and_a_failover_alone_need_no_new_base_for_the_target()
     {
         await using var rig = await StartWithHistoryAsync();
-        var first = rig.Catalogue.Find(time: null).Second.Shards[0].Base;
+        var first = rig.Files.NewestSecond.Second.Shards[0].Base;
 
         await MoveAsync(rig, to: 0, SlotSet.FromRange(16_000, 16_099));
         var archiver = rig.Start();
@@ -115,7 +115,7 @@ public sealed class DroppedSlotTests
     public async Task The_source_of_a_move_gets_one_base_from_its_replica_and_none_for_a_later_failover()
     {
         await using var rig = await StartWithHistoryAsync();
-        var first = rig.Catalogue.Find(time: null).Second.Shards[0].Base;
+        var first = rig.Files.NewestSecond.Second.Shards[0].Base;
         var next = first;
 
         await MoveAsync(rig, to: 1, SlotSet.FromRange(3250, 3349));

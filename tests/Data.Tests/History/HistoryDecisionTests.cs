@@ -129,14 +129,18 @@ public sealed class HistoryDecisionTests
         var time = HistoryTime.Of(160);
 
         Assert.Equal(old, new MomentChoice([old, recreated], recreated.Owner, null).ChooseAt(time, time).History);
-        Assert.Equal(recreated, new MomentChoice([old, recreated], null, null).ChooseNewest().History);
+        Assert.Equal(recreated.Owner, Choose(old, recreated).Point.Owner);
+        Assert.Contains($"{old.Id} at", Choose(old, recreated).PassedOver.Fuller);
         Assert.Equal(old, new MomentChoice([old, rival], old.Owner, null).ChooseAt(time, time).History);
         Assert.Contains(rival.Id, Refuse(old, rival));
         Assert.Contains("has no keys", Refuse(old, recreated with { NewestKeys = 0 }));
-        Assert.Contains("namespace other", Refuse(old, recreated with { Namespace = "other" }));
+        Assert.Contains("other/orders", Refuse(old, recreated with { Namespace = "other" }));
 
-        static string Refuse(params List<ClusterHistory> all) =>
-            Assert.Throws<TransferException>(() => new MomentChoice(all, null, null).ChooseNewest()).Message;
+        static RestoreChoice Choose(params ClusterHistory[] all) =>
+            RestoreChoice.Choose(new() { TakesSeconds = true }, new("store", [], all));
+
+        static string Refuse(params ClusterHistory[] all) =>
+            Assert.Throws<TransferException>(() => Choose(all)).Message;
     }
 
     [Fact]

@@ -81,8 +81,8 @@ public sealed class HistorySettingTests
 
         Assert.Equal(["kept", "new"], rig.ReadKeys(await archiver.AwaitSecondAsync()));
         Assert.Contains(rig.Outline.Gaps, gap => gap.From > before && gap.Cause.Contains("no master answered"));
-        var search = new HistorySearch(new(rig.Files.Store, null), default) { Owner = TestStore.Owner };
-        Assert.Equal(["kept", "lost"], rig.ReadKeys(search.FindBefore(lostAt, backupAt: null)!.At));
+        var beforeLoss = rig.Files.FindLatest(new() { TakesSeconds = true, Owner = TestStore.Owner, LostAt = lostAt });
+        Assert.Equal(["kept", "lost"], rig.ReadKeys(beforeLoss.Moment!));
     }
 
     [Fact(Explicit = true)]

@@ -82,7 +82,7 @@ public sealed class StoredHistoryTests : IDisposable
     [InlineData("changed")]
     public void Each_missing_or_damaged_file_is_refused(string harm)
     {
-        var end = Outline.ArchivedUntil;
+        var end = Outline.ArchivedUntil!.Value;
         foreach (var file in _files.Store.List("_history.", default))
         {
             var path = Path.Combine(_files.Root, file.Name);
@@ -107,7 +107,7 @@ public sealed class StoredHistoryTests : IDisposable
         var known = HistoryTime.Format(Outline.Ranges[0].To);
         _files.Store.Delete(segments[^2], default);
 
-        var error = Assert.Throws<TransferException>(() => Catalogue.Find(time: null));
+        var error = Assert.Throws<TransferException>(() => _files.NewestSecond);
 
         Assert.Contains("is missing", error.Message);
         Assert.EndsWith(known, error.Message);
@@ -130,9 +130,9 @@ public sealed class StoredHistoryTests : IDisposable
         Assert.All(_files.Store.List("", default), file => Assert.Null(BackupId.Parse(file.Name)));
         Assert.Empty(_files.Store.List("orders-", default));
         Assert.Empty(_files.Ids);
-        Assert.NotNull(LatestBackup.FindTrace(_files.Store, "orders", default));
-        Assert.NotNull(LatestBackup.FindTrace(_files.Store, cluster: null, default));
-        Assert.Null(LatestBackup.FindTrace(_files.Store, "cart", default));
+        Assert.NotNull(StoreTraces.Find(_files.Store, "orders", default));
+        Assert.NotNull(StoreTraces.Find(_files.Store, cluster: null, default));
+        Assert.Null(StoreTraces.Find(_files.Store, "cart", default));
         using var input = new InputFiles(Key, new(), default);
         Assert.Contains("restore a time", Assert.Throws<TransferException>(() => input.Add(_files.Store, "")).Message);
     }

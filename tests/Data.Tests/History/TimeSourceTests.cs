@@ -26,10 +26,10 @@ public sealed class TimeSourceTests
         await CountAsync(rig, archiver);
         await archiver.StopAsync();
 
-        Assert.Contains("is older than the history", (await RestoreAsync(byId, "1")).NewerHistory);
+        Assert.Contains("is older than the history", (await RestoreAsync(byId, "1")).Chosen.PassedOver.Newer);
         Assert.Contains("is older than the history", WarnOfImport());
-        Assert.Null((await RestoreAsync(newest, "2")).NewerHistory);
-        var early = (await RestoreAsync(rig.Source with { Time = first }, "1")).Moment!;
+        Assert.Null((await RestoreAsync(newest, "2")).Chosen.PassedOver.Newer);
+        var early = (await RestoreAsync(rig.Source with { Time = first }, "1")).Chosen.Moment!;
         await AssertRefusedAsync(rig.Source with { Time = first.AddDays(1) }, "in the future");
         await AssertRefusedAsync(rig.Source with { Time = first.AddDays(-1) }, "use the nearest time");
 
@@ -41,7 +41,7 @@ public sealed class TimeSourceTests
 
         await rig.Cluster.RunAsync("INCR", "count");
         await rig.Files.BackUpAsync(rig.Cluster);
-        Assert.Null((await RestoreAsync(newest, "3")).Moment);
+        Assert.Null((await RestoreAsync(newest, "3")).Chosen.Moment);
         Assert.DoesNotContain("history", WarnOfImport());
         await rig.Files.NewBackup(rig.Cluster, TestStore.Owner with { Name = "carts" }).RunAsync(default);
         await AssertRefusedAsync(newest, "latest is ambiguous");
@@ -79,6 +79,9 @@ public sealed class TimeSourceTests
 
         await RestoreAsync(new(rig.Cluster, rig.Files) { Source = latest, LostAt = second.AddSeconds(2) }, "2");
         await RestoreAsync(new(rig.Cluster, rig.Files) { Source = rig.Source with { Time = first } }, "1");
+        Assert.Contains("has replaced", Assert.Throws<TransferException>(() => rig.Files.FindLatest(new())).Message);
+        await rig.Files.BackUpAsync(rig.Cluster);
+        await archiver.AwaitSecondAsync();
         var preview = await RestoreAsync(new(rig.Cluster, rig.Files) { Source = latest, IsExact = false }, "1");
 
         Assert.Contains("name a time", preview.Warning);

@@ -56,7 +56,9 @@ public sealed class InPlaceTests : InPlaceTest
         Assert.Equal("- new new old old -", await ValuesAsync());
         var emptySlot = new KeyChoice(null, null) { Slots = SlotSet.Of(1) };
         var nothing = await RestoreAsync(new(cluster, Store) { IsExact = false, Choice = emptySlot });
-        Assert.Equal(["the source has none of the chosen keys"], nothing.Warnings);
+        Assert.Matches(
+            @"^\S+-pinned .* a restore has replaced; the source has none of the chosen keys$",
+            string.Join("; ", nothing.Warnings));
 
         async Task<string> ValuesAsync()
         {

@@ -28,6 +28,7 @@ public sealed class ArchiverTests
     [Theory]
     [InlineData("2027-01-12T09:41:07Z", "2027-01-12T09:41:07Z")]
     [InlineData("2027-01-12 10:41:07.5+01:00", "2027-01-12T09:41:07Z")]
+    [InlineData("2027-01-12 09:41:07 UTC", "2027-01-12T09:41:07Z")]
     [InlineData("2027-01-12T09:41:07", "has no time zone")]
     [InlineData("2027-01-12", "is no time")]
     [InlineData("2027-02-30T09:41:07Z", "is no time")]

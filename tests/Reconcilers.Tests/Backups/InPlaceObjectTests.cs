@@ -30,6 +30,17 @@ public sealed class InPlaceObjectTests
         Spec = new() { Cluster = "orders", From = new() { Id = "latest" } },
     };
 
+    /// <summary>With another hash, an upgrade would repeat finished restores, and bring deleted keys back.</summary>
+    [Fact]
+    public void A_spec_has_the_hash_that_commit_7130f71f_has_stored()
+    {
+        var from = new RedisRestoreSource { Store = Own, Time = "2027-01-12T09:41:07Z" };
+        var full = Restore with { Spec = Restore.Spec with { From = from } };
+
+        Assert.Equal("3224967288dc159b", RestoreRun.OrderOf(Restore));
+        Assert.Equal("a12767b47b57128a", RestoreRun.OrderOf(full));
+    }
+
     [Theory]
     [InlineData("backups", "/store")]
     [InlineData("other", "/store /undo-store")]

@@ -129,7 +129,9 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
     /// <summary>Always under a new name, as a request that has failed may still arrive.</summary>
     void Write(HistoryIndex index, CancellationToken token)
     {
-        var kept = HistoryRetention.Apply(index, context.Owner, context.Orders());
+        var orders = context.Orders();
+        index = index with { RestoredFrom = orders.RestoredFrom ?? index.RestoredFrom };
+        var kept = HistoryRetention.Apply(index, context.Owner, orders);
         var name = HistoryNames.OfIndex(context.Owner, index.Run, ++_number);
         context.Store.Put(name, HistoryDocument.Pack(kept, HistoryFormatJson.Default.HistoryIndex), token);
         Index = kept;

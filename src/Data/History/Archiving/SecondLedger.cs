@@ -171,7 +171,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
 
         lock (_lock)
         {
-            _offered.Add(new ArchivedSecond(one.Round.Second, earlier.Run, recipes));
+            _offered.Add(new ArchivedSecond(one.Round.Second, earlier.Run, recipes) { Writes = one.Round.Writes });
             _newest = one.Round.Second;
             _parts = _newest > _sawRestoreAt ? MixedMoment.Split(_offered[^1]) : [];
             return true;

@@ -37,6 +37,8 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
 
     public ArchivedSecond? Newest { get; init; }
 
+    public DataOrigin? RestoredFrom { get; init; }
+
     public IReadOnlyList<StreamChain> Chains { get; init; } = [];
 
     /// <summary>Those of the segment <see cref="Last"/>.</summary>
@@ -85,6 +87,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
         Flushes = JoinFlushes(other.Flushes),
         Held = HistoryRetention.Limit(Held.Concat(other.Held)),
         KeptFrom = Math.Max(KeptFrom, other.KeptFrom),
+        RestoredFrom = RestoredFrom ?? other.RestoredFrom,
         Newest = Newest is null || other.Newest?.Second > Newest.Second ? other.Newest : Newest,
     });
 

@@ -20,6 +20,9 @@ sealed record SegmentNotes(
 
 sealed record ArchivedSecond(long Second, string Run, IReadOnlyList<ShardRecipe> Shards)
 {
+    /// <summary>See <see cref="Servers.WriteDigest"/>; null up to commit 7130f71f.</summary>
+    public string? Writes { get; init; }
+
     /// <summary>A mixed moment may have a shard twice.</summary>
     public long CountKeys() => Shards.DistinctBy(shard => shard.Cut.Stream).Sum(shard => shard.Cut.Keys);
 }

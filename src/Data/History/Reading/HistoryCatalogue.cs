@@ -31,11 +31,11 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
             cluster is null || cluster == owner.Name || cluster == HistoryNames.IdOf(owner);
     }
 
-    /// <param name="time">Null for the newest keys there are.</param>
+    /// <summary>It never settles for a nearby second.</summary>
     /// <param name="cluster">A name or a history's id; null if the store has the history of one cluster.</param>
     /// <param name="ns">The namespace of that cluster; null for any.</param>
     /// <param name="own">The cluster that is meant if it has that second.</param>
-    public HistoryMoment Find(DateTimeOffset? time, string? cluster = null, string? ns = null, BackupOwner? own = null)
+    public HistoryMoment Find(DateTimeOffset time, string? cluster = null, string? ns = null, BackupOwner? own = null)
     {
         TransferException? damage = null;
         var histories = List(cluster, error => damage ??= error, time)
@@ -51,10 +51,8 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
         }
 
         var choice = new MomentChoice(histories, own, damage) { FindMixed = FindMixed };
-        var (chosen, at) = time is { } wanted ? choice.ChooseAt(wanted, DateTimeOffset.UtcNow) : choice.ChooseNewest();
-        return time is null && chosen.Mixed is { } mixed
-            ? Open(chosen, mixed)
-            : Open(chosen, at.ToUnixTimeSeconds(), run: null);
+        var (chosen, at) = choice.ChooseAt(time, DateTimeOffset.UtcNow);
+        return Open(chosen, at.ToUnixTimeSeconds(), run: null);
     }
 
     /// <summary>A restore that has begun goes on as long as its files are there, whatever retention offers.</summary>
@@ -77,6 +75,9 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
         new(HistoryNames.IdOf(owner), index.Namespace, owner, index.KeyCheck is not null, index.Outline(owner))
         {
             NewestKeys = index.Newest?.CountKeys() ?? 0,
+            NewestId = index.Newest is { } newest ? HistoryNames.OfMoment(owner, newest.Second, newest.Run) : null,
+            NewestWrites = index.Newest?.Writes,
+            RestoredFrom = index.RestoredFrom,
             Mixed = index.FindMixed(),
             Spans = index.Spans,
         };
@@ -106,7 +107,13 @@ public sealed record ClusterHistory(
     string Id, string Namespace, BackupOwner Owner, bool Encrypted, HistoryOutline Outline)
 {
     /// <summary>Of the last whole second.</summary>
-    internal long NewestKeys { get; init; }
+    public long NewestKeys { get; init; }
+
+    public DataOrigin? RestoredFrom { get; init; }
+
+    internal string? NewestId { get; init; }
+
+    internal string? NewestWrites { get; init; }
 
     internal MixedMoment? Mixed { get; init; }
 

@@ -36,6 +36,8 @@ public sealed class HistoryMoment
     /// <summary>Null for a whole second.</summary>
     public HistoryMix? Mix { get; internal init; }
 
+    internal ClusterHistory History => _history;
+
     internal ArchivedSecond Second { get; }
 
     /// <summary>Replays the shards that had the slots, one after the other. The result needs no store.</summary>

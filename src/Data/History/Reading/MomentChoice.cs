@@ -16,38 +16,10 @@ sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, Tran
     {
         var second = HistoryTime.Of(time.ToUnixTimeSeconds());
         var ours = histories.Find(history => history.Owner == own);
-        var line = ours is not null && Has(ours) ? [ours] : FindLine(ours);
+        var line = ours is not null && Has(ours) ? [ours] : FindLine(histories, ours);
         return line.FindLast(Has) is { } found ? (found, second) : throw Refuse(line, second, now);
 
         bool Has(ClusterHistory history) => history.Spans.Any(span => span.Contains(time.ToUnixTimeSeconds()));
-    }
-
-    public (ClusterHistory History, DateTimeOffset At) ChooseNewest()
-    {
-        var line = FindLine(histories.Find(history => history.Owner == own));
-        var newest = line[^1];
-        var at = EndOf(newest);
-        if (damage is not null)
-        {
-            throw new TransferException(
-                damage.Reason, $"{damage.Message}. The newest time that is known is {HistoryTime.Format(at)}");
-        }
-
-        var keys = newest.Mixed?.Join().CountKeys() ?? newest.NewestKeys;
-        if (newest.Mixed is { EndsEmpty: true } && keys < newest.NewestKeys)
-        {
-            throw new TransferException(
-                Failure.NoSuchBackup,
-                $"the shards that were archived after {HistoryTime.Format(at)} have lost all keys since: name a time");
-        }
-
-        var fuller = line.SelectMany(history => history.Outline.Held.Select(held => (held.At, held.Keys)))
-            .Concat(line.Select(history => (At: EndOf(history), Keys: history.NewestKeys)))
-            .MaxBy(one => one.Keys);
-        return keys > 0 || fuller.Keys == 0 ? (newest, at) : throw new TransferException(
-            Failure.NoSuchBackup,
-            $"the newest time, {HistoryTime.Format(at)}, has no keys, and {HistoryTime.Format(fuller.At)} has "
-            + $"{fuller.Keys:N0}: name a time");
     }
 
     static DateTimeOffset EndOf(ClusterHistory history) => history.Outline.ArchivedUntil!.Value;
@@ -58,7 +30,7 @@ sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, Tran
         && EndOf(earlier) < later.Outline.Ranges[0].From;
 
     /// <summary>A cluster after the earlier ones of its name. Those that ran side by side are rivals.</summary>
-    List<ClusterHistory> FindLine(ClusterHistory? ours)
+    public static List<ClusterHistory> FindLine(List<ClusterHistory> histories, ClusterHistory? ours)
     {
         var line = ours is null ? histories : [.. histories.Where(history => Precedes(history, ours)), ours];
         return line.Zip(line.Skip(1), Precedes).All(follows => follows) ? line

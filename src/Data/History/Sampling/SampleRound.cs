@@ -22,6 +22,8 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
 
     public bool HasHalfRestore => Masters.Any(master => master.HasHalfRestore);
 
+    public string Writes => WriteDigest.Of(Masters.Where(one => !one.Node.Slots.IsEmpty).Select(one => one.Info));
+
     /// <summary>Null if <see cref="ListCuts"/> has every key.</summary>
     public string? FindFlaw() => Veto
         ?? (HasHalfRestore ? "a restore was under way"

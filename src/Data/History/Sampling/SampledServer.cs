@@ -6,11 +6,12 @@ namespace Slotwise.Data.History.Sampling;
 sealed class SampledServer(IPorts ports, CancellationToken token) : IDisposable
 {
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
-    static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication", "keyspace");
+    static readonly RedisCommand<RedisInfo> Info =
+        ServerCommands.Info("server", "persistence", "replication", "keyspace");
 
     /// <summary>For <see cref="ServerSample.Account"/>.</summary>
     static readonly RedisCommand InfoWithCalls =
-        ServerCommands.Info("server", "replication", "keyspace", "commandstats");
+        ServerCommands.Info("server", "persistence", "replication", "keyspace", "commandstats");
 
     /// <summary>Finds slotwise_restore and slotwise_restoring.</summary>
     static readonly RedisCommand Marks = new("FUNCTION", "LIST", "LIBRARYNAME", "slotwise_restor[ei]*");

@@ -7,7 +7,9 @@ public static class RestoreTime
 {
     public const string Latest = "latest";
 
-    static readonly string[] Formats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
+    /// <summary>The last one is that of the operator's messages, with T for each space.</summary>
+    static readonly string[] Formats =
+        ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz", "yyyy-MM-dd'T'HH:mm:ss'TUTC'"];
 
     /// <summary>Null for <see cref="Latest"/>, and for a text with a mistake.</summary>
     public static DateTimeOffset? Parse(string text) => DateTimeOffset.TryParseExact(

@@ -1,0 +1,30 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Reading;
+
+namespace Slotwise.Data.Restores.Choosing;
+
+/// <summary>A backup, a second, or else plain files.</summary>
+public sealed record ChosenSource
+{
+    public static ChosenSource Files { get; } = new();
+
+    public Manifest? Backup { get; private init; }
+
+    public HistoryMoment? Moment { get; private init; }
+
+    public PassedOver PassedOver { get; private init; } = PassedOver.Nothing;
+
+    /// <summary>Null for files.</summary>
+    internal RestorePoint? Point { get; private init; }
+
+    internal static ChosenSource Of(Manifest backup) => new() { Backup = backup, Point = RestorePoint.Of(backup) };
+
+    internal static ChosenSource Of(HistoryMoment moment) => new() { Moment = moment, Point = RestorePoint.Of(moment) };
+
+    internal ChosenSource With(RestoreChoice choice) =>
+        this with { Point = choice.Point, PassedOver = choice.PassedOver };
+
+    /// <summary>The time of its last write; null unless it is of a cluster with this name and namespace.</summary>
+    internal DateTimeOffset? FindWrittenAt(string ns, string name) =>
+        Point is { } point && point.Namespace == ns && point.Owner.Name == name ? point.WrittenAt : null;
+}

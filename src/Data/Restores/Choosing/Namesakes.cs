@@ -1,0 +1,60 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Reading;
+
+namespace Slotwise.Data.Restores.Choosing;
+
+/// <summary>
+/// A cluster continues the earlier ones of its name and namespace. Clusters that ran side by side are rivals, and only
+/// the user can choose between them.
+/// </summary>
+static class Namesakes
+{
+    /// <summary>Leaves out the rivals of a running cluster that has a history.</summary>
+    public static StoreContents WithoutRivalsOf(BackupOwner own, StoreContents store) =>
+        store.Histories.FirstOrDefault(history => history.Owner == own) is { } ours
+            ? store with
+            {
+                Histories = MomentChoice.FindLine([.. store.Histories], ours),
+                Backups = [.. store.Backups.Where(one => AreOne(one.Id.Owner, own) || own.Follows(one.Id))],
+            }
+            : store;
+
+    /// <summary>A terminal does not know the lineage of a restored cluster.</summary>
+    public static bool AreOne(BackupOwner one, BackupOwner other) =>
+        one.Name == other.Name && one.CreatedAt == other.CreatedAt;
+
+    public static void RefuseSeveralNames(StoreContents store)
+    {
+        var clusters = store.Histories.Select(one => $"{one.Namespace}/{one.Owner.Name}")
+            .Union(store.Manifests.Select(one => $"{one.Namespace}/{one.Cluster}"))
+            .ToList();
+        if (clusters.Count > 1)
+        {
+            throw new TransferException(
+                Failure.NoSuchBackup,
+                $"{store.Place} has {string.Join(", ", clusters.Take(5))}, so latest is ambiguous: "
+                + "set cluster to a name, or to a history's id from slotwise backup list");
+        }
+    }
+
+    public static void RefuseRivalBackups(StoreContents store)
+    {
+        var newest = store.Backups.Reverse().DistinctBy(one => one.Id.Owner).ToList();
+        if (!newest.Skip(1).All(one => Continues(newest[0], one)))
+        {
+            throw new TransferException(
+                Failure.NoSuchBackup,
+                $"{store.Place} has backups of {newest.Count} clusters, so latest is ambiguous: name the cluster, or "
+                + $"an id. The latest ones are {string.Join(", ", newest.Take(5).Select(one => one.Id))}");
+        }
+    }
+
+    public static void RefuseRivalHistories(StoreContents store) =>
+        MomentChoice.FindLine([.. store.Histories], ours: null);
+
+    static bool Continues(ListedBackup later, ListedBackup earlier) =>
+        (later.Id.Owner.Follows(earlier.Id)
+            || ((later.Id.IsPinned || earlier.Id.IsPinned) && AreOne(later.Id.Owner, earlier.Id.Owner)))
+        && (later.Manifest is null || earlier.Manifest is null
+            || later.Manifest.Namespace == earlier.Manifest.Namespace);
+}

@@ -1,0 +1,93 @@
+using Slotwise.Data.Catalogue;
+
+namespace Slotwise.Data.Restores.Choosing;
+
+/// <summary>Names the backups and seconds that the user may have wanted instead. Each is null if none is.</summary>
+/// <param name="Fuller">Earlier ones that have over twice the keys, or that are held and have more.</param>
+/// <param name="Newer">One with writes that the chosen keys lack.</param>
+/// <param name="Undone">The same, where a restore has replaced those writes on purpose.</param>
+public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
+{
+    const int MostFuller = 3;
+
+    public static PassedOver Nothing { get; } = new(null, null, null);
+
+    /// <param name="secondsRemedy">How the user can ask for a second.</param>
+    public IEnumerable<string> Describe(string secondsRemedy) =>
+        new[] { Fuller, Newer is null ? null : $"{Newer}: {secondsRemedy}", Undone }.OfType<string>();
+
+    internal static PassedOver Of(
+        RestorePoint chosen, List<RestorePoint> points, Timeline timeline, StoreContents store)
+    {
+        var others = points.FindAll(point => $"{point}" != $"{chosen}");
+        var createdAt = HistoryTime.Of(chosen.Owner.CreatedAt);
+        var lacked = others.Where(point => point.WrittenAt > chosen.WrittenAt || WasLeftBehind(point))
+            .OrderBy(point => point.WrittenAt)
+            .ToLookup(point => timeline.IsUndone(point.At));
+        return new PassedOver(
+            DescribeFuller(chosen, others) ?? DescribeRefused(chosen, store),
+            lacked[false].LastOrDefault() is { } newer ? DescribeNewer(chosen, newer)
+                : store.HistoryDamage is { } why ? $"it is unknown whether a history has later writes ({why.Message})"
+                : null,
+            lacked[true].LastOrDefault() is { } undone
+                ? $"{undone} has writes until {HistoryTime.Format(undone.WrittenAt)}, which a restore has replaced"
+                : null);
+
+        // The cluster was restored from older keys than its predecessor had, and has had writes of its own since.
+        bool WasLeftBehind(RestorePoint point) =>
+            point.At <= createdAt && point.WrittenAt > chosen.Origin?.WrittenAt
+            && (chosen.Origin.WasNamed || !timeline.IsUndone(createdAt));
+    }
+
+    internal static PassedOver OfRefusal(RestorePoint chosen, TransferException refusal) => Nothing with
+    {
+        Fuller = $"it is unknown whether an earlier backup has more keys than {chosen} ({refusal.Message})",
+    };
+
+    internal static string DescribeEnd(RestorePoint second)
+    {
+        var mix = second.Mixed is { } mixed ? $", in which {mixed.Describe(second.Owner).Describe()}" : "";
+        var id = second.Id is null ? "" : $" (the id {second.Id}{mix})";
+        return $"which has writes until {HistoryTime.Format(second.WrittenAt)}{id}";
+    }
+
+    static string DescribeNewer(RestorePoint chosen, RestorePoint newer)
+    {
+        var other = newer.IsSecond
+            ? $"the history, {DescribeEnd(newer)}"
+            : $"{newer}, which has writes until {HistoryTime.Format(newer.WrittenAt)}";
+        return newer.WrittenAt > chosen.WrittenAt
+            ? $"{chosen} is older than {other}"
+            : $"{chosen} goes on from {chosen.Origin!.Id}, and that is older than {other}";
+    }
+
+    /// <summary>The newest that is much fuller, and those that are much fuller again.</summary>
+    static string? DescribeFuller(RestorePoint chosen, List<RestorePoint> others)
+    {
+        if (chosen.Keys is not { } most)
+        {
+            return null;
+        }
+
+        var named = new List<string>();
+        var earlier = others.Where(one => one.WrittenAt <= chosen.WrittenAt).OrderByDescending(one => one.WrittenAt);
+        foreach (var point in earlier)
+        {
+            if (point.Keys is { } keys
+                && (Spared.IsSharpFall(keys, most) || (keys > most && chosen.Held.Contains(point.Id))))
+            {
+                named.Insert(0, $"the earlier {point} has {keys:N0}");
+                most = keys;
+            }
+        }
+
+        var own = $"{chosen} has only {Plural.Grouped(chosen.Keys.Value, "key")}";
+        return named is [] ? null : string.Join(", and ", named.Take(MostFuller).Prepend(own));
+    }
+
+    static string? DescribeRefused(RestorePoint chosen, StoreContents store) =>
+        store.Backups.Select(backup => backup.Damage)
+            .FirstOrDefault(damage => damage is { Reason: Failure.StoreRefused, IsArchived: false }) is { } refusal
+            ? OfRefusal(chosen, refusal).Fuller
+            : null;
+}

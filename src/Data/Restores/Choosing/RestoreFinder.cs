@@ -1,0 +1,67 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Reading;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.Restores.Choosing;
+
+/// <summary>Reads a store for <see cref="RestoreChoice"/>, and opens what that chooses or the user has named.</summary>
+public sealed class RestoreFinder(IStore store, CancellationToken token)
+{
+    readonly BackupCatalogue _backups = new(store, token);
+    readonly HistoryCatalogue _histories = new(store, token);
+
+    public ChosenSource FindLatest(LatestRequest request)
+    {
+        var contents = Read(request);
+        var choice = RestoreChoice.Choose(request, contents);
+        if (choice.Point.Id is { } id)
+        {
+            return FindById(id).With(choice);
+        }
+
+        // Only its segment has the keys of a second in the middle of a history.
+        var (owner, ns, at) = choice.Point;
+        var found = FindAt(at, owner.Name, ns, owner);
+        return found.With(RestoreChoice.Review(found.Point!, request, contents));
+    }
+
+    /// <summary>A backup or a second.</summary>
+    public ChosenSource FindById(string id) => HistoryCatalogue.IsMomentId(id)
+        ? ChosenSource.Of(_histories.FindById(id))
+        : ChosenSource.Of(_backups.Find(id));
+
+    /// <inheritdoc cref="HistoryCatalogue.Find"/>
+    public ChosenSource FindAt(DateTimeOffset time, string? cluster, string? ns = null, BackupOwner? own = null) =>
+        ChosenSource.Of(_histories.Find(time, cluster, ns, own));
+
+    /// <summary>Also compares the backup or second with the rest of the store.</summary>
+    public ChosenSource Review(string id)
+    {
+        var found = FindById(id);
+        var request = new LatestRequest { Cluster = found.Point!.Owner.Name };
+        try
+        {
+            return found.With(RestoreChoice.Review(found.Point, request, Read(request)));
+        }
+        catch (TransferException error) when (error.Reason == Failure.StoreRefused)
+        {
+            // The credentials may reach this one backup only.
+            return found.With(new(found.Point, PassedOver.OfRefusal(found.Point, error)));
+        }
+    }
+
+    StoreContents Read(LatestRequest request)
+    {
+        TransferException? damage = null;
+        IReadOnlyList<ClusterHistory> histories = [];
+        var near = request.LostAt - RestoreChoice.LossKnownWithin;
+        var refusal = TransferException.Catch(() =>
+            histories = _histories.List(request.Cluster, error => damage ??= error, near));
+        token.ThrowIfCancellationRequested();
+        var name = histories.FirstOrDefault(one => one.Id == request.Cluster)?.Owner.Name ?? request.Cluster;
+        return new StoreContents(store.Place, _backups.Survey(name is null ? "" : $"{name}-"), histories)
+        {
+            HistoryDamage = refusal ?? damage,
+        };
+    }
+}

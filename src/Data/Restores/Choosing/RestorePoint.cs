@@ -1,0 +1,90 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Reading;
+
+namespace Slotwise.Data.Restores.Choosing;
+
+/// <summary>A backup, or a second of a history, as far as choosing between them needs to know it.</summary>
+/// <param name="At">When the cluster had these keys.</param>
+sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset At)
+{
+    /// <summary>Null for a second whose id only its segment knows.</summary>
+    public string? Id { get; init; }
+
+    public bool IsSecond { get; init; }
+
+    /// <summary>Null if unknown.</summary>
+    public long? Keys { get; init; }
+
+    /// <summary>See <see cref="Servers.WriteDigest"/>; null if unknown.</summary>
+    public string? Writes { get; init; }
+
+    /// <summary>What its cluster was restored from; null if unknown, or if it was not.</summary>
+    public DataOrigin? Origin { get; init; }
+
+    /// <summary>Null unless its shards are of different moments.</summary>
+    public MixedMoment? Mixed { get; init; }
+
+    /// <summary>The backups that retention held when this backup was made.</summary>
+    public IReadOnlyList<string> Held { get; init; } = [];
+
+    /// <summary>Its last real write. A restored cluster that nobody has written to is as old as its source.</summary>
+    public DateTimeOffset WrittenAt => IsCopy ? Origin!.WrittenAt : At;
+
+    /// <summary>The same, on average over all slots.</summary>
+    public DateTimeOffset MeanWrittenAt => Mixed is null ? WrittenAt : HistoryTime.Of(Mixed.Mean);
+
+    bool IsCopy => Origin is not null && Origin.Writes == Writes;
+
+    public static RestorePoint Of(Manifest backup) =>
+        new(BackupId.Parse(backup.Id)!.Owner, backup.Namespace, backup.TakenAt)
+        {
+            Id = backup.Id,
+            Keys = backup.Keys,
+            Writes = backup.Writes,
+            Origin = backup.RestoredFrom,
+            Held = backup.Spared?.Held ?? [],
+        };
+
+    public static RestorePoint Of(HistoryMoment moment) =>
+        Of(moment.History, moment.At) with { Id = moment.Id, Keys = moment.Keys, Writes = moment.Second.Writes };
+
+    /// <summary>If nobody had written by the end of a history, nobody had in any of its seconds.</summary>
+    public static RestorePoint Of(ClusterHistory history, DateTimeOffset second) =>
+        new(history.Owner, history.Namespace, second)
+        {
+            IsSecond = true,
+            Origin = history.RestoredFrom,
+            Writes = history.NewestWrites == history.RestoredFrom?.Writes ? history.NewestWrites : null,
+        };
+
+    /// <summary>The held seconds, the last whole one, and what is archived of some shards after that.</summary>
+    public static IEnumerable<RestorePoint> AllKnownOf(ClusterHistory history)
+    {
+        foreach (var held in history.Outline.Held)
+        {
+            yield return Of(history, held.At) with { Id = held.Id, Keys = held.Keys };
+        }
+
+        var last = Of(history, history.Outline.ArchivedUntil!.Value) with
+        {
+            Id = history.NewestId,
+            Keys = history.NewestKeys,
+            Writes = history.NewestWrites,
+        };
+        yield return last;
+        if (history.Mixed is { } mixed && mixed.Describe(history.Owner) is var mix)
+        {
+            yield return last with
+            {
+                Id = mix.Id,
+                At = mix.At,
+                Keys = mixed.Join().CountKeys(),
+                Writes = null,
+                Mixed = mixed,
+            };
+        }
+    }
+
+    public override string ToString() => Id ?? $"{HistoryNames.IdOf(Owner)} at {HistoryTime.Format(At)}";
+}
