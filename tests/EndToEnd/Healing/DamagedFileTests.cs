@@ -87,6 +87,24 @@ public sealed class DamagedFileTests(KubernetesFixture kubernetes) : EndToEndTes
         await HealsAsync(cluster, 1, 1, Keys);
     }
 
+    [Fact]
+    public async Task A_last_copy_whose_damage_no_checker_sees_is_corrected_by_hand()
+    {
+        var cluster = await CreateAsync("garbled", 1, 0);
+        await BreakAsync(cluster, "garbled-0-0", $"sed -i '0,/^SET/Is//SXT/' {Commands}");
+        await cluster.WaitForConditionAsync("Stalled", "DamagedFiles", "kubectl debug");
+        var shell = (await cluster.ConditionsAsync())["Stalled"].Message.Split("run: ")[1];
+
+        var result = await Command.RunAsync("sh", ["-c", $"{shell} -c \"sed -i s/^SXT/SET/ {Commands}\""], "");
+
+        Assert.True(result.ExitCode == 0, result.ToString());
+        await EventuallyAsync("the shell has ended", async () => await Kubernetes.KubectlAsync(
+            "get", "pod/garbled-0-0-repair", "-n", cluster.Namespace, "-o", "json") is var pod
+            && pod.Contains("Completed") ? null : pod);
+        await Kubernetes.KubectlAsync("delete", "pod/garbled-0-0-repair", "-n", cluster.Namespace);
+        await HealsAsync(cluster, 1, 0, Keys);
+    }
+
     async Task<TestCluster> CreateAsync(string name, int shards, int replicas, string storage = "whenDeleted: Delete")
     {
         var created = await CreateNamespaceAsync(name, hasOperator: false);

@@ -38,7 +38,12 @@ public sealed class ReportDamagedFilesTests
             Crashes(Stored(1), Replica, Corrupted),
             "kubectl delete pvc data-orders-0-1 -n default --wait=false && kubectl delete pod orders-0-1 -n default"
         },
-        { "a last copy crashes", Crashes(Stored(0), Master, Corrupted), "delete neither its pod nor its PVC" },
+        {
+            "a last copy crashes",
+            Crashes(Stored(0), Master, Corrupted),
+            "kubectl debug orders-0-0 -n default -it --copy-to=orders-0-0-repair --same-node "
+                + "--share-processes=false --profile=restricted --container=redis -- sh"
+        },
     };
 
     public static IEnumerable<TheoryDataRow<string>> Rows => Table.Rows;
