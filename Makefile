@@ -219,7 +219,7 @@ bench-restore: setup ## a restore, beside redis-cli
 	@build/compile.sh bench/Bench
 	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench restore
 
-bench-history: setup ## archiving beside a replica, and replays beside an AOF; PART=cpu, memory, requests or replay
+bench-history: setup ## archiving and replays; PART=cpu, memory, requests, replay or size
 	@build/compile.sh bench/Bench
 	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench history $(PART)
 

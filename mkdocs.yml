@@ -40,8 +40,7 @@ nav:
       - Monitor: monitoring.md
       - Rehearse a failover: drills.md
       - Back up: backups.md
-      - Restore: restore.md
-      - Undo a FLUSHALL: undo.md
+      - Restore, also to a point in time: restore.md
       - Disaster recovery: disaster-recovery.md
       - Will my application work?: applications.md
       - Migrate: moving-in.md
@@ -65,8 +64,7 @@ nav:
       - Security: reference-security.md
       - Networks: reference-networks.md
       - Modules: reference-modules.md
-      - Backups: reference-backups.md
-      - Restores in place: reference-restores.md
+      - Recovery: reference-backups.md
       - Files of other servers: reference-imports.md
       - Following: following.md
       - Clients: reference-clients.md

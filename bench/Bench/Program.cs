@@ -41,11 +41,14 @@ switch (args)
     case ["follow", .. var portsAndPatterns]:
         await FollowBenchmark.FollowAsync(portsAndPatterns, stop.Token);
         return 0;
-    case ["history"] or ["history", "cpu" or "memory" or "requests" or "replay", ..]:
+    case ["history"] or ["history", "cpu" or "memory" or "requests" or "replay" or "size", ..]:
         await HistoryBenchmark.RunAsync(args[1..], stop.Token);
         return 0;
     case ["archiver", var folder, .. var ports]:
         await ArchiverProcess.ServeAsync(folder, ports, stop.Token);
+        return 0;
+    case ["replayer", var folder, var scratch, var memory, .. var ports]:
+        await ReplaySizeBenchmark.ServeAsync(folder, scratch, long.Parse(memory, null), ports, stop.Token);
         return 0;
     case ["form"]:
         await FormBenchmark.RunAsync(stop.Token);
@@ -120,7 +123,7 @@ switch (args)
         Console.Error.WriteLine(
             "usage: Bench backup|uploads|restore|import [once]|form|ready|scale|idle [pod]|footprint [one]|shards N"
             + "|copy [hex|text|link|link-packed|large]"
-            + "|forward|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]]"
+            + "|forward|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]|size [MB]]"
             + "|moves [empty|keys|many|big|packing|jobs [PRODUCT VERSION KEYS RUNS]]"
             + "|outage [cut] [RUNS]|addresses|local|resp");
         return 2;

@@ -10,7 +10,10 @@
  * If NAME is "timeseries", TS.CREATERULE key and TS.DELETERULE key switch a rule, which TS.INFO key lists. No dump has
  * the rule.
  *
- * With the second argument "aux", the module writes data of its own into every dump. */
+ * With the second argument "aux", the module writes data of its own into every dump.
+ *
+ * With -DTRAPS, it has what makes the stream of real modules hard to replay: the setting NAME.first in place of the
+ * argument, NAME.FULL key, which fails and is replicated all the same, and TS.INCRBY key and FT.DROPINDEX. */
 #include <stddef.h>
 #include <string.h>
 
@@ -37,6 +40,10 @@
     X(int, ReplyWithLongLong, void *, long long) \
     X(int, ReplyWithArray, void *, long) \
     X(int, ReplyWithSimpleString, void *, const char *) \
+    X(int, ReplyWithError, void *, const char *) \
+    X(int, RegisterNumericConfig, void *, const char *, long long, int, long long, long long, void *, void *, void *, \
+      void *) \
+    X(int, LoadConfigs, void *) \
     X(int, WrongArity, void *) \
     X(int, ReplicateVerbatim, void *) \
     X(void, SaveSigned, void *, long long) \
@@ -116,6 +123,17 @@ static int list_indexes(void *context, void **words, int count) {
     return index_name ? ReplyWithSimpleString(context, (char[]){'0' + index_name, 0}) : OK;
 }
 
+#ifdef TRAPS
+static long long get_first(const char *name, void *unused) { return first; }
+static int set_first(const char *name, long long value, void *unused, void *error) { return first = value, OK; }
+static int add_sample(void *context, void **words, int count) { return add(context, words, 2); }
+
+static int fail(void *context, void **words, int count) {
+    ReplicateVerbatim(context);
+    return ReplyWithError(context, "ERR it is full");
+}
+#endif
+
 static void report(void *info, int has_crashed) {
     InfoAddSection(info, "indexes");
     InfoAddFieldLongLong(info, "number_of_indexes", index_name != 0);
@@ -143,6 +161,13 @@ int ENTRY(void *context, void **arguments, int count) {
         CreateCommand(context, "ts.info", list_rules, "readonly", 1, 1, 1);
     }
     RegisterInfoFunc(context, report);
+#ifdef TRAPS
+    RegisterNumericConfig(context, "first", 1, 0, 0, 1000, get_first, set_first, NULL, NULL);
+    LoadConfigs(context);
+    CreateCommand(context, NAME ".full", fail, "write", 1, 1, 1);
+    CreateCommand(context, "TS.INCRBY", add_sample, "write", 1, 1, 1);
+    CreateCommand(context, "FT.DROPINDEX", fail, "write", 0, 0, 0);
+#endif
 
     /* Redis 7.0 has no categories for modules. */
     if (AddACLCategory) {

@@ -215,6 +215,23 @@ spec:
                             default: password
                         required:
                         - name
+                  encryptionSecret:
+                    description: A former encryption key of the cluster's store, for an id or a time from before the change.
+                    type: object
+                    properties:
+                      name:
+                        description: The Secret's name.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                      key:
+                        description: The key in the Secret's data.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                        default: password
+                    required:
+                    - name
                   id:
                     description: A backup in the store, as slotwise backup list shows it. Or latest, or before-loss for the last backup or archived second from before the cluster lost a shard's keys. These two skip what restores have replaced.
                     type: string
@@ -295,6 +312,25 @@ spec:
                                 - false
                                 - []
                                 - {}
+                      scratch:
+                        description: The disk on which a restore replays. By default, its pod requests as much of the node's disk as a server has memory, up to 4Gi.
+                        type: object
+                        properties:
+                          size:
+                            description: The pod requests so much ephemeral storage, unless it has a PVC. The more there is, the more shards share one download of the history.
+                            x-kubernetes-int-or-string: true
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            maximum: 9007199254740991
+                            minimum: 0
+                          claimName:
+                            description: A PVC in this namespace, in place of the node's disk. It must not be that of a store.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                        required:
+                        - size
                       podLabels:
                         description: Further labels of the Job and its pod.
                         type: object
@@ -437,6 +473,13 @@ spec:
                 type: string
                 minLength: 1
                 maxLength: 65536
+              except:
+                description: Keys that match one of these patterns stay as they are, such as session:*.
+                type: array
+                items:
+                  type: string
+                maxItems: 64
+                x-kubernetes-list-type: atomic
               mode:
                 description: What happens to the chosen keys that the cluster has.
                 type: string

@@ -32,3 +32,6 @@ spec:
       prefix: orders
     schedule: "0 * * * *"
     keep: {last: 24, days: 7}
+    continuous:                 # archives every write, for point-in-time recovery
+      enabled: true
+      days: 7

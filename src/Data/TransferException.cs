@@ -63,4 +63,5 @@ public enum Failure
     TargetHasKeys,
     SourceNotClosed,
     ClusterIncomplete,
+    NoScratchSpace,
 }

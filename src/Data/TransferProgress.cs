@@ -21,7 +21,8 @@ public sealed class TransferProgress
 
     public long TotalKeys { get; private set; }
 
-    public TimeSpan? TimeLeft => Bytes is > 0 and var done && TotalBytes >= done
+    /// <summary>Null at first, as the pace of the first bytes says nothing.</summary>
+    public TimeSpan? TimeLeft => Bytes is > 1 << 20 and var done && TotalBytes >= done
         ? Stopwatch.GetElapsedTime(_startedAt) * ((double)(TotalBytes - done) / done)
         : null;
 

@@ -11,6 +11,7 @@ using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Telemetry;
+using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers;
 

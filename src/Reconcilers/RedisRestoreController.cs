@@ -2,7 +2,7 @@ using System.Text.Json;
 using Slotwise.Entities.Json;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
-using Slotwise.Reconcilers.Backups;
+using Slotwise.Reconcilers.Restores;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;

@@ -11,6 +11,7 @@ using Slotwise.Reconcilers.Forming;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
+using Slotwise.Reconcilers.Restores;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.Slots;

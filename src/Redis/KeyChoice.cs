@@ -11,6 +11,7 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
     public const int MaxPatternLength = 256;
 
     readonly byte[][] _patterns = [.. (patterns ?? []).Select(Encoding.UTF8.GetBytes)];
+    readonly byte[][] _spared = [];
 
     public static KeyChoice None { get; } = new(null, null);
 
@@ -21,13 +22,22 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
     /// <summary>Null for all. Only a restore in place chooses slots.</summary>
     public SlotSet? Slots { get; init; }
 
+    /// <summary>
+    /// Patterns of keys that are not chosen, whatever else says so. Only a restore in place has them.
+    /// </summary>
+    public IReadOnlyList<string> Except
+    {
+        get => field ?? [];
+        init => (field, _spared) = (value, [.. value.Select(Encoding.UTF8.GetBytes)]);
+    }
+
     /// <summary>The database that is read.</summary>
     public int SourceDatabase => database ?? 0;
 
     /// <summary>Whether keys may stay behind.</summary>
     public bool IsMade => database is not null || HasPatterns;
 
-    public bool HasPatterns => _patterns is not [];
+    public bool HasPatterns => _patterns is not [] || _spared is not [];
 
     /// <summary>Tells this choice from those that move other keys; null for all keys of database 0.</summary>
     public string? Id => SourceDatabase == 0 && !HasPatterns ? null : field ??= Hash();
@@ -41,7 +51,19 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
             return false;
         }
 
-        foreach (var pattern in _patterns)
+        return (_patterns is [] || MatchesAny(_patterns, key)) && !MatchesAny(_spared, key);
+    }
+
+    /// <summary>The slots in which chosen keys can lie.</summary>
+    public SlotSet FindPossibleSlots()
+    {
+        var slots = _patterns.Select(pattern => KeyPattern.FindSlot(pattern)).ToList();
+        return Slots ?? (slots is [] || slots.Contains(null) ? SlotSet.Full : SlotSet.Of([.. slots.OfType<int>()]));
+    }
+
+    static bool MatchesAny(byte[][] patterns, ReadOnlySpan<byte> key)
+    {
+        foreach (var pattern in patterns)
         {
             if (KeyPattern.Matches(pattern, key))
             {
@@ -49,7 +71,7 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
             }
         }
 
-        return _patterns is [];
+        return false;
     }
 
     string Hash()

@@ -40,6 +40,21 @@ static class KeyPattern
         return !pattern[next..].ContainsAnyExcept((byte)'*');
     }
 
+    /// <summary>The slot of all keys that match: of a plain name, or of a hash tag before any wildcard.</summary>
+    public static int? FindSlot(ReadOnlySpan<byte> pattern)
+    {
+        var start = new List<byte>();
+        for (; pattern is [not ((byte)'*' or (byte)'?' or (byte)'['), ..]; pattern = pattern[1..])
+        {
+            pattern = pattern is [(byte)'\\', _, ..] ? pattern[1..] : pattern;
+            start.Add(pattern[0]);
+        }
+
+        var open = start.IndexOf((byte)'{');
+        var hasTag = open >= 0 && start.IndexOf((byte)'}', open) > open + 1;
+        return pattern.IsEmpty || hasTag ? SlotHash.Of([.. start]) : null;
+    }
+
     /// <returns>The length of the pattern's first element; 0 if that element does not match.</returns>
     static int MatchOne(ReadOnlySpan<byte> pattern, byte letter) => pattern switch
     {

@@ -13,10 +13,10 @@ public sealed partial class SourceTests
     /// <summary>Each may use those before it, so that it can be read without those after it.</summary>
     static readonly string[] Order =
     [
-        "Objects", "State", "Masters", "Projection", "Steps", "Planning", "Failover", "Fencing", "Forks", "Slots",
-        "Forming", "Trials", "Configuration", "Addresses", "Encryption", "Users", "Modules", "Access",
-        "Rollout", "Balancing", "Scaling", "Autoscaling", "Storage", "Backups", "Following", "Provisioning",
-        "Status", "Telemetry",
+        "Objects", "State", "Writes", "Masters", "Projection", "Steps", "Planning", "Failover", "Fencing", "Forks",
+        "Slots", "Forming", "Trials", "Configuration", "Addresses", "Encryption", "Users", "Modules", "Access",
+        "Rollout", "Balancing", "Scaling", "Autoscaling", "Storage", "Restores", "Backups", "Following",
+        "Provisioning", "Status", "Telemetry",
     ];
 
     [Fact]

@@ -3,6 +3,8 @@ using System.Text;
 using Slotwise.Data.Backups;
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Jobs;
+using Slotwise.Data.Restores.Writing;
 using Slotwise.Data.Stores;
 using Slotwise.Data.Tests;
 using Slotwise.Redis;

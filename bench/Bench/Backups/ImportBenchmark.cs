@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Slotwise.Data.Files;
 using Slotwise.Data.Replays;
-using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Writing;
 using Slotwise.Data.Stores;
 using Slotwise.Data.Tests;
 using Slotwise.Testing;

@@ -23,7 +23,9 @@ sealed class ArchiverProcess : IAsyncDisposable
 
     public static EncryptionKey Key { get; } = new("bench"u8);
 
-    public StoreAddress Store => new(_folder.FullName);
+    public string Folder => _folder.FullName;
+
+    public StoreAddress Store => new(Folder);
 
     public double PeakMebibytes => _process.PeakWorkingSet64 / 1048576.0;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using Slotwise.Bench.Backups;
+using Slotwise.Data.History.Replaying;
 using Slotwise.Data.Replays;
 using Slotwise.Data.Restores.Choosing;
 using Slotwise.Data.Tests;
@@ -16,11 +17,14 @@ static class HistoryBenchmark
 
     static readonly string[] Directives = ["--repl-backlog-size", "32mb"];
 
-    /// <param name="part">Empty for all; requests; cpu or memory with its seconds; replay with its writes.</param>
+    /// <param name="part">
+    /// Empty for all; requests; cpu or memory with seconds; replay with writes; size with MB.
+    /// </param>
     public static async Task RunAsync(string[] part, CancellationToken token)
     {
         int? size = int.TryParse(part.ElementAtOrDefault(1), out var number) ? number : null;
         int[] replays = size is { } writes ? [writes] : [1_000_000, 10_000_000];
+        int[] sizes = size is { } given ? [given] : [400, 4000];
         Report.Header();
         if (part is [] or ["cpu", ..])
         {
@@ -42,6 +46,11 @@ static class HistoryBenchmark
         foreach (var count in part is [] or ["replay", ..] ? replays : [])
         {
             await CompareReplayAsync(count, token);
+        }
+
+        foreach (var megabytes in part is [] or ["size", ..] ? sizes : [])
+        {
+            await ReplaySizeBenchmark.RunAsync(megabytes, token);
         }
     }
 
@@ -122,8 +131,8 @@ static class HistoryBenchmark
             peers.Add(await ImportBenchmark.LoadAsync(folder, token));
             var time = Stopwatch.StartNew();
             var moment = new RestoreFinder(store, token).FindLatest(new() { TakesSeconds = true }).Moment!;
-            IReplayHost[] hosts = [new ProcessHost(ImportBenchmark.Program)];
-            using var replayed = moment.Replay(SlotSet.Full, ArchiverProcess.Key, hosts, new(), token);
+            var replay = new MomentReplay(moment, ArchiverProcess.Key, [new ProcessHost(ImportBenchmark.Program)]);
+            using var replayed = replay.Run(token);
             ours.Add(time.Elapsed);
         }
 

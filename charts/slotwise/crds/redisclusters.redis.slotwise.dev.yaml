@@ -2380,6 +2380,25 @@ spec:
                                 - false
                                 - []
                                 - {}
+                      scratch:
+                        description: The disk on which a restore replays. By default, its pod requests as much of the node's disk as a server has memory, up to 4Gi.
+                        type: object
+                        properties:
+                          size:
+                            description: The pod requests so much ephemeral storage, unless it has a PVC. The more there is, the more shards share one download of the history.
+                            x-kubernetes-int-or-string: true
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            maximum: 9007199254740991
+                            minimum: 0
+                          claimName:
+                            description: A PVC in this namespace, in place of the node's disk. It must not be that of a store.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                        required:
+                        - size
                       podLabels:
                         description: Further labels of the Job and its pod.
                         type: object
@@ -2751,6 +2770,25 @@ spec:
                                 - false
                                 - []
                                 - {}
+                      scratch:
+                        description: The disk on which a restore replays. By default, its pod requests as much of the node's disk as a server has memory, up to 4Gi.
+                        type: object
+                        properties:
+                          size:
+                            description: The pod requests so much ephemeral storage, unless it has a PVC. The more there is, the more shards share one download of the history.
+                            x-kubernetes-int-or-string: true
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            maximum: 9007199254740991
+                            minimum: 0
+                          claimName:
+                            description: A PVC in this namespace, in place of the node's disk. It must not be that of a store.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                        required:
+                        - size
                       podLabels:
                         description: Further labels of the Job and its pod.
                         type: object

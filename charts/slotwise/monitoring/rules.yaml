@@ -181,6 +181,18 @@ groups:
           summary: "The archive of {{ $labels.namespace }}/{{ $labels.rediscluster }} is {{ $value }} s behind."
           runbook_url: docs/operations.md#slotwisearchivebehind
 
+      # An archiver that keeps up reports False for failing bases and missing files.
+      - alert: SlotwiseArchiveAtRisk
+        expr: |
+          rediscluster:slotwise_cluster_condition:last{condition="Archiving"} == 0
+          and on (namespace, rediscluster) rediscluster:slotwise_cluster_archive_lag_seconds:last <= 60
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Bases or files of the archive of {{ $labels.namespace }}/{{ $labels.rediscluster }} are missing."
+          runbook_url: docs/operations.md#slotwisearchiveatrisk
+
       - alert: SlotwiseFollowerBehind
         expr: rediscluster:slotwise_cluster_follow_lag_seconds:last > 60
         for: 10m

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Slotwise.Data.Catalogue;
-using Slotwise.Data.Restores.Choosing;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Stores;
 
@@ -27,9 +26,6 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
     /// <summary>See <see cref="Manifest.BeforeRestore"/>.</summary>
     public string? BeforeRestore { get; init; }
 
-    /// <summary>The source of that restore, if it replaces all keys.</summary>
-    public ChosenSource? ReplacedBy { get; set; }
-
     public DataOrigin? RestoredFrom { get; init; }
 
     /// <summary>Whether the cluster follows a source.</summary>
@@ -39,6 +35,12 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
 
     /// <summary>What went wrong beside the backup.</summary>
     public List<string> Warnings { get; } = [];
+
+    internal IStore Store => store;
+
+    internal string Namespace => ns;
+
+    internal BackupOwner Owner => owner;
 
     string Start => $"{owner.Name}-";
 
@@ -128,7 +130,6 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
             PauseMilliseconds = Math.Round(cut.LongestPause.TotalMilliseconds, 1),
             Encrypted = Key is not null,
             BeforeRestore = BeforeRestore,
-            RestoresTo = ReplacedBy?.FindWrittenAt(ns, owner.Name),
             RestoredFrom = RestoredFrom,
             Writes = writes,
             Shards = await copying,

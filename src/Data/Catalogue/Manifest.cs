@@ -29,7 +29,9 @@ public sealed record Manifest
     /// <summary>The RedisRestore that has made this backup, as the way to undo it.</summary>
     public string? BeforeRestore { get; init; }
 
-    /// <summary>The last write of that restore's source, if the restore goes back to this cluster's keys.</summary>
+    /// <summary>
+    /// The last write of that restore's source, once the restore replaces all keys by this cluster's.
+    /// </summary>
     public DateTimeOffset? RestoresTo { get; init; }
 
     public DataOrigin? RestoredFrom { get; init; }

@@ -24,6 +24,9 @@ sealed record Provenance
     public ShardPlace? Shard { get; init; }
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The keys of a second that were not chosen, and that its files lack.</summary>
+    public long LeftOut { get; init; }
 }
 
 /// <summary>A server's place in its former cluster.</summary>

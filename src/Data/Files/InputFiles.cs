@@ -1,7 +1,7 @@
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.Replays;
-using Slotwise.Data.Restores;
 using Slotwise.Data.Restores.Choosing;
+using Slotwise.Data.Restores.Writing;
 using Slotwise.Data.Stores;
 using static Slotwise.Data.Files.FileOpener;
 
@@ -183,7 +183,7 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
         var result = server.Replay(name, Fill, token);
         var store = Own(new ScratchStore(name, result.Dump));
         _warnings.AddRange(result.ModuleData.Select(CheckedFiles.DescribeModuleData));
-        _warnings.AddRange(result.Warning is null ? [] : [$"{name}: {result.Warning}"]);
+        _warnings.AddRange(result.Warnings.Select(warning => $"{name}: {warning}"));
         return new RdbFile(store, store.File.Stored, Key: null)
         {
             Provenance = file.Provenance with { Checksum = result.Checksum },

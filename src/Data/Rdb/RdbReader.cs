@@ -213,6 +213,9 @@ readonly record struct RdbOrigin(
 /// <summary>A value that the input has next.</summary>
 readonly record struct RdbValue(RdbInput Input, RdbType Type)
 {
+    public bool IsStream =>
+        Type is RdbType.Stream1 or RdbType.Stream2 or RdbType.Stream3 or RdbType.Stream4 or RdbType.Stream5;
+
     public bool HasFieldTtls =>
         Type is (>= RdbType.EarlyHashWithTtls and <= RdbType.HashListpackWithTtls) or RdbType.ValkeyHashWithTtls;
 }

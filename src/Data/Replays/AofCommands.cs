@@ -17,6 +17,15 @@ static class AofCommands
         EmptiesSlots,
         LiftsFieldTtls,
 
+        /// <summary>May name a producer, which a server remembers by its own clock.</summary>
+        AddsToStream,
+
+        /// <summary>Takes the server's clock unless it names a time.</summary>
+        AddsSample,
+
+        /// <summary>Only old append-only files have these. A master replicates a script's effects.</summary>
+        RunsScript,
+
         /// <summary>Reaches the network, files or the server itself. No server logs such a command.</summary>
         Forbidden,
     }
@@ -28,10 +37,13 @@ static class AofCommands
         "PING" or "REPLCONF" or "PUBLISH" or "SPUBLISH" => Kind.Idle,
         "TRIMSLOTS" or "SFLUSH" => Kind.EmptiesSlots,
         "HPERSIST" => Kind.LiftsFieldTtls,
+        "XADD" => Kind.AddsToStream,
+        "TS.INCRBY" or "TS.DECRBY" => Kind.AddsSample,
+        "EVAL" or "EVALSHA" or "EVAL_RO" or "EVALSHA_RO" or "FCALL" or "FCALL_RO" => Kind.RunsScript,
         "ACL" or "BACKUP" or "BGREWRITEAOF" or "BGSAVE" or "CLIENT" or "CLUSTER" or "CONFIG" or "DEBUG" or "FAILOVER"
             or "MIGRATE" or "MODULE" or "MONITOR" or "PSYNC" or "REPLICAOF" or "SAVE" or "SHUTDOWN" or "SLAVEOF"
             or "SYNC" => Kind.Forbidden,
-        _ when name.Contains('.') => KindInModule(name.ToString()),
+        _ when name.Contains('.') => KindInModule(name),
         _ => Kind.Ordinary,
     };
 
@@ -42,9 +54,21 @@ static class AofCommands
         _ => Kind.Forbidden,
     };
 
-    /// <summary>CLUSTERSET gives a module the addresses of other servers.</summary>
-    static Kind KindInModule(string name) =>
+    public static bool Is(ReadOnlySpan<byte> word, string name) => Ascii.EqualsIgnoreCase(word, name);
+
+    /// <summary>Whether two neighbouring words give a sample its time.</summary>
+    public static bool IsTime(ReadOnlySpan<byte> option, ReadOnlySpan<byte> value) =>
+        Is(option, "TIMESTAMP") && value is not [(byte)'*'];
+
+    public static bool NamesProducer(ReadOnlySpan<byte> word) => Is(word, "IDMP") || Is(word, "IDMPAUTO");
+
+    /// <summary>
+    /// CLUSTERSET gives a module the addresses of other servers. The keys that the drop of an index deletes are
+    /// replicated by themselves.
+    /// </summary>
+    static Kind KindInModule(ReadOnlySpan<char> name) =>
         name.Contains(".CLUSTERSET", StringComparison.Ordinal) ? Kind.Forbidden
-        : ModuleCommands.DefinesIndex(name) ? Kind.DefinesIndex
+        : !name.TrimStart('_').StartsWith("FT.") ? Kind.Ordinary
+        : name.Contains("DROP", StringComparison.Ordinal) || ModuleCommands.DefinesIndex($"{name}") ? Kind.DefinesIndex
         : Kind.Ordinary;
 }

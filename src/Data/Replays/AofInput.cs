@@ -10,6 +10,7 @@ sealed class AofInput(RdbInput input)
 {
     public const int LongestWord = 64;
 
+    const int Piece = 16 << 10;
     const string Repair = "Copy it again, or drop its end: run redis-check-aof --fix on a copy";
 
     /// <summary>Where the current command begins.</summary>
@@ -67,10 +68,25 @@ sealed class AofInput(RdbInput input)
         return count;
     }
 
+    /// <summary>Holds an argument in memory.</summary>
+    public byte[] ReadArgument()
+    {
+        var length = ReadLength(RespType.BulkString);
+        var argument = length <= RdbInput.LongestHeld
+            ? new byte[length]
+            : throw TransferException.Damaged($"has a key or an option of over {ByteText.Of(RdbInput.LongestHeld)}");
+        for (var at = 0; at < argument.Length; at += Piece)
+        {
+            Take(Math.Min(argument.Length - at, Piece)).CopyTo(argument.AsSpan(at));
+        }
+
+        ReadLineEnd();
+        return argument;
+    }
+
     /// <summary>Passes arguments on as they stand in the file.</summary>
     public void CopyArguments(int count, Stream? to)
     {
-        const int Piece = 16 << 10;
         input.Echo = to;
         for (; count > 0; count--)
         {
@@ -107,6 +123,7 @@ sealed class AofInput(RdbInput input)
         }
 
         var rest = bytes[head.Length..];
+        var kind = AofCommands.Kind.Forbidden;
         for (var index = 0; index < head.Count; index++)
         {
             if (!RespLine.TryRead(rest, RespLine.LongestWithCount, out var line)
@@ -117,8 +134,9 @@ sealed class AofInput(RdbInput input)
             }
 
             var word = rest.Slice(line.Length, (int)line.Count);
+            kind = index == 0 && ToName(word, buffer) is [_, ..] name ? AofCommands.KindOf(name) : kind;
             if (rest[(line.Length + word.Length)..] is not [(byte)'\r', (byte)'\n', .. var after]
-                || (index == 0 && !IsOrdinary(ToName(word, buffer))))
+                || !IsOrdinary(kind, word))
             {
                 return 0;
             }
@@ -129,8 +147,9 @@ sealed class AofInput(RdbInput input)
         return bytes.Length - rest.Length;
     }
 
-    static bool IsOrdinary(ReadOnlySpan<char> name) =>
-        !name.IsEmpty && AofCommands.KindOf(name) == AofCommands.Kind.Ordinary;
+    static bool IsOrdinary(AofCommands.Kind kind, ReadOnlySpan<byte> word) =>
+        kind == AofCommands.Kind.Ordinary
+            || (kind == AofCommands.Kind.AddsToStream && !AofCommands.NamesProducer(word));
 
     long ReadLength(RespType type)
     {

@@ -5,7 +5,11 @@ public abstract class FolderHost : IReplayHost
 {
     public abstract string Name { get; }
 
-    protected string Folder { get; private set; } = "";
+    public string Folder { get; private set; } = "";
+
+    /// <summary>A host of the same kind, whose server can run at the same time.</summary>
+    /// <param name="lane">From 0. Hosts with the same number share a folder.</param>
+    public abstract FolderHost For(int lane);
 
     public void Enter(CancellationToken token) => Folder = CreateFolder().FullName;
 
@@ -20,7 +24,13 @@ public abstract class FolderHost : IReplayHost
     public FileStream Take(string name, CancellationToken token) =>
         new(Path.Combine(Folder, name), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
 
-    public void Leave() => Directory.Delete(Folder, recursive: true);
+    /// <summary>The folder moves first, as loader.sh may be making a file in it.</summary>
+    public void Leave()
+    {
+        var away = Path.Combine(Path.GetDirectoryName(Folder)!, $"left-{Guid.NewGuid():N}");
+        Directory.Move(Folder, away);
+        Directory.Delete(away, recursive: true);
+    }
 
     protected abstract DirectoryInfo CreateFolder();
 }

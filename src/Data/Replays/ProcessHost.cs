@@ -23,6 +23,8 @@ public sealed class ProcessHost(string program) : FolderHost
         return paths.Where(File.Exists).DistinctBy(Path.GetFileName).Select(path => new ProcessHost(path));
     }
 
+    public override FolderHost For(int lane) => new ProcessHost(program);
+
     public override int Run(CancellationToken token)
     {
         using var log = File.Create(Path.Combine(Folder, IReplayHost.Log));

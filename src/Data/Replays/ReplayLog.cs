@@ -1,11 +1,16 @@
 namespace Slotwise.Data.Replays;
 
-/// <summary>Judges a replay by the server's log. A server that loads a file skips the commands that fail.</summary>
-static class ReplayLog
+/// <summary>
+/// Judges a replay by the server's log. A server that loads or replicates skips the commands that fail.
+/// </summary>
+sealed class ReplayLog
 {
     public const string PortTaken = "another process has taken its port";
 
-    const string BeforeError = "AOF-loading-client: ";
+    const string OfLoading = "AOF-loading-client: ";
+    const string OfReplica = "is sending an error to its ";
+    const string BeforeCommand = "' after processing the command '";
+    const string OfTracer = "slotwise-failed ";
     const int LongestQuote = 200;
     const int Killed = 137;
     const int Crashed = 139;
@@ -16,48 +21,65 @@ static class ReplayLog
     static readonly string[] Causes =
         ["Unknown command", "module", "Bad directive", "ASSERTION", "Error", "error", "Out Of Memory"];
 
-    /// <returns>A warning, or null.</returns>
-    /// <exception cref="IOException">Writes may be missing from the server's dump.</exception>
-    public static string? Judge(Stream log, int exitCode)
+    string? _cause;
+
+    /// <summary>By the command's name in capitals.</summary>
+    public SortedDictionary<string, FailedCommand> Failures { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Gets the command and the key of each failure that trace.lua has logged.</summary>
+    public Action<string, byte[]> OnTraced { get; init; } = (_, _) => { };
+
+    public bool HasSaved { get; private set; }
+
+    public void Read(Stream log)
     {
         using var lines = new StreamReader(log);
-        var skipped = 0L;
-        var hasSaved = false;
-        string? firstSkipped = null;
-        string? cause = null;
         while (lines.ReadLine() is { } line)
         {
-            if (line.Split(BeforeError, 2) is [_, var error])
+            if (line.Split(OfTracer, 2) is [_, var traced] && traced.Split(' ') is [var command, var digits]
+                && digits.Length % 2 == 0 && digits.All(char.IsAsciiHexDigit))
             {
-                firstSkipped ??= Quote(error);
-                skipped += IsSkippedEverywhere(error) ? 1 : throw new IOException($"it answers {Quote(error)}");
+                OnTraced(command, Convert.FromHexString(digits));
+            }
+            else if ((line.Split(OfLoading, 2).ElementAtOrDefault(1)
+                ?? line.Split(OfReplica, 2).ElementAtOrDefault(1)?.Split(": ", 2)[^1]) is { } error)
+            {
+                NoteFailure(error);
             }
             else if (line.EndsWith("DB saved on disk", StringComparison.Ordinal))
             {
-                hasSaved = true;
+                HasSaved = true;
             }
             else if (HasAny(line, ["Address already in use", "Address in use"]))
             {
-                cause = PortTaken;
+                _cause = PortTaken;
             }
             else if (!line.Contains(" * ", StringComparison.Ordinal) && HasAny(line, Causes))
             {
-                cause ??= Quote(line.Split(" # ", 2)[^1]);
+                _cause ??= Quote(line.Split(" # ", 2)[^1]);
             }
         }
-
-        if (exitCode != 0 || !hasSaved)
-        {
-            throw new IOException(exitCode switch
-            {
-                Killed => "it was killed, as when memory runs out; a Job gets more by restoreFrom.job.resources",
-                Crashed => "it has crashed, as servers may when a script in the file fails",
-                _ => cause ?? $"it ended with exit code {exitCode}",
-            });
-        }
-
-        return skipped == 0 ? null : $"the server skipped {Plural.Grouped(skipped, "command")}, first {firstSkipped}";
     }
+
+    /// <param name="isOfModule">A master also replicates the commands of some modules that have failed.</param>
+    /// <returns>A warning for each command that was skipped.</returns>
+    /// <exception cref="IOException">Writes may be missing from the server's keys.</exception>
+    public List<string> Judge(Func<string, bool> isOfModule) =>
+    [
+        .. from one in Failures
+           select one.Value.FirstGrave is { } grave && !isOfModule(one.Key)
+               ? throw new IOException($"it answers {grave}")
+               : $"the server skipped {Plural.Grouped(one.Value.Count, "command")}, first {one.Value.First}",
+    ];
+
+    /// <summary>Why the server has failed.</summary>
+    /// <param name="exitCode">Null if it still runs.</param>
+    public IOException Explain(int? exitCode, string? otherwise = null) => new(exitCode switch
+    {
+        Killed => "it was killed, as when memory runs out; a Job gets more by spec.restoreFrom.job.resources",
+        Crashed => "it has crashed, as servers may when a script in the file fails",
+        _ => _cause ?? otherwise ?? $"it ended with exit code {exitCode}",
+    });
 
     /// <summary>
     /// Every released server skips these: what does not fit its key, and the functions of Redis 7.0's candidates. Other
@@ -71,4 +93,18 @@ static class ReplayLog
     /// <summary>Valkey adds a command's arguments, which are the user's data.</summary>
     static string Quote(string text) =>
         string.Concat(text.Split(", with args")[0].Where(one => !char.IsControl(one)).Take(LongestQuote));
+
+    void NoteFailure(string error)
+    {
+        var command = error.Split(BeforeCommand) is [_, .., var end] ? end.Split('\'')[0].ToUpperInvariant() : "";
+        var before = Failures.GetValueOrDefault(command) ?? new FailedCommand(0, Quote(error), FirstGrave: null);
+        Failures[command] = before with
+        {
+            Count = before.Count + 1,
+            FirstGrave = before.FirstGrave ?? (IsSkippedEverywhere(error) ? null : Quote(error)),
+        };
+    }
 }
+
+/// <param name="FirstGrave">The first error that the server which ran the command may not have had.</param>
+sealed record FailedCommand(long Count, string First, string? FirstGrave);

@@ -12,7 +12,7 @@ public sealed class SidecarHost(string volume) : FolderHost
 
     public const string ExitCode = "exit-code";
 
-    /// <summary>The script makes this file several times a second.</summary>
+    /// <summary>The script makes this file several times a second, in the volume and in each further folder.</summary>
     const string Heartbeat = "alive";
 
     /// <summary>Its image may still be on its way.</summary>
@@ -21,11 +21,15 @@ public sealed class SidecarHost(string volume) : FolderHost
 
     public override string Name => "a server of spec.image";
 
+    int Lane { get; init; }
+
+    public override FolderHost For(int lane) => new SidecarHost(volume) { Lane = lane };
+
     public override int Run(CancellationToken token)
     {
         var request = Path.Combine(Folder, Request);
         var exitCode = Path.Combine(Folder, ExitCode);
-        var heartbeat = Path.Combine(volume, Heartbeat);
+        var heartbeat = Path.Combine(Lane == 0 ? volume : Folder, Heartbeat);
         File.WriteAllText(request, "");
         for (var silence = Stopwatch.StartNew(); !File.Exists(exitCode);)
         {
@@ -48,5 +52,15 @@ public sealed class SidecarHost(string volume) : FolderHost
         return int.Parse(File.ReadAllText(exitCode), CultureInfo.InvariantCulture);
     }
 
-    protected override DirectoryInfo CreateFolder() => Directory.CreateDirectory(Path.Combine(volume, FolderName));
+    /// <summary>A PVC may have the folder of a pod that was killed.</summary>
+    protected override DirectoryInfo CreateFolder()
+    {
+        var folder = Path.Combine(volume, Lane == 0 ? FolderName : $"{FolderName}-{Lane}");
+        if (Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+
+        return Directory.CreateDirectory(folder);
+    }
 }

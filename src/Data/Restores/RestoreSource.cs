@@ -1,7 +1,9 @@
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.Files;
 using Slotwise.Data.History.Reading;
+using Slotwise.Data.History.Replaying;
 using Slotwise.Data.Replays;
+using Slotwise.Data.Restores.Writing;
 using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Restores;
@@ -24,14 +26,29 @@ public sealed record RestoreSource(IStore Store, EncryptionKey? Key)
 
     public IReadOnlyList<IReplayHost> ReplayHosts { get; init; } = [];
 
+    public ReplayLimits ReplayLimits { get; init; } = new();
+
+    /// <inheritdoc cref="MomentReplay.Restore"/>
+    public string? RestoreId { get; init; }
+
     /// <summary>One word that is the same whenever the same keys are read.</summary>
     internal static string NameOf(Manifest? backup, CheckedFiles files) => backup?.Id ?? $"files-{files.Checksum:x16}";
 
     /// <summary>The operator answers the refusal with a Job that has a server.</summary>
     internal ReplayedMoment Replay(
-        HistoryMoment moment, SlotSet slots, TransferProgress progress, CancellationToken token) => ReplayHosts is []
-        ? throw new TransferException(Failure.UnknownFormat, $"{moment.Id} needs a server that replays it")
-        : moment.Replay(slots, Key, ReplayHosts, progress, token);
+        HistoryMoment moment, KeyChoice choice, TransferProgress progress, CancellationToken token)
+    {
+        var replay = new MomentReplay(moment, Key, [.. ReplayHosts.OfType<FolderHost>()])
+        {
+            Choice = choice,
+            Limits = ReplayLimits,
+            Restore = RestoreId,
+            Progress = progress,
+        };
+        return replay.Hosts is []
+            ? throw new TransferException(Failure.UnknownFormat, $"{moment.Id} needs a server that replays it")
+            : replay.Run(token);
+    }
 
     /// <param name="input">The files can be read until it ends.</param>
     /// <param name="backup">What <see cref="Id"/> has led to.</param>

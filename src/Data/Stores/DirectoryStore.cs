@@ -8,16 +8,12 @@ sealed class DirectoryStore(string root) : IRangeStore
 {
     public string Place => root;
 
-    public IEnumerable<StoredFile> List(string start, CancellationToken token) => Call<List<StoredFile>>(() =>
-    [
-        .. from folder in ListFolders()
-           where folder.Name.StartsWith(start.Split('/')[0], StringComparison.Ordinal)
-           where !start.Contains('/') || start.StartsWith($"{folder.Name}/", StringComparison.Ordinal)
-           from file in FilesIn(folder, start)
-           let name = $"{folder.Name}/{file.Name}"
-           where name.StartsWith(start, StringComparison.Ordinal)
-           select new StoredFile(name, file.Length),
-    ]);
+    public bool ListsByName => true;
+
+    /// <summary>One folder at a time, in the order of their names. A year of history has six million files.</summary>
+    public IEnumerable<StoredFile> List(string start, CancellationToken token) =>
+        Call(() => ListFolders(start)).Order(StringComparer.Ordinal)
+            .SelectMany(folder => Call(() => FilesIn(folder, start)));
 
     public long SizeOf(string name, CancellationToken token) => Call(() =>
     {
@@ -103,11 +99,18 @@ sealed class DirectoryStore(string root) : IRangeStore
         error);
 
     /// <summary>The first backup makes the directory, so one that is missing is empty.</summary>
-    DirectoryInfo[] ListFolders()
+    List<string> ListFolders(string start)
     {
         try
         {
-            return new DirectoryInfo(root).GetDirectories();
+            return
+            [
+                .. from path in Directory.EnumerateDirectories(root)
+                   let name = Path.GetFileName(path)
+                   where $"{name}/".StartsWith(start, StringComparison.Ordinal)
+                       || start.StartsWith($"{name}/", StringComparison.Ordinal)
+                   select name,
+            ];
         }
         catch (DirectoryNotFoundException)
         {
@@ -116,14 +119,22 @@ sealed class DirectoryStore(string root) : IRangeStore
     }
 
     /// <summary>A volume has lost+found, and another cluster may be deleting a folder.</summary>
-    static FileInfo[] FilesIn(DirectoryInfo folder, string start)
+    List<StoredFile> FilesIn(string folder, string start)
     {
         try
         {
-            return Array.FindAll(folder.GetFiles(), IsThere);
+            return
+            [
+                .. from path in Directory.EnumerateFiles(Path.Combine(root, folder))
+                   let name = $"{folder}/{Path.GetFileName(path)}"
+                   where name.StartsWith(start, StringComparison.Ordinal)
+                   let file = new FileInfo(path)
+                   where IsThere(file)
+                   select new StoredFile(name, file.Length),
+            ];
         }
         catch (Exception error) when (error is DirectoryNotFoundException
-            || (error is UnauthorizedAccessException && IsForeign(folder.Name, start)))
+            || (error is UnauthorizedAccessException && IsForeign(folder, start)))
         {
             return [];
         }

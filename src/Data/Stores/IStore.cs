@@ -14,7 +14,7 @@ public interface IStore : IDisposable
     /// <summary>Whether a deletion has shown that the store keeps the file as a version.</summary>
     bool KeepsDeleted => false;
 
-    /// <summary>Whether files with other beginnings cost a listing nothing.</summary>
+    /// <summary>Whether a listing has its folders in order, and files with other beginnings cost it nothing.</summary>
     bool ListsByName => false;
 
     /// <summary>The files whose names begin so. A store that cannot be read fails, and never looks empty.</summary>

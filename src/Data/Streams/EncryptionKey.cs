@@ -7,6 +7,9 @@ namespace Slotwise.Data.Streams;
 /// </summary>
 public sealed class EncryptionKey
 {
+    /// <summary>For messages.</summary>
+    public const string WhereToGive = "store.encryptionSecret, or --encryption-key-file";
+
     internal const int HeaderLength = 40;
     internal const int ChunkLength = 64 << 10;
     internal const int TagLength = 16;

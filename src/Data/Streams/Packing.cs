@@ -133,6 +133,5 @@ static class Packing
     }
 
     static TransferException WrongKey(string cause) => new(
-        Failure.WrongKey,
-        $"{cause}: give the key that the backup was made with (store.encryptionSecret, or --encryption-key-file)");
+        Failure.WrongKey, $"{cause}: give the key that the backup was made with ({WhereToGive})");
 }

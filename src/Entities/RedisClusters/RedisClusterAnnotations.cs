@@ -31,6 +31,10 @@ public static class RedisClusterAnnotations
         Lasts.UntilUserRemoves,
         Codecs.List<string>(",", new(id => id.Trim(), id => id)));
 
+    /// <summary>A time: the archiver takes a new base of each shard whose base is older.</summary>
+    public static readonly Annotation<DateTimeOffset?> BasesAfter =
+        new("slotwise.dev/bases-after", Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.RoundedTime);
+
     /// <summary>The word from the condition ReadOnly opens a cluster that a switch-over has closed.</summary>
     public static readonly Annotation<int?> Reopen = new(
         "slotwise.dev/reopen",

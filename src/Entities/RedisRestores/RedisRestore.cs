@@ -41,6 +41,11 @@ public sealed record RedisRestoreSpec
     [StringLength(65536, MinimumLength = 1)]
     public string? Slots { get; init; }
 
+    /// <summary>Keys that match one of these patterns stay as they are, such as session:*.</summary>
+    [MaxEntries(64)]
+    [AtomicList]
+    public IReadOnlyList<string>? Except { get; init; }
+
     /// <summary>What happens to the chosen keys that the cluster has.</summary>
     public RestoreMode Mode { get; init; }
 
@@ -51,7 +56,7 @@ public sealed record RedisRestoreSpec
     public RedisClusterRestore ToRestoreFrom(BackupStore? own) => new()
     {
         Backup = From.Backup,
-        Store = From.Store ?? (From.Backup is null ? own : null),
+        Store = From.Store ?? (From.Backup is null ? WithKey(own) : null),
         Id = From.Id == RedisRestoreSource.BeforeLoss ? "latest" : From.Id,
         Time = From.Time,
         Cluster = From.Cluster ?? (From.Store is null ? Cluster : null),
@@ -60,6 +65,9 @@ public sealed record RedisRestoreSpec
         Keys = Keys,
         Job = From.Job,
     };
+
+    BackupStore? WithKey(BackupStore? own) =>
+        own is not null && From.EncryptionSecret is { } former ? own with { EncryptionSecret = former } : own;
 }
 
 public enum RestoreMode
@@ -82,6 +90,9 @@ public sealed record RedisRestoreSource
 
     /// <summary>Where the id, the time or the files lie. By default, the cluster's spec.backup.store.</summary>
     public BackupStore? Store { get; init; }
+
+    /// <summary>A former encryption key of the cluster's store, for an id or a time from before the change.</summary>
+    public SecretKeyReference? EncryptionSecret { get; init; }
 
     /// <summary>
     /// A backup in the store, as slotwise backup list shows it. Or latest, or before-loss for the last backup or

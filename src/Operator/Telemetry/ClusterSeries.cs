@@ -60,6 +60,8 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
             [(null, cluster.NotWholeSince is { } since ? Math.Max(1, (long)(now - since).TotalSeconds) : 0)]),
         new("slotwise.cluster.archive_lag", "s", "Age of the newest second that is known to be in the store.",
             (cluster, _) => cluster.ArchiveLag is { } lag ? [(null, (long)lag.Length.TotalSeconds)] : []),
+        new("slotwise.cluster.archive_base_age", "s", "Age of the oldest base that the newest second needs.",
+            (cluster, now) => cluster.OldestBaseAt is { } at ? [(null, (long)(now - at).TotalSeconds)] : []),
         new("slotwise.cluster.backup_age", "s", "Time since the last good backup was taken.", (cluster, now) =>
             cluster.LastBackupTime is { } taken ? [(null, (long)(now - taken).TotalSeconds)] : []),
         new("slotwise.cluster.keys_lost_age", "s", "Time since a shard last lost keys.", (cluster, now) =>

@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Autoscaling;
 

@@ -34,6 +34,7 @@ public static class KeepArchiver
             LostAt = LossNote.Of(seen.CredentialsSecret)?.At,
             RestoredFrom = servers.RestoredFrom,
             Released = BackupJob.ReleasedBy(seen.Cluster),
+            BasesAfter = RedisClusterAnnotations.BasesAfter.Read(seen.Cluster),
         };
         var identity = JobSecret.IdentityOf(seen.Cluster, JobSecret.Find(seen.Key.Name, seen.Objects.Secrets));
         var secret = ArchiverObjects.BuildSecret(seen.Cluster, identity, orders, servers, login.Password);

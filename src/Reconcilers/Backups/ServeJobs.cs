@@ -1,8 +1,10 @@
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Restores;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Backups;
 

@@ -1,6 +1,7 @@
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Writes;
 using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Configuration;

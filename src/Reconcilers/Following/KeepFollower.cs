@@ -4,6 +4,7 @@ using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Users;
+using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Following;
 

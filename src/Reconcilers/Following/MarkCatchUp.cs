@@ -2,6 +2,7 @@ using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Following;
 
@@ -25,7 +26,7 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
 
         var id = ContentHash.Of($"{record.Run} {catchUp.Since:O}");
         return RuleResult.Of(
-            [.. CourseOf(view).Unmarked.Select(one => new MarkCatchUp(one.Reference, id, one.Server.Info.MaxMemory))]);
+            [.. Observe(view).Unmarked.Select(one => new MarkCatchUp(one.Reference, id, one.Server.Info.MaxMemory))]);
     }
 
     public static RuleResult Await(ClusterView view)
@@ -48,7 +49,7 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
         }
 
         var clients = record.HidesKeys ? "cannot read until that has arrived" : "still read the keys from before";
-        var work = CourseOf(view).Obstacle is { } obstacle ? $": {obstacle}" : "";
+        var work = Observe(view).Obstacle is { } obstacle ? $": {obstacle}" : "";
         return $"the source was restored, and clients {clients}{work}";
     }
 
@@ -69,6 +70,6 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
         }
     }
 
-    static CatchUpCourse CourseOf(ClusterView view) =>
+    static ObservedCatchUp Observe(ClusterView view) =>
         new(view, WriteState.Of(view).Now, WriteState.Of(view).IsReportFresh);
 }

@@ -1,6 +1,7 @@
-using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Restores;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Following;
 

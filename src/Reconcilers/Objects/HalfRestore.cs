@@ -14,8 +14,8 @@ public sealed record HalfRestore(string Acceptance, string Choice, string? UndoB
     /// </summary>
     public bool HasBegun { get; init; }
 
-    public static HalfRestore Begin(RedisCluster cluster, DateTimeOffset now, string choice, string? undoBackup) =>
-        new($"yes-{ContentHash.Of($"{cluster.Metadata.Uid} {now:O}")[..10]}", choice, undoBackup);
+    public static HalfRestore Begin(string clusterUid, DateTimeOffset now, string choice, string? undoBackup) =>
+        new($"yes-{ContentHash.Of($"{clusterUid} {now:O}")[..10]}", choice, undoBackup);
 
     public bool IsAcceptedBy(RedisCluster cluster) =>
         RedisClusterAnnotations.AcceptHalfRestore.Read(cluster) == Acceptance;

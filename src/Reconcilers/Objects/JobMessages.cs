@@ -31,6 +31,19 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
     public bool HasLoader { get; init; }
 
     public InPlaceTask? InPlace { get; init; }
+
+    /// <summary>Null without a loader.</summary>
+    public ReplayTask? Replay { get; init; }
+}
+
+/// <summary>What the container of the loader may use, and how its servers are set.</summary>
+/// <param name="Restore">Is the same for all Jobs that may share replayed shards.</param>
+/// <param name="Settings">The cluster's own <see cref="ReplaySettings"/>.</param>
+public sealed record ReplayTask(string Restore, long? Memory, int? Processors, string Settings)
+{
+    public long? GivenScratch { get; init; }
+
+    public long? RequestedScratch { get; init; }
 }
 
 /// <summary>What a RedisRestore adds to a restore's task.</summary>
@@ -45,6 +58,10 @@ public sealed record InPlaceTask(string Name, string Run, bool IsExact, string? 
 
     /// <summary>The latest backup has to be older.</summary>
     public DateTimeOffset? LostAt { get; init; }
+
+    public IReadOnlyList<string>? Except { get; init; }
+
+    public bool? IsDryRun { get; init; }
 }
 
 /// <summary>What retention has to know besides its limits: ids of backups, and the last loss of keys.</summary>

@@ -18,6 +18,9 @@ public static class JobObjects
     /// <summary>An image that knows no RedisRestore refuses this option.</summary>
     public const string InPlaceOption = "--in-place";
 
+    /// <summary>An image that would delete the keys of <c>spec.except</c> refuses this option.</summary>
+    public const string SparingOption = "--needs-a-newer-job-image-for-except";
+
     /// <summary>The user of the operator's image.</summary>
     internal const int UserId = 1654;
 
@@ -36,7 +39,10 @@ public static class JobObjects
         RedisCluster cluster, IKubernetesObject owner, JobTask task, JobSettings settings, bool isOpenShift)
     {
         var labels = LabelsOf(task, settings);
-        var pod = BuildPod(cluster, task, settings, isOpenShift ? null : UserId);
+        var name = task.Source is null ? BackupName(task.Cluster)
+            : task.InPlace is not null ? InPlaceName(task.Cluster)
+            : RestoreName(task.Cluster, task.HasLoader);
+        var pod = BuildPod(cluster, name, task, settings, VolumesOf(task), isOpenShift ? null : UserId);
         var template = StoreAffinity.ForJob(PodAdditions.Apply(settings, labels, pod), task, cluster.Spec);
         var controller = ClusterMetadata.Owner(cluster) with
         {
@@ -49,9 +55,7 @@ public static class JobObjects
         {
             Metadata = new V1ObjectMeta
             {
-                Name = task.Source is null ? BackupName(task.Cluster)
-                    : task.InPlace is not null ? InPlaceName(task.Cluster)
-                    : RestoreName(task.Cluster, task.HasLoader),
+                Name = name,
                 NamespaceProperty = task.Namespace,
                 Labels = labels,
                 OwnerReferences = [controller],
@@ -65,13 +69,28 @@ public static class JobObjects
     public static V1Pod BuildRelay(
         RedisClusterSpec? spec, JobTask task, JobSettings settings, string[] arguments, bool isOpenShift)
     {
-        var labels = LabelsOf(task, settings);
-        labels[RedisClusterLabels.Relay] = "true";
         var pod = BuildPod(
             spec ?? new() { Shards = 1, Image = "" },
             BuildContainer(task, settings, shards: 0) with { Args = arguments },
             [.. VolumesOf(task).Where(one => one.Volume.Name is "store" or "roots")],
             isOpenShift ? null : UserId);
+        return BuildForTerminal(spec, task, settings, pod);
+    }
+
+    /// <summary>A pod that replays exactly as a restore does, and has no password of a server.</summary>
+    public static V1Pod BuildCheck(
+        RedisCluster cluster, string name, JobTask task, JobSettings settings, string[] arguments, bool isOpenShift)
+    {
+        var volumes = VolumesOf(task).Where(one => one.Path != SecretDirectory);
+        var pod = BuildPod(cluster, name, task, settings, volumes, isOpenShift ? null : UserId);
+        pod = pod with { Containers = [pod.Containers[0] with { Args = arguments }, .. pod.Containers.Skip(1)] };
+        return BuildForTerminal(cluster.Spec, task, settings, pod with { TerminationGracePeriodSeconds = 1 });
+    }
+
+    static V1Pod BuildForTerminal(RedisClusterSpec? spec, JobTask task, JobSettings settings, V1PodSpec pod)
+    {
+        var labels = LabelsOf(task, settings);
+        labels[RedisClusterLabels.Relay] = "true";
         var template = StoreAffinity.ForJob(PodAdditions.Apply(settings, labels, pod), task, spec);
         return new V1Pod
         {
@@ -124,19 +143,27 @@ public static class JobObjects
         return new V1ResourceRequirements { Requests = requests, Limits = limits };
     }
 
-    static V1PodSpec BuildPod(RedisCluster cluster, JobTask task, JobSettings settings, long? user)
+    static V1PodSpec BuildPod(
+        RedisCluster cluster,
+        string name,
+        JobTask task,
+        JobSettings settings,
+        IEnumerable<(string, V1Volume)> volumes,
+        long? user)
     {
         var shards = Math.Max(cluster.Spec.Shards, cluster.Status?.ShardCount ?? 0);
+        task = task.HasLoader ? task with { Replay = ReplayResources.Describe(cluster, task, settings) } : task;
         var container = BuildContainer(task, settings, shards);
-        var pod = BuildPod(cluster.Spec, container, [.. VolumesOf(task)], user);
+        var pod = BuildPod(cluster.Spec, container, [.. volumes], user);
         var main = pod.Containers[0];
-        return pod with
+        pod = pod with
         {
             RestartPolicy = "Never",
             ServiceAccountName = settings.ServiceAccountName,
             Containers =
                 task.HasLoader ? [main, LoaderObjects.BuildBeside(main, cluster.Spec, task, settings)] : [main],
         };
+        return task.HasLoader ? ReplayResources.AddScratch(pod, cluster.Spec, settings, name) : pod;
     }
 
     internal static SortedDictionary<string, string> LabelsOf(JobTask task, JobSettings settings)
@@ -160,7 +187,8 @@ public static class JobObjects
     {
         Name = Container,
         Image = settings.Image,
-        Args = task.InPlace is not null ? ["job", InPlaceOption]
+        Args = task.InPlace is { Except: [_, ..] } ? ["job", InPlaceOption, SparingOption]
+            : task.InPlace is not null ? ["job", InPlaceOption]
             : FindNewField(task) is { } field ? ["job", $"{NewerImageOption}={field}"]
             : ["job"],
         Env = [Text(JobTask.Variable, JsonSerializer.Serialize(task, JobJson.Default.JobTask)), .. Logins(task)],

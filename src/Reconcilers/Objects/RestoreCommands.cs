@@ -4,9 +4,9 @@ namespace Slotwise.Reconcilers.Objects;
 public static class RestoreCommands
 {
     /// <summary>The options that choose the same keys, each after a space. Empty for all keys.</summary>
-    public static string ChoiceOf(RedisRestoreSpec spec) => spec.Slots is { } slots
-        ? $" --slots {SlotSet.Parse(slots)}"
-        : string.Concat((spec.Keys ?? []).Select(pattern => $" --keys {Quote(pattern)}"));
+    public static string ChoiceOf(RedisRestoreSpec spec) =>
+        (spec.Slots is { } slots ? $" --slots {SlotSet.Parse(slots)}" : Repeat("--keys", spec.Keys))
+        + Repeat("--except", spec.Except);
 
     public static string Exact(NamespacedName cluster, string id, string choice) =>
         $"{From(cluster, id)}{choice} --mode Exact";
@@ -20,6 +20,9 @@ public static class RestoreCommands
 
     static string From(NamespacedName cluster, string id) =>
         $"slotwise restore {cluster.Name} -n {cluster.Namespace} --id {id}";
+
+    static string Repeat(string option, IReadOnlyList<string>? patterns) =>
+        string.Concat((patterns ?? []).Select(pattern => $" {option} {Quote(pattern)}"));
 
     static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

@@ -10,6 +10,7 @@ using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Storage;
 using Slotwise.Reconcilers.Users;
+using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Provisioning;
 

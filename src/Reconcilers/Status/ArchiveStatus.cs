@@ -14,6 +14,9 @@ public static class ArchiveStatus
     static readonly TimeSpan NotableLag = TimeSpan.FromSeconds(15);
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
 
+    /// <summary>A base is due after a day, or after two while slots move.</summary>
+    static readonly TimeSpan BaseLasts = TimeSpan.FromHours(54);
+
     /// <summary>No watch tells of a new report.</summary>
     public static TimeSpan? FindInterval(ClusterView view) => view.Spec.IsArchived
         ? TimeSpan.FromSeconds(Advise(view) is { Reason: Starting } ? 2 : 15)
@@ -22,7 +25,17 @@ public static class ArchiveStatus
     public static IEnumerable<Condition> Judge(ClusterView view) => !view.Spec.IsArchived ? []
         : FindStanding(view) is { } last ? [new(Archiving, last.Status == bool.TrueString, last.Reason!, last.Message!)]
         : Advise(view) is { } advice ? [new(Archiving, false, advice.Reason, $"{advice.Problem}; {advice.Remedy}")]
-        : [new(Archiving, true, "Archiving", Describe(view.Observation.Archiver!))];
+        : FindInexactness(view) is { } flaw ? [new(Archiving, true, flaw.Reason, $"{flaw.Problem}; {flaw.Remedy}")]
+        : [new(Archiving, true, "Archiving", Describe(view.Observation.Archiver!) + DescribeOrder(view))];
+
+    /// <summary>Why some keys of every second may be wrong; null if none are.</summary>
+    public static Advice? FindInexactness(ClusterView view) =>
+        view.Observation.Archiver?.Answer?.Report?.UnreplayableCommands is { } problem
+            ? new(
+                "UnreplayableCommands",
+                problem,
+                "give those commands a TIMESTAMP, or use RedisTimeSeries 8.10 or later. A backup has the right samples")
+            : null;
 
     public static RedisClusterHistory? BuildHistory(ClusterView view)
     {
@@ -49,14 +62,15 @@ public static class ArchiveStatus
         };
     }
 
-    /// <summary>Why writes do not reach the store; null if they do.</summary>
+    /// <summary>Why writes do not reach the store, or may not come back from it; null if all is well.</summary>
     public static Advice? Advise(ClusterView view)
     {
         var seen = view.Observation;
         var logs = $"see kubectl logs -n {seen.Key.Namespace} -l {RedisClusterLabels.Archiver}={seen.Key.Name}";
         return seen.Archiver switch
         {
-            { Answer: { Report: { } report } answer } => KeepsUp(answer) ? null : AdviseOnLag(report, logs),
+            { Answer: { Report: { } report } answer } =>
+                KeepsUp(answer) ? AdviseOnFiles(report, seen.Key, logs) : AdviseOnLag(report, logs),
             { IsStoreForOnePod: true, Claim.Metadata.Name: var claim } => new(
                 "StoreNotShared",
                 $"spec.backup.store: PVC {claim} is ReadWriteOncePod, so an archiver would lock backups out",
@@ -71,6 +85,36 @@ public static class ArchiveStatus
 
     public static bool KeepsUp(ArchiverAnswer answer) =>
         answer.Lag <= NotableLag && answer.Report!.History.Ranges.Count > 0;
+
+    static Advice? AdviseOnFiles(ArchiveReport report, NamespacedName cluster, string logs)
+    {
+        const string Effect = "so replays grow, and retention deletes nothing after the last base";
+        return report switch
+        {
+            { MissingFiles: { } problem } => new(
+                "FilesMissing",
+                problem,
+                $"slotwise backup list {cluster.Name} -n {cluster.Namespace} shows what can still be restored"),
+            { FailingBases: { } problem } => new("BasesFailing", $"no new base is stored, {Effect}", problem),
+            { OldestBaseAt: { } at } when report.At - at > BaseLasts =>
+                new("BasesFailing", $"a shard has had no new base since {HistoryTime.Format(at)}, {Effect}", logs),
+            _ => null,
+        };
+    }
+
+    static string DescribeOrder(ClusterView view)
+    {
+        var (cluster, order) = (view.Observation.Cluster, RedisClusterAnnotations.BasesAfter);
+        var oldest = view.Observation.Archiver!.Answer!.Report!.OldestBaseAt;
+        return order.Read(cluster) switch
+        {
+            null when order.IsOn(cluster) => $"; {order} is no time: write it as 2027-01-12T09:41:07Z",
+            null => "",
+            var after when oldest?.ToUnixTimeSeconds() >= after.Value.ToUnixTimeSeconds() =>
+                "; the ordered bases are stored",
+            var after => $"; bases from after {HistoryTime.Format(after.Value)} are awaited",
+        };
+    }
 
     static Advice AdviseOnLag(ArchiveReport report, string logs)
     {

@@ -1,6 +1,8 @@
 using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.Following;
+using Slotwise.Reconcilers.Restores;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Writes;
 using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;

@@ -1,5 +1,5 @@
-using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Restores;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;

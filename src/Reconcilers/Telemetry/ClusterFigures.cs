@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Telemetry;
 
@@ -38,6 +39,8 @@ public sealed record ClusterFigures
     public required DateTimeOffset? NotWholeSince { get; init; }
 
     public ArchiveLag? ArchiveLag { get; init; }
+
+    public DateTimeOffset? OldestBaseAt { get; init; }
 
     public DateTimeOffset? LastBackupTime { get; init; }
 
@@ -93,6 +96,7 @@ public sealed record ClusterFigures
                 : before is null ? NotReadySince(status) ?? view.Observation.At
                 : before.NotWholeSince ?? view.Observation.At,
             ArchiveLag = ArchiveLag.After(before?.ArchiveLag, view, status),
+            OldestBaseAt = view.Observation.Archiver?.Answer?.Report?.OldestBaseAt,
             LastBackupTime = status.LastBackupTime,
             KeysLostAt = LossNote.Of(view.Observation.CredentialsSecret)?.At,
             LostSlots = LossNote.Of(view.Observation.CredentialsSecret)?.Lost?.Slots,

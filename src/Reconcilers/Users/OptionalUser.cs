@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Users;
 

@@ -21,6 +21,10 @@ public sealed record ArchiveOrders
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DataOrigin? RestoredFrom { get; init; }
+
+    /// <summary>The user wants a base of each shard from after this time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? BasesAfter { get; init; }
 }
 
 /// <summary>What an archiver says of itself.</summary>
@@ -32,6 +36,16 @@ public sealed record ArchiveReport(DateTimeOffset At, HistoryOutline History)
 
     /// <summary>What waits on the archiver's disk for the store.</summary>
     public long SpooledBytes { get; init; }
+
+    /// <summary>The fork of the shard whose last base is the oldest.</summary>
+    public DateTimeOffset? OldestBaseAt { get; init; }
+
+    /// <summary>Why bases keep failing. Like the next two, it can hold while every second is archived.</summary>
+    public string? FailingBases { get; init; }
+
+    public string? MissingFiles { get; init; }
+
+    public string? UnreplayableCommands { get; init; }
 
     public static ArchiveReport? Parse(ReadOnlySpan<byte> json)
     {

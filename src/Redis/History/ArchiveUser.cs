@@ -5,5 +5,5 @@ public static class ArchiveUser
     /// <summary>The archiver can neither write nor pause.</summary>
     public const string Rules =
         $"%R~{FollowKeys.Report} resetchannels -@all +ping +info +cluster|nodes +cluster|info "
-        + "+cluster|countkeysinslot +function|list +replconf +psync +hgetall +client|no-evict";
+        + "+cluster|countkeysinslot +function|list +replconf +psync +hgetall +config|get +client|no-evict";
 }

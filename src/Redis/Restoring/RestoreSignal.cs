@@ -48,8 +48,8 @@ public sealed record RestorePreview(string Source, long Added, long Changed, lon
     public bool HasPredecessor { get; init; }
 
     public string Describe() =>
-        $"{Source} would add {Plural.Grouped(Added, "key")}, change {Changed:N0}, delete {Deleted:N0} and keep "
-        + $"{Kept:N0}{(Warning is null ? "" : $"; {Warning}")}";
+        $"the restore would add {Plural.Grouped(Added, "key")}, change {Changed:N0}, delete {Deleted:N0} and keep "
+        + $"{Kept:N0}{(Warning is null ? "" : $"; {Warning}")}. Its source is {Source}";
 }
 
 [JsonSourceGenerationOptions(

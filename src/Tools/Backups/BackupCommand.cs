@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using Slotwise.Data;
 using Slotwise.Data.Backups;
 using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Replaying;
 using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Backups;
@@ -29,6 +30,7 @@ sealed class BackupCommand
         new BackupCommand().Export(),
         new BackupCommand().Delete(),
         StorePod.BuildCommand(),
+        VerifyPod.BuildCommand(),
     };
 
     Command List()
@@ -73,17 +75,11 @@ sealed class BackupCommand
         });
     }
 
-    Command Verify() => WithSource(
-        new("verify", "Reads a backup back: its checksums and every record") { _store, _id },
-        async (result, source, token) =>
-        {
-            var backup = source.FindBackup(result.GetValue(_id), token);
-            var key = await source.FindKeyAsync(backup, token);
-            var progress = new TransferProgress();
-            var read = await TransferView.ShowAsync(
-                progress, () => BackupCheck.VerifyAsync(source.Store, backup, key, progress, token));
-            _options.Print(result, read, ManifestJson.Default.Manifest, TransferOptions.Describe);
-        });
+    Command Verify()
+    {
+        _id.Description = "The backup or second [default: that of the RedisBackup or of restoreFrom, or else latest]";
+        return new VerifyCommand(_store, _id).Build();
+    }
 
     Command Export()
     {
@@ -160,5 +156,6 @@ sealed class BackupCommand
 [JsonSerializable(typeof(ExportResult))]
 [JsonSerializable(typeof(HistoryListing[]))]
 [JsonSerializable(typeof(DeleteResult))]
+[JsonSerializable(typeof(VerifiedSecond))]
 [JsonSerializable(typeof(OrderedResult))]
 sealed partial class BackupJson : JsonSerializerContext;

@@ -30,16 +30,19 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
 
     public static bool IsUrl(string text) => text.Contains("://", StringComparison.Ordinal);
 
-    /// <summary>A directory comes before a resource of the same name.</summary>
+    /// <summary>Null for a URL or a directory, which comes before a resource of the same name.</summary>
+    public async Task<NamedStore?> FindNamedAsync(string text, CancellationToken token) =>
+        text.Length == 0 || IsUrl(text) || Directory.Exists(text) ? null : await FindResourceAsync(text, token);
+
     public async Task OpenAsync(string text, CancellationToken token)
     {
-        if (text.Length == 0 || IsUrl(text) || Directory.Exists(text))
+        Named = await FindNamedAsync(text, token);
+        if (Named is null)
         {
             _store = options.Open(result, text);
             return;
         }
 
-        Named = await FindNamedAsync(text, token);
         _pod = new StorePod(Writer, Named);
         _store = await _pod.OpenAsync(token);
     }
@@ -104,7 +107,7 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
         return (new LiveApi(configuration), any.Namespace);
     }
 
-    async Task<NamedStore> FindNamedAsync(string text, CancellationToken token)
+    async Task<NamedStore> FindResourceAsync(string text, CancellationToken token)
     {
         var parts = text.Split('/');
         var kind = parts is [NamedStore.OfCluster or NamedStore.OfBackup, _] ? parts[0] : null;

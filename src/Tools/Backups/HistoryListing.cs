@@ -19,12 +19,17 @@ sealed record HistoryListing(
     /// <summary>Of the last whole second.</summary>
     public long Keys { get; init; }
 
+    /// <summary>A file that the oldest or the newest second lacks, although a range has that second.</summary>
+    public string? Broken { get; init; }
+
     /// <summary>A RedisBackup stands for one backup, and has no history.</summary>
     public static HistoryListing[] Read(
-        BackupSource source, Action<TransferException> onBroken, CancellationToken token) =>
-        source.Named?.Id is null
-            ? [.. new HistoryCatalogue(source.Store, token).List(source.Named?.Owner, onBroken).Select(Of)]
-            : [];
+        BackupSource source, Action<TransferException> onBroken, CancellationToken token)
+    {
+        var catalogue = new HistoryCatalogue(source.Store, token);
+        var histories = source.Named?.Id is null ? catalogue.List(source.Named?.Owner, onBroken) : [];
+        return [.. histories.Select(history => Of(history) with { Broken = catalogue.FindLack(history) })];
+    }
 
     public string Describe()
     {
@@ -38,6 +43,7 @@ sealed record HistoryListing(
         var texts = lines.OrderBy(line => line.At).Select(line => line.Text).DefaultIfEmpty("no second yet");
         texts = Ranges is [] ? texts : texts.Append($"keys   {Keys:N0} in the last second");
         texts = Mixed is null ? texts : texts.Append($"latest {Show(Mixed.At)}: {Mixed.Describe()}");
+        texts = Broken is null ? texts : texts.Append($"BROKEN {Broken}");
         return string.Join("\n  ", texts.Prepend($"History {Id} in {Namespace}{(Encrypted ? ", encrypted" : "")}"));
     }
 

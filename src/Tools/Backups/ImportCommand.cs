@@ -1,7 +1,7 @@
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.Files;
 using Slotwise.Data.Replays;
-using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Writing;
 using Slotwise.Tools.Status;
 
 namespace Slotwise.Tools.Backups;

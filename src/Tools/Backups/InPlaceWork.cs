@@ -1,10 +1,12 @@
 using Slotwise.Data;
 using Slotwise.Data.Backups;
 using Slotwise.Data.Catalogue;
-using Slotwise.Data.InPlace;
 using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Jobs;
+using Slotwise.Data.Restores.Writing;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Stores;
+using Slotwise.Data.Streams;
 using Slotwise.Entities.Validation;
 
 namespace Slotwise.Tools.Backups;
@@ -12,6 +14,9 @@ namespace Slotwise.Tools.Backups;
 /// <summary>What runs in the pod of a RedisRestore's Job.</summary>
 static class InPlaceWork
 {
+    const string WhereToGiveKey =
+        "put it into a Secret, and add --encryption-secret NAME/KEY, or set spec.from.encryptionSecret";
+
     public static async Task<JobReport> RunAsync(
         JobTask task, RestoreSource source, Loader? loader, CancellationToken token)
     {
@@ -21,10 +26,12 @@ static class InPlaceWork
         var restore = new InPlaceRestore(servers, source, order.Run)
         {
             IsExact = order.IsExact,
+            IsDryRun = order.IsDryRun == true,
             Undo = undoStore is null ? null : PrepareUndo(task, servers, undoStore),
             Choice = new KeyChoice(task.Source!.Database, task.Source.Keys)
             {
                 Slots = order.Slots is null ? null : SlotSet.Parse(order.Slots),
+                Except = order.Except ?? [],
             },
             AllowsEviction = task.AllowsEviction,
             Loader = loader,
@@ -41,7 +48,8 @@ static class InPlaceWork
         catch (TransferException error)
         {
             var message = RedisRestoreRules.Rename(error.Message)
-                .Replace("--allow-eviction, or the", "by the RedisCluster's", StringComparison.Ordinal);
+                .Replace("--allow-eviction, or the", "by the RedisCluster's", StringComparison.Ordinal)
+                .Replace(EncryptionKey.WhereToGive, WhereToGiveKey, StringComparison.Ordinal);
             throw new TransferException(error.Reason, message, error);
         }
     }

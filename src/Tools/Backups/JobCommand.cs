@@ -3,8 +3,11 @@ using System.Text.Json;
 using Slotwise.Data;
 using Slotwise.Data.Backups;
 using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Replaying;
 using Slotwise.Data.Replays;
 using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Jobs;
+using Slotwise.Data.Restores.Writing;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Stores;
 using Slotwise.Data.Streams;
@@ -23,6 +26,7 @@ static class JobCommand
         var command = new Command("job", "Runs a backup or a restore for the operator") { Hidden = true };
         command.Add(new Option<string>(JobObjects.NewerImageOption));
         command.Add(new Option<bool>(JobObjects.InPlaceOption));
+        command.Add(new Option<bool>(JobObjects.SparingOption));
         command.Add(ArchiverCommand.Build());
         command.SetAction(async (result, token) =>
         {
@@ -43,8 +47,7 @@ static class JobCommand
 
     static async Task<JobReport> RunAsync(JobTask task, CancellationToken token)
     {
-        var loader =
-            task.HasLoader ? new Loader(new("127.0.0.1", ClusterPorts.Data), JobObjects.LoaderDirectory) : null;
+        var loader = LoaderOf(task);
         try
         {
             if (ReadServers().LackCpuRequest)
@@ -181,9 +184,9 @@ static class JobCommand
             : new JobReport(JobReport.Restored, "a pod finished the restore, but its figures and warnings are unknown");
     }
 
-    static RestoreSource SourceOf(JobTask task, IStore store)
+    public static RestoreSource SourceOf(JobTask task, IStore store)
     {
-        // For the copy of a zip archive, and for replayed shards. The pod can write nowhere else.
+        // For the copy of a zip archive, and for the streams of a history. The pod can write nowhere else.
         Environment.SetEnvironmentVariable("TMPDIR", JobObjects.LoaderDirectory);
         return new(store, FindKey(task.Store))
         {
@@ -193,8 +196,22 @@ static class JobCommand
             Cluster = task.Source.Cluster,
             Files = task.Source.Files,
             ReplayHosts = task.HasLoader ? [new SidecarHost(JobObjects.LoaderDirectory)] : [],
+            ReplayLimits = LimitsOf(task.Replay),
+            RestoreId = task.Replay?.Restore,
         };
     }
+
+    public static Loader? LoaderOf(JobTask task) =>
+        task.HasLoader ? new Loader(new("127.0.0.1", ClusterPorts.Data), JobObjects.LoaderDirectory) : null;
+
+    static ReplayLimits LimitsOf(ReplayTask? replay) => new()
+    {
+        Memory = replay?.Memory,
+        Processors = replay?.Processors ?? Environment.ProcessorCount,
+        GivenScratch = replay?.GivenScratch,
+        RequestedScratch = replay?.RequestedScratch,
+        Settings = replay?.Settings ?? "",
+    };
 
     public static EncryptionKey? FindKey(BackupStore store, string file = JobObjects.KeyFile) =>
         store.EncryptionSecret is not { } secret ? null

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -7,7 +6,6 @@ using Slotwise.Data;
 using Slotwise.Data.Stores;
 using Slotwise.Kubernetes.Client;
 using Slotwise.Tools.Live;
-using Slotwise.Tools.Plan;
 
 namespace Slotwise.Tools.Backups;
 
@@ -19,11 +17,8 @@ sealed class StorePod(KubernetesClient api, NamedStore named) : IAsyncDisposable
 {
     const string Listening = "listening on port ";
 
-    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
-
     readonly Tunnels _tunnels = new(api, named.Namespace);
-    readonly string _name = $"{named.Cluster}-store-{Random.Shared.GetHexString(5, lowercase: true)}";
-    bool _mayExist;
+    readonly TerminalPod _pod = new(api, named, "store");
 
     /// <summary>What runs in the pod.</summary>
     public static Command BuildCommand()
@@ -49,120 +44,48 @@ sealed class StorePod(KubernetesClient api, NamedStore named) : IAsyncDisposable
     public async Task<IStore> OpenAsync(CancellationToken token)
     {
         var password = RandomNumberGenerator.GetHexString(64);
-        var settings = named.Job with { Image = named.Job.Image ?? await FindImageAsync(token) };
-        var pod = JobObjects.BuildRelay(
-            named.Spec,
-            new JobTask(named.Namespace, named.Cluster, named.Store),
-            settings,
-            ["backup", "relay", StoreRelay.HashOf(password)],
-            await api.HasGroupAsync("security.openshift.io", token));
-        pod = pod with { Spec = StoreAffinity.Prefer(pod.Spec!, named.Store, await FindHeldStoresAsync(token)) };
-        _mayExist = true;
-        try
-        {
-            await api.CreateAsync(pod with { Metadata = pod.Metadata with { Name = _name } }, CancellationToken.None);
-        }
-        catch (KubernetesApiException error) when (error.IsForbidden)
-        {
-            _mayExist = false;
-            throw new UserErrorException($"a pod has to read {named.Place}, and is refused: {error.Message}", error);
-        }
-
-        await Console.Error.WriteLineAsync($"Pod {_name} is opening {named.Place}.");
-        var port = await AwaitPortAsync(settings.Image, token);
+        var task = new JobTask(named.Namespace, named.Cluster, named.Store);
+        string[] arguments = ["backup", "relay", StoreRelay.HashOf(password)];
+        await _pod.CreateAsync(
+            (settings, isOpenShift) => JobObjects.BuildRelay(named.Spec, task, settings, arguments, isOpenShift),
+            token);
+        await Console.Error.WriteLineAsync($"Pod {_pod.Name} is opening {named.Place}.");
+        var port = await AwaitPortAsync(token);
         return new RelayedStore(named.Place, password, limit => ConnectAsync(port, limit));
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _tunnels.Dispose();
-        try
-        {
-            if (_mayExist)
-            {
-                await api.DeleteAsync<V1Pod>(named.Namespace, _name, new DeleteOptions(), CancellationToken.None);
-            }
-        }
-        catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
-        {
-            if (error is not KubernetesApiException { IsNotFound: true })
-            {
-                await Console.Error.WriteLineAsync(
-                    $"Warning: a pod may be left over: kubectl delete pod {_name} -n {named.Namespace}");
-            }
-        }
+        return _pod.DisposeAsync();
     }
 
-    async Task<IReadOnlyList<string>> FindHeldStoresAsync(CancellationToken token)
+    async Task<int> AwaitPortAsync(CancellationToken token)
     {
-        var archivers = new ListOptions { LabelSelector = RedisClusterLabels.Archiver, Limit = null };
-        try
-        {
-            return named.Store.Volume is null
-                ? []
-                : StoreAffinity.HeldBy((await api.ListAsync<V1Pod>(named.Namespace, archivers, token)).Items);
-        }
-        catch (KubernetesApiException error) when (error.IsForbidden)
-        {
-            return [];
-        }
-    }
-
-    async Task<string> FindImageAsync(CancellationToken token) =>
-        await SourceOutlook.FindImageAsync(api, named.Namespace, token)
-        ?? await SourceOutlook.FindImageAsync(api, "slotwise-system", token)
-        ?? await SourceOutlook.FindImageAsync(api, ns: null, token)
-        ?? throw new UserErrorException(
-            $"a pod has to read {named.Place}, and the operator's image is unknown: set spec.backup.job.image, or ask "
-            + "for the right to list the operator's pods");
-
-    async Task<int> AwaitPortAsync(string image, CancellationToken token)
-    {
-        var waited = Stopwatch.StartNew();
         while (true)
         {
-            var pod = await api.GetAsync<V1Pod>(named.Namespace, _name, token);
-            var state = pod.Status?.ContainerStatuses?.FirstOrDefault(one => one.Name == JobObjects.Container)?.State;
-            if (state?.Terminated is { } end)
-            {
-                throw new UserErrorException(
-                    $"pod {_name} has ended with exit code {end.ExitCode} ({end.Reason}): check job.resources, and "
-                    + $"that its image {image} is not older than this program");
-            }
-
-            if (state?.Running is not null && await FindPortAsync(token) is { } port)
+            var isRunning = (await _pod.LookAsync(mayTakeLong: false, token))?.Running is not null;
+            var log = isRunning ? await _pod.ReadLogAsync(lines: 10, token) : [];
+            var line = Array.Find(log, one => one.StartsWith(Listening, StringComparison.Ordinal));
+            if (int.TryParse(line?[Listening.Length..], CultureInfo.InvariantCulture, out var port))
             {
                 return port;
             }
 
-            if (waited.Elapsed > StartsWithin || state?.Waiting?.Reason == "CreateContainerConfigError")
-            {
-                var trouble = FollowerObservation.TroubleOf(pod)
-                    ?? "see the namespace's events, and whether a pod on another node has the volume";
-                throw new UserErrorException($"pod {_name} has not started: {trouble}");
-            }
-
-            await Task.Delay(ClusterView.Backoff(waited.Elapsed) * 2, token);
+            await Task.Delay(_pod.Backoff, token);
         }
-    }
-
-    async Task<int?> FindPortAsync(CancellationToken token)
-    {
-        var log = await api.ReadLogAsync(new(named.Namespace, _name), JobObjects.Container, 10, false, token);
-        var line = log.Split('\n').FirstOrDefault(one => one.StartsWith(Listening, StringComparison.Ordinal));
-        return int.TryParse(line?[Listening.Length..], CultureInfo.InvariantCulture, out var port) ? port : null;
     }
 
     async Task<Stream> ConnectAsync(int port, CancellationToken token)
     {
         try
         {
-            return await _tunnels.ConnectAnewAsync(_name, port, token);
+            return await _tunnels.ConnectAnewAsync(_pod.Name, port, token);
         }
         catch (KubernetesApiException error) when (error.IsForbidden || error.IsNotFound)
         {
             throw new TransferException(
-                Failure.StoreRefused, $"cannot forward a port to pod {_name}: {ErrorText.TryDescribe(error)}");
+                Failure.StoreRefused, $"cannot forward a port to pod {_pod.Name}: {ErrorText.TryDescribe(error)}");
         }
     }
 }

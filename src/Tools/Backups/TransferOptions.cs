@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Slotwise.Data.Catalogue;
-using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Writing;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Stores;
 using Slotwise.Data.Streams;

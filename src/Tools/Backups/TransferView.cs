@@ -62,6 +62,7 @@ static class TransferView
 
     public static string Describe(TransferProgress progress) => progress.Phase
         + (progress.Bytes > 0 ? $": {ByteText.Of(progress.Bytes)}" : "")
-        + (progress.TimeLeft is { } left ? $" of {ByteText.Of(progress.TotalBytes)}, {left.TotalSeconds:0} s left" : "")
+        + (progress.Bytes > 0 && progress.TotalBytes >= progress.Bytes ? $" of {ByteText.Of(progress.TotalBytes)}" : "")
+        + (progress.TimeLeft is { } left ? $", {left.TotalSeconds:0} s left" : "")
         + (progress.TotalKeys > 0 ? $", {progress.Keys:N0} of {Plural.Grouped(progress.TotalKeys, "key")}" : "");
 }

@@ -23,6 +23,13 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
     {
         token.ThrowIfCancellationRequested();
         var restore = await CreateAsync(wanted);
+        if (wanted.Spec.Except is not null && restore.Spec.Except is null)
+        {
+            throw new UserErrorException(
+                "Kubernetes does not know spec.except: upgrade the operator and its CRDs. "
+                + await WithdrawAsync(restore));
+        }
+
         var isDryRun = restore.Spec.DryRun == true;
         if (!isDryRun)
         {
@@ -135,7 +142,8 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
 
     async Task ApproveAsync(RedisRestore restore, RedisRestoreStatus status, CancellationToken token)
     {
-        await progress.WriteLineAsync(status.Conditions[0].Message!.Split(". To go on")[0]);
+        var counts = status.Conditions[0].Message!.Split(". To go on")[0];
+        await progress.WriteLineAsync(TextLayout.Wrap(counts, TextLayout.ErrorWidth));
         var deletesMost = status.Deleted > status.Added + status.Changed + status.Kept;
         if (restore.Spec.Mode == RestoreMode.Exact && (!IsApproved || deletesMost))
         {

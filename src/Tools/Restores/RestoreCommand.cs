@@ -33,6 +33,18 @@ sealed class RestoreCommand
         HelpName = "PATTERN",
     };
 
+    readonly Option<string[]> _except = new("--except")
+    {
+        Description = "Leave keys that match as they are, as in 'session:*'; may be repeated",
+        HelpName = "PATTERN",
+    };
+
+    readonly Option<string?> _secret = new("--encryption-secret")
+    {
+        Description = "The Secret and its entry with a former encryption key",
+        HelpName = "NAME/KEY",
+    };
+
     readonly Option<string?> _slots =
         new("--slots") { Description = "Only the keys of these slots, as in 0-5460,6000", HelpName = "SLOTS" };
 
@@ -64,7 +76,7 @@ sealed class RestoreCommand
     {
         var command = new Command("restore", "Brings a backup or an earlier second into a running RedisCluster")
         {
-            _name, _backup, _id, _time, _keys, _slots, _mode, _dryRun, _yes, _output,
+            _name, _backup, _id, _time, _keys, _except, _slots, _secret, _mode, _dryRun, _yes, _output,
         };
         _where.AddTo(command);
         command.SetAction(RunAsync);
@@ -77,6 +89,7 @@ sealed class RestoreCommand
         RefuseBoth(result, _keys, _slots);
         RefuseBoth(result, _backup, _time);
         RefuseBoth(result, _id, _time);
+        RefuseBoth(result, _backup, _secret);
         if (result.GetValue(_time) is { } time && RestoreTime.FindMistake(time) is { } mistake)
         {
             throw new UserErrorException($"{_time.Name} \"{time}\" {mistake}");
@@ -113,13 +126,22 @@ sealed class RestoreCommand
         }
     }
 
+    SecretKeyReference? ReadSecret(ParseResult result) => result.GetValue(_secret)?.Split('/') switch
+    {
+        null => null,
+        [[_, ..] name, [_, ..] key] => new() { Name = name, Key = key },
+        _ => throw new UserErrorException(
+            $"{_secret.Name} \"{result.GetValue(_secret)}\": write NAME/KEY, as in backup-key/former"),
+    };
+
     RedisRestoreSpec ReadSpec(ParseResult result, string cluster) => new()
     {
         Cluster = cluster,
         From = result.GetValue(_backup) is { } backup ? new() { Backup = backup }
-            : result.GetValue(_time) is { } time ? new() { Time = time }
-            : new() { Id = result.GetValue(_id) ?? BackupCatalogue.Latest },
+            : result.GetValue(_time) is { } time ? new() { Time = time, EncryptionSecret = ReadSecret(result) }
+            : new() { Id = result.GetValue(_id) ?? BackupCatalogue.Latest, EncryptionSecret = ReadSecret(result) },
         Keys = result.GetResult(_keys) is null ? null : result.GetValue(_keys),
+        Except = result.GetResult(_except) is null ? null : result.GetValue(_except),
         Slots = result.GetValue(_slots),
         Mode = Enum.Parse<RestoreMode>(result.GetRequiredValue(_mode)),
         DryRun = result.GetValue(_dryRun) ? true : null,

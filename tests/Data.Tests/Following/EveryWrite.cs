@@ -14,6 +14,11 @@ sealed class EveryWrite(LocalCluster source, int otherPort, Random random)
 
     public static IEnumerable<int> Slots => Tags.Select(tag => SlotHash.Of($"{tag}"));
 
+    /// <summary>Commands between the filling of the keys and each line.</summary>
+    public string Before { get; init; } = "PING";
+
+    public string After { get; init; } = "PING";
+
     /// <summary>Each line runs once on new keys, and once on keys that it shares with other lines.</summary>
     /// <param name="events">Happen in this order, at random moments.</param>
     public async Task WriteAllAsync(params Func<Task>[] events)
@@ -32,7 +37,8 @@ sealed class EveryWrite(LocalCluster source, int otherPort, Random random)
             var otherTag = !isNew && source.Masters.Count() == 1 && random.Next(2) == 0 ? 'z' : tag;
             var name = isNew ? $"{_keys++}" : filling.Split(' ')[0];
             var key = $"{{{tag}}}{name}";
-            await SendAsync(await FindOwnerAsync(key), $"{filling}; {text}", key, $"{{{otherTag}}}{name}:other");
+            var line = $"{filling}; {Before}; {text}; {After}";
+            await SendAsync(await FindOwnerAsync(key), line, key, $"{{{otherTag}}}{name}:other");
         }
     }
 

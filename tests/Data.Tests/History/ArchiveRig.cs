@@ -1,6 +1,7 @@
 using System.Text;
 using Slotwise.Data.History.Archiving;
 using Slotwise.Data.History.Reading;
+using Slotwise.Data.History.Replaying;
 using Slotwise.Data.Replays;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Stores;
@@ -57,7 +58,8 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
     }
 
     public static ReplayedMoment Replay(HistoryMoment moment, TestStore files, string server, SlotSet? slots = null) =>
-        moment.Replay(slots ?? SlotSet.Full, files.Key, [HostOf(server)], new(), default);
+        new MomentReplay(moment, files.Key, [HostOf(server)]) { Choice = new(null, null) { Slots = slots } }
+            .Run(default);
 
     public static Task UntilAsync(Func<bool> holds) => LocalCluster.UntilAsync(() => Task.FromResult(holds()));
 
@@ -140,7 +142,7 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
         Files.Dispose();
     }
 
-    static ProcessHost HostOf(string server) =>
+    public static ProcessHost HostOf(string server) =>
         new(ServerPrograms.Find(server.Split(' ')[0], server.Split(' ')[1]).Server[0]);
 
     async Task<IReadOnlyList<ServerAddress>> ListAsync(CancellationToken token) =>

@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using Slotwise.Data.History.Archiving;
-using Slotwise.Data.Replays;
+using Slotwise.Data.History.Replaying;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Stores;
-using Slotwise.Entities.Tests;
 using Slotwise.Redis;
 using Slotwise.Testing;
 
@@ -22,7 +21,7 @@ public sealed class HistorySettingTests
         var (certificate, key) = authority.Issue(["orders.example.com"]);
         var pem = $"{folder.Root}/tls.pem";
         await File.WriteAllTextAsync(pem, $"{certificate}\n{key}\n{authority.Root}");
-        var (module, loader) = await BuildModuleAsync(folder.Root);
+        var (module, loader) = await TallyModule.BuildAsync(folder.Root, "redis 7.0");
         var port = FreePort.Find();
         string[] directives =
         [
@@ -45,7 +44,7 @@ public sealed class HistorySettingTests
         await rig.Cluster.FlushAsync();
 
         Assert.Equal(Failure.ReplayFailed, Assert.Throws<TransferException>(() => rig.ReadKeys(second)).Reason);
-        using var replayed = rig.Catalogue.Find(second).Replay(SlotSet.Full, key: null, [loader], new(), default);
+        using var replayed = new MomentReplay(rig.Catalogue.Find(second), Key: null, [loader]).Run(default);
         await new Import(rig.Cluster.ListAsync).RunAsync(replayed.Files, default);
         Assert.Equal("2", (await rig.Cluster.RunAsync("TALLY.GET", "a")).AsText());
     }
@@ -167,20 +166,5 @@ public sealed class HistorySettingTests
         await using var archiver =
             new RunningArchiver(new Archiver(_ => Task.FromResult(servers), store, "shop", TestStore.Owner));
         await Console.OpenStandardInput().CopyToAsync(Stream.Null);
-    }
-
-    static async Task<(string Module, ProcessHost Loader)> BuildModuleAsync(string folder)
-    {
-        const string Script = """
-            gcc -shared -fPIC "$1" -o "$0/tally.so" -DNAME='"tally"' -DTYPE='"tally-cnt"'
-            printf '#!/bin/sh\nexec "%s" "$@" --loadmodule "%s"\n' "$2" "$0/tally.so" > "$0/server"
-            chmod +x "$0/server"
-            """;
-        var server = ServerPrograms.Find("redis", "7.0").Server[0];
-        using var shell =
-            Process.Start("sh", ["-ec", Script, folder, $"{Repository.Root}/build/cluster/module.c", server]);
-        await shell.WaitForExitAsync();
-        Assert.Equal(0, shell.ExitCode);
-        return ($"{folder}/tally.so", new ProcessHost($"{folder}/server"));
     }
 }

@@ -21,13 +21,15 @@ sealed class SimulatedArchive : IPorts, IStore
     readonly ChainLedger _chains = new([new("a", 0, 0)]);
     DateTimeOffset? _endsAt;
 
-    public SimulatedArchive()
+    public SimulatedArchive(int days = 1)
     {
         _sampler = new(_ => throw new NotSupportedException(), this, default);
-        Context = new(this, "shop", TestStore.Owner, Key: null, () => new() { Days = 1 }, this, new(), _sampler, new());
+        Context = new(this, "shop", TestStore.Owner, Key: null, Orders, this, new(), _sampler, new());
         Keeper = IndexKeeper.Open(Context, default);
         _spool = new SegmentSpool(Context, Keeper.Index.Run, Keeper.Index.Last);
         Sweep = new HistorySweep(Context, Keeper, _chains, _end.Token);
+
+        ArchiveOrders Orders() => new() { Days = days };
     }
 
     public ArchiveContext Context { get; }
@@ -43,7 +45,17 @@ sealed class SimulatedArchive : IPorts, IStore
     /// <summary>When S3 would have got one, without those for bases.</summary>
     public ConcurrentQueue<DateTimeOffset> Requests { get; } = [];
 
+    /// <summary>Listings also have a segment for every five seconds between these stamps.</summary>
+    public (long First, long Last)? Imagined { get; set; }
+
+    /// <summary>How many files all listings have given.</summary>
+    public int Listed { get; private set; }
+
+    public Action? OnRest { get; set; }
+
     public string Place => "memory";
+
+    public bool ListsByName => true;
 
     public void SweepFor(TimeSpan time)
     {
@@ -66,6 +78,7 @@ sealed class SimulatedArchive : IPorts, IStore
     public void Rest(TimeSpan time, CancellationToken token)
     {
         Pass(time, Context.Limits.SegmentSeconds);
+        OnRest?.Invoke();
         if (Now > _endsAt)
         {
             _end.Cancel();
@@ -74,13 +87,22 @@ sealed class SimulatedArchive : IPorts, IStore
 
     public IEnumerable<StoredFile> List(string start, CancellationToken token)
     {
-        var pages = Files.Where(file => file.Key.StartsWith(start, StringComparison.Ordinal))
+        var stored = Files.Where(file => file.Key.StartsWith(start, StringComparison.Ordinal))
+            .OrderBy(file => file.Key, StringComparer.Ordinal)
             .Select(file => new StoredFile(file.Key, file.Value.Length))
-            .Chunk(1000).DefaultIfEmpty([]).ToList();
-        return pages.SelectMany(Count);
+            .ToList();
+        foreach (var page in ListImagined(start).Concat(stored).Chunk(1000).DefaultIfEmpty([]))
+        {
+            Listed += page.Length;
+            foreach (var file in Count(page))
+            {
+                yield return file;
+            }
+        }
     }
 
-    public Stream Read(StoredFile file, CancellationToken token) => new MemoryStream(Count(Files)[file.Name]);
+    public Stream Read(StoredFile file, CancellationToken token) =>
+        new MemoryStream(Count(Files).GetValueOrDefault(file.Name, []));
 
     public void Put(string name, ArraySegment<byte> content, CancellationToken token) =>
         Count(Files)[name] = [.. content];
@@ -107,6 +129,13 @@ sealed class SimulatedArchive : IPorts, IStore
         _sampler.Dispose();
         _end.Dispose();
     }
+
+    IEnumerable<StoredFile> ListImagined(string start) =>
+        from hour in Imagined is var (first, last) ? Enumerable.Sequence(first, last, HistoryNames.Hour) : []
+        where HistoryNames.OfHour(TestStore.Owner, hour).StartsWith(start, StringComparison.Ordinal)
+        from stamp in Enumerable.Sequence(hour, hour + HistoryNames.Hour - 1, 5)
+        let id = new SegmentId(stamp, "00000000")
+        select new StoredFile(HistoryNames.OfSegment(TestStore.Owner, id, id with { Stamp = stamp - 5 }), 1);
 
     T Count<T>(T answer)
     {

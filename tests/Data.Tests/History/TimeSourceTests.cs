@@ -44,7 +44,8 @@ public sealed class TimeSourceTests
         Assert.Null((await RestoreAsync(newest, "3")).Chosen.Moment);
         Assert.DoesNotContain("history", WarnOfImport());
         await rig.Files.NewBackup(rig.Cluster, TestStore.Owner with { Name = "carts" }).RunAsync(default);
-        await AssertRefusedAsync(newest, "latest is ambiguous");
+        await AssertRefusedAsync(newest, "latest is ambiguous: set cluster to a name");
+        await RestoreAsync(newest with { Cluster = "orders" }, "3");
 
         string WarnOfImport()
         {

@@ -69,6 +69,44 @@ public sealed class InPlaceTests : InPlaceTest
     }
 
     [Fact]
+    public async Task Sessions_whose_TTL_was_renewed_are_not_called_expired_and_can_be_spared()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0");
+        await RunAsync(cluster, "SET price 10", "SET session:1 a PX 4000", "SET session:2 b PX 4000");
+        await Store.BackUpAsync(cluster);
+        await RunAsync(cluster, "SET price 1", "SET session:1 c EX 900", "SET session:3 d", "SET junk 1");
+        await LocalCluster.UntilAsync(async () => (await cluster.RunAsync("GET", "session:2")).IsNull);
+
+        var preview = await PreviewAsync(new(cluster, Store));
+        await RestoreAsync(new(cluster, Store) { Choice = new(null, null) { Except = ["session:*"] } });
+
+        Assert.Matches(
+            "^1 of the deleted keys are alive only .* --except .*; 1 key has expired since$", preview.Warning);
+        var values = await Task.WhenAll(
+            "price session:1 session:3 junk".Split(' ').Select(key => cluster.RunAsync("GET", key)));
+        Assert.Equal("10 c d -", string.Join(' ', values.Select(value => value.IsNull ? "-" : value.AsText())));
+    }
+
+    [Fact]
+    public async Task Only_a_restore_that_has_begun_to_write_makes_latest_skip_later_backups()
+    {
+        await using var cluster = await LocalCluster.StartAsync("redis 7.0");
+        await RunAsync(cluster, "SET price 10");
+        var source = new RestoreSource(Store.Store, null) { Id = (await Store.BackUpAsync(cluster)).Id };
+        await RunAsync(cluster, "SET price 20");
+        var later = await Store.BackUpAsync(cluster);
+        await using (var cancelled = new PlayedOperator(cluster, Store) { Source = source })
+        {
+            await cancelled.CheckAsync();
+            await cancelled.BackUpAsync();
+        }
+
+        Assert.Equal(later.Id, Store.FindLatest(new()).Backup!.Id);
+        await RestoreAsync(new(cluster, Store) { Source = source });
+        Assert.Equal(source.Id, Store.FindLatest(new()).Backup!.Id);
+    }
+
+    [Fact]
     public async Task Missing_makes_a_cache_evict_nothing_and_keeps_its_library()
     {
         await using var cluster =
@@ -202,7 +240,7 @@ public sealed class InPlaceTests : InPlaceTest
         var source = new RestoreSource(Store.Store, null) { Files = [name] };
         await using var restore = new PlayedOperator(cluster, Store) { Source = source };
 
-        Assert.EndsWith("delete 1 and keep 0; 1 key has expired since", (await restore.CheckAsync()).Describe());
+        Assert.Contains("delete 1 and keep 0; 1 of the deleted keys", (await restore.CheckAsync()).Describe());
         await restore.ApproveAsync();
         await File.WriteAllBytesAsync(Path.Combine(Store.Root, name), TestStore.Rdb());
 

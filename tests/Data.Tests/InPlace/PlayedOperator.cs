@@ -1,5 +1,4 @@
 using Slotwise.Data.Backups;
-using Slotwise.Data.InPlace;
 using Slotwise.Data.Servers;
 using Slotwise.Redis;
 
@@ -54,12 +53,17 @@ sealed class PlayedOperator(LocalCluster cluster, TestStore store) : IAsyncDispo
         return preview;
     }
 
+    public async Task BackUpAsync()
+    {
+        await GrantAsync(RestoreStage.BackingUp);
+        UndoBackup = await HearAsync(signal => signal.UndoBackup);
+    }
+
     public async Task<ImportResult> ApproveAsync()
     {
         if (IsExact)
         {
-            await GrantAsync(RestoreStage.BackingUp);
-            UndoBackup = await HearAsync(signal => signal.UndoBackup);
+            await BackUpAsync();
         }
 
         await GrantAsync(RestoreStage.Writing);

@@ -1,5 +1,4 @@
 using Slotwise.Data.History.Format;
-using Slotwise.Data.InPlace;
 
 namespace Slotwise.Data.Tests.InPlace;
 

@@ -9,11 +9,12 @@ public abstract class BackupTest(KubernetesFixture kubernetes) : EndToEndTest(ku
     internal const string Claim = "{volume: {claimName: backups}}";
     internal const string ToClaim = $"backup: {{store: {Claim}}}";
 
-    internal static Task CreateClaimAsync(TestCluster cluster, string size = "1Gi", string kind = "standard") =>
+    internal static Task CreateClaimAsync(
+        TestCluster cluster, string size = "1Gi", string kind = "standard", string name = "backups") =>
         cluster.Kubernetes.ApplyAsync($$"""
             apiVersion: v1
             kind: PersistentVolumeClaim
-            metadata: {name: backups, namespace: {{cluster.Namespace}} }
+            metadata: {name: {{name}}, namespace: {{cluster.Namespace}} }
             spec:
               storageClassName: {{kind}}
               accessModes: [ReadWriteOnce]

@@ -76,16 +76,18 @@ public sealed class RestoreJobTests(KubernetesFixture kubernetes) : BackupTest(k
         await ns.KubectlAsync("delete", "pods", "-l", "app.kubernetes.io/name=slotwise", "--wait=false");
     }
 
+    internal static Task CreateSecretAsync(TestNamespace ns, StoreServer server) => ns.KubectlAsync(
+    [
+        "create", "secret", "generic", "store", "--from-literal=password=of-the-files",
+        $"--from-file=ca.crt={server.Variables["AWS_CA_BUNDLE"]}",
+        .. server.Variables.Select(variable => $"--from-literal={variable.Key}={variable.Value}"),
+    ]);
+
     /// <returns>The store, for a spec.</returns>
     internal static async Task<string> ConnectAsync(TestNamespace ns, StoreServer server)
     {
         await server.StartAsync();
-        await ns.KubectlAsync(
-        [
-            "create", "secret", "generic", "store", "--from-literal=password=of-the-files",
-            $"--from-file=ca.crt={server.Variables["AWS_CA_BUNDLE"]}",
-            .. server.Variables.Select(variable => $"--from-literal={variable.Key}={variable.Value}"),
-        ]);
+        await CreateSecretAsync(ns, server);
         var place = server.Scheme == "azure"
             ? "azure: {container: backups"
             : $"s3: {{bucket: backups, endpoint: '{server.Endpoint}', caSecret: {{name: store}}";

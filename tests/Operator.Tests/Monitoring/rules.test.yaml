@@ -326,6 +326,24 @@ tests:
               runbook_url: docs/operations.md#slotwisearchivebehind
       - {eval_time: 11m, alertname: SlotwiseArchiveBehind, exp_alerts: []}
 
+  - name: Bases fail while the archive keeps up, and later the store is away
+    interval: 1m
+    input_series:
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Archiving"}
+        values: 0x40
+      - series: slotwise_cluster_archive_lag_seconds{namespace="shop", rediscluster="orders"}
+        values: 4x15 100+60x25
+    alert_rule_test:
+      - {eval_time: 9m, alertname: SlotwiseArchiveAtRisk, exp_alerts: []}
+      - eval_time: 12m
+        alertname: SlotwiseArchiveAtRisk
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, condition: Archiving, severity: warning}
+            exp_annotations:
+              summary: Bases or files of the archive of shop/orders are missing.
+              runbook_url: docs/operations.md#slotwisearchiveatrisk
+      - {eval_time: 30m, alertname: SlotwiseArchiveAtRisk, exp_alerts: []}
+
   - name: a follower falls behind, and catches up
     interval: 1m
     input_series:

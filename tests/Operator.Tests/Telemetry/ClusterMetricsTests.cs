@@ -112,7 +112,13 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
     public async Task The_manual_lists_exactly_the_metrics_of_clusters()
     {
         var now = DateTime.UtcNow;
-        var figures = Following with { LastBackupTime = now, KeysLostAt = now, LostSlots = Redis.SlotSet.Full };
+        var figures = Following with
+        {
+            LastBackupTime = now,
+            KeysLostAt = now,
+            OldestBaseAt = now,
+            LostSlots = Redis.SlotSet.Full,
+        };
         _telemetry.Clusters.Keep(new("shop", "orders"), figures);
 
         var listed = Regex.Matches(Repository.Read("docs/metrics.md"), @"^\| `(slotwise_cluster_\w+)` \|", RegexOptions.Multiline).Select(match => match.Groups[1].Value);

@@ -1,10 +1,11 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.Restores;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
+using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Reconcilers.Tests.Scaling;
 

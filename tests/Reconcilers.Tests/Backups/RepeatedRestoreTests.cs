@@ -1,5 +1,5 @@
 using Slotwise.Entities;
-using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Writes;
 using Slotwise.Redis;
 
 namespace Slotwise.Reconcilers.Tests.Backups;

@@ -61,7 +61,7 @@ public sealed class BypassTests
         "LackingPrograms:2 UsualStart ReplaceStuckPods ReplacePod MakeRoomForPods:2 ReportExporters",
         // the words of servers and of their settings
         "ClusterWriter BusProtection LastWords:2 UserState ReplacePasswords WaitForPods ReportFullServers",
-        "ConfigFile:3 ConfigureServers:3 ProjectedNode",
+        "ConfigFile:3 ConfigureServers:3 ProjectedNode ReplayLog",
         // only cut into lines, or shortened
         "JobObservation KeyLossCheck ClusterText PromoteRun OrderedRestore"));
 

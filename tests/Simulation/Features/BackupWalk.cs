@@ -15,7 +15,7 @@ static class BackupWalk
         + "'nodeRequirements':[{'key':'spot','operator':'DoesNotExist'}]}";
 
     const string Job = "'job':{'image':'slotwise:2','serviceAccountName':'jobs','resources':{},"
-        + "'podLabels':{'team':'shop'}," + PodSettings + "}";
+        + "'scratch':{'size':'1Gi','claimName':'scratch'},'podLabels':{'team':'shop'}," + PodSettings + "}";
 
     static readonly string[] Stores =
     [
@@ -46,6 +46,12 @@ static class BackupWalk
         draft.Add(draft.Beside(), new BackupRequest("second", IsPinned: false));
         draft.Disturb(at);
         at += draft.Seconds(0, 30);
+        if (more.Contains("'days':2", StringComparison.Ordinal))
+        {
+            const string Order = """{"metadata":{"annotations":{"slotwise.dev/bases-after":"2026-01-12T09:41:07Z"}}}""";
+            draft.Add(at, new ResourceChange(Order));
+        }
+
         switch (draft.Pick(0, 1, 2, 3, 4))
         {
             case 0:
@@ -99,8 +105,9 @@ static class BackupWalk
             "'backup':'earlier'",
             "'id':'latest','cluster':'former'",
             "'time':'2026-01-12T10:41:07+01:00'",
+            "'id':'latest','encryptionSecret':{'name':'store','key':'k'}",
             $"{draft.Pick(Stores)},'files':['dump.rdb'],'database':1,{Job}");
-        var choice = draft.Pick("", ",'keys':['restored-*']", ",'slots':'0-99'");
+        var choice = draft.Pick("", ",'keys':['restored-*']", ",'slots':'0-99'", ",'except':['session:*']");
         var mode = draft.OneIn(4) ? draft.Pick("'dryRun':true", "'mode':'Missing'") : "'mode':'Exact'";
         var spec = Draft.Parse($"'cluster':'{Runs.RunWorld.Key.Name}','from':{{{source}}},{mode}{choice}");
         var at = draft.Beside();

@@ -36,6 +36,7 @@ public static class LawBook
         new BackupsAreThere(),
         new JobsAreLeftAlone(),
         new NoHalfRestore(),
+        new RestoredKeysAreRight(),
         new OneWritableSide(),
         new ModuleKeysLoad(),
         new EndsWell(),

@@ -2,6 +2,7 @@ using Slotwise.Reconcilers.Autoscaling;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Users;
+using Slotwise.Reconcilers.Writes;
 using Slotwise.Redis;
 using Slotwise.Simulation.Runs;
 
@@ -10,6 +11,11 @@ namespace Slotwise.Simulation.Mutants;
 /// <summary>Mutants that only a world with features shows. Each brings such a world.</summary>
 static class FeatureMutants
 {
+    const string ExactRestore = """
+        features {"backup":{"store":{"volume":{"claimName":"backups"}}}}
+        at 15 restore {"cluster":"orders","from":{"id":"latest"},"mode":"Exact"}
+        """;
+
     public static IEnumerable<Mutant> All =>
     [
         new Mutant("roll during a backup", "running Jobs are overlooked")
@@ -26,6 +32,16 @@ static class FeatureMutants
             Plan = Seeing(seen =>
                 seen.RestoreMarks is [_, ..] ? seen with { RestoreMarks = [], Jobs = new([], "slotwise:1") } : seen),
             Case = WorldWith("""features {"restoreFrom":{"backup":"earlier"}}"""),
+        },
+        new Mutant("restore while clients read", "an approved exact restore goes straight to its writing")
+        {
+            Plan = WithRow(RestoreStage.AwaitingApproval, RestoreTrigger.ApprovedExact, RestoreStage.Writing),
+            Case = WorldWith(ExactRestore),
+        },
+        new Mutant("open after a cancelled restore", "the marks of an exact restore are overlooked")
+        {
+            Plan = Seeing(seen => seen.HalfMarked is null ? seen : seen with { HalfMarked = [] }),
+            Case = WorldWith($"{ExactRestore}\nat 15 annotate accept-half-restore"),
         },
         new Mutant("open a standby that keeps up", "a follower that streams counts as promoted")
         {
@@ -67,6 +83,16 @@ static class FeatureMutants
     static Func<Func<ClusterView, Plan>, Func<ClusterView, Plan>> Seeing(
         Func<ClusterObservation, ClusterObservation> change) =>
         plan => view => plan(new ClusterView(change(view.Observation), view.Lasting));
+
+    static Func<Func<ClusterView, Plan>, Func<ClusterView, Plan>> WithRow(
+        RestoreStage from, RestoreTrigger on, RestoreStage to) => plan => view =>
+    {
+        var rows = RestoreMachine.Standard.Transitions
+            .Select(row => (row.From, row.On) == (from, on) ? (from, on, to) : row);
+        var own = new ClusterView(view.Observation, view.Lasting);
+        own.GetOrDerive(nameof(WriteState), seen => new WriteState(seen, new([.. rows])));
+        return plan(own);
+    };
 
     static Func<Func<ClusterView, Plan>, Func<ClusterView, Plan>> Changing(Func<Plan, Plan> change) =>
         plan => view => change(plan(view));

@@ -3,6 +3,7 @@ using Slotwise.Entities;
 using Slotwise.Entities.Json;
 using Slotwise.Kubernetes.Api;
 using Slotwise.Simulation.Faults;
+using Slotwise.Simulation.Redis.Server;
 using Slotwise.Simulation.Workers;
 
 namespace Slotwise.Simulation.Runs;
@@ -15,6 +16,12 @@ public sealed partial class RunWorld
 
     /// <summary>A master that clients could read while the Job of an exact restore wrote to it.</summary>
     public string? OpenDuringRestore { get; set; }
+
+    /// <summary>Whether the mistake has happened that the restore undoes.</summary>
+    public bool HasDamagedKeys { get; set; }
+
+    /// <summary>The master to which a Job has last written all <see cref="RestoredKeys"/>.</summary>
+    public ServerProcess? RestoredOn { get; set; }
 
     public RedisRestore? Restore => Kubernetes.Store.List<RedisRestore>().FirstOrDefault();
 

@@ -5,7 +5,7 @@ using Slotwise.Simulation.Redis.Server;
 
 namespace Slotwise.Simulation.Workers;
 
-/// <summary>What one pod of a RedisRestore says and marks. Its source has the very keys that the cluster has.</summary>
+/// <summary>What one pod of a RedisRestore says, marks and writes.</summary>
 sealed class InPlacePlay(InPlaceTask task, Func<bool> isAlive, string source = InPlacePlay.Foreign)
 {
     public const string Foreign = "backup-0";
@@ -34,9 +34,16 @@ sealed class InPlacePlay(InPlaceTask task, Func<bool> isAlive, string source = I
     /// <returns>Null while there is more to do.</returns>
     public JobReport? Write(List<ServerProcess> masters, bool isLast)
     {
-        foreach (var master in task.IsExact ? masters : [])
+        var owner = masters.First(master => master.View.Slots.Contains(RestoredKeys.Slot));
+        if (task.IsExact)
         {
-            Mark(master, isHalf: !isLast);
+            masters.ForEach(master => Mark(master, isHalf: true));
+            RestoredKeys.Replace(owner, isLast);
+            masters.ForEach(master => Mark(master, isHalf: !isLast));
+        }
+        else if (isLast)
+        {
+            RestoredKeys.AddMissing(owner);
         }
 
         return isLast ? new JobReport(JobReport.Restored, "restored 7 keys") : null;

@@ -18,7 +18,16 @@ sealed class PlayedInPlace(RunWorld world, ContainerStart start, InPlaceTask tas
 
     protected override JobReport? Advance(List<ServerProcess> masters, int second)
     {
-        var mayWrite = Play.Listen(masters) == RestoreStage.Writing && masters.TrueForAll(MasterKeys.TakesWrites);
+        var stage = Play.Listen(masters);
+        var owner = masters.First(master => master.View.Slots.Contains(RestoredKeys.Slot));
+        if (stage == RestoreStage.Checking && !World.HasDamagedKeys
+            && MasterKeys.TakesWrites(owner) && owner.Users!.LetClientsWrite)
+        {
+            World.HasDamagedKeys = true;
+            RestoredKeys.Damage(owner);
+        }
+
+        var mayWrite = stage == RestoreStage.Writing && masters.TrueForAll(MasterKeys.TakesWrites);
         _written = mayWrite && second > 0 ? _written + 1 : 0;
         if (!mayWrite)
         {
@@ -26,6 +35,7 @@ sealed class PlayedInPlace(RunWorld world, ContainerStart start, InPlaceTask tas
         }
 
         World.OpenDuringRestore ??= masters.Find(master => task.IsExact && master.Users!.LetClientsRead)?.Name;
+        World.RestoredOn = _written == Seconds ? owner : World.RestoredOn;
         return Play.Write(masters, isLast: _written == Seconds);
     }
 }

@@ -1,6 +1,6 @@
 using Slotwise.Data.Following.Translating;
 using Slotwise.Data.Rdb;
-using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Writing;
 using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Following.Applying;

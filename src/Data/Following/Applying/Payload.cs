@@ -1,6 +1,6 @@
 using System.IO.Hashing;
 using Slotwise.Data.Rdb;
-using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Writing;
 
 namespace Slotwise.Data.Following.Applying;
 

@@ -1,5 +1,5 @@
 using Slotwise.Data.Rdb;
-using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Writing;
 using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Following.Applying;

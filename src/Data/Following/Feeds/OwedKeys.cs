@@ -1,6 +1,6 @@
 using Slotwise.Data.Following.Applying;
 using Slotwise.Data.Following.State;
-using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Writing;
 using Slotwise.Data.Servers;
 using Slotwise.Data.Sources;
 

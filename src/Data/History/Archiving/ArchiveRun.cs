@@ -1,3 +1,4 @@
+using Slotwise.Data.History.Format;
 using Slotwise.Data.History.Sampling;
 
 namespace Slotwise.Data.History.Archiving;
@@ -16,6 +17,11 @@ sealed class ArchiveRun : IDisposable
     static readonly TimeSpan ArrivesWithin = TimeSpan.FromMilliseconds(300);
     static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(20);
 
+    static readonly ArchiveTrouble Untimed = new(
+        "UnreplayableCommands",
+        "TS.INCRBY or TS.DECRBY is replicated without its time, so a restore of a second gives such series wrong "
+        + "samples");
+
     readonly ArchiveContext _context;
     readonly IndexKeeper _keeper;
     readonly ChainLedger _chains;
@@ -26,6 +32,9 @@ sealed class ArchiveRun : IDisposable
 
     /// <summary>The second that was sampled last.</summary>
     long _second;
+
+    /// <summary>When the streams last had a command that takes the time of its replay.</summary>
+    long _untimedAt;
 
     public ArchiveRun(ArchiveContext context, IndexKeeper keeper, ForkPace forks)
     {
@@ -42,6 +51,9 @@ sealed class ArchiveRun : IDisposable
     public HistoryOutline Outline => _keeper.Index.Outline(_context.Owner);
 
     public long SpooledBytes => _spool.Bytes;
+
+    public DateTimeOffset? OldestBaseAt =>
+        _keeper.Index.Newest?.Shards.Min(shard => shard.Base.At) is { } at ? HistoryTime.Of(at) : null;
 
     /// <param name="whyAway">The cause of the gap before this run.</param>
     /// <returns>The cause of the gap after it.</returns>
@@ -137,7 +149,9 @@ sealed class ArchiveRun : IDisposable
         }
 
         _second = second;
-        var round = _context.Sampler.Sample(second, _context.Orders());
+        var orders = _context.Orders();
+        var round = _context.Sampler.Sample(second, orders);
+        _bases.BasesAfter = orders.BasesAfter;
         _chains.Observe(round.Samples);
         _seconds.Add(round);
         FollowMasters(token);
@@ -158,6 +172,7 @@ sealed class ArchiveRun : IDisposable
             .Select(tap => tap.Failure).FirstOrDefault(failure => failure is not null);
         _context.Troubles.Set(ArchivePart.Samples, trouble is null ? null : silence ?? trouble);
         _context.Troubles.Set(ArchivePart.Streams, trouble is null ? null : ArchiveTrouble.Of(broken));
+        _context.Troubles.Set(ArchivePart.Commands, _second - _untimedAt < HistoryRetention.Day ? Untimed : null);
     }
 
     void FollowMasters(CancellationToken token)
@@ -179,13 +194,17 @@ sealed class ArchiveRun : IDisposable
 
     void Note(StreamEvent seen)
     {
-        if (seen == StreamEvent.Flush)
+        switch (seen)
         {
-            _seconds.NoteFlush(_context.Second);
-        }
-        else
-        {
-            _seconds.NoteRestore(_context.Second);
+            case StreamEvent.Flush:
+                _seconds.NoteFlush(_context.Second);
+                break;
+            case StreamEvent.Restore:
+                _seconds.NoteRestore(_context.Second);
+                break;
+            default:
+                _untimedAt = _second;
+                break;
         }
     }
 

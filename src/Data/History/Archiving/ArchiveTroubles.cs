@@ -11,10 +11,14 @@ enum ArchivePart
     Files,
     Retention,
     Indexes,
+    Commands,
 }
 
 sealed record ArchiveTrouble(string Reason, string Message)
 {
+    /// <summary>Whether the next attempt is likely to end it.</summary>
+    public bool IsPassing { get; init; }
+
     public static ArchiveTrouble? Of(TransferException? error) =>
         error is null ? null : new($"{error.Reason}", error.Message);
 }
@@ -26,9 +30,15 @@ sealed class ArchiveTroubles
 
     public Action<string> Log { get; init; } = _ => { };
 
-    public ArchiveTrouble? Worst => _troubles.FirstOrDefault(trouble => trouble is not null);
+    /// <summary>Commands hold no second back.</summary>
+    public ArchiveTrouble? Worst =>
+        _troubles.Take((int)ArchivePart.Commands).FirstOrDefault(trouble => trouble is not null);
 
     public bool Has(ArchivePart part) => _troubles[(int)part] is not null;
+
+    /// <summary>Null for none, and for one that is passing.</summary>
+    public string? FindLasting(ArchivePart part) =>
+        _troubles[(int)part] is { IsPassing: false } one ? one.Message : null;
 
     public void Set(ArchivePart part, ArchiveTrouble? trouble)
     {

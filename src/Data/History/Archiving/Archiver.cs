@@ -34,6 +34,10 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
                 Reason = trouble?.Reason,
                 Problem = trouble?.Message,
                 SpooledBytes = _run?.SpooledBytes ?? 0,
+                OldestBaseAt = _run?.OldestBaseAt,
+                FailingBases = _troubles.FindLasting(ArchivePart.Bases),
+                MissingFiles = _troubles.FindLasting(ArchivePart.Files),
+                UnreplayableCommands = _troubles.FindLasting(ArchivePart.Commands),
             };
         }
     }

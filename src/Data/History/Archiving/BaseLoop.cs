@@ -1,3 +1,4 @@
+using Slotwise.Data.History.Format;
 using Slotwise.Data.History.Sampling;
 
 namespace Slotwise.Data.History.Archiving;
@@ -9,10 +10,15 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
 
     static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(250);
     static readonly TimeSpan RestsAfterMove = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan PassesWithin = TimeSpan.FromMinutes(5);
 
     readonly Dictionary<NodeId, (DateTimeOffset At, TransferException? Failure)> _attempts = [];
     HashSet<SlotSet>? _layout;
     DateTimeOffset _movedAt;
+    DateTimeOffset? _failsSince;
+
+    /// <inheritdoc cref="ArchiveOrders.BasesAfter"/>
+    public DateTimeOffset? BasesAfter { get; set; }
 
     DateTimeOffset Now => context.Ports.Now;
 
@@ -22,7 +28,7 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
         {
             var due = ListDue();
             var failures = due.Select(one => _attempts.GetValueOrDefault(one.Master.Node.Id).Failure);
-            context.Troubles.Set(ArchivePart.Bases, ArchiveTrouble.Of(failures.FirstOrDefault(one => one is not null)));
+            Report(failures.FirstOrDefault(one => one is not null));
             var isStoreWell = spool.Waiting <= MostWaitingSegments && !context.Troubles.Has(ArchivePart.Store);
             if (isStoreWell && context.Sampler.HasHeardAll && due.Find(MayBegin) is { } next)
             {
@@ -33,6 +39,14 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
                 context.Ports.Rest(LooksEvery, token);
             }
         }
+    }
+
+    void Report(TransferException? failure)
+    {
+        _failsSince = failure is null ? null : _failsSince ?? Now;
+        var trouble = ArchiveTrouble.Of(failure);
+        var isPassing = failure is { MayPass: true } && Now - _failsSince < PassesWithin;
+        context.Troubles.Set(ArchivePart.Bases, isPassing ? trouble! with { IsPassing = true } : trouble);
     }
 
     /// <summary>The pause also lets the samples show what the last fork has changed.</summary>
@@ -49,12 +63,18 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
         return
         [
             .. from master in masters
-               let need = BaseNeeds.Of(master, chains.Find(master.Stream), context.Second, isMoving, context.Limits)
+               let chain = chains.Find(master.Stream)
+               let usual = BaseNeeds.Of(master, chain, context.Second, isMoving, context.Limits)
+               let need = usual == BaseNeed.None && IsOrdered(chain) ? BaseNeed.Routine : usual
                where need != BaseNeed.None
                orderby need descending, _attempts.GetValueOrDefault(master.Node.Id).At
                select new DueBase(master, need),
         ];
     }
+
+    /// <summary>A time in the future waits, as each base until then would be too old.</summary>
+    bool IsOrdered(StreamChain? chain) => BasesAfter?.ToUnixTimeSeconds() is { } after
+        && after <= context.Second && chain?.Bases is [.., var last] && last.At < after;
 
     void Take(DueBase due, CancellationToken token)
     {

@@ -83,7 +83,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
     {
         lock (_lock)
         {
-            var chain = new StreamChain(stream, offset, offset);
+            var chain = new StreamChain(stream, offset, offset).WithSettings(master.Settings, offset);
             _chains.TryAdd(stream, chain with { Slots = master.AllSlots, SlotAccount = master.Account });
         }
     }
@@ -134,7 +134,8 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         var before = chain.SlotAccount;
         var replicas = samples.Where(one => one.Info.IsReplica && one.Stream == master.Stream);
         var account = master.Account?.WithReplicas([.. replicas.Select(replica => replica.Commands)], before);
-        chain = chain.WithSlots(master.AllSlots, master.DropsSilently, master.Second);
+        chain = chain.WithSlots(master.AllSlots, master.DropsSilently, master.Second)
+            .WithSettings(master.Settings, master.Offset);
         _chains[master.Stream] = chain with { SlotAccount = master.DropsSilently ? account ?? before : null };
         var leaders = samples.Where(one => one.Leads).Select(one => $"{one.Node.Id}");
         return account is null || before is null ? SlotActivity.None

@@ -1,5 +1,6 @@
 using Slotwise.Data.History.Format;
 using Slotwise.Data.History.Reading;
+using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Archiving;
 
@@ -7,9 +8,11 @@ namespace Slotwise.Data.History.Archiving;
 /// Notices files that others have deleted at either end of the history, and takes their seconds off the list. A wrong
 /// listing costs new bases, and no file.
 /// </summary>
-sealed class HistoryAudit(ArchiveContext context, IndexKeeper keeper, ChainLedger chains, CancellationToken token)
+/// <param name="store">For the first look. The search after a missing file goes at full speed.</param>
+sealed class HistoryAudit(
+    ArchiveContext context, IStore store, IndexKeeper keeper, ChainLedger chains, CancellationToken token)
 {
-    readonly HistoryFiles _paced = new(new PacedStore(context), context.Owner, token) { ListsAtOnce = 1 };
+    readonly HistoryFiles _paced = new(store, context.Owner, token) { ListsAtOnce = 1 };
     readonly HistoryFiles _unpaced = new(context.Store, context.Owner, token);
 
     /// <summary>Fails with what it has newly found.</summary>

@@ -1,10 +1,13 @@
 using Slotwise.Data.History.Format;
 using Slotwise.Data.History.Reading;
+using Slotwise.Data.History.Replaying;
+using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Archiving;
 
 /// <summary>
 /// Deletes the files that no index has needed for an hour, so a restore that has just chosen its second finds them.
+/// In between, it looks for the bases on which the next seconds depend.
 /// </summary>
 sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedger chains, CancellationToken token)
 {
@@ -12,11 +15,19 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
     const int Backlog = 50_000;
     const int MostInOneSweep = 5000;
 
+    /// <summary>Deletions have few requests to spare, so they leave one a minute for a base.</summary>
+    const int DeletionsPerLook = 14;
+
     /// <summary>By then, a predecessor that still runs has stored the seconds before this run.</summary>
     static readonly TimeSpan BeginsAfter = TimeSpan.FromSeconds(10);
 
+    static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(20);
+
     /// <summary>The indexes at the sweep before.</summary>
     List<HistoryIndex>? _before;
+
+    DateTimeOffset _lookedAt;
+    int _looks;
 
     public void Run()
     {
@@ -35,6 +46,10 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
                     context.Troubles.Set(ArchivePart.Retention, null);
                 }
             }
+            else if (now - _lookedAt >= LooksEvery)
+            {
+                LookForNextBase(context.Store);
+            }
         }
     }
 
@@ -45,8 +60,8 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
         keeper.Absorb(others, token);
 
         // Retention goes on whatever the audit finds.
-        var finding = TransferException.Catch(new HistoryAudit(context, keeper, chains, token).Check);
-        context.Troubles.Set(ArchivePart.Files, finding is { MayPass: false } ? ArchiveTrouble.Of(finding) : null);
+        using var paced = new PacedStore(context);
+        context.Troubles.Set(ArchivePart.Files, Audit(paced));
         if (others.Find(other => other.Index is null) is { Damage: { } damage })
         {
             throw new TransferException(
@@ -59,7 +74,6 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
             return;
         }
 
-        using var paced = new PacedStore(context);
         if (keeper.Index.KeptFrom > 0)
         {
             DeleteUnneeded([.. indexes, .. before], paced);
@@ -67,20 +81,52 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
 
         var dayAgo = context.Second - HistoryRetention.Day;
         paced.AbortUploads(HistoryNames.OfData(context.Owner), name => HistoryNames.FindStamp(name) < dayAgo, token);
+        ParkedShards.RemoveAbandoned(paced, context.Owner, context.Second, token);
+    }
+
+    ArchiveTrouble? Audit(IStore store) =>
+        TransferException.Catch(new HistoryAudit(context, store, keeper, chains, token).Check)
+            is { MayPass: false } found
+            ? ArchiveTrouble.Of(found)
+            : null;
+
+    /// <summary>One shard's at a time. Without its base, no second to come could be restored.</summary>
+    void LookForNextBase(IStore store)
+    {
+        _lookedAt = context.Ports.Now;
+        var bases = keeper.Index.Chains.SelectMany(chain => chain.Bases.TakeLast(1)).ToList();
+        var isMissing = false;
+        if (bases is not [] && bases[_looks++ % bases.Count] is var next)
+        {
+            TransferException.Catch(
+                () => isMissing = !store.List(next.File, token).Contains(new(next.File, next.Bytes)));
+        }
+
+        if (isMissing && Audit(context.Store) is { } trouble)
+        {
+            context.Troubles.Set(ArchivePart.Files, trouble);
+        }
     }
 
     void DeleteUnneeded(List<HistoryIndex> indexes, PacedStore paced)
     {
+        // All files from that hour on are needed, and may be millions.
+        var kept = HistoryNames.OfHour(context.Owner, indexes.Max(index => index.KeptFrom));
         var unneeded = paced.List(HistoryNames.OfData(context.Owner), token)
+            .TakeWhile(file => !context.Store.ListsByName || string.CompareOrdinal(file.Name, kept) < 0)
             .Where(file => IsUnneeded(file.Name))
             .Take(Backlog)
             .OrderByDescending(file => file.Size)
             .ToList();
         var isPaced = unneeded.Count < Backlog;
         var store = isPaced ? paced : context.Store;
-        foreach (var file in unneeded.Take(isPaced ? MostInOneSweep : Backlog))
+        foreach (var files in unneeded.Take(isPaced ? MostInOneSweep : Backlog).Chunk(DeletionsPerLook))
         {
-            store.Delete(file.Name, token);
+            Array.ForEach(files, file => store.Delete(file.Name, token));
+            if (isPaced)
+            {
+                LookForNextBase(paced);
+            }
         }
 
         bool IsUnneeded(string name) =>

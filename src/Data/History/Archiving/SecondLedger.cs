@@ -116,9 +116,9 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
             from cut in one.Round.ListCertainCuts()
             let chain = chains.Find(cut.Stream)
             where chain?.End >= cut.Offset && !IsStale(cut, chain)
-            let found = chain.FindBase(cut, one.Round.Second)
-            where found is not null
-            select new MixedPart(one.Round.Second, new ShardRecipe(cut, found, chain.Legs));
+            let recipe = chain.FindRecipe(cut, one.Round.Second)
+            where recipe is not null
+            select new MixedPart(one.Round.Second, recipe);
         return [.. parts.DistinctBy(part => part.Shard.Cut.Stream)];
     }
 
@@ -151,7 +151,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
             var master = one.Round.MasterOf(cut);
             var chain = chains.Find(cut.Stream);
             var isStale = one.Doubted.Contains(cut) && IsStale(cut, chain);
-            var found = isStale ? null : chain?.FindBase(cut, one.Round.Second);
+            var found = isStale ? null : chain?.FindRecipe(cut, one.Round.Second);
             if (found is null || chain!.End < cut.Offset)
             {
                 one.Why = found is null
@@ -166,7 +166,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
                 return false;
             }
 
-            recipes.Add(new ShardRecipe(cut, found, chain.Legs));
+            recipes.Add(found);
         }
 
         lock (_lock)

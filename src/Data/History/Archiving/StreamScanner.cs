@@ -1,12 +1,17 @@
+using Slotwise.Data.Replays;
+
 namespace Slotwise.Data.History.Archiving;
 
 enum StreamEvent
 {
     Flush,
     Restore,
+
+    /// <summary>A command that takes the time of its replay.</summary>
+    Untimed,
 }
 
-/// <summary>Finds the flushes, restores and joint writes among the commands of a replication stream.</summary>
+/// <summary>Finds the events and joint writes among the commands of a replication stream.</summary>
 /// <param name="start">The offset at which the input begins.</param>
 sealed class StreamScanner(RespInput input, long start, JointWrites joint, Action<StreamEvent> onEvent)
 {
@@ -28,9 +33,13 @@ sealed class StreamScanner(RespInput input, long start, JointWrites joint, Actio
 
         // Of other commands, any argument may be a key.
         var jointKeys = !HasOneKey(name) ? arguments : _isInTransaction ? 1 : 0;
+        var lacksTime = name is "TS.INCRBY" or "TS.DECRBY";
+        var isTimeNext = false;
         for (var index = 0; index < jointKeys; index++)
         {
             var word = ReadWord(LongestKey);
+            lacksTime &= !isTimeNext || word is [(byte)'*'];
+            isTimeNext = lacksTime && index > 1 && AofCommands.Is(word, "TIMESTAMP");
             joint.Add(Offset, SlotHash.Of(word));
             if (name is "FUNCTION" && HalfMark.IsCode(word))
             {
@@ -46,6 +55,10 @@ sealed class StreamScanner(RespInput input, long start, JointWrites joint, Actio
         if (name is "FLUSHALL" or "FLUSHDB")
         {
             onEvent(StreamEvent.Flush);
+        }
+        else if (lacksTime)
+        {
+            onEvent(StreamEvent.Untimed);
         }
     }
 

@@ -33,6 +33,8 @@ static partial class HistoryNames
     public static string OfHour(BackupOwner owner, long stamp) =>
         $"{OfData(owner)}{HistoryTime.Of(stamp):yyyyMMdd-HH}/";
 
+    public static string OfDay(BackupOwner owner, long stamp) => $"{OfData(owner)}{HistoryTime.Of(stamp):yyyyMMdd}-";
+
     public static string OfSegment(BackupOwner owner, SegmentId id, SegmentId previous) =>
         $"{OfHour(owner, id.Stamp)}{id}.after-{previous}.segment";
 

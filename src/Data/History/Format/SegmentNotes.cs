@@ -39,7 +39,17 @@ sealed record ShardCut(string Stream, long Offset, SlotSet Slots, SlotSet Arrivi
 }
 
 /// <summary>How the keys of a cut are made: the base, the streams of former masters, and the cut's own.</summary>
-sealed record ShardRecipe(ShardCut Cut, ShardBase Base, IReadOnlyList<StreamLeg> Legs);
+sealed record ShardRecipe(ShardCut Cut, ShardBase Base, IReadOnlyList<StreamLeg> Legs)
+{
+    /// <summary>See <see cref="StreamChain.Settings"/>; null up to commit 7130f71f.</summary>
+    public IReadOnlyList<DatedSettings>? Settings { get; init; }
+
+    /// <summary>The unpacked length of the commands from the base to the cut.</summary>
+    public long MeasureStream() => Cut.Offset - Base.Offset;
+}
+
+/// <summary>The <see cref="ReplaySettings"/> that a master had at an offset.</summary>
+sealed record DatedSettings(long Offset, string Text);
 
 /// <summary>The RDB file of a shard at an offset of a stream.</summary>
 /// <param name="Since">All that follows the base is in segments with later stamps.</param>

@@ -7,6 +7,8 @@ namespace Slotwise.Data.History.Format;
 /// <param name="End">The offset after the last whole command.</param>
 sealed record StreamChain(string Stream, long Start, long End)
 {
+    public const int MostSettings = 32;
+
     /// <summary>The streams of former masters, the oldest first. Offsets go on from one to the next.</summary>
     public IReadOnlyList<StreamLeg> Legs { get; init; } = [];
 
@@ -36,6 +38,9 @@ sealed record StreamChain(string Stream, long Start, long End)
     /// <summary>As of the last base; null if no server was ever doubted.</summary>
     public ReplicaDoubt? Doubt { get; init; }
 
+    /// <summary>Each counts from its offset on, and the first also before that. Null while none is known.</summary>
+    public IReadOnlyList<DatedSettings>? Settings { get; init; }
+
     /// <summary>The chain of a replica that was promoted at an offset.</summary>
     public StreamChain Branch(string stream, long offset)
     {
@@ -50,6 +55,7 @@ sealed record StreamChain(string Stream, long Start, long End)
             Slots = Slots.Intersect(SlotAccount?.Owned ?? Slots),
             Legs = [.. Legs.Select(leg => leg with { Until = Math.Min(leg.Until, end) }), new(Stream, end)],
             Bases = [.. Bases.Where(one => one.Offset <= offset)],
+            Settings = Settings?.Select(one => one with { Offset = Math.Min(one.Offset, offset) }).ToList(),
         };
     }
 
@@ -65,6 +71,12 @@ sealed record StreamChain(string Stream, long Start, long End)
     public StreamChain WithStale(SlotSet slots, long at) => slots.IsEmpty
         ? this
         : this with { Stale = Stale.Union(slots), NewlyStale = NewlyStale.Union(slots), StaleAt = at };
+
+    /// <summary>Beyond <see cref="MostSettings"/>, the oldest change is forgotten.</summary>
+    /// <param name="text">Null if unknown.</param>
+    public StreamChain WithSettings(string? text, long offset) => text is null || text == Settings?[^1].Text
+        ? this
+        : this with { Settings = [.. (Settings ?? []).TakeLast(MostSettings - 1), new(offset, text)] };
 
     /// <summary>Ignores a base that does not lie on the chain.</summary>
     public StreamChain WithBase(ShardBase made, ReplicaDoubt? doubt)
@@ -84,14 +96,21 @@ sealed record StreamChain(string Stream, long Start, long End)
         {
             Bases = bases,
             Legs = [.. Legs.Where(leg => leg.Until > bases.Min(one => one.Offset))],
+            Settings = SettingsFrom(bases.Min(one => one.Offset)),
             Stale = NewlyStale,
             Doubt = doubt,
         };
     }
 
-    /// <summary>The newest base from before a cut; null if there is none.</summary>
-    public ShardBase? FindBase(ShardCut cut, long second) =>
-        Bases.LastOrDefault(one => one.Offset <= cut.Offset && one.At < second);
+    /// <summary>With the newest base from before a cut; null if there is none.</summary>
+    public ShardRecipe? FindRecipe(ShardCut cut, long second) =>
+        Bases.LastOrDefault(one => one.Offset <= cut.Offset && one.At < second) is { } found
+            ? new ShardRecipe(cut, found, Legs) { Settings = SettingsFrom(found.Offset) }
+            : null;
+
+    /// <summary>Without those that others have replaced by an offset.</summary>
+    List<DatedSettings>? SettingsFrom(long offset) =>
+        Settings?.Skip(Settings.Skip(1).Count(one => one.Offset <= offset)).ToList();
 }
 
 /// <summary>The bytes up to an offset are archived under this replication id.</summary>

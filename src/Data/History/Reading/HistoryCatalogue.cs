@@ -71,6 +71,16 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
             : Open(history, second, run);
     }
 
+    /// <summary>
+    /// Why the oldest or the newest second lacks a file; null if both have all. It reads none of them.
+    /// </summary>
+    public string? FindLack(ClusterHistory history) => (
+        from time in history.Outline.Ranges.TakeLast(1).Select(range => range.To)
+            .Concat(history.Outline.Ranges.Take(1).Select(range => range.From))
+        let lack = TransferException.Catch(() => Trace(Open(history, time.ToUnixTimeSeconds(), run: null)))
+        where lack is { Reason: Failure.BadFile }
+        select $"{HistoryTime.Format(time)} cannot be restored, as {lack.Message}").FirstOrDefault();
+
     static ClusterHistory Describe(BackupOwner owner, HistoryIndex index) =>
         new(HistoryNames.IdOf(owner), index.Namespace, owner, index.KeyCheck is not null, index.Outline(owner))
         {
@@ -81,6 +91,8 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
             Mixed = index.FindMixed(),
             Spans = index.Spans,
         };
+
+    void Trace(HistoryMoment moment) => moment.Trace(moment.Second.Shards, token);
 
     /// <summary>It only adds to a refusal, so its own failure does not count.</summary>
     HistoryMix? FindMixed(ClusterHistory history, DateTimeOffset time)

@@ -18,10 +18,14 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
     /// <summary>The files with stamps from the first to the last.</summary>
     public List<StoredFile> List(long first, long last)
     {
-        var hours = (int)((last / HistoryNames.Hour) - (first / HistoryNames.Hour) + 1);
-        string[] starts = hours > MostHours
-            ? [HistoryNames.OfData(owner)]
-            : [.. Enumerable.Range(0, hours).Select(n => HistoryNames.OfHour(owner, first + (n * HistoryNames.Hour)))];
+        var hours = Enumerable.InfiniteSequence(first - (first % HistoryNames.Hour), HistoryNames.Hour)
+            .TakeWhile(hour => hour <= last);
+        string[] starts = ((last - first) / HistoryNames.Hour) switch
+        {
+            < MostHours => [.. hours.Select(hour => HistoryNames.OfHour(owner, hour))],
+            < 24 * MostHours => [.. hours.Select(hour => HistoryNames.OfDay(owner, hour)).Distinct()],
+            _ => [HistoryNames.OfData(owner)],
+        };
         var lists = Workers.RunAsync(starts, ListsAtOnce, ListWithin, token).Await();
         return [.. lists.SelectMany(files => files)];
 

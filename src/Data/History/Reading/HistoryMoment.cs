@@ -1,7 +1,5 @@
-using System.IO.Hashing;
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.History.Format;
-using Slotwise.Data.Replays;
 using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Reading;
@@ -9,13 +7,12 @@ namespace Slotwise.Data.History.Reading;
 /// <summary>One restorable second of a cluster, or a <see cref="MixedMoment"/>.</summary>
 public sealed class HistoryMoment
 {
-    readonly IStore _store;
     readonly ClusterHistory _history;
     readonly SegmentId _segment;
 
     internal HistoryMoment(IStore store, ClusterHistory history, SegmentId segment, ArchivedSecond second)
     {
-        _store = store;
+        Store = store;
         _history = history;
         _segment = segment;
         Second = second;
@@ -40,57 +37,21 @@ public sealed class HistoryMoment
 
     internal ArchivedSecond Second { get; }
 
-    /// <summary>Replays the shards that had the slots, one after the other. The result needs no store.</summary>
-    public ReplayedMoment Replay(
-        SlotSet slots,
-        EncryptionKey? key,
-        IReadOnlyList<IReplayHost> hosts,
-        TransferProgress progress,
-        CancellationToken token)
-    {
-        var shards = Second.Shards.Where(shard => shard.Cut.AllSlots().Overlaps(slots)).ToList();
-        progress.Begin("listing the history");
-        var files = new HistoryFiles(_store, _history.Owner, token);
-        var segments = files.Trace([.. shards.Select(shard => shard.Base)], _segment);
+    internal IStore Store { get; }
 
-        // A wrong key shows before the download.
-        OpenBase(shards[0].Base, key).Read(plain => plain.ReadByte(), progress: null, token);
-        var replayed = new ReplayedMoment(slots, XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(Id)));
-        try
-        {
-            using var streams = new FetchedStreams(shards, key);
-            streams.Fetch(_store, segments, progress, token);
-            var server = new TemporaryServer(hosts);
-            foreach (var (index, shard) in shards.Index())
-            {
-                var name = $"shard {index + 1} of {shards.Count} at {HistoryTime.Format(At)} ({shard.Cut.Server})";
-                progress.Begin($"replaying {name}");
-                replayed.Add(name, shard.Cut, server.Replay(name, file => Fill(file, shard, streams), token));
-            }
+    internal IEnumerable<string> Warnings =>
+        Mix is null ? [] : [$"its shards are of different moments: {Mix.Describe()}"];
 
-            replayed.Finish(Mix, token);
-            return Interlocked.Exchange(ref replayed, null);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new TransferException(
-                Failure.ReplayFailed,
-                $"cannot keep the history in {Path.GetTempPath()} ({error.Message}): free some space, or set TMPDIR",
-                error);
-        }
-        finally
-        {
-            replayed?.Dispose();
-        }
+    /// <summary>The segments from the shards' bases to this second. Fails unless all files are in the store.</summary>
+    internal List<StoredFile> Trace(IEnumerable<ShardRecipe> shards, CancellationToken token) =>
+        new HistoryFiles(Store, _history.Owner, token).Trace([.. shards.Select(shard => shard.Base)], _segment);
 
-        void Fill(ReplayFile file, ShardRecipe shard, FetchedStreams streams)
-        {
-            OpenBase(shard.Base, key).Read(file.Add, progress: null, token);
-            using var commands = new ChunkReader(streams.Read(shard, token));
-            file.Add(commands);
-        }
-    }
+    internal RdbFile OpenBase(ShardRecipe shard, EncryptionKey? key) =>
+        new(Store, new StoredFile(shard.Base.File, shard.Base.Bytes), key) { Sha256 = shard.Base.Sha256 };
 
-    RdbFile OpenBase(ShardBase stored, EncryptionKey? key) =>
-        new(_store, new StoredFile(stored.File, stored.Bytes), key) { Sha256 = stored.Sha256 };
+    internal int IndexOf(ShardRecipe shard) =>
+        Second.Shards.Index().First(one => ReferenceEquals(one.Item, shard)).Index;
+
+    internal string NameOf(ShardRecipe shard) =>
+        $"shard {IndexOf(shard) + 1} of {Second.Shards.Count} at {HistoryTime.Format(At)} ({shard.Cut.Server})";
 }

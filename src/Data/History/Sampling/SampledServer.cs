@@ -70,7 +70,9 @@ sealed class SampledServer(IPorts ports, CancellationToken token) : IDisposable
         RedisCommand[] needed =
             [Marks, ClusterCommands.Nodes, figures, ClusterCommands.Nodes, Marks, ClusterCommands.Info];
         var hasReport = isOfStandby && Last?.Node.Slots.Contains(FollowKeys.ReportSlot) == true;
-        var questions = hasReport ? [.. needed, FollowReport.Read] : needed;
+        var hasSettings = Last?.Node.IsMaster != false;
+        RedisCommand[] questions = hasSettings ? [.. needed, ReplaySettings.Ask] : needed;
+        questions = hasReport ? [.. questions, FollowReport.Read] : questions;
         var asked = ports.Now;
         var replies = await server.SendAsync(questions, AnswerWithin, token);
         var answered = ports.Now;
@@ -87,6 +89,9 @@ sealed class SampledServer(IPorts ports, CancellationToken token) : IDisposable
             Leads = node.IsMaster && info.IsMaster && ClusterCommands.Info.Read(replies[5]).IsOk,
             IsChanging = !AreAlike(node, FindMyself(replies[3])),
             HasHalfRestore = !replies[0].Items.IsEmpty || !replies[4].Items.IsEmpty,
+            Settings = hasSettings && replies[needed.Length] is { IsError: false } settings
+                ? ReplaySettings.Write(ReplaySettings.Ask.Read(settings))
+                : null,
             Follower = hasReport && !replies[^1].IsError ? FollowReport.Read.Read(replies[^1]) : null,
             Ahead = (clock - answered, clock - asked),
         };

@@ -18,6 +18,9 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
 
     public bool HasHalfRestore { get; init; }
 
+    /// <summary>See <see cref="ReplaySettings"/>. Null from a replica, and before the user may read them.</summary>
+    public string? Settings { get; init; }
+
     /// <summary>Only from the master of a standby that has the report.</summary>
     public FollowReport? Follower { get; init; }
 

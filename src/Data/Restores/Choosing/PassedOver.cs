@@ -12,9 +12,15 @@ public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
 
     public static PassedOver Nothing { get; } = new(null, null, null);
 
+    /// <summary>Whether <see cref="Newer"/> names a backup, and not a history.</summary>
+    public bool IsNewerABackup { get; private init; }
+
     /// <param name="secondsRemedy">How the user can ask for a second.</param>
-    public IEnumerable<string> Describe(string secondsRemedy) =>
-        new[] { Fuller, Newer is null ? null : $"{Newer}: {secondsRemedy}", Undone }.OfType<string>();
+    public IEnumerable<string> Describe(string secondsRemedy)
+    {
+        var remedy = IsNewerABackup ? "for those, name its id" : secondsRemedy;
+        return new[] { Fuller, Newer is null ? null : $"{Newer}: {remedy}", Undone }.OfType<string>();
+    }
 
     internal static PassedOver Of(
         RestorePoint chosen, List<RestorePoint> points, Timeline timeline, StoreContents store)
@@ -31,7 +37,10 @@ public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
                 : null,
             lacked[true].LastOrDefault() is { } undone
                 ? $"{undone} has writes until {HistoryTime.Format(undone.WrittenAt)}, which a restore has replaced"
-                : null);
+                : null)
+        {
+            IsNewerABackup = lacked[false].LastOrDefault() is { IsSecond: false },
+        };
 
         // The cluster was restored from older keys than its predecessor had, and has had writes of its own since.
         bool WasLeftBehind(RestorePoint point) =>

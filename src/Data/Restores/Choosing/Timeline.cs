@@ -25,7 +25,11 @@ sealed class Timeline
             .DistinctBy(point => point.Owner.CreatedAt)
             .ToList();
         _origins = restored.ToDictionary(point => point.Owner.CreatedAt, point => point.Origin!);
-        var undos = store.Manifests.Where(backup => backup.BeforeRestore is not null).Select(UndoOf).Concat(
+
+        // A restore that stopped halfway may have been replaced by its own pinned backup.
+        var pinned = store.Manifests
+            .Where(backup => backup.BeforeRestore is not null && !(backup.RestoresTo >= backup.TakenAt));
+        var undos = pinned.Select(UndoOf).Concat(
             from point in restored
             where point.Origin!.WasNamed
             select new Undo(point.Origin!.WrittenAt, HistoryTime.Of(point.Owner.CreatedAt)));
@@ -75,8 +79,7 @@ sealed class Timeline
     {
         var same = _known.Where(point => point.Writes is not null && point.Writes == pinned.Writes && point.IsSecond);
         var until = same.Select(point => point.At).Append(pinned.TakenAt).Max();
-        var backTo = pinned.RestoresTo < pinned.TakenAt ? pinned.RestoresTo.Value : pinned.TakenAt.AddTicks(-1);
-        return new Undo(backTo, until);
+        return new Undo(pinned.RestoresTo ?? pinned.TakenAt.AddTicks(-1), until);
     }
 
     /// <summary>The keys were replaced by those of <paramref name="BackTo"/>.</summary>

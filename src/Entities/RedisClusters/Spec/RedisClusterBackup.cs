@@ -70,6 +70,12 @@ public sealed record JobSettings : IPodSettings
     /// <summary>By default, the pod requests 100m, and has 128Mi and 12Mi for each shard beyond three.</summary>
     public V1ResourceRequirements? Resources { get; init; }
 
+    /// <summary>
+    /// The disk on which a restore replays. By default, its pod requests as much of the node's disk as a server has
+    /// memory, up to 4Gi.
+    /// </summary>
+    public JobScratch? Scratch { get; init; }
+
     /// <summary>Further labels of the Job and its pod.</summary>
     [MaxEntries(64)]
     public IReadOnlyDictionary<string, string>? PodLabels { get; init; }
@@ -85,4 +91,18 @@ public sealed record JobSettings : IPodSettings
 
     /// <summary>Where the pod may run.</summary>
     public PodPlacement? Scheduling { get; init; }
+}
+
+/// <summary>Scratch space for the replay of a history or of append-only files.</summary>
+public sealed record JobScratch
+{
+    /// <summary>
+    /// The pod requests so much ephemeral storage, unless it has a PVC. The more there is, the more shards share one
+    /// download of the history.
+    /// </summary>
+    public required Quantity Size { get; init; }
+
+    /// <summary>A PVC in this namespace, in place of the node's disk. It must not be that of a store.</summary>
+    [StringLength(253, MinimumLength = 1)]
+    public string? ClaimName { get; init; }
 }

@@ -12,8 +12,8 @@ static class BackupRules
         .. spec.Backup is { } backup ? CheckSchedule(backup).Concat(CheckStore("spec.backup.store", backup.Store)) : [],
         .. spec.RestoreFrom is { } source ? CheckSource(source).Concat(RestoreRules.Check(source)) : [],
         .. spec.RestoreFrom?.Store is { } store ? CheckStore("spec.restoreFrom.store", store) : [],
-        .. PodSettingsRules.CheckJob("spec.backup.job", spec.Backup?.Job),
-        .. PodSettingsRules.CheckJob("spec.restoreFrom.job", spec.RestoreFrom?.Job),
+        .. PodSettingsRules.CheckJob("spec.backup.job", spec.Backup?.Job, spec.Backup?.Store),
+        .. PodSettingsRules.CheckJob("spec.restoreFrom.job", spec.RestoreFrom?.Job, spec.RestoreFrom?.Store),
     ];
 
     static IEnumerable<FieldError> CheckSchedule(RedisClusterBackup backup)

@@ -15,10 +15,11 @@ static class PodSettingsRules
            select new FieldError($"{field}.env[{one.Index}]", one.Item.Name, remedy),
     ];
 
-    public static IEnumerable<FieldError> CheckJob(string field, JobSettings? job) =>
+    public static IEnumerable<FieldError> CheckJob(string field, JobSettings? job, params BackupStore?[] stores) =>
     [
         .. ResourceRules.Check($"{field}.resources", job?.Resources),
         .. Check(field, job),
+        .. CheckScratch($"{field}.scratch", job?.Scratch, stores),
         .. CheckLabels($"{field}.podLabels", job?.PodLabels),
         .. from key in job?.PodLabels?.Keys ?? []
            where key is RedisClusterLabels.Cluster or RedisClusterLabels.Job or RedisClusterLabels.Gateway
@@ -26,6 +27,20 @@ static class PodSettingsRules
                or RedisClusterLabels.Store
            select new FieldError($"{field}.podLabels", key, "the operator finds its pods by this label: remove it"),
     ];
+
+    static IEnumerable<FieldError> CheckScratch(string field, JobScratch? scratch, BackupStore?[] stores)
+    {
+        if (scratch is { Size.Amount: < 1 << 20 or > 1L << 50 })
+        {
+            yield return new($"{field}.size", $"{scratch.Size}", "must be 1Mi to 1Pi, as in 20Gi");
+        }
+
+        if (scratch?.ClaimName is { } claim && stores.Any(store => store?.Volume?.ClaimName == claim))
+        {
+            yield return new(
+                $"{field}.claimName", claim, "is the PVC of a store, which a replay could fill: name another");
+        }
+    }
 
     static IEnumerable<FieldError> CheckLabels(string field, IReadOnlyDictionary<string, string>? labels) =>
         labels?.SelectMany(label => NetworkPolicyRules.CheckLabel(field, label.Key, [label.Value])) ?? [];

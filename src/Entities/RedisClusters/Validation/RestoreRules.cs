@@ -18,15 +18,17 @@ static class RestoreRules
             yield return new("spec.restoreFrom.time", time, mistake);
         }
 
-        foreach (var (index, pattern) in (source.Keys ?? []).Index())
+        foreach (var error in CheckPatterns("spec.restoreFrom.keys", source.Keys))
         {
-            if (pattern is not { Length: > 0 and <= MaxPatternLength })
-            {
-                yield return new(
-                    $"spec.restoreFrom.keys[{index}]",
-                    string.Concat(pattern?.Take(40) ?? []),
-                    $"must have 1 to {MaxPatternLength} characters, as in cart:*: correct or remove it");
-            }
+            yield return error;
         }
     }
+
+    public static IEnumerable<FieldError> CheckPatterns(string field, IReadOnlyList<string>? patterns) =>
+        from one in (patterns ?? []).Index()
+        where one.Item is not { Length: > 0 and <= MaxPatternLength }
+        select new FieldError(
+            $"{field}[{one.Index}]",
+            string.Concat(one.Item?.Take(40) ?? []),
+            $"must have 1 to {MaxPatternLength} characters, as in cart:*: correct or remove it");
 }

@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Every write reaches the store within seconds.</summary>
+/// <summary>Every write reaches the store within seconds, and can come back from there.</summary>
 static class ArchiveCheck
 {
     const string Name = "archive";
@@ -23,6 +23,11 @@ static class ArchiveCheck
                 Name,
                 $"the archive keeps up, but reports: {problem}",
                 $"see kubectl logs -n {seen.Key.Namespace} -l {RedisClusterLabels.Archiver}={seen.Key.Name}");
+        }
+
+        if (ArchiveStatus.FindInexactness(exam.View) is { } flaw)
+        {
+            yield return new(Urgency.Warning, Name, flaw.Problem, flaw.Remedy);
         }
 
         var history = seen.Archiver?.Answer?.Report?.History;
@@ -58,7 +63,9 @@ static class ArchiveCheck
                 : null;
         }
 
-        var behind = seen.Archiver.Answer?.Lag is { } lag ? $"the archive is {lag.TotalSeconds:0} s behind; " : "";
+        var behind = seen.Archiver.Answer is { Lag: { } lag } answer && !ArchiveStatus.KeepsUp(answer)
+            ? $"the archive is {lag.TotalSeconds:0} s behind; "
+            : "";
         return ArchiveStatus.Advise(exam.View) is { } advice
             ? new(UrgencyOf(advice.Reason), Name, behind + advice.Problem, advice.Remedy)
             : null;

@@ -46,6 +46,17 @@ public sealed class FeatureTests
         Assert.Contains(violation, $"{SimulatedRun.Of(mutant.Case!, mutant).Violation}");
     }
 
+    [Theory]
+    [InlineData("restore while clients read", "lets clients read while an exact restore writes")]
+    [InlineData("open after a cancelled restore", "serves a part of the restored keys")]
+    public void A_restore_in_place_keeps_the_laws_that_its_mutant_breaks(string name, string violation)
+    {
+        var mutant = FeatureMutants.All.Single(one => one.Name == name);
+
+        Assert.Null(SimulatedRun.Of(mutant.Case!).Violation);
+        Assert.Contains(violation, $"{SimulatedRun.Of(mutant.Case!, mutant).Violation}");
+    }
+
     [Fact]
     public void A_cluster_whose_store_has_no_backup_opens_empty()
     {

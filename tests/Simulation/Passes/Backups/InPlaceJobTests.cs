@@ -42,6 +42,7 @@ public sealed class InPlaceJobTests
         Assert.All(_world.Servers, server => Assert.True(server.Users!.LetClientsWrite));
         AssertOpen(finished: 1);
         Assert.Equal(servers, _world.Servers);
+        Assert.True(RestoredKeys.AreRestored(_world.OwnerOf(RestoredKeys.Slot), mode == RestoreMode.Exact));
         Assert.Equal(mode == RestoreMode.Exact ? "before-first" : null, status.UndoBackup);
         Assert.Equal(
             mode == RestoreMode.Exact,
@@ -195,6 +196,9 @@ public sealed class InPlaceJobTests
             (named with { Slots = "5-16384" }, "spec.slots: 5-16384"),
             (named with { Slots = "," }, "spec.slots: ,"),
             (named with { Slots = "1", Keys = ["a"] }, "spec.slots: 1"),
+            (
+                named with { From = named.From with { EncryptionSecret = new() { Name = "former" } } },
+                "spec.from.encryptionSecret: former"),
             (named with { Keys = [] }, "spec.keys: []"),
             (named with { Keys = [""] }, "spec.keys[0]"),
             (named with { From = named.From with { Backup = "b" } }, "spec.from: backup, store, id"),
@@ -352,7 +356,9 @@ public sealed class InPlaceJobTests
     void Watch()
     {
         var mayDelete = _world.Servers.Any(server => server.Users!.HasRule(RestoreGrant.User, "+function|delete"));
-        Assert.False((IsHalf || mayDelete) && _world.Servers.Any(server => server.Users!.LetClientsRead));
+        var isMixed = _world.Servers.Any(RestoredKeys.AreMixed)
+            && !RedisClusterAnnotations.AcceptHalfRestore.IsOn(_world.Caches.Clusters.Get(ClusterCase.Key));
+        Assert.False((IsHalf || mayDelete || isMixed) && _world.Servers.Any(server => server.Users!.LetClientsRead));
         if (WriteRecord.Read(Secret)?.ToJson() is var record && record != _record)
         {
             _record = record;

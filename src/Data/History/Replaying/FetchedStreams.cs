@@ -1,0 +1,112 @@
+using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Reading;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.History.Replaying;
+
+/// <summary>The blocks that some shards need, in a temporary file. So those shards share one download.</summary>
+sealed class FetchedStreams(IReadOnlyList<ShardRecipe> shards, EncryptionKey? key, ScratchRoom room) : IDisposable
+{
+    readonly FileStream _file = ScratchFile.Create();
+    readonly ILookup<string, Stretch> _wanted = shards.SelectMany(ListStretches).ToLookup(stretch => stretch.Stream);
+    readonly Dictionary<string, List<KeptBlock>> _blocks = [];
+    readonly Lock _lock = new();
+    long _mostLength;
+
+    public long Length { get; private set; }
+
+    public void Fetch(IStore store, List<StoredFile> segments, TransferProgress progress, CancellationToken token)
+    {
+        _mostLength = Math.Min(shards.Sum(shard => shard.MeasureStream()), segments.Sum(segment => segment.Size));
+        progress.Begin("reading the history", segments.Sum(segment => segment.Size));
+        Workers.RunAsync(segments, HistoryFiles.Readers, FetchOne, token).Await();
+
+        bool FetchOne(StoredFile segment, CancellationToken stop)
+        {
+            foreach (var block in SegmentFile.ReadBlocks(store, segment, stop).Where(IsWanted))
+            {
+                stop.ThrowIfCancellationRequested();
+                Keep(block);
+            }
+
+            progress.AddBytes(segment.Size);
+            return true;
+        }
+    }
+
+    /// <summary>A shard's commands between two offsets.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> Read(ShardRecipe shard, long start, long stop, CancellationToken token)
+    {
+        var packed = new byte[2 * SegmentFile.LargestBlock];
+        var plain = new byte[SegmentFile.LargestBlock];
+        foreach (var (stream, from, until) in ListStretches(shard))
+        {
+            var (at, to) = (Math.Max(from, start), Math.Min(until, stop));
+            foreach (var block in _blocks.GetValueOrDefault(stream, []).OrderBy(block => block.From))
+            {
+                token.ThrowIfCancellationRequested();
+                var end = Math.Min(to, block.From + block.Length);
+                if (block.From <= at && at < end)
+                {
+                    Unpack(block, packed, plain);
+                    yield return plain.AsMemory((int)(at - block.From), (int)(end - at));
+                    at = end;
+                }
+            }
+
+            if (at < to)
+            {
+                throw HistoryDocument.Broken($"the segment with offset {at} of the stream {stream}", "is missing");
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _file.Dispose();
+        room.Release(Length);
+    }
+
+    static IEnumerable<Stretch> ListStretches(ShardRecipe shard)
+    {
+        var at = shard.Base.Offset;
+        foreach (var leg in shard.Legs.Append(new StreamLeg(shard.Cut.Stream, shard.Cut.Offset)))
+        {
+            var end = Math.Min(leg.Until, shard.Cut.Offset);
+            if (end > at)
+            {
+                yield return new Stretch(leg.Stream, at, end);
+                at = end;
+            }
+        }
+    }
+
+    bool IsWanted(StreamBlock block) =>
+        _wanted[block.Stream].Any(stretch => block.From < stretch.To && block.From + block.Length > stretch.From);
+
+    void Keep(StreamBlock block)
+    {
+        lock (_lock)
+        {
+            room.Take(block.Packed.Length, _mostLength - Length);
+            RandomAccess.Write(_file.SafeFileHandle, block.Packed.Span, Length);
+            _blocks.TryAdd(block.Stream, []);
+            _blocks[block.Stream].Add(new KeptBlock(block.From, Length, block.Length, block.Packed.Length));
+            Length += block.Packed.Length;
+        }
+    }
+
+    void Unpack(KeptBlock block, byte[] packed, byte[] plain)
+    {
+        var size = RandomAccess.Read(_file.SafeFileHandle, packed.AsSpan(0, block.Size), block.Position);
+        using var unpacked = Packing.Unpack(new MemoryStream(packed, 0, size), key);
+        if (unpacked.ReadAtLeast(plain, plain.Length, throwOnEndOfStream: false) != block.Length)
+        {
+            throw HistoryDocument.Broken($"the segment with offset {block.From}", "is damaged");
+        }
+    }
+
+    sealed record Stretch(string Stream, long From, long To);
+
+    readonly record struct KeptBlock(long From, long Position, int Length, int Size);
+}

@@ -1,0 +1,147 @@
+using System.Collections.Concurrent;
+using System.IO.Hashing;
+using Slotwise.Data.Backups;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Reading;
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Replays;
+
+namespace Slotwise.Data.History.Replaying;
+
+/// <summary>Turns a second of a history into keys. It changes no cluster.</summary>
+/// <param name="Hosts">Tried in this order for each shard.</param>
+public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IReadOnlyList<FolderHost> Hosts)
+{
+    public KeyChoice Choice { get; init; } = KeyChoice.None;
+
+    public ReplayLimits Limits { get; init; } = new();
+
+    /// <summary>Is the same for all pods of one restore. Without it, the replayed shards stay on this disk.</summary>
+    public string? Restore { get; init; }
+
+    public TransferProgress Progress { get; init; } = new();
+
+    internal ScratchRoom Room { get => field ??= new ScratchRoom(Limits); init; }
+
+    /// <summary>Replays the shards that can have chosen keys, unless an earlier pod has.</summary>
+    public ReplayedMoment Run(CancellationToken token)
+    {
+        var slots = Choice.FindPossibleSlots();
+        var wanted = Moment.Second.Shards.Where(shard => shard.Cut.AllSlots().Overlaps(slots)).ToList();
+        var parked = Restore is null ? null : new ParkedShards(Moment.Store, Moment.History.Owner, Identify(), Key);
+        var done = new ConcurrentDictionary<int, ReplayedShard>(parked?.Find(token) ?? []);
+        var result = new ReplayedMoment(Moment, slots, parked, Room);
+        try
+        {
+            if (wanted.FindAll(shard => !done.ContainsKey(Moment.IndexOf(shard))) is [_, ..] left)
+            {
+                ReplayAll(left, parked, result, done, token);
+            }
+
+            result.Finish([.. wanted.Select(shard => (shard, done[Moment.IndexOf(shard)]))], token);
+            return Interlocked.Exchange(ref result, null);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw ScratchRoom.Lack(error.Message, error);
+        }
+        finally
+        {
+            result?.Dispose();
+        }
+    }
+
+    /// <summary>Replays all shards, reads every key, and keeps none.</summary>
+    public VerifiedSecond Verify(CancellationToken token)
+    {
+        var all = new ConcurrentQueue<(long? Keys, ShardFindings Findings)>();
+        try
+        {
+            new ShardLanes(this, Room, token).Run(
+                [.. Moment.Second.Shards], CountKeys, (_, keys, findings) => all.Enqueue((keys, findings)));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw ScratchRoom.Lack(error.Message, error);
+        }
+
+        var keys = all.All(one => one.Keys is not null) ? all.Sum(one => one.Keys!.Value) : Moment.Keys;
+        var warnings = Moment.Warnings.Concat(all.SelectMany(one => one.Findings.Warnings)).Distinct();
+        var doubts = DoubtfulKeys.Join(all.SelectMany(one => one.Findings.Doubts));
+        return new VerifiedSecond(Moment.Id, Moment.At, keys, [.. warnings], doubts);
+    }
+
+    /// <returns>Null for a format that only the server knows.</returns>
+    static long? CountKeys(ShardRecipe shard, Func<Snapshot> copy, CancellationToken token)
+    {
+        using var snapshot = copy();
+        using var plain = new ChunkReader(snapshot.Read());
+        try
+        {
+            using var reader = new RdbReader(plain);
+            return ReplayedMoment.CountKeys(reader, shard.Cut.AllSlots());
+        }
+        catch (TransferException error) when (error.Reason == Failure.UnknownFormat)
+        {
+            return null;
+        }
+    }
+
+    void ReplayAll(
+        List<ShardRecipe> shards,
+        ParkedShards? parked,
+        ReplayedMoment result,
+        ConcurrentDictionary<int, ReplayedShard> done,
+        CancellationToken token)
+    {
+        var expected = Choice.Patterns.Count > 0 ? 0 : shards.Sum(shard => shard.Base.Bytes);
+        Room.WhyNoStore = parked?.FindObstacle(expected, token);
+        if (parked is null || Room.WhyNoStore is not null)
+        {
+            Room.AssertFits(expected, expected);
+        }
+
+        new ShardLanes(this, Room, token).Run(shards, Keep, (shard, file, findings) =>
+        {
+            var index = Moment.IndexOf(shard);
+            done[index] = new ReplayedShard(file, findings);
+            if (file.Store == Moment.Store)
+            {
+                parked!.Note(index, done[index], token);
+            }
+        });
+
+        RdbFile Keep(ShardRecipe shard, Func<Snapshot> copy, CancellationToken stop)
+        {
+            if (parked is not null && Room.WhyNoStore is null)
+            {
+                try
+                {
+                    using var first = copy();
+                    return parked.Write(Moment.IndexOf(shard), first, stop);
+                }
+                catch (TransferException error) when (error.Reason == Failure.StoreRefused)
+                {
+                    // The store may be full by now.
+                    Room.WhyNoStore = error.Message;
+                }
+            }
+
+            using var snapshot = copy();
+            using var plain = new ChunkReader(snapshot.Read());
+            return result.KeepOnDisk(
+                Moment.NameOf(shard), shard.Base.Bytes, file => Packing.Pack(plain, file, key: null));
+        }
+    }
+
+    string Identify()
+    {
+        var text = $"{Restore} {Moment.Id} {Choice.Id} {Choice.Slots} {string.Join(' ', Choice.Except)}";
+        return $"{XxHash128.HashToUInt128(Encoding.UTF8.GetBytes(text)):x32}";
+    }
+}
+
+/// <param name="Keys">Also those whose TTL has passed since.</param>
+public sealed record VerifiedSecond(
+    string Id, DateTimeOffset At, long Keys, IReadOnlyList<string> Warnings, IReadOnlyList<KeyDoubt> Doubts);

@@ -1,0 +1,146 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Slotwise.Data.Backups;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.History.Replaying;
+
+/// <summary>
+/// The replayed shards of one restore, in the store beside their history. There they need no scratch space, and
+/// outlast the pod.
+/// </summary>
+/// <param name="id">Hexadecimal digits that no other restore, second or choice of keys has.</param>
+sealed class ParkedShards(IStore store, BackupOwner owner, string id, EncryptionKey? key)
+{
+    /// <summary>A pod lives for a day at most. So it can read what it has found until its end.</summary>
+    const long UsableFor = HistoryRetention.Day;
+
+    const long AbandonedAfter = (2 * HistoryRetention.Day) + HistoryNames.Hour;
+    const string OfNote = ".json.zst";
+
+    static readonly TimeSpan CleansUpWithin = TimeSpan.FromMinutes(1);
+
+    static long Now => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+
+    string Start => $"{FolderOf(owner)}{id}.";
+
+    /// <summary>Deletes what restores have left that were cancelled.</summary>
+    public static void RemoveAbandoned(IStore store, BackupOwner owner, long now, CancellationToken token)
+    {
+        var abandoned = store.List(FolderOf(owner), token).Where(one => now - TimeOf(one) > AbandonedAfter).ToList();
+        foreach (var file in abandoned)
+        {
+            store.Delete(file.Name, token);
+        }
+    }
+
+    /// <summary>Why the store cannot take so many bytes; null if it can.</summary>
+    public string? FindObstacle(long bytes, CancellationToken token)
+    {
+        // The archiver and the pinned backup need room on a volume too.
+        if (store is DirectoryStore && new DriveInfo(store.Place).AvailableFreeSpace < 3 * bytes)
+        {
+            return $"{store.Place} has too little room for the replayed shards";
+        }
+
+        var probe = $"{Start}{Now}.probe";
+        var refusal = TransferException.Catch(() =>
+        {
+            RemoveAbandoned(store, owner, Now, token);
+            store.Put(probe, new byte[1], token);
+            store.Delete(probe, token);
+        });
+        token.ThrowIfCancellationRequested();
+        return refusal is null ? null
+            : refusal.MayPass ? throw refusal
+            : $"{store.Place} does not let it write and delete the replayed shards";
+    }
+
+    /// <summary>What earlier pods have replayed, by the shard's place in its second.</summary>
+    public Dictionary<int, ReplayedShard> Find(CancellationToken token)
+    {
+        var files = store.List(Start, token).ToList();
+        var notes =
+            from file in files
+            where file.Name.EndsWith(OfNote, StringComparison.Ordinal) && Now - TimeOf(file) < UsableFor
+            let note = TryRead(file, token)
+            where note is not null && files.Contains(new StoredFile(note.File, note.Bytes))
+            select note;
+        return notes.DistinctBy(note => note.Shard).ToDictionary(
+            note => note.Shard, note => new ReplayedShard(Open(note.File, note.Bytes, note.Sha256), note.Findings));
+    }
+
+    public RdbFile Write(int shard, Snapshot copy, CancellationToken token)
+    {
+        var name = $"{Start}{Now}.{shard}.rdb.zst{(key is null ? "" : ".enc")}";
+        try
+        {
+            var (bytes, sha256) = SnapshotUpload.Write(copy, store, name, key, progress: null, token);
+            return Open(name, bytes, sha256);
+        }
+        catch (TransferException)
+        {
+            // Half a file may have filled a volume.
+            Remove(name);
+            throw;
+        }
+    }
+
+    /// <summary>Lets later pods use the file. Without the note, they only repeat its replay.</summary>
+    public void Note(int shard, ReplayedShard replayed, CancellationToken token)
+    {
+        var (name, bytes) = replayed.File.Stored;
+        var note = new ParkedNote(shard, name, bytes, replayed.File.Sha256!, replayed.Findings);
+        using var packed = new MemoryStream();
+        using var plain = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(note, ParkedJson.Default.ParkedNote));
+        Packing.Pack(plain, packed, key);
+        TransferException.Catch(() => store.Put($"{Start}{Now}.{shard}{OfNote}", packed.ToArray(), token));
+    }
+
+    /// <summary>What it cannot delete is abandoned.</summary>
+    public void Remove() => Remove(Start);
+
+    static string FolderOf(BackupOwner owner) => $"{HistoryNames.OfData(owner)}replayed/";
+
+    static long? TimeOf(StoredFile file) =>
+        Path.GetFileName(file.Name).Split('.') is [_, var text, ..] && long.TryParse(text, out var time) ? time : null;
+
+    void Remove(string start)
+    {
+        using var limit = new CancellationTokenSource(CleansUpWithin);
+        TransferException.Catch(() =>
+        {
+            store.List(start, limit.Token).ToList().ForEach(file => store.Delete(file.Name, limit.Token));
+            store.AbortUploads(start, _ => true, limit.Token);
+        });
+    }
+
+    RdbFile Open(string name, long bytes, string sha256) => new(store, new(name, bytes), key) { Sha256 = sha256 };
+
+    ParkedNote? TryRead(StoredFile file, CancellationToken token)
+    {
+        try
+        {
+            using var stored = store.Read(file, token);
+            using var plain = Packing.Unpack(stored, key);
+            return JsonSerializer.Deserialize(plain, ParkedJson.Default.ParkedNote);
+        }
+        catch (Exception error) when (error is JsonException or TransferException { MayPass: false })
+        {
+            return null;
+        }
+    }
+}
+
+sealed record ReplayedShard(RdbFile File, ShardFindings Findings);
+
+sealed record ParkedNote(int Shard, string File, long Bytes, string Sha256, ShardFindings Findings);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(ParkedNote))]
+sealed partial class ParkedJson : JsonSerializerContext;

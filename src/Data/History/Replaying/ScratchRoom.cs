@@ -1,0 +1,75 @@
+namespace Slotwise.Data.History.Replaying;
+
+/// <summary>Counts what a replay keeps on disk, and ends the replay before the disk is full.</summary>
+sealed class ScratchRoom(ReplayLimits limits)
+{
+    const long Step = 16 << 20;
+
+    /// <summary>
+    /// A kubelet evicts pods when a tenth is left, first those that use more than they have requested.
+    /// </summary>
+    const double NodeReserve = 0.12;
+
+    readonly Lock _lock = new();
+    long _used;
+    long _checkedUpTo;
+
+    /// <summary>Tests have a smaller disk.</summary>
+    public Func<(long Free, long Size)> Measure { get; init; } = MeasureDisk;
+
+    /// <summary>Why replayed shards stay on this disk, although they were meant for the store.</summary>
+    public string? WhyNoStore { get; set; }
+
+    /// <summary>The most that was used at a time.</summary>
+    public long Peak { get; private set; }
+
+    /// <param name="mostToCome">With these bytes, for the message.</param>
+    public void Take(long bytes, long mostToCome)
+    {
+        lock (_lock)
+        {
+            if (_used + bytes > _checkedUpTo)
+            {
+                AssertFits(bytes + Step, Math.Max(bytes, mostToCome) + Step);
+                _checkedUpTo = _used + bytes + Step;
+            }
+
+            _used += bytes;
+            Peak = Math.Max(Peak, _used);
+        }
+    }
+
+    public void Release(long bytes)
+    {
+        lock (_lock)
+        {
+            _used -= bytes;
+            _checkedUpTo = _used;
+        }
+    }
+
+    public void AssertFits(long bytes, long mostToCome)
+    {
+        var (free, size) = Measure();
+        var room = limits.RequestedScratch is { } requested
+            ? Math.Min(free, Math.Max(requested - _used, free - (long)(size * NodeReserve)))
+            : free;
+        if (bytes > room)
+        {
+            var why = WhyNoStore is null ? "" : $", as {WhyNoStore}";
+            throw Lack($"it needs up to {ByteText.Of(_used + mostToCome)}{why}, and has {ByteText.Of(_used + room)}");
+        }
+    }
+
+    public static TransferException Lack(string cause, Exception? error = null) => new(
+        Failure.NoScratchSpace,
+        $"the replay lacks room in {Path.GetTempPath()} ({cause}): set spec.restoreFrom.job.scratch to that size, with "
+        + "a PVC if the nodes' disks are too small. In a terminal, set TMPDIR",
+        error);
+
+    static (long, long) MeasureDisk()
+    {
+        var disk = new DriveInfo(Path.GetTempPath());
+        return (disk.AvailableFreeSpace, disk.TotalSize);
+    }
+}

@@ -1,0 +1,43 @@
+using Slotwise.Data.Backups;
+using Slotwise.Data.Replays;
+using Slotwise.Data.Restores;
+using Slotwise.Data.Restores.Choosing;
+
+namespace Slotwise.Data.History.Replaying;
+
+/// <summary>Does all that the restore of a second does before it writes a key.</summary>
+public static class SecondCheck
+{
+    /// <param name="ns">The namespace of the history's cluster; null for any.</param>
+    public static VerifiedSecond Run(
+        RestoreSource source, string? ns, TransferProgress progress, CancellationToken token)
+    {
+        var finder = new RestoreFinder(source.Store, token);
+        var request =
+            new LatestRequest { TakesSeconds = true, Cluster = source.Cluster, Namespace = ns, AcceptsEmpty = true };
+        var chosen = source switch
+        {
+            { Time: { } time } => finder.FindAt(time, source.Cluster, ns),
+            { WantsNewestSecond: true } => finder.FindLatest(request),
+            _ => finder.FindById(source.Id!),
+        };
+        List<string> warnings = [.. chosen.PassedOver.Describe(request.SecondsRemedy)];
+        if (chosen.Moment is null)
+        {
+            var backup = BackupCheck.VerifyAsync(source.Store, chosen.Backup!, source.Key, progress, token).Await();
+            warnings.Insert(0, "latest is this backup, and no second");
+            return new(backup.Id, backup.TakenAt, backup.Keys, warnings, Doubts: []);
+        }
+
+        var replay = new MomentReplay(chosen.Moment, source.Key, [.. source.ReplayHosts.OfType<FolderHost>()])
+        {
+            Limits = source.ReplayLimits,
+            Progress = progress,
+        };
+        var verified = replay.Hosts is not [] ? replay.Verify(token) : throw new TransferException(
+            Failure.ReplayFailed,
+            "a second needs a server that replays it: put redis-server or valkey-server on your PATH, or name the "
+            + "RedisCluster in place of its store");
+        return verified with { Warnings = [.. warnings, .. verified.Warnings] };
+    }
+}

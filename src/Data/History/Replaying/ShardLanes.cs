@@ -1,0 +1,144 @@
+using System.Collections.Concurrent;
+using Slotwise.Data.Backups;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.History.Reading;
+using Slotwise.Data.Replays;
+
+namespace Slotwise.Data.History.Replaying;
+
+/// <summary>
+/// Replays shards side by side, as far as the limits allow. Only the streams of one group of shards are on disk at a
+/// time.
+/// </summary>
+sealed class ShardLanes(MomentReplay replay, ScratchRoom room, CancellationToken token)
+{
+    /// <summary>What this process needs for one lane, with the parts of its upload.</summary>
+    const long MemoryOfLane = 32 << 20;
+
+    const long EmptyServer = 16 << 20;
+    const long LeastGroup = 32 << 20;
+
+    /// <summary>Streams may pack worse than those of the groups before.</summary>
+    const double Margin = 1.25;
+
+    readonly HistoryMoment _moment = replay.Moment;
+
+    public delegate T Take<out T>(ShardRecipe shard, Func<Snapshot> copy, CancellationToken token);
+
+    /// <param name="onDone">Gets each shard's result as soon as it is there.</param>
+    public void Run<T>(List<ShardRecipe> shards, Take<T> take, Action<ShardRecipe, T, ShardFindings> onDone)
+    {
+        replay.Progress.Begin("listing the history");
+        var segments = _moment.Trace(shards, token);
+
+        // A wrong key shows before the download.
+        var lanes = CountLanes(shards);
+        var packing = 1.0;
+
+        // A lack of room shows soonest with the longest stream.
+        var left = new Queue<ShardRecipe>(shards.OrderByDescending(shard => shard.MeasureStream()));
+        while (left.Count > 0)
+        {
+            var group = TakeGroup(left, lanes, packing, segments.Sum(segment => segment.Size));
+            var plain = group.Sum(shard => shard.MeasureStream());
+            var since = group.Min(shard => shard.Base.Since);
+            var needed = segments.FindAll(segment => HistoryNames.FindStamp(segment.Name) > since);
+            using var streams = new FetchedStreams(group, replay.Key, room);
+            streams.Fetch(_moment.Store, needed, replay.Progress, token);
+            packing = Math.Min(1, Margin * streams.Length / Math.Max(1, plain));
+
+            var done = shards.Count - left.Count;
+            var which = group.Count == 1 ? $"shard {done}" : $"shards {done - group.Count + 1} to {done}";
+            var bytes = plain + group.Sum(one => one.Base.PlainBytes);
+            replay.Progress.Begin($"replaying {which} of {shards.Count}", bytes);
+            var outgrown = RunSideBySide(group, lanes, (shard, lane, memory, stop) =>
+            {
+                var (taken, findings) = Prepare(shard, streams, memory)
+                    .Run(replay.Hosts.Select(host => host.For(lane)), (copy, end) => take(shard, copy, end), stop);
+                onDone(shard, taken, findings);
+            });
+            lanes = outgrown ? 1 : lanes;
+        }
+    }
+
+    List<ShardRecipe> TakeGroup(Queue<ShardRecipe> left, int lanes, double packing, long allSegments)
+    {
+        var limits = replay.Limits;
+        var largest = _moment.Second.Shards.Max(shard => shard.Base.PlainBytes);
+        var budget = limits.GivenScratch
+            ?? Math.Max(LeastGroup, Math.Min(2 * largest, limits.RequestedScratch ?? long.MaxValue));
+        List<ShardRecipe> group = [left.Dequeue()];
+        while (left.TryPeek(out var next)
+            && Math.Min(allSegments, packing * group.Append(next).Sum(shard => shard.MeasureStream())) is var size
+            && (size <= budget || (group.Count < lanes && size <= limits.RequestedScratch)))
+        {
+            group.Add(left.Dequeue());
+        }
+
+        return group;
+    }
+
+    /// <summary>
+    /// Nothing tells how much a shard grows after its base. One that outgrows its share runs again, alone.
+    /// </summary>
+    /// <returns>Whether one did.</returns>
+    bool RunSideBySide(List<ShardRecipe> group, int lanes, Action<ShardRecipe, int, long?, CancellationToken> run)
+    {
+        lanes = Math.Min(lanes, group.Count);
+        var share = lanes == 1 ? null : replay.Limits.Memory * 8 / 10 / lanes;
+        var free = new ConcurrentQueue<int>(Enumerable.Range(0, lanes));
+        var fitted = Workers.RunAsync(group, lanes, TryRun, token).Await();
+        foreach (var shard in group.Where((_, index) => !fitted[index]))
+        {
+            run(shard, 0, null, token);
+        }
+
+        return fitted.Contains(false);
+
+        bool TryRun(ShardRecipe shard, CancellationToken stop)
+        {
+            free.TryDequeue(out var lane);
+            try
+            {
+                run(shard, lane, share, stop);
+                return true;
+            }
+            catch (OutgrownException)
+            {
+                return false;
+            }
+            finally
+            {
+                free.Enqueue(lane);
+            }
+        }
+    }
+
+    int CountLanes(List<ShardRecipe> shards)
+    {
+        var largest = shards.MaxBy(shard => shard.Base.PlainBytes)!;
+        var used = _moment.OpenBase(largest, replay.Key).ReadKeys(
+            reader =>
+            {
+                reader.ReadOrigin();
+                return reader.UsedMemory ?? (3 * largest.Base.PlainBytes);
+            },
+            progress: null,
+            token);
+        long[] bounds =
+        [
+            replay.Limits.Processors,
+            GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / MemoryOfLane,
+            (replay.Limits.Memory ?? 0) / (EmptyServer + (used * 3 / 2)),
+        ];
+        return (int)Math.Max(1, bounds.Min());
+    }
+
+    ShardReplay Prepare(ShardRecipe shard, FetchedStreams streams, long? memory) =>
+        new(_moment.NameOf(shard), shard, _moment.OpenBase(shard, replay.Key), streams, replay.Choice)
+        {
+            Settings = replay.Limits.Settings,
+            MostMemory = memory,
+            OnBytes = replay.Progress.AddBytes,
+        };
+}

@@ -1,0 +1,221 @@
+using Slotwise.Data.Rdb;
+using static Slotwise.Data.Replays.AofCommands;
+
+namespace Slotwise.Data.Replays;
+
+/// <summary>
+/// Checks every command on its way to a temporary server. It rewrites those that would have another effect now than
+/// they had then.
+/// </summary>
+sealed class CommandFilter(Stream to)
+{
+    /// <summary>The latest expiry that Redis takes for a field.</summary>
+    const string Distant = "70368744177663";
+
+    /// <summary>Lua passes no more arguments on.</summary>
+    const int MostTraced = 7000;
+
+    static readonly byte[] Tracer = ReadTracer();
+
+    /// <summary>Where the transaction begins that has not ended yet.</summary>
+    long? _transaction;
+
+    /// <summary>
+    /// Whether the commands are a master's stream, which has no scripts. Its transactions are opened up, so that an
+    /// error names its own command.
+    /// </summary>
+    public bool IsStream { get; init; }
+
+    /// <summary>These commands run in a script that logs the key of each failure.</summary>
+    public IReadOnlyCollection<string> Traced { get; init; } = [];
+
+    /// <summary>Is called before a command that only a server in cluster mode carries out.</summary>
+    public Action OnEmptiedSlots { get; init; } = () => { };
+
+    /// <summary>Gets the name and the key of each command that takes the time of its replay.</summary>
+    public Action<string, byte[]> OnUntimed { get; init; } = (_, _) => { };
+
+    /// <summary>The modules whose data outside of keys was left out.</summary>
+    public SortedSet<string> ModuleData { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Passes on all that is left of the input.</summary>
+    /// <returns>How many commands that was.</returns>
+    public long Add(RdbInput input)
+    {
+        var commands = new AofInput(input);
+        Span<char> buffer = stackalloc char[AofInput.LongestWord];
+        var count = 0L;
+        for (; commands.NextCommand() is { } words; count++)
+        {
+            AddCommand(commands, words, buffer);
+            count += Traced.Count == 0 ? commands.CopyOrdinary(to, buffer) : 0;
+        }
+
+        return _transaction is { } start ? throw AofInput.CutShort("transaction", start) : count;
+    }
+
+    static byte[] ReadTracer()
+    {
+        using var script = new StreamReader(typeof(CommandFilter).Assembly.GetManifestResourceStream("trace.lua")!);
+        return Encoding.UTF8.GetBytes(script.ReadToEnd());
+    }
+
+    static List<byte[]> Hold(AofInput commands, int count)
+    {
+        var held = new List<byte[]>();
+        for (var bytes = 0L; held.Count < count; bytes += held[^1].Length + 32)
+        {
+            held.Add(bytes < RdbInput.LongestHeld
+                ? commands.ReadArgument()
+                : throw TransferException.Damaged($"has an HPERSIST or a sample of over {ByteText.Of(bytes)}"));
+        }
+
+        return held;
+    }
+
+    void AddCommand(AofInput commands, int words, Span<char> buffer)
+    {
+        var name = commands.ReadWord(buffer);
+        var isOfCluster = name is "CLUSTER" && words > 1;
+        name = isOfCluster ? commands.ReadWord(buffer) : name;
+        var arguments = words - (isOfCluster ? 2 : 1);
+        var kind = isOfCluster ? KindInCluster(name) : KindOf(name);
+        _transaction = kind switch
+        {
+            Kind.BeginsTransaction => commands.Start,
+            Kind.EndsTransaction => null,
+            _ => _transaction,
+        };
+        switch (kind)
+        {
+            case Kind.Forbidden:
+            case Kind.RunsScript when IsStream:
+                throw new TransferException(
+                    Failure.BadFile,
+                    $"the file has {(isOfCluster ? "CLUSTER " : "")}{name} at byte {commands.Start:N0}, which no "
+                    + "server writes into an append-only file: remove that command, or use another copy");
+            case Kind.DefinesIndex:
+                ModuleData.Add("search");
+                commands.CopyArguments(arguments, to: null);
+                return;
+            case Kind.Idle:
+            case Kind.BeginsTransaction or Kind.EndsTransaction when IsStream:
+                commands.CopyArguments(arguments, to: null);
+                return;
+            case Kind.LiftsFieldTtls when arguments > 1:
+                AddPersist(Hold(commands, arguments));
+                return;
+            case Kind.AddsToStream when arguments > 1:
+                AddEntry(commands, arguments);
+                return;
+            case Kind.AddsSample when arguments > 1:
+                AddSample($"{name}", Hold(commands, arguments));
+                return;
+            case Kind.EmptiesSlots:
+                OnEmptiedSlots();
+                break;
+        }
+
+        if (isOfCluster)
+        {
+            Begin("CLUSTER", arguments + 1);
+            to.WriteName(name);
+        }
+        else
+        {
+            Begin(name, arguments);
+        }
+
+        commands.CopyArguments(arguments, to);
+    }
+
+    /// <summary>Redis ignores HPERSIST once the field's TTL has passed, also while it loads and as a replica.</summary>
+    void AddPersist(List<byte[]> arguments)
+    {
+        Write("HPEXPIREAT", [arguments[0], Encoding.ASCII.GetBytes(Distant), .. arguments.Skip(1)]);
+        Write("HPERSIST", arguments);
+    }
+
+    /// <summary>
+    /// A server ignores an entry that its producer has sent before, until it forgets the first. A replay is too quick
+    /// for that. But the master has told which entries it added: only those have an id.
+    /// </summary>
+    void AddEntry(AofInput commands, int arguments)
+    {
+        List<byte[]> head = [commands.ReadArgument()];
+        var left = arguments - 1;
+        var hasProducer = false;
+        while (left > 0 && head.Count < AofInput.LongestWord)
+        {
+            var word = Next();
+            if (NamesProducer(word) && left > 2)
+            {
+                hasProducer = true;
+                Skip(Is(word, "IDMP") ? 2 : 1);
+                continue;
+            }
+
+            head.Add(word);
+            if (word is [(byte)'*'] or [>= (byte)'0' and <= (byte)'9', ..] && !TakesNumber(head[^2]))
+            {
+                break;
+            }
+        }
+
+        if (hasProducer && head[^1] is [.., (byte)'*'])
+        {
+            Skip(left);
+            return;
+        }
+
+        Write("XADD", head, more: left);
+        commands.CopyArguments(left, to);
+
+        byte[] Next()
+        {
+            left--;
+            return commands.ReadArgument();
+        }
+
+        void Skip(int count)
+        {
+            left -= count;
+            commands.CopyArguments(count, to: null);
+        }
+
+        // The key may have any name.
+        bool TakesNumber(byte[] word) => word != head[0]
+            && (word is [(byte)'=' or (byte)'~'] || Is(word, "MAXLEN") || Is(word, "MINID") || Is(word, "LIMIT"));
+    }
+
+    /// <summary>RedisTimeSeries 8.0 to 8.8 replicates these commands without the time that it has given them.</summary>
+    void AddSample(string name, List<byte[]> arguments)
+    {
+        if (!arguments.Skip(2).Zip(arguments.Skip(3)).Any(pair => IsTime(pair.First, pair.Second)))
+        {
+            OnUntimed(name, arguments[0]);
+        }
+
+        Write(name, arguments);
+    }
+
+    void Write(string name, List<byte[]> arguments, int more = 0)
+    {
+        Begin(name, arguments.Count + more);
+        arguments.ForEach(argument => to.WriteArgument(argument));
+    }
+
+    void Begin(ReadOnlySpan<char> name, int arguments)
+    {
+        var isTraced = Traced.Count > 0 && arguments is > 0 and < MostTraced && Traced.Contains($"{name}");
+        to.WriteCount(arguments + (isTraced ? 4 : 1));
+        if (isTraced)
+        {
+            to.WriteName("EVAL");
+            to.WriteArgument(Tracer);
+            to.WriteName("0");
+        }
+
+        to.WriteName(name);
+    }
+}

@@ -1,0 +1,53 @@
+namespace Slotwise.Data.Replays;
+
+/// <summary>Collects the chosen keys to which a replay may have given another value than they had.</summary>
+sealed class DoubtfulKeys(KeyChoice choice)
+{
+    /// <summary>For each cause.</summary>
+    const int Most = 10_000;
+
+    const int LongestName = 200;
+
+    readonly SortedDictionary<string, SortedSet<string>> _byCause = new(StringComparer.Ordinal);
+
+    public IReadOnlyList<KeyDoubt> All => [.. _byCause.Select(one => new KeyDoubt(one.Key, [.. one.Value]))];
+
+    public static string DescribeUntimed(string command) => $"{command} is replicated without its time";
+
+    /// <summary>Joins those of several shards.</summary>
+    public static IReadOnlyList<KeyDoubt> Join(IEnumerable<KeyDoubt> doubts) =>
+    [
+        .. from doubt in doubts
+           group doubt.Keys by doubt.Cause into same
+           select new KeyDoubt(same.Key, [.. same.SelectMany(keys => keys).Order(StringComparer.Ordinal).Take(Most)]),
+    ];
+
+    public static string Describe(KeyDoubt doubt)
+    {
+        const int MostShown = 10;
+        const int Room = 300;
+        var length = 0;
+        var shown = doubt.Keys.Take(MostShown)
+            .TakeWhile((key, at) => (length += key.Length) < Room || at == 0).ToList();
+        var rest = doubt.Keys.Count - shown.Count;
+        var more = rest == 0 ? "" : $" and {(doubt.Keys.Count == Most ? "at least " : "")}{rest:N0} more";
+        return $"{string.Join(", ", shown)}{more} may have other values than then, as {doubt.Cause}";
+    }
+
+    public void AddUntimed(string command, byte[] key) => Add(DescribeUntimed(command), key);
+
+    public void Add(string cause, ReadOnlySpan<byte> key)
+    {
+        if (choice.Matches(key))
+        {
+            _byCause.TryAdd(cause, new SortedSet<string>(StringComparer.Ordinal));
+            if (_byCause[cause].Count < Most)
+            {
+                _byCause[cause].Add(KeyText.Quote(key, LongestName));
+            }
+        }
+    }
+}
+
+/// <param name="Keys">In quotes, and at most 10,000.</param>
+public sealed record KeyDoubt(string Cause, IReadOnlyList<string> Keys);

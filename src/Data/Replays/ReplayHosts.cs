@@ -1,0 +1,71 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Slotwise.Data.Replays;
+
+/// <summary>Tries one host after the other, as a server may be too old for a file, or lack a module.</summary>
+static class ReplayHosts
+{
+    public static readonly TimeSpan EndsWithin = TimeSpan.FromHours(6);
+
+    const int MostPorts = 3;
+
+    /// <param name="name">What is replayed, for the message.</param>
+    /// <param name="remedy">What else helps, for the message.</param>
+    public static T TryEach<THost, T>(
+        IEnumerable<THost> hosts,
+        string name,
+        string remedy,
+        Func<THost, CancellationToken, T> run,
+        CancellationToken token)
+        where THost : IReplayHost
+    {
+        var troubles = new List<string>();
+        foreach (var host in hosts)
+        {
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+            limit.CancelAfter(EndsWithin);
+            try
+            {
+                return WithFreePort(() => run(host, limit.Token));
+            }
+            catch (OperationCanceledException) when (limit.IsCancellationRequested && !token.IsCancellationRequested)
+            {
+                troubles.Add($"{host.Name} (it has not ended within {EndsWithin.TotalHours} hours)");
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException
+                or TransferException { Reason: Failure.UnsupportedData })
+            {
+                token.ThrowIfCancellationRequested();
+                troubles.Add($"{host.Name} ({error.Message})");
+            }
+        }
+
+        throw new TransferException(
+            Failure.ReplayFailed,
+            $"{name} cannot be replayed by {string.Join(", nor by ", troubles)}. Remove that cause, or {remedy}");
+    }
+
+    public static int FindFreePort()
+    {
+        using var free = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        free.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        return ((IPEndPoint)free.LocalEndPoint!).Port;
+    }
+
+    /// <summary>A port that was free here may be taken when, or where, the server starts.</summary>
+    static T WithFreePort<T>(Func<T> run)
+    {
+        for (var ports = 1; ; ports++)
+        {
+            try
+            {
+                return run();
+            }
+            catch (IOException error) when (error.Message == ReplayLog.PortTaken && ports < MostPorts)
+            {
+                // The next run draws other ports.
+            }
+        }
+    }
+}

@@ -1,0 +1,215 @@
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Replays;
+
+/// <summary>
+/// Runs a temporary server as the replica of a <see cref="StandInMaster"/>, and watches it meanwhile.
+/// </summary>
+sealed class ReplicaProcess(FolderHost host, ReplayLog log)
+{
+    const string Settings = """
+        bind 127.0.0.1
+        maxclients 16
+        logfile server.log
+        loglevel warning
+        rename-command MIGRATE ""
+        rename-command REPLICAOF ""
+        rename-command SLAVEOF ""
+        repl-timeout 1000000
+        repl-diskless-load on-empty-db
+        repl-diskless-sync yes
+        repl-diskless-sync-delay 0
+        proto-max-bulk-len 64gb
+        client-query-buffer-limit 64gb
+        save ""
+        rdbcompression no
+        rdbchecksum yes
+        crash-log-enabled no
+        ignore-warnings ARM64-COW-BUG
+        """;
+
+    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(200);
+    static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(30);
+
+    ServerAddress? _address;
+    int? _exitCode;
+    bool _hasOutgrown;
+
+    public bool HasClusterMode { get; init; }
+
+    /// <summary>A server that takes more is ended with an <see cref="OutgrownException"/>.</summary>
+    public long? MostMemory { get; init; }
+
+    /// <exception cref="IOException">The server has failed.</exception>
+    public T Run<T>(Func<ReplayReplica, CancellationToken, T> use, CancellationToken token)
+    {
+        host.Enter(token);
+        try
+        {
+            using var master = new StandInMaster();
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
+            using var kill = new CancellationTokenSource();
+            using var closing = stop.Token.Register(master.Dispose);
+            var port = Configure(master, token);
+            var running = Workers.Start(() => RunServer(stop, kill.Token));
+            try
+            {
+                return Use(master, port, use, stop);
+            }
+            catch (Exception error) when (error is IOException or OperationCanceledException
+                or TransferException { Reason: Failure.Interrupted })
+            {
+                token.ThrowIfCancellationRequested();
+                throw _hasOutgrown ? new OutgrownException() : Explain(error, running);
+            }
+            finally
+            {
+                stop.Cancel();
+                End(running, kill);
+            }
+        }
+        finally
+        {
+            host.Leave();
+        }
+    }
+
+    /// <summary>Reads what the server has logged so far.</summary>
+    public void ReadLog()
+    {
+        MoveLogOn();
+        MoveLogOn();
+    }
+
+    T Use<T>(
+        StandInMaster master, int port, Func<ReplayReplica, CancellationToken, T> use, CancellationTokenSource stop)
+    {
+        // Only then is it certain that the port is this server's.
+        master.Accept(stop.Token);
+        _address = new("the temporary server", new("127.0.0.1", port), new("default", master.Password), null);
+        using var control = SystemPorts.Instance.Connect(_address, stop.Token);
+        using var watched = SystemPorts.Instance.Connect(_address, stop.Token);
+        using var done = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
+        var watching = Workers.Start(() => TransferException.Catch(() => Watch(watched, stop, done.Token)));
+        try
+        {
+            return use(new ReplayReplica(master, control, stop.Token), stop.Token);
+        }
+        finally
+        {
+            done.Cancel();
+            watching.Await();
+        }
+    }
+
+    int Configure(StandInMaster master, CancellationToken token)
+    {
+        var port = ReplayHosts.FindFreePort();
+        var role = HasClusterMode
+            ? $"cluster-enabled yes\ncluster-port {ReplayHosts.FindFreePort()}\ncluster-replica-no-failover yes"
+            : $"databases 1024\nreplicaof 127.0.0.1 {master.Port}";
+        var logins = $"requirepass {master.Password}\nmasterauth {master.Password}";
+        Write(IReplayHost.Settings, $"{Settings}\nport {port}\n{logins}\n{role}\n");
+        var (ofMaster, own) = (new string('a', 40), new string('b', 40));
+        Write("nodes.conf", $"""
+            {ofMaster} 127.0.0.1:{master.Port}@{master.BusPort} master - 0 0 1 connected
+            {own} :0@0 myself,slave {ofMaster} 0 0 0 connected
+            vars currentEpoch 1 lastVoteEpoch 0
+
+            """);
+        return port;
+
+        void Write(string name, string text) => host.Write(name, to => to.Write(Encoding.ASCII.GetBytes(text)), token);
+    }
+
+    void RunServer(CancellationTokenSource stop, CancellationToken kill)
+    {
+        try
+        {
+            _exitCode = host.Run(kill);
+        }
+        finally
+        {
+            stop.Cancel();
+        }
+    }
+
+    /// <summary>A log may get a line for each command, so it is read and deleted as it grows.</summary>
+    void Watch(Server server, CancellationTokenSource stop, CancellationToken done)
+    {
+        while (true)
+        {
+            SystemPorts.Instance.Sleep(LooksEvery, done);
+            MoveLogOn();
+            var memory = ServerCommands.Info("memory");
+            if (MostMemory is { } most
+                && memory.Read(server.SendAsync([memory], ReplayHosts.EndsWithin, done).Await()[0]) is var info
+                && Math.Max(info.UsedMemory, info.ResidentMemory) > most)
+            {
+                _hasOutgrown = true;
+                stop.Cancel();
+            }
+        }
+    }
+
+    /// <summary>
+    /// The server opens its log for each line, and may still be writing one to the file that has moved.
+    /// </summary>
+    void MoveLogOn()
+    {
+        var (current, moved) = (Path.Combine(host.Folder, "server.log"), Path.Combine(host.Folder, "moved.log"));
+        lock (log)
+        {
+            if (File.Exists(moved))
+            {
+                log.Read(File.OpenRead(moved));
+                File.Delete(moved);
+            }
+
+            if (File.Exists(current))
+            {
+                File.Move(current, moved);
+            }
+        }
+    }
+
+    IOException Explain(Exception error, Task running)
+    {
+        // The link ends a moment before the host knows the exit code.
+        Task.WaitAny([running], TimeSpan.FromSeconds(2));
+        if (running.Exception?.InnerException is IOException ofHost)
+        {
+            return ofHost;
+        }
+
+        ReadLog();
+        if (_exitCode is not null)
+        {
+            log.Read(host.Take(IReplayHost.Log, CancellationToken.None));
+        }
+
+        return error is IOException { Message: not StandInMaster.HungUp } own
+            ? own
+            : log.Explain(_exitCode, _exitCode is null ? error.Message : null);
+    }
+
+    void End(Task running, CancellationTokenSource kill)
+    {
+        if (_address is not null && !running.IsCompleted)
+        {
+            using var limit = new CancellationTokenSource(EndsWithin);
+            TransferException.Catch(() =>
+            {
+                using var server = SystemPorts.Instance.Connect(_address, limit.Token);
+                server.Send([new("SHUTDOWN", "NOSAVE", "NOW")], limit.Token);
+            });
+            Task.WaitAny([running], EndsWithin);
+        }
+
+        kill.Cancel();
+        Task.WaitAny(running);
+    }
+}
+
+/// <summary>A server that ran beside others has used up its share of the memory.</summary>
+sealed class OutgrownException : Exception;

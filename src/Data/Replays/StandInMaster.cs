@@ -1,0 +1,167 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+
+namespace Slotwise.Data.Replays;
+
+/// <summary>
+/// The master's end of a replication link on loopback. Calls block, and fail with an <see cref="IOException"/>.
+/// </summary>
+sealed class StandInMaster : IDisposable
+{
+    public const string HungUp = "it has ended the replication";
+
+    const int LongestWord = 256;
+    const int MarkLength = 40;
+
+    readonly TcpListener _listener = Listen();
+
+    /// <summary>A replica in cluster mode dials its master's bus, and needs no answer.</summary>
+    readonly TcpListener _bus = Listen();
+
+    Socket? _link;
+
+    /// <summary>Other users of this machine can reach the port, and must not get the keys.</summary>
+    public string Password { get; } = RandomNumberGenerator.GetHexString(64);
+
+    public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
+
+    public int BusPort => ((IPEndPoint)_bus.LocalEndpoint).Port;
+
+    /// <summary>The bytes that were sent after the base.</summary>
+    public long Offset { get; private set; }
+
+    /// <summary>Waits until a replica has given the password, and asks for a copy.</summary>
+    public void Accept(CancellationToken token)
+    {
+        while (true)
+        {
+            _link = Call(() => _listener.AcceptSocketAsync(token).AsTask().Await());
+            using var closing = token.Register(_link.Dispose);
+            if (ShakeHands())
+            {
+                return;
+            }
+
+            _link.Dispose();
+        }
+    }
+
+    public void SendBase(Action<Stream> write)
+    {
+        var mark = RandomNumberGenerator.GetHexString(MarkLength, lowercase: true);
+        Transmit(Encoding.ASCII.GetBytes($"+FULLRESYNC {mark} 0\r\n$EOF:{mark}\r\n"));
+        using var chunks = new ChunkWriter(256 << 10, chunk => Transmit(chunk));
+        write(chunks);
+        chunks.Write(Encoding.ASCII.GetBytes(mark));
+        chunks.EndChunk();
+    }
+
+    public void Send(ReadOnlySpan<byte> commands)
+    {
+        Transmit(commands);
+        Offset += commands.Length;
+    }
+
+    /// <summary>A replica that cannot load its base hangs up, and would ask again.</summary>
+    public void AssertLinked()
+    {
+        Span<byte> acknowledgements = stackalloc byte[4096];
+        while (Call(() => _link!.Poll(0, SelectMode.SelectRead)))
+        {
+            Receive(acknowledgements);
+        }
+    }
+
+    /// <summary>Also ends a call that blocks on another thread.</summary>
+    public void Dispose()
+    {
+        _listener.Dispose();
+        _bus.Dispose();
+        _link?.Dispose();
+    }
+
+    static TcpListener Listen()
+    {
+        var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        return listener;
+    }
+
+    static T Call<T>(Func<T> call)
+    {
+        try
+        {
+            return call();
+        }
+        catch (Exception error) when (error is SocketException or InvalidOperationException)
+        {
+            throw Lost(error);
+        }
+    }
+
+    static IOException Lost(Exception? cause) => new(HungUp, cause);
+
+    static string[] ReadCommand(RespInput input)
+    {
+        var words = new string[input.ReadLine() is { Type: RespType.Array, Count: > 0 and < 32 } head ? head.Count : 0];
+        for (var index = 0; index < words.Length; index++)
+        {
+            var word = input.ReadLine() is { Type: RespType.BulkString, Count: >= 0 and <= LongestWord } line
+                ? new byte[line.Count]
+                : throw Lost(cause: null);
+            input.ReadBlob(word.Length, word);
+            words[index] = Encoding.ASCII.GetString(word);
+        }
+
+        return words;
+    }
+
+    bool ShakeHands()
+    {
+        var input = new RespInput(Receive, bufferSize: 4096);
+        var isKnown = false;
+        _link!.ReceiveTimeout = (int)Blocking.AnswerWithin.TotalMilliseconds;
+        try
+        {
+            for (var words = ReadCommand(input); words is not ["PSYNC", ..]; words = ReadCommand(input))
+            {
+                isKnown |= words is ["AUTH", .., var given] && given == Password;
+                Transmit(words is ["PING"] ? "+PONG\r\n"u8 : "+OK\r\n"u8);
+            }
+
+            return isKnown;
+        }
+        catch (Exception error) when (error is IOException or RedisException)
+        {
+            return false;
+        }
+    }
+
+    int Receive(Span<byte> buffer)
+    {
+        try
+        {
+            return _link!.Receive(buffer) is > 0 and var count ? count : throw Lost(cause: null);
+        }
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        {
+            throw Lost(error);
+        }
+    }
+
+    void Transmit(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            while (!bytes.IsEmpty)
+            {
+                bytes = bytes[_link!.Send(bytes)..];
+            }
+        }
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        {
+            throw Lost(error);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using Slotwise.Data.Restores.Writing;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Jobs;
+
+/// <summary>The keys of one running master that a restore is about.</summary>
+sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
+{
+    const int MastersAtOnce = 16;
+
+    static readonly TimeSpan FreesWithin = TimeSpan.FromMinutes(5);
+
+    public static bool AreAll(KeyChoice choice) => choice is { HasPatterns: false, Slots: null or { IsFull: true } };
+
+    public static bool AreAllButSpared(KeyChoice choice) => choice is { Patterns: [], Slots: null or { IsFull: true } };
+
+    /// <summary>Does the same on all masters, and adds the results.</summary>
+    public static async Task<long> SumAsync(
+        ConnectedCluster cluster, KeyChoice choice, Func<ChosenKeys, long> work, CancellationToken token)
+    {
+        var working =
+            Workers.RunAsync(cluster.Shards, MastersAtOnce, (one, stop) => work(new(one, choice, stop)), token);
+        await cluster.KeepAliveAsync(working, token);
+        return (await working).Sum();
+    }
+
+    SlotSet Slots => shard.Node.Slots.Intersect(choice.Slots ?? SlotSet.Full);
+
+    public long Count() =>
+        choice.HasPatterns ? Scan().Sum(keys => (long)keys.Length) : shard.Master.CountKeys(Slots, token);
+
+    /// <summary>Fails unless the files fit once these keys are gone.</summary>
+    /// <returns>The memory that the master needs for the files.</returns>
+    public long AssertRoomFor(CheckedFiles files)
+    {
+        var needed = files.MemoryOf(shard.Node.Slots);
+        var used = AreAll(choice) ? 0 : shard.Master.Info.UsedMemory - AskEach(Scan(), ServerCommands.MemoryUsage);
+        MemoryFit.AssertRoom(shard, files, needed, Math.Max(0, used));
+        return needed;
+    }
+
+    /// <summary>Key by key, as FLUSHALL would drop search indexes too. It waits until the memory is free.</summary>
+    public long Delete()
+    {
+        // Half a large value of an earlier attempt fits no pattern, and would take the room of the whole.
+        var deleted = AskEach(Scan(withDrafts: true), key => new("UNLINK", key));
+        var ports = shard.Master.Ports;
+        var end = ports.Now + FreesWithin;
+        while (shard.Master.Ask(ServerCommands.Info("memory"), token)["lazyfree_pending_objects"] is not (null or "0"))
+        {
+            if (ports.Now > end)
+            {
+                throw new TransferException(Failure.Interrupted, $"{shard.Master} is still freeing deleted keys");
+            }
+
+            ports.Sleep(TimeSpan.FromMilliseconds(10), token);
+        }
+
+        return deleted;
+    }
+
+    long AskEach(IEnumerable<byte[][]> portions, Func<byte[], RedisCommand> command) => portions
+        .SelectMany(keys => shard.Master.Send([.. keys.Select(command)], token))
+        .Sum(reply => shard.Master.Check("a key", reply).TryGetInteger(out var number) ? number : 0);
+
+    IEnumerable<byte[][]> Scan(bool withDrafts = false) =>
+        from keys in Slots.IsEmpty ? [] : shard.Master.ScanKeys(1000, token)
+        let chosen = Array.FindAll(keys, key => shard.Node.Slots.Contains(SlotHash.Of(key))
+            && (choice.Matches(key) || (withDrafts && ValueInParts.IsDraft(key))))
+        where chosen.Length > 0
+        select chosen;
+}

@@ -1,0 +1,85 @@
+using System.Security.Cryptography;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Jobs;
+
+/// <summary>
+/// What surrounds one attempt of an exact restore. Marks and deletions go through these connections, which the next
+/// attempt ends. So of two pods, only one can take the marks away, and none deletes a key without them.
+/// </summary>
+sealed class ExactGuard(ConnectedCluster cluster, CancellationToken token)
+{
+    static readonly TimeSpan ReplicasFollowWithin = TimeSpan.FromMinutes(5);
+
+    readonly string _id = RandomNumberGenerator.GetHexString(16, lowercase: true);
+
+    public async Task BeginAsync()
+    {
+        var servers = cluster.Shards.SelectMany(shard => shard.Replicas.Prepend(shard.Master)).ToList();
+        var endOtherPods = new RedisCommand("CLIENT", "KILL", "USER", RestoreGrant.User);
+        await Task.WhenAll(servers.Select(server => server.RunAsync(endOtherPods, token)));
+        await Task.WhenAll(cluster.Masters.Select(MarkAsync));
+        foreach (var server in servers)
+        {
+            await EndWaitingClientsAsync(server);
+        }
+
+        await AwaitReplicasAsync();
+    }
+
+    public async Task FinishAsync()
+    {
+        await AwaitReplicasAsync();
+        await Task.WhenAll(cluster.Masters.Select(master => master.RunAsync(HalfMark.Remove, token)));
+        await AwaitReplicasAsync();
+    }
+
+    /// <summary>
+    /// Rights are checked when a command begins. So a blocked client (b) would still take restored elements, and a
+    /// standby (S) would copy half a restore.
+    /// </summary>
+    async Task EndWaitingClientsAsync(Server server)
+    {
+        var clients = ListedClient.ReadAll(await server.RunAsync(new("CLIENT", "LIST"), token));
+        await Task.WhenAll(
+            from client in clients
+            where client.Flags.AsSpan().ContainsAny('b', 'S') && !client.Flags.Contains('M', StringComparison.Ordinal)
+            where !client.User.StartsWith("slotwise-", StringComparison.Ordinal)
+            select server.RunAsync(new("CLIENT", "KILL", "ID", client.Id), token));
+    }
+
+    async Task MarkAsync(Server master)
+    {
+        const string Limit = "maxmemory";
+        var replies = await master.SendAsync(HalfMark.Begin(_id), Server.AnswerWithin, token);
+        if (replies.Any(reply => reply.ErrorCode == "OOM"))
+        {
+            var limit = (await master.AskAsync(ServerCommands.ConfigGet(Limit), token))[Limit];
+            replies = await master.SendAsync(HalfMark.BeginWhenFull(_id, limit), Server.AnswerWithin, token);
+        }
+
+        foreach (var reply in replies)
+        {
+            master.Check("the mark of the restore", reply);
+        }
+    }
+
+    async Task AwaitReplicasAsync()
+    {
+        var following = Task.WhenAll(
+            from shard in cluster.Shards
+            from replica in shard.Replicas
+            select AwaitAsync(shard, replica));
+        await cluster.KeepAliveAsync(following, token);
+        await following;
+        await cluster.AssertUnchangedAsync(token);
+    }
+
+    async Task AwaitAsync(Shard shard, Server replica)
+    {
+        if (!await shard.TryCatchUpAsync(replica, ReplicasFollowWithin, token))
+        {
+            throw new TransferException(Failure.Interrupted, $"{replica} is behind its master: see slotwise doctor");
+        }
+    }
+}

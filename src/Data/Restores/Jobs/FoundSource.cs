@@ -1,0 +1,60 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Files;
+using Slotwise.Data.History.Reading;
+using Slotwise.Data.History.Replaying;
+using Slotwise.Data.Restores.Choosing;
+using Slotwise.Data.Restores.Writing;
+
+namespace Slotwise.Data.Restores.Jobs;
+
+/// <summary>A second, a backup, or else plain files.</summary>
+sealed class FoundSource(RestoreSource source, ChosenSource chosen) : IDisposable
+{
+    ReplayedMoment? _replayed;
+    InputFiles? _input;
+
+    public ChosenSource Chosen => chosen;
+
+    HistoryMoment? Moment => chosen.Moment;
+
+    Manifest? Backup => chosen.Backup;
+
+    /// <summary>The files that may have chosen keys. They can be read until this object ends.</summary>
+    public IReadOnlyList<RdbFile> Open(KeyChoice choice, TransferProgress progress, CancellationToken token)
+    {
+        if (Moment is not null)
+        {
+            _replayed = source.Replay(Moment, choice, progress, token);
+            return _replayed.Files;
+        }
+
+        var slots = choice.FindPossibleSlots();
+        _input?.Dispose();
+        _input = new InputFiles(source.Key, progress, token);
+        return [.. source.Open(_input, Backup, token).Where(file => file.Slots.Overlaps(slots))];
+    }
+
+    /// <inheritdoc cref="ReplayedMoment.Discard"/>
+    public void Discard() => _replayed?.Discard();
+
+    /// <param name="isOfAll">Whether all keys go back to the source, apart from spared ones.</param>
+    public CheckedSource Complete(CheckedFiles files, bool isOfAll)
+    {
+        List<string> warnings = [.. chosen.PassedOver.Describe(SourceSearch.SecondsRemedy)];
+        warnings.AddRange(Backup is { Consistent: false } ? ["its shards are of different moments"] : []);
+        warnings.AddRange(files.Keys == 0 ? ["the source has none of the chosen keys"] : []);
+        var name = Moment?.Id ?? RestoreSource.NameOf(Backup, files);
+        return new(name, files, RestoredFunctions.TakeFrom(files, isOfAll), warnings);
+    }
+
+    public void Dispose()
+    {
+        _replayed?.Dispose();
+        _input?.Dispose();
+    }
+}
+
+/// <summary>A source that was read to its end.</summary>
+/// <param name="Name">See <see cref="RestoreGrant.Source"/>.</param>
+sealed record CheckedSource(
+    string Name, CheckedFiles Files, RestoredFunctions Functions, IReadOnlyList<string> Warnings);

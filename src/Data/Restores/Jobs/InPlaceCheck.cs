@@ -1,0 +1,108 @@
+using Slotwise.Data.Backups;
+using Slotwise.Data.Restores.Writing;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Jobs;
+
+/// <summary>Finds out what a restore would do to the running cluster, and whether the keys fit.</summary>
+sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source, CancellationToken token)
+{
+    const int LongestWarning = 1000;
+
+    readonly CheckedFiles _files = source.Files;
+    readonly bool _isExact = import.FollowsDeletion;
+
+    public async Task<RestorePreview> PreviewAsync(bool needsBackup)
+    {
+        await using var cluster = await link.ConnectAsync(token);
+        foreach (var shard in needsBackup ? cluster.Shards : [])
+        {
+            // Fails if no server has the memory to fork.
+            CopySources.Choose(shard);
+        }
+
+        var count = await CountAsync(cluster);
+        await AssertRoomAsync(cluster, count);
+        var live = _isExact ? await ChosenKeys.SumAsync(cluster, import.Choice, keys => keys.Count(), token) : 0;
+        await cluster.AssertUnchangedAsync(token);
+        var kept = _isExact ? count.Equal : count.Present;
+        var deleted = Math.Max(0, live - count.Present);
+        return new(source.Name, Added: _files.Keys - count.Present, Changed: count.Present - kept, deleted, kept)
+        {
+            Warning = Warn(cluster, count.Renewed),
+        };
+    }
+
+    /// <summary>Before the first change, as clients have written since the preview.</summary>
+    public async Task AssertRoomAsync()
+    {
+        await using var cluster = await link.ConnectAsync(token);
+        await AssertRoomAsync(cluster, count: null);
+    }
+
+    /// <summary>
+    /// Which keys are missing matters only where not all fit. A sample of them could overlook the one large value
+    /// that makes a master evict.
+    /// </summary>
+    async Task AssertRoomAsync(ConnectedCluster cluster, ChangeCount? count)
+    {
+        if (import.AllowsEviction)
+        {
+            return;
+        }
+
+        if (_isExact)
+        {
+            await ChosenKeys.SumAsync(cluster, import.Choice, keys => keys.AssertRoomFor(_files), token);
+            return;
+        }
+
+        foreach (var shard in cluster.Shards.Where(shard => !HasRoomForAll(shard)))
+        {
+            count ??= await CountAsync(cluster);
+            var used = (await shard.Master.AskAsync(ServerCommands.Info("memory"), token)).UsedMemory;
+            MemoryFit.AssertRoom(shard, _files, count.MissingMemoryOf(shard.Node.Slots), used);
+        }
+    }
+
+    bool HasRoomForAll(Shard shard) => TransferException.Catch(() =>
+        MemoryFit.AssertRoom(shard, _files, _files.MemoryOf(shard.Node.Slots), shard.Master.Info.UsedMemory)) is null;
+
+    async Task<ChangeCount> CountAsync(ConnectedCluster cluster)
+    {
+        import.Progress.Begin("counting", _files.Bytes);
+        var count = new ChangeCount();
+        var counting = Workers.Start(() => Array.ForEach(_files.Surveys, LookUp));
+        await cluster.KeepAliveAsync(counting, token);
+        await counting;
+        return count;
+
+        void LookUp(Survey survey)
+        {
+            using var lookup = new KeyLookup(cluster, survey, _files.Target, count, token) { Compares = _isExact };
+            lookup.Run(import.Loader, import.Progress);
+        }
+    }
+
+    string? Warn(ConnectedCluster cluster, long renewed)
+    {
+        var expired = _files.Surveys.Sum(survey => survey.Expired) - renewed;
+        List<string> warnings = [.. _files.Gaps, .. source.Warnings];
+        if (_isExact && renewed > 0)
+        {
+            warnings.Add($"{renewed:N0} of the deleted keys are alive only by a TTL that was renewed since: to spare "
+                + "them, name their pattern with --except or in spec.except");
+        }
+
+        warnings.AddRange(
+            from pattern in import.Choice.Patterns
+            where _files.Surveys.All(survey => survey.Tally.Lacks(pattern))
+            select $"the pattern \"{pattern}\" matches no key of the source");
+        warnings.AddRange(expired > 0 ? [$"{Plural.Grouped(expired, "key has", "keys have")} expired since"] : []);
+        warnings.AddRange(
+            from name in cluster.Masters.SelectMany(master => source.Functions.FindSurplus(master, token)).Distinct()
+            select $"the function library {name} would be replaced or deleted");
+        warnings.AddRange(_files.Warn(replaces: false));
+        return warnings is [] ? null : string.Concat(string.Join("; ", warnings).Take(LongestWarning));
+    }
+}

@@ -1,0 +1,151 @@
+using Slotwise.Data.Backups;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Restores.Choosing;
+using Slotwise.Data.Restores.Writing;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Jobs;
+
+/// <summary>
+/// The Job of a RedisRestore. It opens its source once, and goes from stage to stage as the operator grants them. A
+/// later pod reads the same source, and repeats the stage that was interrupted.
+/// </summary>
+public sealed class InPlaceRestore(ServerList servers, RestoreSource source, string run)
+{
+    readonly OperatorLink _link = new(servers, run, SystemPorts.Instance);
+    bool _mayWrite;
+
+    public bool IsExact { get; init; }
+
+    /// <summary>Made before an exact restore changes a key. A dry run has none.</summary>
+    public Backup? Undo { get; init; }
+
+    /// <summary>Whether the operator ends the Job after the check.</summary>
+    public bool IsDryRun { get; init; }
+
+    public KeyChoice Choice { get; init; } = KeyChoice.None;
+
+    public bool AllowsEviction { get; init; }
+
+    public Loader? Loader { get; init; }
+
+    /// <summary>Where the latest backup has to be from; null for anywhere.</summary>
+    public string? Namespace { get; init; }
+
+    /// <summary>This cluster, if its own history is meant.</summary>
+    public BackupOwner? Owner { get; init; }
+
+    /// <summary>The latest backup has to be older; null for any.</summary>
+    public DateTimeOffset? LostAt { get; init; }
+
+    public TransferProgress Progress { get; } = new();
+
+    bool IsOfAll => IsExact && ChosenKeys.AreAllButSpared(Choice);
+
+    /// <param name="describe">Words for the status.</param>
+    public async Task<ImportResult> RunAsync(Func<TransferProgress, string> describe, CancellationToken token)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
+        var signalling = _link.KeepSignallingAsync(() => describe(Progress), stop.Token);
+        try
+        {
+            return await FindAndRestoreAsync(token);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await Task.WhenAny(signalling);
+        }
+    }
+
+    async Task<ImportResult> FindAndRestoreAsync(CancellationToken token)
+    {
+        var grant = await RetryAsync(() => _link.AwaitAsync(RestoreStage.Checking, onReplicas: false, token), token);
+        var search = new SourceSearch(source, token) { Namespace = Namespace, Owner = Owner, LostAt = LostAt };
+        var chosen = await RetryAsync(() => Task.FromResult(search.Find(grant.Source)), token);
+        using var found = new FoundSource(source, chosen);
+        try
+        {
+            var result = await PassStagesAsync(grant.Stage, search, found, token);
+            found.Discard();
+            return result;
+        }
+        catch (TransferException error)
+            when (error is { MayPass: false, Reason: not Failure.ClusterUnavailable }
+                && !_mayWrite && grant.Stage < RestoreStage.Writing)
+        {
+            // The operator ends this run. Only one that writes gets another Job.
+            found.Discard();
+            throw;
+        }
+    }
+
+    async Task<ImportResult> PassStagesAsync(
+        RestoreStage first, SourceSearch search, FoundSource found, CancellationToken token)
+    {
+        var opened = await RetryAsync(() => Task.FromResult(found.Open(Choice, Progress, token)), token);
+        var replacesAll = IsExact && ChosenKeys.AreAll(Choice);
+        var files = await RetryAsync(() => NewImport().CheckAsync(opened, replacesAll, token), token);
+        var content = found.Complete(files, IsOfAll);
+        var check = new InPlaceCheck(_link, NewImport(), content, token);
+        if (first == RestoreStage.Checking)
+        {
+            var preview = await RetryAsync(() => check.PreviewAsync(needsBackup: Undo is not null), token);
+            var hasPredecessor =
+                !IsExact && await RetryAsync(() => Task.FromResult(search.HasPredecessor(content.Name)), token);
+            if (IsDryRun)
+            {
+                found.Discard();
+            }
+
+            _link.Signal = _link.Signal with { Preview = preview with { HasPredecessor = hasPredecessor } };
+        }
+
+        if (await AwaitAsync(RestoreStage.BackingUp) == RestoreStage.BackingUp)
+        {
+            await Workers.RetryAsync(check.AssertRoomAsync, Progress, token);
+            Progress.Begin("making the pinned backup");
+            _link.Signal = _link.Signal with { UndoBackup = (await Undo!.RunAsync(token)).Id };
+        }
+
+        await AwaitAsync(RestoreStage.Writing);
+        _mayWrite = true;
+        return await RetryAsync(() => WriteAsync(content, found.Chosen, check, token), token);
+
+        async Task<RestoreStage> AwaitAsync(RestoreStage stage)
+        {
+            Progress.Begin("waiting for the operator");
+            var given = await RetryAsync(() => _link.AwaitAsync(stage, onReplicas: IsExact, token), token);
+            return given.Source == content.Name ? given.Stage : throw new TransferException(
+                Failure.SourceChanged,
+                $"{given.Source} was approved, and the source is {content.Name} now: put it back");
+        }
+    }
+
+    Task<T> RetryAsync<T>(Func<Task<T>> work, CancellationToken token) => Workers.RetryAsync(work, Progress, token);
+
+    async Task<ImportResult> WriteAsync(
+        CheckedSource content, ChosenSource chosen, InPlaceCheck check, CancellationToken token)
+    {
+        var writer = new InPlaceWriter(_link, NewImport(), content, token);
+        if (IsExact)
+        {
+            return await writer.ReplaceAsync(
+                () => IsOfAll && Undo is not null ? UndoRecord.Write(Undo, chosen, token) : null);
+        }
+
+        await check.AssertRoomAsync();
+        return await writer.AddAsync();
+    }
+
+    /// <summary>Each attempt has its own, as evictions count from an import's first write.</summary>
+    Import NewImport() => new(servers)
+    {
+        Choice = Choice,
+        AllowsEviction = AllowsEviction,
+        Loader = Loader,
+        Progress = Progress,
+        IsInPlace = true,
+        FollowsDeletion = IsExact,
+    };
+}

@@ -1,0 +1,66 @@
+using Slotwise.Data.Restores.Writing;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Jobs;
+
+/// <summary>One attempt to bring the keys into the running cluster. It can follow any interrupted attempt.</summary>
+sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource source, CancellationToken token)
+{
+    public async Task<ImportResult> AddAsync()
+    {
+        await using var cluster = await link.ConnectAsync(token);
+        await link.AwaitAsync(cluster, RestoreStage.Writing, onReplicas: false, token);
+        var leftOut = cluster.Masters.SelectMany(master => source.Functions.AddTo(master, token)).Distinct().ToList();
+        var result = await import.WriteAsync(cluster, source.Files, token);
+
+        // The cluster may have renewed these keys, so they need not have expired.
+        string[] outdated = result.Expired > 0
+            ? [$"the source has {Plural.Grouped(result.Expired, "more key")} whose TTL of that time has passed"]
+            : [];
+        return result with
+        {
+            Warnings = [.. outdated, .. source.Warnings, .. result.Warnings, .. leftOut],
+            LeftBehind = 0,
+            Expired = 0,
+        };
+    }
+
+    /// <summary>Deletes first, so that old and new keys never need memory together.</summary>
+    /// <param name="onBegun">Is called once the keys count as replaced. It may return a warning.</param>
+    public async Task<ImportResult> ReplaceAsync(Func<string?> onBegun)
+    {
+        await using var cluster = await link.ConnectAsync(token);
+        await link.AwaitAsync(cluster, RestoreStage.Writing, onReplicas: true, token);
+        var guard = new ExactGuard(cluster, token);
+        await guard.BeginAsync();
+        var noting = Task.Run(onBegun, token);
+        await cluster.KeepAliveAsync(noting, token);
+        var warning = await noting;
+        import.Progress.Begin("deleting the chosen keys");
+        await ChosenKeys.SumAsync(cluster, import.Choice, keys => keys.Delete(), token);
+        foreach (var master in cluster.Masters)
+        {
+            source.Functions.DeleteSurplus(master, token);
+        }
+
+        var adding = AddAsync();
+        await cluster.KeepAliveAsync(adding, token);
+        var result = await adding;
+        await AssertArrivedAsync(cluster, result);
+        await guard.FinishAsync();
+        return warning is null ? result : result with { Warnings = [.. result.Warnings, warning] };
+    }
+
+    async Task AssertArrivedAsync(ConnectedCluster cluster, ImportResult result)
+    {
+        import.Progress.Begin("checking the result");
+        var mayEvict = import.AllowsEviction || cluster.Shards.Any(shard => MemoryFit.IsNewCache(shard, source.Files));
+        var least = mayEvict ? 0 : source.Files.Surveys.Sum(survey => survey.Lasting) - result.Kept;
+        var present = await ChosenKeys.SumAsync(cluster, import.Choice, keys => keys.Count(), token);
+        if (present < least)
+        {
+            throw new TransferException(
+                Failure.Interrupted, $"the masters have {present:N0} of at least {Plural.Grouped(least, "key")}");
+        }
+    }
+}

@@ -1,0 +1,158 @@
+using Slotwise.Data.Comparing;
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Restores.Writing;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Jobs;
+
+/// <summary>Looks the keys of one file up in a running cluster, a portion at a time, and adds to a count.</summary>
+sealed class KeyLookup(
+    ConnectedCluster cluster, Survey survey, Target target, ChangeCount count, CancellationToken token) : IDisposable
+{
+    const int Portion = 1000;
+
+    /// <summary>DUMP of a larger value would hold the server's clients up, so that value counts as different.</summary>
+    const int LargestCompared = 8 << 20;
+
+    readonly List<(byte[] Name, int Slot, long Size, KeyState? State)> _pending = [];
+    readonly List<byte[]> _expired = [];
+    readonly (long All, long Missing)[] _sizes = new (long, long)[SlotSet.SlotCount];
+
+    /// <summary>Each of these masters is asked for every portion, and most files have the keys of one.</summary>
+    readonly Side _live = new(
+        () => from shard in cluster.Shards
+              where survey.Memory.Keys.Any(shard.Node.Slots.Contains)
+              select (shard.Master.Address, shard.Node.Slots),
+        token);
+
+    /// <summary>Whether values and expiry times matter.</summary>
+    public bool Compares { get; init; }
+
+    public void Run(Loader? loader, TransferProgress progress)
+    {
+        if (survey.NeedsLoader)
+        {
+            loader!.ListKeysAsync(survey, (key, size) => Add(key, size, state: null), token).Await();
+        }
+        else
+        {
+            survey.File.ReadKeys(AddAll, progress, token);
+        }
+
+        LookUp();
+        CountRenewed(atLeast: 1);
+        foreach (var (slot, memory) in survey.Memory)
+        {
+            count.AddMissingMemory(slot, (double)memory * _sizes[slot].Missing / Math.Max(1, _sizes[slot].All));
+        }
+    }
+
+    public void Dispose() => _live.Dispose();
+
+    long AddAll(RdbReader reader)
+    {
+        while (reader.NextKey())
+        {
+            if (survey.SlotOf(reader.Database, reader.Key, hasExpired: false) is null)
+            {
+                reader.SkipValue();
+            }
+            else if (reader.Times.Expiry <= target.Now)
+            {
+                _expired.Add(reader.Key.ToArray());
+                reader.SkipValue();
+                CountRenewed(atLeast: Portion);
+            }
+            else
+            {
+                var state = ReadState(reader);
+                Add(reader.Key.ToArray(), Survey.Estimate(reader, payload: 0), state);
+            }
+        }
+
+        return reader.Number;
+    }
+
+    KeyState? ReadState(RdbReader reader)
+    {
+        if (!Compares)
+        {
+            reader.SkipValue();
+            return null;
+        }
+
+        var state = KeyState.Of(new([], reader.Times.Expiry, Place: null) { Value = reader.Value }, target.Now);
+        if (reader.Type is RdbType.Stream4 or RdbType.Stream5)
+        {
+            RdbStreams.SkipProducers(reader.Input);
+        }
+
+        return state;
+    }
+
+    void Add(byte[] key, long size, KeyState? state)
+    {
+        _pending.Add((key, SlotHash.Of(key), size, state));
+        if (_pending.Count == Portion)
+        {
+            LookUp();
+        }
+    }
+
+    void LookUp()
+    {
+        var wanted = new Dictionary<string, KeyState>();
+        foreach (var shard in cluster.Shards)
+        {
+            var keys = _pending.FindAll(key => shard.Node.Slots.Contains(key.Slot));
+            RedisCommand[] questions = [.. keys.Select(key => ServerCommands.MemoryUsage(key.Name))];
+            foreach (var (key, reply) in keys.Zip(questions is [] ? [] : shard.Master.Send(questions, token)))
+            {
+                var exists = shard.Master.Check("a key", reply).TryGetInteger(out var size);
+                count.Present += exists ? 1 : 0;
+                _sizes[key.Slot].All += key.Size;
+                _sizes[key.Slot].Missing += exists ? 0 : key.Size;
+                if (exists && size <= LargestCompared && key.State is { } state)
+                {
+                    wanted[Encoding.Latin1.GetString(key.Name)] = state;
+                }
+            }
+        }
+
+        _pending.Clear();
+        count.Equal += Compares ? CountEqual(wanted) : 0;
+    }
+
+    void CountRenewed(int atLeast)
+    {
+        if (_expired.Count < atLeast)
+        {
+            return;
+        }
+
+        var byShard = _expired.GroupBy(key => cluster.Shards.First(one => one.Node.Slots.Contains(SlotHash.Of(key))));
+        foreach (var keys in byShard)
+        {
+            var replies = keys.Key.Master.Send([.. keys.Select(key => new RedisCommand("EXISTS", key))], token);
+            count.Renewed +=
+                replies.Count(one => keys.Key.Master.Check("a key", one).TryGetInteger(out var has) && has > 0);
+        }
+
+        _expired.Clear();
+    }
+
+    int CountEqual(Dictionary<string, KeyState> wanted)
+    {
+        try
+        {
+            return _live.Read(wanted.Keys, target.Now)
+                .Count(live => wanted.GetValueOrDefault(live.Key) == live.Value with { Length = 0 });
+        }
+        catch (TransferException error) when (error.Reason == Failure.UnknownFormat)
+        {
+            // A value of a newer type ends the comparison of its portion.
+            _live.Dispose();
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Jobs;
+
+/// <summary>Sends the <see cref="RestoreSignal"/>, and reads the <see cref="RestoreGrant"/>.</summary>
+sealed class OperatorLink(ServerList servers, string run, IPorts ports)
+{
+    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Longer than the operator waits for an approval.</summary>
+    static readonly TimeSpan GrantedWithin = TimeSpan.FromHours(2);
+
+    public RestoreSignal Signal { get; set; } = new(run);
+
+    /// <summary>Until it is cancelled, and through failovers.</summary>
+    public async Task KeepSignallingAsync(Func<string> describeProgress, CancellationToken token)
+    {
+        while (true)
+        {
+            try
+            {
+                await using var cluster = await ConnectAsync(token);
+                for (var first = cluster.Shards[0]; ; await ports.DelayAsync(LooksEvery, token))
+                {
+                    var signal = Signal with { Progress = describeProgress() };
+                    await first.Master.RunAsync(new("CLIENT", "SETNAME", signal.ToName()), token);
+                    await first.AssertUnchangedAsync(token);
+                }
+            }
+            catch (TransferException)
+            {
+                // The work itself reports what is wrong with the cluster.
+                await ports.DelayAsync(LooksEvery, token);
+            }
+        }
+    }
+
+    public Task<ConnectedCluster> ConnectAsync(CancellationToken token) =>
+        ConnectedCluster.OpenAsync(servers, ports, new TransferProgress(), token);
+
+    /// <summary>Waits on connections of its own.</summary>
+    public async Task<RestoreGrant> AwaitAsync(RestoreStage stage, bool onReplicas, CancellationToken token)
+    {
+        await using var cluster = await ConnectAsync(token);
+        return await AwaitAsync(cluster, stage, onReplicas, token);
+    }
+
+    /// <summary>Waits until every master grants at least that stage.</summary>
+    /// <param name="onReplicas">Whether the work needs its rights there too. They may arrive later.</param>
+    public async Task<RestoreGrant> AwaitAsync(
+        ConnectedCluster cluster, RestoreStage stage, bool onReplicas, CancellationToken token)
+    {
+        var replicas = onReplicas ? cluster.Shards.SelectMany(shard => shard.Replicas) : [];
+        var grants = new List<RestoreGrant>();
+        foreach (var server in cluster.Masters.Concat(replicas))
+        {
+            var waiting = AwaitAsync(server, stage, token);
+            await cluster.KeepAliveAsync(waiting, token);
+            grants.Add(await waiting);
+        }
+
+        return grants.MaxBy(grant => grant.Stage)!;
+    }
+
+    async Task<RestoreGrant> AwaitAsync(Server server, RestoreStage stage, CancellationToken token)
+    {
+        for (var end = ports.Now + GrantedWithin; ports.Now < end; await ports.DelayAsync(LooksEvery, token))
+        {
+            if (await server.AskAsync(RestoreGrant.Read, token) is { } grant && grant.Run == run
+                && grant.Stage >= stage)
+            {
+                return grant;
+            }
+        }
+
+        throw new TransferException(
+            Failure.ClusterUnavailable,
+            $"{server} has not let the restore go on for {GrantedWithin.TotalHours} hours: check the operator");
+    }
+}

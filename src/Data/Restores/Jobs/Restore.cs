@@ -1,0 +1,208 @@
+using System.IO.Hashing;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Files;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.Restores.Choosing;
+using Slotwise.Data.Restores.Writing;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.Restores.Jobs;
+
+/// <summary>
+/// Fills a new cluster, once. Every master has a <see cref="RestoreMark"/> from before its first key until after the
+/// last. So keys without a mark are never written to, and half a restore goes on only with its own source.
+/// </summary>
+public sealed class Restore(Import import, RestoreSource origin)
+{
+    /// <summary>Begins the source in a mark where the user has named the backup or the second.</summary>
+    const string ById = "id=";
+
+    /// <summary>Follows the source in a mark where only some of its keys are chosen.</summary>
+    const string WithChoice = "+choice-";
+
+    const string StartEmpty = "spec.restoreFrom.startEmptyIfNoBackup";
+
+    /// <summary>
+    /// The source that this process has begun to write. A master may fail while the marks are removed.
+    /// </summary>
+    string? _begun;
+
+    /// <summary>The digest of the masters' write counters after the last key.</summary>
+    string? _writes;
+
+    /// <summary>What the id or the time has led to.</summary>
+    public ChosenSource Chosen { get; private set; } = ChosenSource.Files;
+
+    /// <summary>The cluster's name, if it may stay empty where the store has no backup.</summary>
+    public string? MayStartEmptyAs { get; init; }
+
+    public bool HasStartedEmpty { get; private set; }
+
+    IStore Store => origin.Store;
+
+    string? Id => origin.Id;
+
+    string? Cluster => origin.Cluster;
+
+    bool IsNamed => origin.Time is not null || Id is not (null or BackupCatalogue.Latest);
+
+    /// <summary>Null unless the keys came from an earlier cluster with this name and namespace.</summary>
+    public DataOrigin? FindOrigin(string ns, string name) =>
+        Chosen.FindWrittenAt(ns, name) is { } writtenAt && _writes is not null
+            ? new DataOrigin(Chosen.Moment?.Id ?? Chosen.Backup!.Id, writtenAt, IsNamed, _writes)
+            : null;
+
+    /// <returns>Null if the cluster was left alone: it has keys of its own, or starts empty.</returns>
+    public Task<ImportResult?> RunAsync(CancellationToken token) =>
+        Workers.RetryAsync(() => TryAsync(token), import.Progress, token);
+
+    async Task<ImportResult?> TryAsync(CancellationToken token)
+    {
+        var (hasKeys, begun) = await LookAsync(token);
+        if (hasKeys && begun is null)
+        {
+            return null;
+        }
+
+        var chosen = Choose(hasKeys ? begun?.Split(WithChoice)[0] : null, isUntouched: begun is null, token);
+        HasStartedEmpty = chosen is null;
+        if (chosen is null)
+        {
+            return null;
+        }
+
+        Chosen = chosen;
+        var (backup, moment) = (chosen.Backup, chosen.Moment);
+        using var input = new InputFiles(origin.Key, import.Progress, token);
+        using var replayed = moment is null ? null : origin.Replay(moment, import.Choice, import.Progress, token);
+        var opened = replayed?.Files ?? origin.Open(input, backup, token);
+        var files = await import.CheckAsync(opened, isNewCluster: true, token);
+        var source = (moment?.Id ?? RestoreSource.NameOf(backup, files)) + DescribeChoice();
+
+        // Again, as the check may have taken an hour.
+        (hasKeys, begun) = await LookAsync(token);
+        if (hasKeys && begun != source && begun != ById + source)
+        {
+            return begun is null ? null : throw new TransferException(
+                Failure.SourceChanged,
+                $"the cluster holds a part of {begun}, and {source} is another source: put spec.restoreFrom back, or "
+                + "restore into a cluster of another name");
+        }
+
+        _begun = IsNamed ? ById + source : source;
+        var result = await WriteAsync(files, new RestoreMark(_begun, 0, files.Keys, 0, files.Bytes, 0), token);
+        replayed?.Discard();
+        var why = backup?.WhyInconsistent is { } cause ? $", as {cause}" : "";
+        string?[] warnings =
+        [
+            backup is { Consistent: false } ? $"its shards are of different moments{why}" : null,
+            IsNamed ? null : chosen.PassedOver.Undone,
+        ];
+        return result with { Warnings = [.. result.Warnings, .. warnings.OfType<string>()] };
+    }
+
+    /// <summary>Half a restore must not go on with another database, or other patterns.</summary>
+    string DescribeChoice()
+    {
+        var choice = import.Choice;
+        var text = string.Join('\0', choice.Patterns.Order(StringComparer.Ordinal).Prepend($"{choice.Database ?? 0}"));
+        return text == "0" ? "" : $"{WithChoice}{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
+    }
+
+    /// <summary>Half a restore keeps its source, though the store grows, unless the user asks for another.</summary>
+    /// <returns>Null if the cluster starts empty.</returns>
+    ChosenSource? Choose(string? half, bool isUntouched, CancellationToken token)
+    {
+        var finder = new RestoreFinder(Store, token);
+        var request = new LatestRequest
+        {
+            TakesSeconds = origin.WantsNewestSecond,
+            Cluster = Cluster,
+            SecondsRemedy = "write time: latest in place of the id",
+        };
+        var begun = half?.Replace(ById, "", StringComparison.Ordinal) ?? "";
+        var second = HistoryNames.ParseMoment(begun);
+        var isOfCluster = (second?.Owner ?? BackupId.Parse(begun)?.Owner) is { } owner && request.Means(owner);
+        if (origin.Time is { } time)
+        {
+            return isOfCluster && second is { IsMixed: false } && second.Value.Second == time.ToUnixTimeSeconds()
+                ? finder.FindById(begun)
+                : finder.FindAt(time, Cluster);
+        }
+
+        return Id switch
+        {
+            null => ChosenSource.Files,
+            not BackupCatalogue.Latest => finder.Review(Id),
+            _ when isOfCluster && begun == half && (second is null || request.TakesSeconds) => finder.Review(begun),
+            _ => FindLatest(finder, request, isUntouched, token),
+        };
+    }
+
+    ChosenSource? FindLatest(RestoreFinder finder, LatestRequest request, bool isUntouched, CancellationToken token)
+    {
+        ChosenSource latest;
+        try
+        {
+            latest = finder.FindLatest(request);
+        }
+        catch (TransferException error) when (error.Reason == Failure.NoSuchBackup && isUntouched)
+        {
+            // The cluster's own backups count too, as the other name may be mistyped.
+            var trace = StoreTraces.Find(Store, Cluster, token)
+                ?? (MayStartEmptyAs is null ? null : StoreTraces.Find(Store, MayStartEmptyAs, token));
+            var hint = (MayStartEmptyAs, trace) switch
+            {
+                (null, null) => $". For a first install, set {StartEmpty}: true",
+                (null, _) => "",
+                (_, null) => null,
+                _ => $". The store is not empty, as it has {trace}: to start empty all the same, remove "
+                    + "spec.restoreFrom",
+            };
+            return hint is null ? null : throw new TransferException(error.Reason, error.Message + hint, error);
+        }
+
+        // On its first day, a cluster would get the keys of its neighbour in the store.
+        var name = latest.Point!.Owner.Name;
+        return Cluster is not null || name == (MayStartEmptyAs ?? name) ? latest : throw new TransferException(
+            Failure.NoSuchBackup,
+            $"{Store.Place} has only {(latest.Moment is null ? "backups" : "the history")} of {name}: set "
+            + $"spec.restoreFrom.cluster to {name} to restore its keys, or to {MayStartEmptyAs} to start empty");
+    }
+
+    /// <summary>Whether there are keys, and the source of a restore that has begun.</summary>
+    async Task<(bool HasKeys, string? Source)> LookAsync(CancellationToken token)
+    {
+        await using var cluster =
+            await ConnectedCluster.OpenAsync(import.Servers, SystemPorts.Instance, import.Progress, token);
+        var marks = await Task.WhenAll(cluster.Shards.Select(shard => shard.Master.AskAsync(RestoreMark.Read, token)));
+        var hasKeys = cluster.Shards.Any(shard => shard.Master.Info.KeyCount > 0);
+        return (hasKeys, marks.OfType<RestoreMark>().FirstOrDefault()?.Source ?? _begun);
+    }
+
+    async Task<ImportResult> WriteAsync(CheckedFiles files, RestoreMark mark, CancellationToken token)
+    {
+        await using var cluster =
+            await ConnectedCluster.OpenAsync(import.Servers, SystemPorts.Instance, import.Progress, token);
+        await Task.WhenAll(cluster.Shards.Select(shard => shard.Master.RunAsync(mark.Write, token)));
+        await Task.WhenAll(cluster.Shards.Select(shard => ValueInParts.RemoveDraftsAsync(shard.Master, token)));
+        var (writing, progress) = (import.WriteAsync(cluster, files, token), import.Progress);
+        while (await Task.WhenAny(writing, Task.Delay(1000, CancellationToken.None)) != writing)
+        {
+            // Only a report: if the master is in trouble, the writing fails.
+            var left = (long)(progress.TimeLeft?.TotalSeconds ?? 0);
+            var now = mark with { Keys = progress.Keys, Bytes = progress.Bytes, SecondsLeft = left };
+            await Task.WhenAny(cluster.Shards[0].Master.RunAsync(now.Write, token));
+        }
+
+        var result = await writing;
+        foreach (var shard in cluster.Shards)
+        {
+            await shard.Master.RunAsync(RestoreMark.Remove, token);
+        }
+
+        _writes = await WriteDigest.AskAsync(cluster, token);
+        return result;
+    }
+}

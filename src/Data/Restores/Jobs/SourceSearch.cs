@@ -1,0 +1,55 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.History.Format;
+using Slotwise.Data.Restores.Choosing;
+
+namespace Slotwise.Data.Restores.Jobs;
+
+/// <summary>Finds the backup or the second that a RedisRestore means.</summary>
+sealed class SourceSearch(RestoreSource source, CancellationToken token)
+{
+    public const string SecondsRemedy = "for those, name a time";
+
+    readonly RestoreFinder _finder = new(source.Store, token);
+
+    /// <inheritdoc cref="InPlaceRestore.Namespace"/>
+    public string? Namespace { get; init; }
+
+    /// <inheritdoc cref="InPlaceRestore.Owner"/>
+    public BackupOwner? Owner { get; init; }
+
+    /// <inheritdoc cref="InPlaceRestore.LostAt"/>
+    public DateTimeOffset? LostAt { get; init; }
+
+    /// <param name="earlier">What an earlier pod has found; empty for the first.</param>
+    public ChosenSource Find(string earlier) => source switch
+    {
+        { Id: null, Time: null } => ChosenSource.Files,
+        _ when earlier is not "" => _finder.FindById(earlier),
+        { Time: { } time } => _finder.FindAt(time, source.Cluster, Namespace, Owner),
+        { Id: not BackupCatalogue.Latest } => _finder.FindById(source.Id!),
+        _ => _finder.FindLatest(new()
+        {
+            TakesSeconds = source.WantsNewestSecond || LostAt is not null,
+            Cluster = source.Cluster,
+            Namespace = Namespace,
+            Owner = Owner,
+            LostAt = LostAt,
+            SecondsRemedy = SecondsRemedy,
+        }),
+    };
+
+    /// <summary>Whether the store knows an earlier cluster with the name of the one that has made a source.</summary>
+    public bool HasPredecessor(string id)
+    {
+        if ((BackupId.Parse(id)?.Owner ?? HistoryNames.ParseMoment(id)?.Owner) is not { } maker)
+        {
+            return false;
+        }
+
+        var folders = new BackupCatalogue(source.Store, token).Folders($"{maker.Name}-");
+        var ofBackups = folders.Select(folder => folder.Key.Owner);
+        var indexes = source.Store.List(HistoryNames.Indexes, token);
+        return ofBackups.Concat(indexes.Select(file => HistoryNames.FindOwner(file.Name)))
+            .Any(other => other?.Name == maker.Name && other.CreatedAt < maker.CreatedAt);
+    }
+}

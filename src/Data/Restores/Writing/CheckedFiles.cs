@@ -1,0 +1,41 @@
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>The files of an import, after each was read once.</summary>
+sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
+{
+    /// <summary>See <see cref="FileChoice.Warnings"/>.</summary>
+    public IReadOnlyList<string> OfChoice { get; init; } = [];
+
+    /// <summary>See <see cref="FileChoice.Gaps"/>.</summary>
+    public IReadOnlyList<string> Gaps { get; init; } = [];
+
+    public long Keys => Surveys.Sum(survey => survey.Keys);
+
+    public long Bytes => Surveys.Sum(survey => survey.File.Stored.Size);
+
+    /// <summary>Tells these files from others.</summary>
+    public ulong Checksum =>
+        Surveys.Aggregate(0UL, (all, one) => (all * 31) + (one.File.Provenance.Checksum ?? one.Checksum));
+
+    public static string DescribeModuleData(string module) =>
+        $"what module {module} keeps outside of keys, such as indexes, is not restored: create it again";
+
+    public long MemoryOf(SlotSet slots) => Surveys.Sum(survey => slots.Sum(survey.Memory.GetValueOrDefault));
+
+    public bool HaveKeysIn(SlotSet slots) => Surveys.Any(survey => survey.Memory.Keys.Any(slots.Contains));
+
+    /// <summary>In what the cluster may differ from the servers that wrote the files.</summary>
+    public IEnumerable<string> Warn(bool replaces) =>
+    [
+        .. from later in Surveys
+           let earlier = Surveys.TakeWhile(one => one != later).FirstOrDefault(one => one.Sketch.Overlaps(later.Sketch))
+           where earlier is not null
+           select $"{earlier.File.Stored.Name} and {later.File.Stored.Name} share keys, and the "
+               + $"{(replaces ? "second" : "first")} has won: if both are of one server, deleted keys may be back",
+        .. Surveys.SelectMany(survey => survey.ModuleData).Distinct().Select(DescribeModuleData),
+        .. from survey in Surveys
+           where survey.LosesRules
+           select $"the compaction rules in {survey.File.Stored.Name} are not restored: run TS.CREATERULE again",
+        .. OfChoice,
+    ];
+}

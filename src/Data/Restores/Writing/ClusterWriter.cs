@@ -1,0 +1,178 @@
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>Brings the keys of one file to the owners of their slots.</summary>
+sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replaces, CancellationToken token)
+    : IDisposable
+{
+    const string Probe = "slotwise-probe:";
+
+    readonly KeyWriter?[] _bySlot = new KeyWriter?[SlotSet.SlotCount];
+    readonly List<KeyWriter> _writers = [];
+    readonly MemoryStream _payload = new();
+    long _pingedAt = Environment.TickCount64;
+
+    /// <summary>Connects at the first key: most files have keys for a few of the masters.</summary>
+    public KeyWriter For(int slot)
+    {
+        // A file in the order of slots leaves writers idle, and a server with the directive timeout would close those.
+        if (Environment.TickCount64 - _pingedAt > 1000)
+        {
+            _writers.ForEach(writer => writer.Ping());
+            _pingedAt = Environment.TickCount64;
+        }
+
+        return _bySlot[slot] ?? Connect(slot);
+    }
+
+    /// <returns>How many keys the cluster had already.</returns>
+    public long WriteAll(Survey survey, RdbReader reader, TransferProgress progress)
+    {
+        while (reader.NextKey())
+        {
+            if (survey.SlotOf(reader.Database, reader.Key, reader.Times.Expiry <= target.Now) is { } slot)
+            {
+                Write(For(slot), reader.Key, reader.Times, survey, reader);
+                progress.AddKey();
+            }
+            else
+            {
+                reader.SkipValue();
+            }
+        }
+
+        return reader.Checksum == survey.Checksum ? Finish() : throw Changed();
+    }
+
+    /// <summary>
+    /// Has a server load one value of each module's type. With an expiry in the past, no key appears.
+    /// </summary>
+    /// <returns>The first type that the server refuses; null if it takes all.</returns>
+    public string? FindRefusedModule(Survey survey, RdbReader reader, bool ignoresMemory)
+    {
+        var key = Encoding.ASCII.GetBytes($"{Probe}{Guid.NewGuid():N}");
+        foreach (var (module, number) in survey.FirstOfModule.OrderBy(first => first.Value))
+        {
+            while (reader.NextKey() && reader.Number < number)
+            {
+                reader.SkipValue();
+            }
+
+            try
+            {
+                var writer = For(SlotHash.Of(key));
+                writer.IgnoresMemory = ignoresMemory;
+                Write(writer, key, new KeyTimes(Expiry: 1), survey, reader);
+                Finish();
+            }
+            catch (TransferException error) when (error.Message.Contains("Bad data format", StringComparison.Ordinal))
+            {
+                return RdbValues.NameOfModule(module);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Has servers load each stream that is not large, as they check more of it than the reader does. No key appears.
+    /// </summary>
+    /// <returns>The refusal of a stream; null if there is none, or if the servers cannot be asked.</returns>
+    public TransferException? FindRefusedStream(Survey survey, RdbReader reader)
+    {
+        var refusal = TransferException.Catch(() =>
+        {
+            while (reader.NextKey())
+            {
+                if (reader.Value.IsStream && !survey.LargeValues.ContainsKey(reader.Number)
+                    && survey.SlotOf(reader.Database, reader.Key, reader.Times.Expiry <= target.Now) is not null)
+                {
+                    byte[] key = [.. Encoding.ASCII.GetBytes(Probe), .. reader.Key];
+                    Write(For(SlotHash.Of(key)), key, new KeyTimes(Expiry: 1), survey, reader);
+                }
+                else
+                {
+                    reader.SkipValue();
+                }
+            }
+
+            Finish();
+        });
+        return refusal is { Reason: Failure.UnsupportedData }
+            ? new(refusal.Reason, refusal.Message.Replace(Probe, "", StringComparison.Ordinal), refusal)
+            : null;
+    }
+
+    /// <returns>How many keys the cluster had already.</returns>
+    public long Finish()
+    {
+        _writers.ForEach(writer => writer.EndStrings());
+        _writers.ForEach(writer => writer.Drain());
+        return _writers.Sum(writer => writer.Kept);
+    }
+
+    public void Dispose() => _writers.ForEach(writer => writer.Dispose());
+
+    static TransferException Changed() => TransferException.Damaged("has changed since it was checked");
+
+    void Write(KeyWriter writer, ReadOnlySpan<byte> key, KeyTimes times, Survey survey, RdbReader reader)
+    {
+        if (!survey.LargeValues.TryGetValue(reader.Number, out var length))
+        {
+            _payload.SetLength(0);
+            RdbPayloads.Copy(reader.Value, target.Version, _payload);
+
+            // Old servers left empty collections behind. A server that loads the file skips those too.
+            if (_payload.Written() is not [not (byte)RdbType.String, 0])
+            {
+                writer.Begin(key, times, _payload.Length);
+                writer.Write(_payload.Written());
+                writer.End(times);
+            }
+        }
+        else if (length is not { } known)
+        {
+            new ValueInParts(writer, key.ToArray(), times, reader.Value).Write();
+        }
+        else if (writer.TryKeep(key.ToArray()))
+        {
+            reader.SkipValue();
+        }
+        else
+        {
+            writer.Begin(key, times, known);
+            WriteLongPayload(writer, reader, known);
+            writer.End(times);
+            writer.Drain();
+        }
+    }
+
+    /// <summary>Bytes beyond the announced length would be taken for commands.</summary>
+    void WriteLongPayload(KeyWriter writer, RdbReader reader, long left)
+    {
+        using var payload = new Sink(bytes => writer.Write((left -= bytes.Length) >= 0 ? bytes : throw Changed()));
+        RdbPayloads.Copy(reader.Value, target.Version, payload);
+        if (left > 0)
+        {
+            throw Changed();
+        }
+    }
+
+    KeyWriter Connect(int slot)
+    {
+        var shard = cluster.Shards.First(shard => shard.Node.Slots.Contains(slot));
+        var server = shard.Master.ConnectAgainAsync(token).Await();
+        var batchSize = Math.Min(64 << 10, (4 << 20) / cluster.Shards.Count);
+        var replicas = shard.Replicas.Count(replica => replica.Info.IsMasterLinkUp);
+        var sent = new SentKeys(Math.Clamp(32_768 / cluster.Shards.Count, 256, 8192));
+        _writers.Add(new KeyWriter(new(server, batchSize, token), target.Version, replicas, replaces, sent));
+        foreach (var owned in shard.Node.Slots)
+        {
+            _bySlot[owned] = _writers[^1];
+        }
+
+        return _writers[^1];
+    }
+}

@@ -1,0 +1,104 @@
+using System.IO.Hashing;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Comparing;
+using Slotwise.Data.Rdb;
+
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>Finds out whether two files are copies of the same keys, and which is newer.</summary>
+sealed class CopyPair(Survey first, Survey second, Target target, CancellationToken token)
+{
+    /// <summary>A zip's times have steps of two seconds, and copying a small folder sets all times at once.</summary>
+    static readonly TimeSpan ClearlyLater = TimeSpan.FromSeconds(2);
+
+    /// <summary>A master is ahead of its replica only if both were copied at about the same time.</summary>
+    static readonly TimeSpan OneOccasion = TimeSpan.FromHours(1);
+
+    readonly Provenance _first = first.File.Provenance;
+    readonly Provenance _second = second.File.Provenance;
+
+    public bool IsOfOneMaster => HasOneHistory || IsOfOneShard;
+
+    bool HasOneHistory => _first.Origin.History is { } history && history == _second.Origin.History;
+
+    bool IsOfOneShard => _first.Shard is { Slots.IsEmpty: false } shard && shard.Slots == _second.Shard?.Slots;
+
+    /// <summary>For files that share keys. The best evidence comes first.</summary>
+    /// <returns>Null unless they are copies.</returns>
+    public (Survey Newer, Survey Older, string Why)? Judge()
+    {
+        if (HasOneHistory)
+        {
+            return Prefer(_first.Origin.Offset >= _second.Origin.Offset, "is of the same master and no older");
+        }
+
+        if (IsOfOneShard && _first.Shard!.Epoch != _second.Shard!.Epoch)
+        {
+            return Prefer(_first.Shard.Epoch > _second.Shard.Epoch, "is of the same shard, in a later epoch");
+        }
+
+        var mayBeCopies = _first.IsWholeServer && _second.IsWholeServer && (_first.Shard ?? _second.Shard) is null;
+        if (!IsOfOneShard && !mayBeCopies)
+        {
+            return null;
+        }
+
+        var isFirstAhead = AofTail.Continues(_first.AofParts, _second.AofParts, token);
+        if (isFirstAhead != AofTail.Continues(_second.AofParts, _first.AofParts, token))
+        {
+            return MayBeLeftOut(isFirst: !isFirstAhead)
+                ? Prefer(isFirstAhead, "has its last writes and later ones")
+                : null;
+        }
+
+        return MayBeLeftOut(isFirst: true) && MayBeLeftOut(isFirst: false) ? JudgeByCircumstances() : null;
+    }
+
+    /// <summary>An application may write a few keys to each of its masters.</summary>
+    bool MayBeLeftOut(bool isFirst) =>
+        IsOfOneShard || (isFirst ? first.Sketch.IsMostlyIn(second.Sketch) : second.Sketch.IsMostlyIn(first.Sketch));
+
+    (Survey, Survey, string) JudgeByCircumstances()
+    {
+        var lead = _first.WrittenAt - _second.WrittenAt ?? TimeSpan.Zero;
+        var areLogs = _first.AofParts.Count > 0 && _second.AofParts.Count > 0;
+        if (areLogs && _first.Shard?.IsMaster != _second.Shard?.IsMaster && lead.Duration() < OneOccasion)
+        {
+            return Prefer(_first.Shard!.IsMaster, "is of its master");
+        }
+
+        if (!first.NeedsLoader && !second.NeedsLoader && Digest(first) == Digest(second))
+        {
+            return Prefer(isFirst: true, "has the same keys and values");
+        }
+
+        return lead.Duration() > ClearlyLater
+            ? Prefer(lead > TimeSpan.Zero, "seems to be a later copy, by its keys and its time")
+            : throw new TransferException(
+                Failure.BadFile,
+                $"{first.Name} and {second.Name} differ, and seem to be of a master and its replica. Nothing tells "
+                + "which is newer: name or pack only the master's files");
+    }
+
+    (Survey, Survey, string) Prefer(bool isFirst, string why) => isFirst ? (first, second, why) : (second, first, why);
+
+    UInt128 Digest(Survey survey) => survey.File.ReadKeys(Digest, null, token);
+
+    UInt128 Digest(RdbReader reader)
+    {
+        UInt128 sum = 0;
+        while (reader.NextKey())
+        {
+            var value = new ValueDigest(reader.Input, target.Now).Read(reader.Type).Hash;
+            if (reader.Type is RdbType.Stream4 or RdbType.Stream5)
+            {
+                RdbStreams.SkipProducers(reader.Input);
+            }
+
+            var seed = (long)value + (long)reader.Database + (reader.Times.Expiry ?? 0);
+            sum += reader.Times.Expiry <= target.Now ? 0 : XxHash128.HashToUInt128(reader.Key, seed);
+        }
+
+        return sum;
+    }
+}

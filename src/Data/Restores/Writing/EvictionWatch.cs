@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>Notices masters that evict keys during an import, over all of its attempts.</summary>
+sealed class EvictionWatch
+{
+    const string Evicted = "evicted_keys";
+
+    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(20);
+
+    readonly ConcurrentDictionary<string, string?> _firstByRun = [];
+
+    public async Task<bool> HasEvictedAsync(Server master, CancellationToken token) =>
+        _firstByRun.GetOrAdd($"{master.Info.RunId}", master.Info[Evicted])
+            != (await master.AskAsync(ServerCommands.Info("stats"), token))[Evicted];
+
+    /// <summary>Stops the work at the first eviction, as the memory of keys was only estimated.</summary>
+    public async Task<T> GuardAsync<T>(
+        IReadOnlyList<Server> masters, Func<CancellationToken, Task<T>> start, CancellationToken token)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
+        var work = start(stop.Token);
+        try
+        {
+            for (var isOver = false; !isOver;)
+            {
+                isOver = await Task.WhenAny(work, Task.Delay(LooksEvery, CancellationToken.None)) == work;
+                var answers = await Task.WhenAll(masters.Select(master => HasEvictedAsync(master, token)));
+                if (Array.IndexOf(answers, true) is >= 0 and var index)
+                {
+                    throw MemoryFit.NoRoom($"{masters[index]} has evicted keys");
+                }
+            }
+
+            return await work;
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await Task.WhenAny(work);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>Chooses among the files that a user has named, by their origins and their keys.</summary>
+sealed class FileChoice(Target target, CancellationToken token)
+{
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>Warnings of missing shards and keys. They come first, as a Job's report is cut at its end.</summary>
+    public List<string> Gaps { get; } = [];
+
+    /// <summary>
+    /// Of a master and its replicas only the newest copy counts, as the others would bring deleted keys back. Files
+    /// without common keys all count: they may be parts of one dump, or have only its functions.
+    /// </summary>
+    public Survey[] Choose(Survey[] surveys)
+    {
+        Warnings.AddRange(surveys.SelectMany(survey => survey.File.Provenance.Warnings));
+        var chosen = new List<Survey>();
+        foreach (var survey in surveys.OrderByDescending(one => one.File.Provenance.Origin.Offset))
+        {
+            Enter(survey, chosen);
+        }
+
+        WarnOfSlots(chosen);
+        foreach (var (index, later) in chosen.Index())
+        {
+            if (chosen.Take(index).MaxBy(one => later.Sketch.ShareIn(one.Sketch)) is { } earlier)
+            {
+                CountSharedKeysOnce(earlier, later);
+            }
+        }
+
+        return [.. surveys.Intersect(chosen)];
+    }
+
+    /// <summary>
+    /// The cluster gets one value of each key. The file with the larger values keeps its whole weight.
+    /// </summary>
+    static void CountSharedKeysOnce(Survey one, Survey other)
+    {
+        if (one.Sketch.Overlaps(other.Sketch))
+        {
+            var (lighter, heavier) = WeightOf(one) < WeightOf(other) ? (one, other) : (other, one);
+            var own = 1 - lighter.Sketch.ShareIn(heavier.Sketch);
+            foreach (var (slot, bytes) in lighter.Memory.ToList())
+            {
+                lighter.Memory[slot] = (long)(bytes * own);
+            }
+        }
+
+        static double WeightOf(Survey survey) => (double)survey.Memory.Values.Sum() / Math.Max(1, survey.Keys);
+    }
+
+    void Enter(Survey survey, List<Survey> chosen)
+    {
+        foreach (var rival in chosen.FindAll(one => one.Sketch.Overlaps(survey.Sketch)))
+        {
+            if (new CopyPair(rival, survey, target, token).Judge() is var (newer, older, why))
+            {
+                Warnings.Add($"{older.Name} was left out, as {newer.Name} {why}");
+                if (older == survey)
+                {
+                    return;
+                }
+
+                chosen.Remove(older);
+            }
+        }
+
+        if (chosen.Find(one => new CopyPair(one, survey, target, token).IsOfOneMaster) is { } other
+            && survey.Keys + other.Keys > 0)
+        {
+            var (fuller, lacking) = survey.Keys > 0 ? (survey, other) : (other, survey);
+            Warnings.Add($"{fuller.Name} has keys that {lacking.Name} of the same master lacks: both were used");
+        }
+
+        chosen.Add(survey);
+    }
+
+    void WarnOfSlots(List<Survey> chosen)
+    {
+        Gaps.AddRange(
+            from survey in chosen
+            where survey.Foreign > 0
+            select $"{Plural.Grouped(survey.Foreign, "key")} of {survey.Name} stayed behind, as nodes.conf gives their "
+                + "slots to other shards: name that file alone to take them");
+        var shards = chosen.ConvertAll(survey => survey.File.Provenance.Shard);
+        if (!shards.Contains(null)
+            && SlotSet.UnionOf(shards.Select(shard => shard!.Foreign))
+                .Except(SlotSet.UnionOf(shards.Select(shard => shard!.Slots))) is { IsEmpty: false } missing)
+        {
+            Gaps.Insert(0, $"nodes.conf names other shards with {Plural.Grouped(missing.Count, "slot")}, whose files "
+                + "are not among these");
+        }
+    }
+}

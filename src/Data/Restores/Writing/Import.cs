@@ -1,0 +1,235 @@
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>
+/// Brings RDB files into a running cluster. It keeps no note of its place: after an interruption it goes through the
+/// files again, and servers skip the keys that they have. That also repairs what a failover has lost.
+/// </summary>
+public sealed class Import(ServerList servers)
+{
+    static readonly TimeSpan ReplicasFollowWithin = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan CountsWithin = TimeSpan.FromSeconds(10);
+
+    readonly EvictionWatch _evictions = new();
+
+    /// <summary>What the cluster had before the first write; null until then.</summary>
+    long? _keysBefore;
+
+    public bool Replaces { get; init; }
+
+    /// <summary>Whether keys are written though they may not fit.</summary>
+    public bool AllowsEviction { get; init; }
+
+    public KeyChoice Choice { get; init; } = KeyChoice.None;
+
+    public Loader? Loader { get; init; }
+
+    public TransferProgress Progress { get; init; } = new();
+
+    /// <summary>Whether the caller is a RedisRestore, which checks the memory itself.</summary>
+    internal bool IsInPlace { get; init; }
+
+    /// <summary>Whether the caller deletes the chosen keys first. A pattern may then match no key of a file.</summary>
+    internal bool FollowsDeletion { get; init; }
+
+    internal ServerList Servers => servers;
+
+    public Task<ImportResult> RunAsync(IReadOnlyList<RdbFile> files, CancellationToken token)
+    {
+        CheckedFiles? found = null;
+        return Workers.RetryAsync(TryAsync, Progress, token);
+
+        async Task<ImportResult> TryAsync()
+        {
+            found ??= await CheckAsync(files, isNewCluster: false, token);
+            await using var cluster = await ConnectedCluster.OpenAsync(servers, SystemPorts.Instance, Progress, token);
+            return await WriteAsync(cluster, found, token);
+        }
+    }
+
+    /// <summary>What a run that has failed or was interrupted has left in the cluster.</summary>
+    public async Task<string> DescribeRemainsAsync()
+    {
+        if (_keysBefore is not { } before)
+        {
+            return "no key was written";
+        }
+
+        const string Remedy = "Those keys stay: run the import again to add the rest";
+        using var limit = new CancellationTokenSource(CountsWithin);
+        try
+        {
+            await using var cluster =
+                await ConnectedCluster.OpenAsync(servers, SystemPorts.Instance, new TransferProgress(), limit.Token);
+            var now = cluster.Masters.Sum(master => master.Info.KeyCount);
+            return $"the import is incomplete: the cluster had {Plural.Grouped(before, "key")}, and has {now:N0} now"
+                + $"{(Replaces ? ", some maybe overwritten" : "")}. {Remedy}";
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // Listing the servers may fail in ways of Kubernetes too.
+            return $"the import is incomplete, and the cluster does not tell how many keys were written. {Remedy}";
+        }
+    }
+
+    internal async Task<CheckedFiles> CheckAsync(
+        IReadOnlyList<RdbFile> files, bool isNewCluster, CancellationToken token)
+    {
+        await using var cluster = await ConnectedCluster.OpenAsync(servers, SystemPorts.Instance, Progress, token);
+        var target = await Target.ReadAsync(cluster.Masters, token) with { Choice = Choice };
+        Progress.Begin("checking", files.Sum(file => file.Stored.Size));
+        var checking = Workers.RunAsync(files, Loader is null ? Workers.Readers : 1, Check, token);
+        await cluster.KeepAliveAsync(checking, token);
+        var surveys = await checking;
+        var choice = new FileChoice(target, token);
+        var choosing = Task.Run(() => choice.Choose(surveys), token);
+        await cluster.KeepAliveAsync(choosing, token);
+        var found = new CheckedFiles(target, await choosing, isNewCluster)
+        {
+            OfChoice = choice.Warnings,
+            Gaps = choice.Gaps,
+        };
+        var needed = FollowsDeletion ? new KeyChoice(Choice.Database, patterns: null) : Choice;
+        KeyTally.AssertFits(needed, [.. found.Surveys.Select(survey => survey.Tally)]);
+        foreach (var shard in AllowsEviction || IsInPlace ? [] : cluster.Shards)
+        {
+            await MemoryFit.AssertAsync(shard, found, Replaces, token);
+        }
+
+        return found;
+
+        Survey Check(RdbFile file, CancellationToken stop)
+        {
+            try
+            {
+                var survey = file.ReadKeys(reader => Survey.Read(file, reader, target), Progress, stop);
+                AssertTakesStreams(cluster, target, survey, stop);
+                return survey.FirstOfModule.Count > 0 && FindRefusedModule(cluster, target, survey, stop) is { } type
+                    ? throw new TransferException(
+                        Failure.UnsupportedData,
+                        $"{file.Stored.Name} has values of the module type {type}, which these servers cannot load: "
+                        + "add that module, or a newer version of it, to spec.modules")
+                    : survey;
+            }
+            catch (TransferException error) when (error.Reason == Failure.UnknownFormat && Loader is not null)
+            {
+                return Loader.SurveyAsync(file, target, stop).Await();
+            }
+        }
+    }
+
+    internal async Task<ImportResult> WriteAsync(ConnectedCluster cluster, CheckedFiles files, CancellationToken token)
+    {
+        var (target, surveys, _) = files;
+        _keysBefore ??= cluster.Masters.Sum(master => master.Info.KeyCount);
+        Progress.Begin("writing", files.Bytes, files.Keys);
+        var functions = surveys.SelectMany(survey => survey.Functions)
+            .Where(code => !FollowKeys.IsOwnLibrary(code))
+            .DistinctBy(Convert.ToBase64String)
+            .ToList();
+        await Task.WhenAll(cluster.Shards.Select(shard => LoadFunctionsAsync(shard.Master, functions, token)));
+
+        // Where files may have the same key, their order decides.
+        var slots = new HashSet<int>();
+        var areApart = surveys.All(survey => !survey.NeedsLoader && survey.Memory.Keys.All(slots.Add));
+        var writing = _evictions.GuardAsync(
+            [.. cluster.Shards.Where(shard => !MayEvict(shard, files)).Select(shard => shard.Master)],
+            stop => Workers.RunAsync(surveys, areApart ? Workers.Readers : 1, Write, stop),
+            token);
+        await cluster.KeepAliveAsync(writing, token);
+        var kept = (await writing).Sum();
+        var confirming = Task.WhenAll(cluster.Shards.Select(shard => ConfirmAsync(shard, files, token)));
+        await cluster.KeepAliveAsync(confirming, token);
+        var troubles = await confirming;
+
+        // Last and for all at once: keys count only if the masters that took them are still the masters.
+        await cluster.AssertUnchangedAsync(token);
+        return new ImportResult(
+            files.Keys - kept,
+            kept,
+            surveys.Sum(survey => survey.Expired),
+            functions.Count,
+            files.Bytes,
+            [.. files.Gaps, .. troubles.OfType<string>(), .. files.Warn(Replaces)])
+        {
+            LeftBehind = surveys.Sum(survey => survey.Tally.LeftBehind),
+        };
+
+        long Write(Survey survey, CancellationToken stop)
+        {
+            using var writer = new ClusterWriter(cluster, target, Replaces, stop);
+            return survey.NeedsLoader
+                ? Loader!.WriteAllAsync(survey, writer, Progress, stop).Await()
+                : survey.File.ReadKeys(reader => writer.WriteAll(survey, reader, Progress), Progress, stop);
+        }
+    }
+
+    static void AssertTakesStreams(ConnectedCluster cluster, Target target, Survey survey, CancellationToken token)
+    {
+        using var writer = new ClusterWriter(cluster, target, replaces: false, token);
+        if (survey.HasStreams
+            && survey.File.ReadKeys(reader => writer.FindRefusedStream(survey, reader), null, token) is { } refusal)
+        {
+            throw refusal.In(survey.Name);
+        }
+    }
+
+    /// <summary>What a master evicts that gets no key is not the import's doing.</summary>
+    bool MayEvict(Shard shard, CheckedFiles files) =>
+        AllowsEviction || MemoryFit.IsNewCache(shard, files) || !files.HaveKeysIn(shard.Node.Slots);
+
+    string? FindRefusedModule(ConnectedCluster cluster, Target target, Survey survey, CancellationToken token)
+    {
+        try
+        {
+            return Probe(ignoresMemory: false);
+        }
+        catch (TransferException error) when (error.Reason == Failure.DoesNotFit && IsInPlace)
+        {
+            // The restore may be what frees that master, or may bring it no key.
+            return Probe(ignoresMemory: true);
+        }
+
+        string? Probe(bool ignoresMemory)
+        {
+            using var writer = new ClusterWriter(cluster, target, replaces: false, token);
+            return survey.File.ReadKeys(reader => writer.FindRefusedModule(survey, reader, ignoresMemory), null, token);
+        }
+    }
+
+    async Task LoadFunctionsAsync(Server master, List<byte[]> functions, CancellationToken token)
+    {
+        foreach (var code in functions)
+        {
+            RedisCommand load = Replaces ? new("FUNCTION", "LOAD", "REPLACE", code) : new("FUNCTION", "LOAD", code);
+            var reply = (await master.SendAsync([load], Server.AnswerWithin, token))[0];
+            if (reply.ErrorText.Split(' ') is not ["ERR", "Library", .., "already", "exists"])
+            {
+                master.Check("a function library", reply);
+            }
+        }
+    }
+
+    /// <summary>Waits until replicas have the keys, and checks that the master has evicted none.</summary>
+    /// <returns>A warning, or null.</returns>
+    async Task<string?> ConfirmAsync(Shard shard, CheckedFiles files, CancellationToken token)
+    {
+        var followed = await Task.WhenAll(
+            shard.Replicas.Select(replica => shard.TryCatchUpAsync(replica, ReplicasFollowWithin, token)));
+        var evicted = $"{shard.Master} has evicted keys";
+        return await _evictions.HasEvictedAsync(shard.Master, token)
+                ? MayEvict(shard, files) ? evicted : throw MemoryFit.NoRoom(evicted)
+            : followed.Contains(false) ? $"a replica of {shard.Master} does not have the keys yet"
+            : null;
+    }
+}
+
+/// <param name="Kept">Keys that the cluster had already: its own, of an earlier file, or of an earlier attempt.</param>
+public sealed record ImportResult(
+    long Written, long Kept, long Expired, int Functions, long Bytes, IReadOnlyList<string> Warnings)
+{
+    /// <summary>Unexpired keys of other databases, or that match no pattern.</summary>
+    public long LeftBehind { get; init; }
+}

@@ -1,0 +1,77 @@
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>Counts the keys of one file against the user's choice.</summary>
+/// <param name="leftOut">See <see cref="Catalogue.Provenance.LeftOut"/>.</param>
+sealed class KeyTally(KeyChoice choice, long leftOut)
+{
+    const string DatabaseField = "--database or spec.restoreFrom.database";
+
+    readonly Dictionary<ulong, long> _byDatabase =
+        leftOut > 0 ? new() { [(ulong)choice.SourceDatabase] = leftOut } : [];
+
+    readonly List<KeyChoice> _unmatched = [.. choice.Patterns.Select(pattern => new KeyChoice(null, [pattern]))];
+    readonly ulong _chosen = (ulong)(choice.Database ?? 0);
+
+    /// <summary>Expired keys count for this and for patterns, so that half a restore can always go on.</summary>
+    bool _hasChosenDatabase = leftOut > 0;
+
+    public long LeftBehind { get; private set; } = leftOut;
+
+    /// <summary>Refuses a choice that is missing, or that chooses nothing.</summary>
+    public static void AssertFits(KeyChoice choice, IReadOnlyList<KeyTally> files)
+    {
+        var databases = files.SelectMany(file => file._byDatabase).GroupBy(one => one.Key, one => one.Value)
+            .OrderBy(database => database.Key)
+            .ToList();
+        var contents = string.Join(", ", databases.Take(16)
+            .Select(database => $"{Plural.Grouped(database.Sum(), "key")} in database {database.Key}")
+            .DefaultIfEmpty("no keys"));
+        if (choice.Database is null && databases.Exists(database => database.Key != 0))
+        {
+            throw new TransferException(
+                Failure.UnsupportedData,
+                $"the files have {contents}, and a cluster has only database 0: choose one with {DatabaseField}");
+        }
+
+        if (choice.Database is { } number && !files.Any(file => file._hasChosenDatabase))
+        {
+            throw new TransferException(
+                Failure.NothingChosen,
+                $"database {number} has no keys, and the files have {contents}: correct {DatabaseField}");
+        }
+
+        if (choice.Patterns.FirstOrDefault(pattern => files.All(file => file.Lacks(pattern))) is { } unmatched)
+        {
+            throw new TransferException(
+                Failure.NothingChosen,
+                $"the pattern \"{unmatched}\" matches no key of database {choice.Database ?? 0}, and the files have "
+                + $"{contents}: correct --keys or spec.restoreFrom.keys");
+        }
+    }
+
+    /// <returns>Whether the key is chosen.</returns>
+    public bool Count(ulong database, ReadOnlySpan<byte> key, bool hasExpired)
+    {
+        var isChosen = Includes(database, key);
+        _hasChosenDatabase |= database == _chosen;
+        for (var index = _unmatched.Count - 1; isChosen && index >= 0; index--)
+        {
+            if (_unmatched[index].Matches(key))
+            {
+                _unmatched.RemoveAt(index);
+            }
+        }
+
+        if (!hasExpired)
+        {
+            _byDatabase[database] = _byDatabase.GetValueOrDefault(database) + 1;
+            LeftBehind += isChosen ? 0 : 1;
+        }
+
+        return isChosen;
+    }
+
+    public bool Includes(ulong database, ReadOnlySpan<byte> key) => database == _chosen && choice.Matches(key);
+
+    public bool Lacks(string pattern) => _unmatched.Exists(one => one.Patterns[0] == pattern);
+}

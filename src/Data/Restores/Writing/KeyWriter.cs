@@ -1,0 +1,206 @@
+using System.Buffers;
+using System.IO.Hashing;
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>
+/// Sends RESTORE commands to one master, and reads the replies while later commands are on their way.
+/// </summary>
+sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replicas, bool replaces, SentKeys sent)
+    : IDisposable
+{
+    public const int FooterLength = 10;
+
+    const int MostAhead = 4 << 20;
+
+    readonly Crc64 _crc = new(RdbInput.Crc);
+    readonly ArrayBufferWriter<byte> _strings = new();
+    readonly List<int> _lengths = [];
+    int _slot;
+    long _ahead;
+
+    /// <summary>For other commands, after <see cref="Drain"/>.</summary>
+    public BulkConnection Connection => connection;
+
+    public bool Replaces => replaces;
+
+    /// <summary>Keys that the master had already, and has kept.</summary>
+    public long Kept { get; set; }
+
+    /// <summary>Whether RESTORE runs in a script, where a server over its maxmemory takes it too.</summary>
+    public bool IgnoresMemory { get; set; }
+
+    /// <summary>Asks before a long value is sent, as a master may evict keys just to receive it.</summary>
+    /// <returns>Whether the master has the key, and keeps it.</returns>
+    public bool TryKeep(byte[] key)
+    {
+        if (replaces)
+        {
+            return false;
+        }
+
+        Drain();
+        connection.WriteCommand("EXISTS", key);
+        connection.Flush();
+        var exists = connection.ReadNumber("a large value") == 1;
+        Kept += exists ? 1 : 0;
+        return exists;
+    }
+
+    /// <param name="length">Of the payload, without its footer.</param>
+    public void Begin(ReadOnlySpan<byte> key, KeyTimes times, long length)
+    {
+        var hasUse = (times.Frequency ?? times.IdleSeconds) is not null;
+        sent.Add(key);
+        BeginRestore(arguments: 3 + (times.Expiry is null ? 0 : 1) + (replaces ? 1 : 0) + (hasUse ? 2 : 0));
+        connection.WriteArgument(key);
+        connection.WriteArgument(times.Expiry ?? 0);
+        connection.BeginArgument(length + FooterLength);
+        _crc.Reset();
+        _ahead += key.Length + length + 64;
+    }
+
+    public void Write(ReadOnlySpan<byte> payload)
+    {
+        _crc.Append(payload);
+        connection.Write(payload);
+    }
+
+    public void End(KeyTimes times)
+    {
+        Span<byte> checksum = stackalloc byte[sizeof(ulong)];
+        Write([(byte)version.Number, (byte)(version.Number >> 8)]);
+        BinaryPrimitives.WriteUInt64LittleEndian(checksum, _crc.GetCurrentHashAsUInt64());
+        connection.Write(checksum);
+        connection.EndArgument();
+        connection.Write(times.Expiry is null ? [] : "$6\r\nABSTTL\r\n"u8);
+        connection.Write(replaces ? "$7\r\nREPLACE\r\n"u8 : []);
+        if ((times.Frequency ?? times.IdleSeconds) is { } use)
+        {
+            connection.WriteArgument(times.Frequency is null ? "IDLETIME"u8 : "FREQ"u8);
+            connection.WriteArgument(use);
+        }
+
+        CountCommand();
+    }
+
+    /// <summary>
+    /// Replaces a key by a short string, which costs a server far less than a RESTORE. Neighbours of one slot go in one
+    /// command, so <see cref="EndStrings"/> has to follow the last.
+    /// </summary>
+    public void Set(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long? expiry)
+    {
+        if (expiry is { } at)
+        {
+            sent.Add(key);
+            connection.BeginCommand(5);
+            connection.WriteArgument("SET"u8);
+            connection.WriteArgument(key);
+            connection.WriteArgument(value);
+            connection.WriteArgument("PXAT"u8);
+            connection.WriteArgument(at);
+            _ahead += key.Length + value.Length + 64;
+            CountCommand();
+            return;
+        }
+
+        if (slot != _slot || _strings.WrittenCount > 8 << 10)
+        {
+            EndStrings();
+        }
+
+        _slot = slot;
+        _strings.Write(key);
+        _strings.Write(value);
+        _lengths.AddRange(key.Length, value.Length);
+    }
+
+    public void EndStrings()
+    {
+        if (_lengths.Count == 0)
+        {
+            return;
+        }
+
+        var left = _strings.WrittenSpan;
+        _ahead += left.Length + (16 * _lengths.Count);
+        sent.Add(left[.._lengths[0]]);
+        connection.BeginCommand(1 + _lengths.Count);
+        connection.WriteArgument("MSET"u8);
+        foreach (var length in _lengths)
+        {
+            connection.WriteArgument(left[..length]);
+            left = left[length..];
+        }
+
+        _strings.ResetWrittenCount();
+        _lengths.Clear();
+        CountCommand();
+    }
+
+    /// <summary>
+    /// A master buffers what its replicas lack, outside of maxmemory. A dead replica only slows the writer.
+    /// </summary>
+    public void AwaitReplicas(long bytes)
+    {
+        if (replicas > 0 && (_ahead += bytes) > MostAhead)
+        {
+            connection.WriteCommand("WAIT", replicas, 2000);
+            Drain();
+            connection.ReadNumber("WAIT");
+            _ahead = 0;
+        }
+    }
+
+    public void Ping()
+    {
+        connection.WriteCommand("PING");
+        sent.Add([]);
+        Drain(until: sent.Capacity - 1);
+    }
+
+    public void Drain(int until = 0)
+    {
+        for (connection.Flush(); sent.Count > until; sent.RemoveFirst())
+        {
+            if (connection.ReadReply() is { Type: not RespType.SimpleString, Text: var error })
+            {
+                Kept += error.StartsWith("BUSYKEY"u8) ? 1 : throw Refusal(Encoding.UTF8.GetString(error));
+            }
+        }
+    }
+
+    public void Dispose() => connection.Dispose();
+
+    /// <summary>Other errors, such as OOM and MOVED, are not the fault of a key.</summary>
+    TransferException Refusal(string error) => connection.Server.Refusal(
+        error.StartsWith("ERR", StringComparison.Ordinal) ? sent.DescribeFirst() : "a key", error);
+
+    void BeginRestore(int arguments)
+    {
+        if (IgnoresMemory)
+        {
+            connection.BeginCommand(3 + arguments);
+            connection.WriteArgument("EVAL"u8);
+            connection.WriteArgument("#!lua flags=allow-oom\nreturn redis.pcall('RESTORE', KEYS[1], unpack(ARGV))"u8);
+            connection.WriteArgument("1"u8);
+        }
+        else
+        {
+            connection.BeginCommand(1 + arguments);
+            connection.WriteArgument("RESTORE"u8);
+        }
+    }
+
+    void CountCommand()
+    {
+        if (sent.Count == sent.Capacity)
+        {
+            Drain(until: sent.Capacity * 3 / 4);
+        }
+
+        AwaitReplicas(bytes: 0);
+    }
+}

@@ -1,0 +1,221 @@
+using System.Diagnostics;
+using System.IO.Hashing;
+using System.Runtime.CompilerServices;
+using Slotwise.Data.Catalogue;
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Servers;
+using Slotwise.Data.Stores;
+
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>
+/// A spare server of the cluster's own image. It loads files that the reader does not understand, and gives their keys
+/// back by DUMP.
+/// </summary>
+/// <param name="directory">Where the server finds its dump.rdb.</param>
+public sealed class Loader(RedisEndpoint endpoint, string directory)
+{
+    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan LoadsWithin = TimeSpan.FromHours(1);
+
+    /// <summary>Ends the server, so that its pod can end.</summary>
+    public async Task StopAsync(CancellationToken token)
+    {
+        try
+        {
+            await using var server = await Server.ConnectAsync(Address, SystemPorts.Instance, token);
+            await server.RunAsync(new("SHUTDOWN", "NOSAVE"), token);
+        }
+        catch (TransferException)
+        {
+            // A server that ends does not answer.
+        }
+    }
+
+    ServerAddress Address => new("the loader", endpoint, Login: null, MemoryLimit: null);
+
+    internal async Task<Survey> SurveyAsync(RdbFile file, Target target, CancellationToken token)
+    {
+        await using var server = await ConnectAsync(token);
+        var checksum = await LoadAsync(server, file, null, token);
+        var survey = new Survey(file, target.Choice) { NeedsLoader = true, Checksum = checksum };
+        foreach (var library in (await server.RunAsync(new("FUNCTION", "LIST", "WITHCODE"), token)).Items)
+        {
+            library.TryGetEntry("library_code", out var code);
+            survey.Functions.Add(code.Bytes.ToArray());
+        }
+
+        if (await server.SendAsync([new("FT._LIST")], Server.AnswerWithin, token) is [{ Items.IsEmpty: false }])
+        {
+            survey.ModuleData.Add("search");
+        }
+
+        await foreach (var (_, keys) in ScanAsync(server, survey.Admit, token))
+        {
+            survey.LosesRules = survey.LosesRules
+                || (server.Info.Modules.Contains("timeseries") && CompactionRules.MayBeAmong(keys, server, token));
+            foreach (var (key, bytes) in await MeasureAsync(server, keys, token))
+            {
+                var slot = SlotHash.Of(key);
+                survey.Memory[slot] = survey.Memory.GetValueOrDefault(slot) + bytes;
+                survey.Keys++;
+                if (bytes > Survey.LongestHeld)
+                {
+                    var length = await MeasurePayloadAsync(server, key, token);
+                    survey.NotePayload(key, length ?? bytes, target);
+                }
+            }
+        }
+
+        return survey;
+    }
+
+    /// <returns>How many keys the cluster had already.</returns>
+    internal async Task<long> WriteAllAsync(
+        Survey survey, ClusterWriter writers, TransferProgress progress, CancellationToken token)
+    {
+        await using var server = await ConnectAsync(token);
+        await LoadAsync(server, survey.File, progress, token);
+        using var values = new BulkConnection(await server.ConnectAgainAsync(token), 16 << 10, token);
+        var buffer = new byte[64 << 10];
+        await foreach (var (database, keys) in ScanAsync(server, survey.SlotOf, token))
+        {
+            values.WriteCommand("SELECT", database);
+            foreach (var key in keys)
+            {
+                values.WriteCommand("PEXPIRETIME", key);
+                values.WriteCommand("DUMP", key);
+            }
+
+            values.Flush();
+            values.ReadNumber("SELECT");
+            foreach (var key in keys)
+            {
+                Pass(values, key, writers.For(SlotHash.Of(key)), buffer);
+                progress.AddKey();
+            }
+        }
+
+        return writers.Finish();
+    }
+
+    /// <param name="take">Gets each key with its memory.</param>
+    internal async Task ListKeysAsync(Survey survey, Action<byte[], long> take, CancellationToken token)
+    {
+        await using var server = await ConnectAsync(token);
+        await LoadAsync(server, survey.File, null, token);
+        await foreach (var (_, keys) in ScanAsync(server, survey.SlotOf, token))
+        {
+            foreach (var (key, bytes) in await MeasureAsync(server, keys, token))
+            {
+                take(key, bytes);
+            }
+        }
+    }
+
+    static async Task<IEnumerable<(byte[] Key, long Bytes)>> MeasureAsync(
+        Server server, List<byte[]> keys, CancellationToken token)
+    {
+        var sizes = await server.SendAsync([.. keys.Select(ServerCommands.MemoryUsage)], Server.AnswerWithin, token);
+        return keys.Zip(sizes, (key, size) => (key, size.TryGetInteger(out var bytes) ? bytes : 0));
+    }
+
+    static async Task<long?> MeasurePayloadAsync(Server server, byte[] key, CancellationToken token) =>
+        (await server.SendAsync([new("DEBUG", "OBJECT", key)], Server.AnswerWithin, token))[0].AsText()
+            ?.Split("serializedlength:") is [_, var rest] && long.TryParse(rest.Split(' ')[0], out var length)
+            ? length
+            : null;
+
+    static void Pass(BulkConnection values, byte[] key, KeyWriter writer, byte[] buffer)
+    {
+        var times = new KeyTimes(values.ReadNumber("PEXPIRETIME") is > 0 and var expiry ? expiry : null);
+        if (values.ReadNumber("DUMP") - KeyWriter.FooterLength is > 0 and { } length)
+        {
+            if (length > Survey.LongestHeld && writer.TryKeep(key))
+            {
+                values.ReadBlob(length + KeyWriter.FooterLength, target: []);
+                return;
+            }
+
+            writer.Begin(key, times, length);
+            foreach (var piece in values.ReadExactly(length, buffer))
+            {
+                writer.Write(piece.Span);
+            }
+
+            writer.End(times);
+            values.ReadBlob(KeyWriter.FooterLength, target: []);
+        }
+    }
+
+    /// <summary>The keys that get a slot, in portions. The server has the portion's database selected.</summary>
+    static async IAsyncEnumerable<(int Database, List<byte[]> Keys)> ScanAsync(
+        Server server,
+        Func<ulong, ReadOnlySpan<byte>, bool, int?> findSlot,
+        [EnumeratorCancellation] CancellationToken token)
+    {
+        foreach (var database in (await server.AskAsync(ServerCommands.Info("keyspace"), token)).KeysByDatabase.Keys)
+        {
+            await server.RunAsync(new("SELECT", database), token);
+            var cursor = "0";
+            do
+            {
+                (cursor, var keys) = await server.AskAsync(ModuleCommands.Scan(cursor, 100), token);
+                var taken = keys.Where(key => findSlot((ulong)database, key.Bytes, false) is not null)
+                    .Select(key => key.Bytes.ToArray())
+                    .ToList();
+                if (taken.Count > 0)
+                {
+                    yield return (database, taken);
+                }
+            }
+            while (cursor != "0");
+        }
+    }
+
+    async Task<Server> ConnectAsync(CancellationToken token)
+    {
+        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(200, token))
+        {
+            try
+            {
+                return await Server.ConnectAsync(Address, SystemPorts.Instance, token);
+            }
+            catch (TransferException) when (waited.Elapsed < StartsWithin)
+            {
+                // Its image may still be on its way.
+            }
+        }
+    }
+
+    /// <returns>A checksum of the file.</returns>
+    async Task<ulong> LoadAsync(Server server, RdbFile file, TransferProgress? progress, CancellationToken token)
+    {
+        var hash = new XxHash3();
+        using var folder = new DirectoryStore(directory);
+        folder.Write("dump.rdb", 0, dump => file.Read(plain => Copy(plain, dump), progress, token), token);
+        try
+        {
+            server.Check("it", (await server.SendAsync([new("DEBUG", "RELOAD", "NOSAVE")], LoadsWithin, token))[0]);
+            return hash.GetCurrentHashAsUInt64();
+        }
+        catch (TransferException error)
+        {
+            throw new TransferException(
+                Failure.UnsupportedData,
+                $"{file.Stored.Name}: neither Slotwise nor a server of spec.image can load the file: use the image and "
+                + "the modules that wrote it, with a memory limit that holds the whole file",
+                error);
+        }
+
+        bool Copy(Stream plain, Stream dump)
+        {
+            plain.CopyTo(new Sink(bytes =>
+            {
+                hash.Append(bytes);
+                dump.Write(bytes);
+            }));
+            return true;
+        }
+    }
+}

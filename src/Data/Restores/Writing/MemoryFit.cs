@@ -1,0 +1,66 @@
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>Whether a master has room for its share of the files.</summary>
+static class MemoryFit
+{
+    /// <summary>A full cache is always a little above its limit, and must come back into the same spec.</summary>
+    const double CacheOverflow = 1.1;
+
+    /// <summary>Whether the master may evict any key anyway, and has no keys of its own to lose.</summary>
+    public static bool IsNewCache(Shard shard, CheckedFiles files) => files.FillNewCluster
+        && shard.Master.Info["maxmemory_policy"]?.StartsWith("allkeys", StringComparison.Ordinal) == true
+        && shard.Master.Info.MaxMemory > 0;
+
+    public static async Task AssertAsync(Shard shard, CheckedFiles files, bool replaces, CancellationToken token)
+    {
+        var needed = 0.0;
+        foreach (var survey in files.Surveys)
+        {
+            var share = files.FillNewCluster ? 1 : await FindMissingShareAsync(shard, survey, replaces, token);
+            needed += share * shard.Node.Slots.Sum(survey.Memory.GetValueOrDefault);
+        }
+
+        AssertRoom(shard, files, needed, files.FillNewCluster ? 0 : shard.Master.Info.UsedMemory);
+    }
+
+    /// <param name="used">What the master needs without the keys of the files.</param>
+    public static void AssertRoom(Shard shard, CheckedFiles files, double needed, long used)
+    {
+        var info = shard.Master.Info;
+        var limit = info.MaxMemory > 0 ? info.MaxMemory : shard.Master.Address.MemoryLimit;
+        if (files.HaveKeysIn(shard.Node.Slots) && limit - used is { } room
+            && needed > room * (IsNewCache(shard, files) ? CacheOverflow : 1))
+        {
+            throw NoRoom($"{shard.Master} would get about {ByteText.Of((long)needed)}, and has room for "
+                + ByteText.Of(Math.Max(0, room)));
+        }
+
+        // A server holds a command while it builds the value, and once more for its replicas or its file.
+        var longest = files.Surveys.Max(survey => shard.Node.Slots.Max(survey.LongestPayload.GetValueOrDefault));
+        var peak = (long)needed + used + (2 * longest);
+        if (longest > 0 && peak > shard.Master.Address.MemoryLimit)
+        {
+            throw NoRoom($"{shard.Master} would need about {ByteText.Of(peak)} while it takes a value of "
+                + $"{ByteText.Of(longest)}, and may use {ByteText.Of(shard.Master.Address.MemoryLimit.Value)}");
+        }
+    }
+
+    public static TransferException NoRoom(string cause) => new(
+        Failure.DoesNotFit,
+        $"{cause}: raise spec.resources.limits.memory or spec.shards, or accept the risk (--allow-eviction, or the "
+        + "annotation slotwise.dev/allow-eviction=true)");
+
+    /// <summary>A key that is kept needs no room. One that is replaced frees only what it has now.</summary>
+    static async Task<double> FindMissingShareAsync(Shard shard, Survey survey, bool replaces, CancellationToken token)
+    {
+        var samples = survey.Samples.FindAll(one => shard.Node.Slots.Contains(SlotHash.Of(one.Key)));
+        var questions = samples.Select(one =>
+            replaces ? ServerCommands.MemoryUsage(one.Key) : new RedisCommand("EXISTS", one.Key));
+        var replies = await shard.Master.SendAsync([.. questions], Server.AnswerWithin, token);
+        var present = samples.Zip(replies, (one, reply) =>
+            reply.TryGetInteger(out var has) ? Math.Min(1, (double)has / (replaces ? one.Bytes : 1)) : 0);
+        return 1 - present.DefaultIfEmpty().Average();
+    }
+}

@@ -1,0 +1,36 @@
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>The beginnings of the keys whose commands await replies, so that a refusal can name its key.</summary>
+sealed class SentKeys(int capacity)
+{
+    /// <summary>One byte for the length, and the rest for the name.</summary>
+    const int Width = 64;
+
+    readonly byte[] _ring = new byte[capacity * Width];
+    int _first;
+
+    public int Capacity => capacity;
+
+    public int Count { get; private set; }
+
+    public void Add(ReadOnlySpan<byte> key)
+    {
+        var place = _ring.AsSpan((_first + Count) % capacity * Width, Width);
+        place[0] = (byte)Math.Min(key.Length, Width);
+        key[..Math.Min(key.Length, Width - 1)].CopyTo(place[1..]);
+        Count++;
+    }
+
+    public void RemoveFirst()
+    {
+        _first = (_first + 1) % capacity;
+        Count--;
+    }
+
+    public string DescribeFirst()
+    {
+        Span<byte> name = stackalloc byte[Width];
+        _ring.AsSpan((_first * Width) + 1, Width - 1).CopyTo(name);
+        return $"the key {KeyText.Quote(name[.._ring[_first * Width]], Width - 1)}";
+    }
+}

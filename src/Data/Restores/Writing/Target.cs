@@ -1,0 +1,42 @@
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>What all masters of a cluster can take.</summary>
+/// <param name="LongestValue">The longest argument of a command.</param>
+/// <param name="Now">The servers' clock, in milliseconds since 1970.</param>
+sealed record Target(RdbVersion Version, long LongestValue, long Now)
+{
+    /// <summary>Which keys of files they get.</summary>
+    public KeyChoice Choice { get; init; } = KeyChoice.None;
+
+    public static async Task<Target> ReadAsync(IReadOnlyList<Server> masters, CancellationToken token)
+    {
+        var all = await Task.WhenAll(masters.Select(async master =>
+        {
+            // Every payload ends with the server's version of the format, and a checksum.
+            var payload = await master.AskAsync(ServerCommands.FunctionDump, token);
+            return BinaryPrimitives.ReadUInt16LittleEndian(payload.AsSpan(^10));
+        }));
+        var first =
+            masters.Count > 0 ? masters[0] : throw new TransferException(Failure.Interrupted, "no master answers");
+        var limits = await first.AskAsync(
+            ServerCommands.ConfigGet("proto-max-bulk-len", "client-query-buffer-limit"), token);
+        return new Target(
+            new RdbVersion(all.Min()),
+            limits.Values.Min(limit => long.Parse(limit, CultureInfo.InvariantCulture)),
+            first.Info.ClockMilliseconds ?? 0);
+    }
+
+    public void AssertTakes(long length)
+    {
+        if (length > LongestValue)
+        {
+            throw new TransferException(
+                Failure.UnsupportedData,
+                $"a value has {ByteText.Of(length)}, and servers take {ByteText.Of(LongestValue)} at once: "
+                + "raise proto-max-bulk-len and client-query-buffer-limit in spec.config");
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Backups;
+
+/// <summary>
+/// Ends the pod of a failed backup or restore, which a sidecar keeps running, so that Kubernetes tries again. Unlike a
+/// deletion, a deadline leaves the pod's report and log.
+/// </summary>
+public sealed record EndFailedPod(ObjectReference Pod) : IObjectStep, IRepair
+{
+    public string Description => $"end the sidecars of pod {Pod}";
+
+    public static bool IsNeeded(V1Pod pod) =>
+        pod is { Metadata.DeletionTimestamp: null, Status: { Phase: "Running", ContainerStatuses: { } containers } }
+        && containers.Any(one => one is { Name: JobObjects.Container, State.Terminated.ExitCode: not 0 })
+        && containers.Any(one => one.State?.Running is not null);
+
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    {
+        await Pod.PatchAsync<V1Pod>(api, [], new() { ["activeDeadlineSeconds"] = 1 }, cancellationToken);
+        return new StepOutcome(StepResult.Done, Description);
+    }
+}
+
+/// <summary>Notes on a RedisBackup how it has ended.</summary>
+public sealed record NoteResult(ObjectReference Backup, JobReport Report) : IObjectStep, IRepair
+{
+    public string Description => $"record on RedisBackup {Backup}: {Report.Reason}";
+
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    {
+        var note = JobReport.Annotation.To(Report with { Resource = Backup.Name });
+        await Backup.NoteAsync<RedisBackup>(api, note, cancellationToken);
+        return Report.Backup is { Consistent: var isConsistent }
+            ? StepOutcome.Done("BackedUp", $"RedisBackup {Backup}: {Report.Message}") with { IsWarning = !isConsistent }
+            : Report.Reason == JobReport.Expired ? new StepOutcome(StepResult.Done, Description)
+            : StepOutcome.Done("BackupFailed", $"RedisBackup {Backup}: {Report.Message}") with { IsWarning = true };
+    }
+}

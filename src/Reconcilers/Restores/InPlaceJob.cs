@@ -1,0 +1,72 @@
+using System.Text.Json;
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Kubernetes.Json;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Writes;
+
+namespace Slotwise.Reconcilers.Restores;
+
+/// <summary>Keeps the Job that the run of a RedisRestore needs now, and no other.</summary>
+static class InPlaceJob
+{
+    static readonly TimeSpan TriesAgainAfter = TimeSpan.FromMinutes(1);
+
+    public static IStep[] Keep(ClusterView view, RestoreRun? run)
+    {
+        var seen = view.Observation;
+        var facts = run is { NeedsJob: true } ? new ObservedRun(view, run) : null;
+        var wanted = facts?.Order is null || InvalidSpec.Of(view).Count > 0 ? null : Build(view, run!, facts);
+        if (seen.Jobs?.Find(JobObjects.InPlaceName(seen.Key.Name)) is not { } live)
+        {
+            return wanted is not null && CanLogIn(seen) ? [new CreateOnce<V1Job>(wanted)] : [];
+        }
+
+        // A pod that works is left alone, also by a new operator. A success is needed until the record has it.
+        var isCorrected = wanted is not null && JobNotes.MadeFrom.Read(wanted) != JobNotes.MadeFrom.Read(live.Job);
+        var isOver = live is { IsRunning: false, Report: not { Reason: JobReport.Restored } }
+            && (isCorrected || seen.At - live.EndedAt > TriesAgainAfter);
+        return facts?.Job is null || isOver ? [new RemoveJob(ObjectReference.Of(live.Job))] : [];
+    }
+
+    static bool CanLogIn(ClusterObservation seen) =>
+        Credentials.InUse(seen.CredentialsSecret, RestoreGrant.User) is { } password
+        && Credentials.Read(JobSecret.Find(seen.Key.Name, seen.Objects.Secrets), RestoreGrant.User) == password;
+
+    /// <summary>Null if the cluster has lost the store or the image that the restore began with.</summary>
+    static V1Job? Build(ClusterView view, RestoreRun run, ObservedRun facts)
+    {
+        var seen = view.Observation;
+        var spec = facts.Order!.Spec;
+        var own = view.Spec.Backup;
+        var source = spec.ToRestoreFrom(own?.Store);
+        if ((source.Store ?? run.Backup?.Store) is not { } store
+            || seen.Jobs!.Complete(source.Job ?? own?.Job) is not { } settings)
+        {
+            return null;
+        }
+
+        var loss = spec.From.Id == RedisRestoreSource.BeforeLoss ? LossNote.Of(seen.CredentialsSecret) : null;
+        var task = new JobTask(seen.Key.Namespace, seen.Key.Name, store)
+        {
+            ClusterCreatedAt = seen.Cluster.Metadata.CreationTimestamp!.Value,
+            Source = JobSource.Of(source, run.Backup),
+            AllowsEviction = view.AllowsEviction,
+            HasLoader = run.HasLoader,
+            InPlace = new(run.Name, run.Id, run.IsExact, spec.Slots)
+            {
+                UndoStore = run.IsExact && spec.DryRun != true ? own?.Store : null,
+                IsOwnBackup = spec.From is { Store: null, Cluster: null },
+                LostAt = loss?.Lost?.Since ?? loss?.At,
+                Except = spec.Except,
+                IsDryRun = spec.DryRun,
+            },
+        };
+        var job = JobObjects.Build(seen.Cluster, seen.Cluster, task, settings, seen.Place?.IsOpenShift == true);
+        var pod = JsonSerializer.SerializeToNode(job.Spec!.Template!, KubernetesJson.Default.V1PodTemplateSpec)!;
+        var madeFrom = JobNotes.MadeFrom.To($"{facts.JobStamp} {ContentHash.Of(pod)}");
+        job = StoreAffinity.Prefer(job, task.Store, seen.Jobs!.HeldStores);
+        return job with { Metadata = job.Metadata.With(madeFrom) };
+    }
+}

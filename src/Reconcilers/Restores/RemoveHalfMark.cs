@@ -1,0 +1,35 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Writes;
+
+namespace Slotwise.Reconcilers.Restores;
+
+/// <summary>Takes the <see cref="HalfMark"/> from a master whose keys are whole or accepted.</summary>
+public sealed record RemoveHalfMark(ServerReference Master) : IRepair
+{
+    public IReadOnlyList<ServerReference> Servers => [Master];
+
+    public string Description => $"remove the mark of half a restore from {Master}";
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>
+        StepOutcome.Of(
+            await context.ExecuteAsync(Master, _ => null, BorrowedRights.Around(HalfMark.Remove), cancellationToken),
+            $"{Master} keeps the mark of half a restore",
+            new StepOutcome(StepResult.Done, Description));
+
+    /// <summary>A new master gets the mark with the functions of another, and no Job visits it without slots.</summary>
+    public static RuleResult Plan(ClusterView view)
+    {
+        var record = WriteState.Of(view).Now;
+        var isAccepted = record.Restore is null or { Stage: RestoreStage.Ended }
+            && record.Half?.IsAcceptedBy(view.Observation.Cluster) == true;
+        return RuleResult.Of(
+        [
+            .. from master in (view.Observation.HalfMarked ?? []).Select(view.Find).OfType<Member>()
+               where isAccepted || record.CatchUp?.Stage == CatchUpStage.Opening
+                   || (record.Half is null && master.Server is { Slots.IsEmpty: true, HoldsKeys: false })
+               select new RemoveHalfMark(master.Reference),
+        ]);
+    }
+}

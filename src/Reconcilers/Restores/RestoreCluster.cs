@@ -1,0 +1,149 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Restores;
+
+/// <summary>Keeps a Job at work on a cluster that is closed for its restore. Another Job can always go on.</summary>
+public static class RestoreCluster
+{
+    const string Field = "spec.restoreFrom";
+
+    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan TriesAgainAfter = TimeSpan.FromMinutes(5);
+
+    /// <param name="isSettled">Whether the cluster has the shape that its spec asks for.</param>
+    public static RuleResult Plan(ClusterView view, bool isSettled)
+    {
+        var state = RestoreState.Of(view);
+        if (state.Orphans.Count > 0)
+        {
+            return RuleResult.Of(Remove(state.Orphans));
+        }
+
+        if (!state.IsClosed)
+        {
+            // The Job's report is needed until the Secret has it.
+            var opening = state.WasClosed || IsOpening(view) ? Wait("enabling writes for clients") : RuleResult.Nothing;
+            return opening with { Steps = Remove(state.WasClosed ? [] : state.Runs) };
+        }
+
+        if (view.Spec.RestoreFrom is not { } source)
+        {
+            var end = view.Observation.RestoreMarks is [var mark, ..]
+                ? Refuse("HalfRestored", $"is missing, and servers hold a part of {mark.Source}: put the field back, "
+                    + "or delete the cluster and its PVCs")
+                : Wait("the restore is being cancelled");
+            return end with { Steps = Remove(state.Runs) };
+        }
+
+        if (view.Observation.Jobs is not { } jobs)
+        {
+            return Wait(view.Observation.Place is null
+                ? DescribeProgress(view) ?? "the restore has written no key yet"
+                : "Jobs and RedisBackups are being read; if this lasts, install this release's CRDs and roles");
+        }
+
+        var backup = jobs.Source is null ? null : JobReport.Of(jobs.Source);
+        if (source.Backup is { } name && backup?.Backup is null)
+        {
+            return jobs.Source is not null && backup is null
+                ? AwaitBackup(view, jobs.Source)
+                : Refuse("NoSuchBackup", $"RedisBackup {name} {(backup is null ? "does not exist" : "has no files")}: "
+                    + "name one that kubectl get redisbackups shows as Completed, or a store and an id");
+        }
+
+        var key = view.Observation.Key;
+        var task = new JobTask(key.Namespace, key.Name, source.Store ?? backup!.Backup!.Store)
+        {
+            Source = JobSource.Of(source, backup?.Backup),
+            HasLoader = source.Time is not null,
+            AllowsEviction = view.AllowsEviction,
+        };
+        return jobs.Complete(source.Job) is { } settings
+            ? KeepJob(view, task, settings, isSettled)
+            : Refuse("JobImageUnknown", $"the operator runs in no pod: name an image of Slotwise in {Field}.job.image");
+    }
+
+    /// <summary>Claims outlast the Secret that keeps clients out, so they carry a note of their own.</summary>
+    public static RuleResult NoteOnClaims(ClusterView view) => RestoreState.Of(view) is var state
+        && (state.IsClosed || (state.Result is not null && !state.WasClosed))
+            ? RuleResult.Of(
+            [
+                .. from claim in view.Observation.Objects.Claims
+                   where RestoreState.MayHoldHalf.Read(claim) != state.IsClosed
+                   select new WriteNote<V1PersistentVolumeClaim>(
+                       ObjectReference.Of(claim),
+                       RestoreState.MayHoldHalf.To(state.IsClosed),
+                       $"record the {(state.IsClosed ? "start" : "end")} of the restore on PVC {claim.Metadata.Name}"),
+            ])
+            : RuleResult.Nothing;
+
+    /// <summary>Keys, bytes and the time left; null before the first key.</summary>
+    public static string? DescribeProgress(ClusterView view) =>
+        view.Observation.RestoreMarks?.MaxBy(mark => mark.Bytes) is { } mark
+            ? $"{mark.Keys:N0} of {Plural.Grouped(mark.TotalKeys, "key")} and {ByteText.Of(mark.Bytes)} of "
+                + $"{ByteText.Of(mark.TotalBytes)} are restored"
+                + (mark.SecondsLeft > 0 ? $", {mark.SecondsLeft} s left" : "")
+            : null;
+
+    /// <summary>Git brings a RedisBackup back without its result, so that one asks for a new backup.</summary>
+    static RuleResult AwaitBackup(ClusterView view, RedisBackup backup)
+    {
+        var why = backup.Spec.Cluster == view.Observation.Key.Name
+            ? "is to back up this very cluster, so each waits for the other"
+            : backup.Status?.Conditions.FirstOrDefault(one => one.Type == "Stalled") is { } stalled
+                ? $"cannot start ({stalled.Message})"
+            : null;
+        return why is null
+            ? Wait($"RedisBackup {backup.Metadata.Name} is not complete yet")
+            : Refuse("NoSuchBackup", $"RedisBackup {backup.Metadata.Name} has no files, and {why}: name a store and an "
+                + $"id that slotwise backup list shows, or remove {Field} to start empty");
+    }
+
+    static RuleResult KeepJob(ClusterView view, JobTask task, JobSettings settings, bool isSettled)
+    {
+        var (seen, runs) = (view.Observation, RestoreState.Of(view).Runs);
+        var madeFrom = $"{seen.Cluster.Metadata.Generation} {task.AllowsEviction} {task.Source!.Id} {settings.Image}";
+        if (runs is not [var run, ..])
+        {
+            var secret = JobSecret.Find(seen.Key.Name, seen.Objects.Secrets);
+            return isSettled && Credentials.Read(secret, Credentials.RestoreUser) is not null
+                && seen.RestoreMarks is not null && !seen.Jobs!.HasLivePod(seen.At)
+                ? Start(task)
+                : Wait("the restore waits for the cluster");
+        }
+
+        var isOutdated = JobNotes.MadeFrom.Read(run.Job) != madeFrom;
+        var answer = run switch
+        {
+            { Report.Reason: "UnknownFormat" } when !isOutdated => Start(task with { HasLoader = true }),
+            { IsRunning: true } => Wait(DescribeProgress(view) ?? "the files are being checked"),
+            { Report: { } report } when !isOutdated => Refuse(report.Reason, report.Message),
+            _ when seen.At - run.ChangedAt > StartsWithin && !isOutdated => Refuse("JobFailed", run.Trouble),
+            _ => Wait(run.DescribeWait("restore", seen.At)),
+        };
+        var isOver = isOutdated || seen.At - (run.EndedAt ?? (run.IsRunning ? null : run.ChangedAt)) > TriesAgainAfter;
+        return answer with { Steps = [.. answer.Steps, .. Remove(runs.Skip(isOver ? 0 : 1))] };
+
+        RuleResult Start(JobTask started)
+        {
+            var job = JobObjects.Build(seen.Cluster, seen.Cluster, started, settings, seen.Place?.IsOpenShift == true);
+            job = StoreAffinity.Prefer(job, started.Store, seen.Jobs!.HeldStores);
+            job = job with { Metadata = job.Metadata.With(JobNotes.MadeFrom.To(madeFrom)) };
+            return Wait($"Job {job.Metadata.Name} starts") with { Steps = [new CreateOnce<V1Job>(job)] };
+        }
+    }
+
+    /// <summary>The user of the restore leaves the Secret only after it has left all servers.</summary>
+    static bool IsOpening(ClusterView view) =>
+        Credentials.InUse(view.Observation.CredentialsSecret, Credentials.RestoreUser) is not null;
+
+    static IStep[] Remove(IEnumerable<JobRun> runs) =>
+        [.. runs.Select(run => new RemoveJob(ObjectReference.Of(run.Job)))];
+
+    static RuleResult Wait(string message) =>
+        RuleResult.Of(new Wait("Restoring", message, TimeSpan.FromSeconds(2)) { HoldsReady = true });
+
+    static RuleResult Refuse(string reason, string message) => RuleResult.Refuse(reason, $"{Field}: {message}");
+}

@@ -1,0 +1,105 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Writes;
+
+namespace Slotwise.Reconcilers.Restores;
+
+/// <summary>Runs the Job of a RedisRestore, and says how far it is. <see cref="RestoreMachine"/> decides.</summary>
+public static class RestoreInPlace
+{
+    const string Closed = "the cluster holds half a restore, so clients can neither read nor write";
+
+    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
+
+    public static RuleResult Plan(ClusterView view)
+    {
+        var record = WriteState.Of(view).Now;
+        var steps = InPlaceJob.Keep(view, record.Restore);
+        Refusal[] refusals =
+            DescribeStall(view) is { } stall ? [new Refusal("HalfRestored", stall) { HidesKeys = true }] : [];
+        if (record.Restore is not { IsAtWork: true } run)
+        {
+            return new(steps, [], refusals);
+        }
+
+        var isClosed = record.IsClosedByRestore || WriteState.Of(view).IsOpening;
+        var again = TimeSpan.FromSeconds(isClosed && refusals is [] ? 0.3 : 1);
+        var wait = new Wait("Restoring", $"RedisRestore {run.Name}: {Describe(view, run)}", again);
+        return new(steps, [wait with { HoldsReady = isClosed }], refusals);
+    }
+
+    /// <summary>Between the attempts of a restore that fails, the cluster can get more memory or shards.</summary>
+    public static bool HoldsChanges(ClusterView view) => WriteState.Of(view).Now.Restore switch
+    {
+        null or { Stage: RestoreStage.Ended } => false,
+        { IsResting: true } =>
+            view.Observation.Jobs?.Find(JobObjects.InPlaceName(view.Observation.Key.Name)) is { IsRunning: true },
+        { Stage: RestoreStage.Writing } run => new ObservedRun(view, run).Job is not { IsRunning: false },
+        _ => true,
+    };
+
+    /// <summary>What the run does or waits for.</summary>
+    public static string Describe(ClusterView view, RestoreRun run)
+    {
+        var seen = view.Observation;
+        var facts = new ObservedRun(view, run);
+        var work = facts.Obstacle ?? seen.RestoreSignal?.Progress ?? DescribeJob(view, facts.Job);
+        return run.Stage switch
+        {
+            RestoreStage.AwaitingApproval when !facts.IsApproved => "waiting for its approval",
+            RestoreStage.Preparing => $"preparing the pods, while clients go on: {work}",
+            RestoreStage.ClosingWrites => $"stopping the writes of clients: {work}",
+            RestoreStage.ClosingReads => $"stopping the reads of clients: {work}",
+            RestoreStage.Ending => facts.Obstacle ?? "ending",
+            _ => work,
+        };
+    }
+
+    /// <summary>What a pause means for a restore; null without either.</summary>
+    public static string? DescribePause(ClusterView view)
+    {
+        var state = WriteState.Of(view);
+        if (!view.Spec.Paused || state.Now is { IsRestoring: false, HidesKeys: false })
+        {
+            return null;
+        }
+
+        var clients = state.Now.IsClosedByRestore || state.IsOpening ? ", and clients stay refused" : "";
+        return $"the restore neither ends nor times out while the cluster is paused{clients}: set spec.paused to false";
+    }
+
+    /// <summary>Why half a restore does not go on, with the ways out; null if there is none, or it goes on.</summary>
+    public static string? DescribeStall(ClusterView view)
+    {
+        var seen = view.Observation;
+        var record = WriteState.Of(view).Now;
+        if (record.Half is not { } half)
+        {
+            return null;
+        }
+
+        if (record.Restore is not { IsAtWork: true } run)
+        {
+            return $"{Closed}. {half.DescribeWaysOut(seen.Key)}";
+        }
+
+        var facts = new ObservedRun(view, run);
+        var hasFailed = facts.Job is { Report.MayPass: false } or { EndedAt: not null } || facts.Idle > StartsWithin;
+
+        // Also while a later Job runs, so that the alert for a stalled cluster does not begin anew with each.
+        var isRepeated = (facts.Job?.Job.Metadata.CreationTimestamp ?? seen.At) - run.Since > StartsWithin;
+        return run.Stage == RestoreStage.Writing && half.HasBegun && seen.Jobs is not null
+            && facts.Job?.Report?.Reason != JobReport.Restored && (hasFailed || isRepeated)
+            ? $"{Closed}; {DescribeJob(view, facts.Job)}. {half.DescribeWaysOut(seen.Key, run.Name)}"
+            : null;
+    }
+
+    static string DescribeJob(ClusterView view, JobRun? job) => job switch
+    {
+        null when InvalidSpec.Of(view).Count > 0 => "no restore Job starts until the cluster's spec is valid",
+        null => "waiting for the restore Job",
+        { IsRunning: true } or { Report.Reason: JobReport.Restored } => "the restore Job is running",
+        { Report: { } failed } => $"the Job tries again, after: {failed.Message}",
+        _ => job.DescribeWait("restore", view.Observation.At),
+    };
+}

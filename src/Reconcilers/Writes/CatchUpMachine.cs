@@ -1,0 +1,78 @@
+using static Slotwise.Reconcilers.Objects.CatchUpStage;
+using Trigger = Slotwise.Reconcilers.Writes.CatchUpTrigger;
+
+namespace Slotwise.Reconcilers.Writes;
+
+/// <summary>
+/// Takes the <see cref="CatchUp"/> in a <see cref="WriteRecord"/> one step further, as a pure function.
+/// </summary>
+/// <param name="Transitions">Null stands for no catch-up.</param>
+public sealed record CatchUpMachine(IReadOnlyList<(CatchUpStage? From, Trigger On, CatchUpStage? To)> Transitions)
+{
+    public static CatchUpMachine Standard { get; } = new(
+    [
+        // Clients read.
+        (null, Trigger.Asked, Preparing),
+        (null, Trigger.FoundMark, Closing),
+        (Preparing, Trigger.Asked, Preparing),
+        (Preparing, Trigger.FoundMark, Closing),
+        (Preparing, Trigger.Done, Closing),
+        (Preparing, Trigger.Arrived, null),
+        (Preparing, Trigger.Withdrawn, null),
+
+        // Clients cannot read.
+        (Closing, Trigger.Asked, Closing),
+        (Closing, Trigger.Done, Copying),
+        (Closing, Trigger.Arrived, Opening),
+        (Closing, Trigger.Withdrawn, Opening),
+        (Copying, Trigger.Asked, Closing),
+        (Copying, Trigger.Arrived, Opening),
+        (Opening, Trigger.Asked, Closing),
+        (Opening, Trigger.Done, null),
+    ]);
+
+    public WriteRecord Next(WriteRecord record, CatchUpFacts facts)
+    {
+        var follows = record.Stage == FollowStage.Following;
+        var request = follows && !facts.IsSpecInvalid ? facts.Request : null;
+        var next = FindTrigger(record.CatchUp, follows, request, facts) is { } trigger
+            ? Apply(record.CatchUp, trigger, request, facts)
+            : record.CatchUp;
+        if (follows || next is not { MayBeHalf: true })
+        {
+            return record with { CatchUp = next };
+        }
+
+        // After a forced promotion, nothing brings the rest.
+        var half = HalfRestore.Begin(facts.ClusterUid, facts.Now, choice: "", undoBackup: null);
+        return record with { CatchUp = null, Half = half with { HasBegun = true } };
+    }
+
+    static Trigger? FindTrigger(CatchUp? now, bool follows, DateTimeOffset? request, CatchUpFacts facts) => now switch
+    {
+        null or { Stage: Preparing } when follows && facts.IsMarked => Trigger.FoundMark,
+        null => request is null ? null : Trigger.Asked,
+        { Stage: Opening } when request is not null && facts.IsFollowerReady => Trigger.Asked,
+        { Stage: Opening } => facts.IsHeldUp ? null : Trigger.Done,
+        _ when request is not null && request != now.Since => Trigger.Asked,
+        { Stage: Closing, MayBeHalf: false } when !facts.IsFollowerReady => Trigger.Withdrawn,
+        _ when facts.Request is null && facts.SyncedAt > now.Since => Trigger.Arrived,
+        { Stage: Copying } => null,
+        { MayBeHalf: false } when !follows || facts.IsSpecInvalid => Trigger.Withdrawn,
+        _ => facts.IsHeldUp ? null : Trigger.Done,
+    };
+
+    CatchUp? Apply(CatchUp? now, Trigger trigger, DateTimeOffset? request, CatchUpFacts facts)
+    {
+        var since = trigger is Trigger.Asked or Trigger.FoundMark
+            ? request ?? facts.ReportedAt ?? facts.Now
+            : now!.Since;
+        return Transitions.Single(row => row.From == now?.Stage && row.On == trigger).To is { } stage
+            ? new CatchUp(since, stage)
+            {
+                MayBeHalf = stage != Opening
+                    && (stage == Copying || trigger == Trigger.FoundMark || now?.MayBeHalf == true),
+            }
+            : null;
+    }
+}

@@ -1,0 +1,47 @@
+using Slotwise.Entities.Validation;
+
+namespace Slotwise.Reconcilers.Writes;
+
+/// <summary>
+/// Whether a restore in the mode Missing may have run before. A recreated cluster has no record of that, and the same
+/// manifest may then lead to a backup of the new cluster.
+/// </summary>
+public static class RepeatedRestore
+{
+    const string NotFixed = "spec.from names neither a fixed id nor a fixed time";
+
+    /// <summary>Labels and annotations that Helm, Argo CD and Flux put on what they apply.</summary>
+    static readonly string[] ToolMarks =
+    [
+        RedisClusterLabels.ManagedBy, RedisClusterLabels.Instance, "helm.sh/", "argocd.argoproj.io/",
+        "toolkit.fluxcd.io/",
+    ];
+
+    /// <summary>Why it needs an approval; null if it needs none.</summary>
+    /// <param name="identity">See <see cref="JobSecret.IdentityOf"/>.</param>
+    public static string? FindDoubt(
+        RedisRestore restore, RestorePreview preview, RedisCluster cluster, string identity, DoneRestores? done) =>
+        restore.Spec.From switch
+        {
+            _ when !SourceOwner.HasMade(preview.Source, identity, cluster.Metadata.CreationTimestamp!.Value) =>
+                "this cluster has not made the source, and does not know what an earlier cluster has restored",
+            _ when done is { IsFull: true } => $"the cluster remembers only its last {DoneRestores.Most} restores",
+            { Time: not (null or RestoreTime.Latest) } => null,
+            { Id: not (null or RestoreTime.Latest or RedisRestoreSource.BeforeLoss) } => null,
+            _ when preview.HasPredecessor => $"the store knows an earlier cluster of this name, and {NotFixed}",
+            _ when IsSuccessor(cluster, identity) => $"the cluster may replace an earlier one, and {NotFixed}",
+            _ when IsAppliedByTool(restore.Metadata) => $"a deployment tool applies it, and {NotFixed}",
+            _ when SourceOwner.FindTime(preview.Source) > restore.Metadata.CreationTimestamp =>
+                "the source is newer than the RedisRestore",
+            _ => null,
+        };
+
+    /// <summary>Such a cluster may have a new store, or may have deleted the earlier backups.</summary>
+    static bool IsSuccessor(RedisCluster cluster, string identity) =>
+        cluster.Spec is not { RestoreFrom: null, Follow: null }
+        || identity != JobSecret.IdentityOf(cluster, live: null);
+
+    static bool IsAppliedByTool(V1ObjectMeta metadata) =>
+        (metadata.Labels?.Keys ?? []).Concat(metadata.Annotations?.Keys ?? [])
+        .Any(key => ToolMarks.Any(mark => key.Contains(mark, StringComparison.Ordinal)));
+}

@@ -1,0 +1,231 @@
+using static Slotwise.Redis.RestoreStage;
+using Trigger = Slotwise.Reconcilers.Writes.RestoreTrigger;
+
+namespace Slotwise.Reconcilers.Writes;
+
+/// <summary>
+/// Takes the restore in a <see cref="WriteRecord"/> one step further, as a pure function. The rights of clients and of
+/// the Job follow from the record, so each stage is stored before a server hears of it, and ends when servers show its
+/// effect.
+/// </summary>
+public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On, RestoreStage To)> Transitions)
+{
+    static readonly TimeSpan Short = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+    static readonly TimeSpan Day = TimeSpan.FromDays(1);
+
+    /// <summary>An approval that comes this soon, as that of slotwise restore does, saves a second check.</summary>
+    static readonly TimeSpan RestsAfter = TimeSpan.FromSeconds(30);
+
+    public static RestoreMachine Standard { get; } = new(
+    [
+        // Clients go on.
+        (Ended, Trigger.Ordered, Checking),
+        (Checking, Trigger.DryRunCounted, Ending),
+        (Checking, Trigger.NeedsApproval, AwaitingApproval),
+        (Checking, Trigger.NeedsNoApproval, Writing),
+        (Checking, Trigger.Failed, Ending),
+        (AwaitingApproval, Trigger.Unanswered, AwaitingApproval),
+        (AwaitingApproval, Trigger.ApprovedLate, Checking),
+        (AwaitingApproval, Trigger.ApprovedMissing, Writing),
+        (AwaitingApproval, Trigger.ApprovedExact, Preparing),
+        (AwaitingApproval, Trigger.Failed, Ending),
+        (Preparing, Trigger.Done, ClosingWrites),
+        (Preparing, Trigger.Failed, Ending),
+
+        // Clients of an exact restore cannot write.
+        (ClosingWrites, Trigger.Done, BackingUp),
+        (ClosingWrites, Trigger.HasEarlierBackup, ClosingReads),
+        (ClosingWrites, Trigger.Failed, Ending),
+        (BackingUp, Trigger.Done, ClosingReads),
+        (BackingUp, Trigger.Failed, Ending),
+
+        // Nor can they read.
+        (ClosingReads, Trigger.Done, Writing),
+        (ClosingReads, Trigger.Failed, Ending),
+        (Writing, Trigger.Done, Ending),
+        (Writing, Trigger.Failed, Ending),
+
+        // The Job loses its user. Clients come back only if no master holds half a restore.
+        (Ending, Trigger.Done, Ended),
+        (Ending, Trigger.ShardFellBack, Writing),
+        (Ending, Trigger.ShardFellBackTooLate, Ended),
+    ]);
+
+    public WriteRecord Next(WriteRecord record, RestoreFacts facts)
+    {
+        if (Learn(record, facts) is { } learnt)
+        {
+            return learnt;
+        }
+
+        if (FindEvent(record, facts) is not var (trigger, result))
+        {
+            return record;
+        }
+
+        var from = record.Restore?.Stage ?? Ended;
+        var stage = Transitions.Single(row => row.From == from && row.On == trigger).To;
+        var next = Apply(record, trigger, result, facts);
+        var rests = trigger == Trigger.Unanswered;
+        var since = rests ? next.Restore!.Since : facts.Now;
+        var run = next.Restore! with { Stage = stage, Since = since, IsResting = rests };
+        return next with { Restore = run };
+    }
+
+    /// <summary>What changes no stage; null for nothing.</summary>
+    static WriteRecord? Learn(WriteRecord record, RestoreFacts facts) => (record.Restore, record.Half) switch
+    {
+        // Without a record of it, a shard has come back from a file or a replica of the middle of a restore.
+        (_, not { HasBegun: true }) when facts.IsMarked == true => record with
+        {
+            Half = (record.Half ?? NewHalf(facts, choice: "", undoBackup: null)) with { HasBegun = true },
+        },
+        ({ NeedsJob: true, HasLoader: false } run, _) when facts.JobReport is { Reason: "UnknownFormat" } =>
+            record with { Restore = run with { HasLoader = true, Attempt = run.Attempt + 1 } },
+
+        // The marks count only after the Job is locked out, as a second pod may have begun again.
+        ({ Stage: Ending } run, { } half) when facts is { IsJobLockedOut: true, HasServers: true, IsMarked: false }
+            && (IsReplaced(run) || !half.HasBegun) => record with { Half = null },
+        (null or { Stage: Ended }, _) when facts is { IsAccepted: true, IsMarked: false } =>
+            record with { Half = null },
+        _ => null,
+    };
+
+    /// <summary>Null while the stage goes on.</summary>
+    static Event? FindEvent(WriteRecord record, RestoreFacts facts) => record.Restore switch
+    {
+        null or { Stage: Ended } => facts is { IsAccepted: false, NextRun: not null, CanCheck: true, Order: null }
+            ? new(Trigger.Ordered)
+            : null,
+        { IsResting: true } run => FindWhileResting(run, facts),
+        { Stage: Ending } run => FindWhileEnding(run, record.Half, facts),
+        { Stage: Writing } when facts.JobReport is { Reason: JobReport.Restored } done => new(Trigger.Done, done),
+        { Stage: AwaitingApproval } run
+            when facts is { Order: not null, IsApproved: false } && facts.Now - run.Since > RestsAfter =>
+            new(Trigger.Unanswered),
+        _ when facts.Cancellation is { } cancellation => new(Trigger.Failed, cancellation),
+        var run when FindProgress(run, record.Half, facts) is { } trigger => new(trigger),
+        var run => FindFailure(run, record.Half, facts) is { } failure ? new(Trigger.Failed, failure) : null,
+    };
+
+    static Event? FindWhileResting(RestoreRun run, RestoreFacts facts) => facts switch
+    {
+        { Cancellation: { } end } => new(Trigger.Failed, end),
+        { IsApproved: true, CanCheck: true, IsJobLockedOut: true } => new(Trigger.ApprovedLate),
+        _ when facts.Now - run.Since <= Hour => null,
+        { IsApproved: true } => new(Trigger.Failed, new("TimedOut", "the cluster was not ready for it within an hour")),
+        _ => new(
+            Trigger.Failed,
+            new("NotApproved", "no approval came within an hour: to restore, delete it and apply it again")),
+    };
+
+    static Event? FindWhileEnding(RestoreRun run, HalfRestore? half, RestoreFacts facts) => half switch
+    {
+        _ when !facts.IsJobLockedOut || !facts.HasServers => null,
+        null when facts.RefusesClients => null,
+        not null when facts.IsMarked is null => null,
+        { UndoBackup: not null } when IsReplaced(run) => new(Trigger.ShardFellBack),
+        not null when IsReplaced(run) => new(Trigger.ShardFellBackTooLate),
+        _ => new(Trigger.Done),
+    };
+
+    static Trigger? FindProgress(RestoreRun run, HalfRestore? half, RestoreFacts facts) =>
+        (run.Stage, facts.Signal) switch
+        {
+            _ when facts is not { Order: not null, Obstacle: null } => null,
+            (Checking, { Preview: not null }) when facts.Order.DryRun == true => Trigger.DryRunCounted,
+            (Checking, { Preview: not null }) =>
+                run.IsExact || facts.Doubt is not null ? Trigger.NeedsApproval : Trigger.NeedsNoApproval,
+            (AwaitingApproval, not null) when facts.IsApproved =>
+                run.IsExact ? Trigger.ApprovedExact : Trigger.ApprovedMissing,
+            (ClosingWrites, _) => half?.UndoBackup is null ? Trigger.Done : Trigger.HasEarlierBackup,
+            (Preparing or ClosingReads, not null) or (BackingUp, { UndoBackup: not null }) => Trigger.Done,
+            _ => null,
+        };
+
+    /// <summary>Half a restore never gives up by itself.</summary>
+    static JobReport? FindFailure(RestoreRun run, HalfRestore? half, RestoreFacts facts)
+    {
+        var limit = run.Stage switch
+        {
+            ClosingWrites or ClosingReads => Short,
+            Checking => Day,
+            Writing when !run.IsExact => Day,
+            _ => Hour,
+        };
+        return facts switch
+        {
+            _ when run is { IsExact: true, Stage: Writing }
+                && (half is { HasBegun: true } || facts.IsMarked != false) =>
+                null,
+            { JobReport: { MayPass: false } report } => report,
+            { HasJobEnded: true } when run.Stage < Writing => facts.JobReport ?? new("JobFailed", facts.JobTrouble!),
+            _ when facts.Idle > (run.ClosesWrites ? Short : 2 * Short) => new(
+                "JobFailed", facts.JobTrouble ?? "the Job could not be created: see the events of the RedisCluster"),
+            _ when facts.Now - run.Since <= limit => null,
+            _ => new(
+                "TimedOut",
+                $"{run.Stage} took over {limit.TotalMinutes} minutes: {facts.Obstacle ?? "the Job did not finish it"}"),
+        };
+    }
+
+    /// <summary>What the record keeps of an event.</summary>
+    static WriteRecord Apply(WriteRecord record, Trigger trigger, JobReport? result, RestoreFacts facts)
+    {
+        var run = trigger == Trigger.Ordered ? facts.NextRun! : record.Restore!;
+        const string FellBack = "a shard fell back to half the restore: see the cluster";
+        var preview = facts.Signal?.Preview;
+        var counts = preview?.Describe();
+        return (trigger, run.Stage) switch
+        {
+            _ when result is not null => End(record, result),
+            (Trigger.DryRunCounted, _) =>
+                With(run with { Preview = preview, Result = new(JobReport.Completed, $"dry run: {counts}") }),
+            (Trigger.NeedsApproval or Trigger.NeedsNoApproval, _) =>
+                With(run with { Preview = preview, Doubt = facts.Doubt }),
+            (Trigger.Unanswered, _) => With(run with { Attempt = run.Attempt + 1 }),
+            (Trigger.HasEarlierBackup, _) => HideKeys(record.Half!.UndoBackup!),
+            (Trigger.Done, BackingUp) => HideKeys(facts.Signal!.UndoBackup!),
+            (Trigger.ShardFellBack, _) => With(run with { Result = null, Attempt = run.Attempt + 1 }),
+            (Trigger.ShardFellBackTooLate, _) =>
+                With(run with { Result = new("HalfRestored", FellBack) }),
+            (Trigger.Done, Ending) when run.Result?.Reason == JobReport.Restored =>
+                record with { Done = (record.Done ?? DoneRestores.None).Add(run) },
+            _ => With(run),
+        };
+
+        WriteRecord With(RestoreRun changed) => record with { Restore = changed };
+
+        WriteRecord HideKeys(string backup) => With(run with { UndoBackup = backup }) with
+        {
+            Half = NewHalf(facts, RestoreCommands.ChoiceOf(facts.Order!), backup) with
+            {
+                HasBegun = record.Half is not null,
+            },
+        };
+    }
+
+    /// <summary>A Job that never had the right to write leaves nothing to find out.</summary>
+    static WriteRecord End(WriteRecord record, JobReport result)
+    {
+        var run = record.Restore!;
+        var hasWritten = run.Stage == Writing;
+        var remains = !hasWritten ? ". It has changed no key"
+            : result.Reason == JobReport.Restored || run.IsExact ? ""
+            : ". Keys that it has added stay";
+        return record with
+        {
+            Restore = run with { Result = new(result.Reason, result.Message + remains) },
+            Half = hasWritten || record.Half is { HasBegun: true } ? record.Half : null,
+        };
+    }
+
+    static bool IsReplaced(RestoreRun run) => run is { IsExact: true, Result.Reason: JobReport.Restored };
+
+    static HalfRestore NewHalf(RestoreFacts facts, string choice, string? undoBackup) =>
+        HalfRestore.Begin(facts.ClusterUid, facts.Now, choice, undoBackup);
+
+    /// <param name="Result">How the run ends with it.</param>
+    sealed record Event(Trigger Trigger, JobReport? Result = null);
+}

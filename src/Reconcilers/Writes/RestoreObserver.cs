@@ -1,0 +1,92 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Writes;
+
+/// <summary>Reads the <see cref="RestoreFacts"/> from a pass.</summary>
+/// <param name="isSpecInvalid">No Job can be made then, so only a run that writes already goes on.</param>
+sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecInvalid)
+{
+    readonly ClusterObservation _seen = view.Observation;
+
+    bool IsAccepted => record.Half?.IsAcceptedBy(_seen.Cluster) == true;
+
+    /// <summary>Each check has a new password, unless a silent pod keeps the old one in the Secret.</summary>
+    bool AwaitsPassword => Credentials.InUse(_seen.CredentialsSecret, RestoreGrant.User) is not null
+        && view.Unreachable.Count == 0 && view.Members.Count == _seen.Pods.Count;
+
+    bool CanCheck => !isSpecInvalid && view.MastersAgree && _seen.WasFormed && !AwaitsPassword
+        && !RestoreState.Of(view).WasClosed && record.Stage != FollowStage.Following;
+
+    public RestoreFacts Read()
+    {
+        var next = FindNext();
+        var observed = record.Restore is null ? null : new ObservedRun(view, record.Restore);
+        var facts = new RestoreFacts(_seen.At, _seen.Cluster.Metadata.Uid!)
+        {
+            IsMarked = _seen.HalfMarked is { } marked && view.MastersAgree && view.Owners.Contested.IsEmpty
+                ? marked.Any(id => view.Find(id) is { Server.Slots.IsEmpty: false })
+                : null,
+            IsAccepted = IsAccepted,
+            CanCheck = (next ?? observed?.Order) is not null && CanCheck,
+            NextRun = next is null
+                ? null
+                : RestoreRun.Begin(next.Resource, _seen.Cluster, _seen.At) with { Backup = next.Backup },
+            Order = observed?.Order?.Spec,
+        };
+        return record.Restore is { Stage: not RestoreStage.Ended } run ? AddRun(facts, run, observed!, next) : facts;
+    }
+
+    RestoreFacts AddRun(RestoreFacts facts, RestoreRun run, ObservedRun observed, RestoreOrder? next) => facts with
+    {
+        IsJobLockedOut = !HasUser(user => user.Name == RestoreGrant.User),
+        HasServers = view.Members.Count > 0,
+        RefusesClients = HasUser(record.IsReadOnly ? ClosedWrites.HidesKeys : ClosedWrites.Holds),
+        IsApproved = observed.IsApproved,
+
+        // Retention may have deleted the source of a run that rests.
+        Cancellation = FindCancellation(run, observed, next)
+            ?? (run.IsResting
+                ? observed.Order?.FindEarlyEnd(_seen.Cluster, _seen.CredentialsSecret, _seen.Jobs!)
+                : null),
+        Obstacle = observed.Obstacle,
+        Signal = _seen.RestoreSignal,
+        Doubt = run is { IsExact: false, Stage: RestoreStage.Checking } ? FindDoubt(observed.Order) : null,
+        JobReport = observed.Job?.Report,
+        HasJobEnded = observed.Job?.EndedAt is not null,
+        JobTrouble = observed.Job?.Trouble,
+        Idle = _seen.Jobs is null ? null : observed.Idle,
+    };
+
+    RestoreOrder? FindNext() => _seen.Jobs?.Restores?.FirstOrDefault(order =>
+        order is { IsOpen: true, AwaitsBackup: false } && record.Restore?.IsOf(order.Resource) != true
+        && order.FindEarlyEnd(_seen.Cluster, _seen.CredentialsSecret, _seen.Jobs) is null);
+
+    string? FindDoubt(RestoreOrder? order)
+    {
+        var identity = JobSecret.IdentityOf(_seen.Cluster, JobSecret.Find(_seen.Key.Name, _seen.Objects.Secrets));
+        return order is not null && _seen.RestoreSignal?.Preview is { } preview
+            ? RepeatedRestore.FindDoubt(order.Resource, preview, _seen.Cluster, identity, record.Done)
+            : null;
+    }
+
+    JobReport? FindCancellation(RestoreRun run, ObservedRun observed, RestoreOrder? next) => observed.Order switch
+    {
+        _ when IsAccepted => new JobReport("Cancelled", "half a restore was accepted as it is"),
+        _ when isSpecInvalid && run is { Stage: < RestoreStage.Writing, IsResting: false } => new JobReport(
+            "InvalidSpec",
+            $"the spec of RedisCluster {_seen.Key.Name} became invalid: correct it, and order the restore again"),
+        null when _seen.Jobs?.Restores is null => null,
+        null => new JobReport("Cancelled", "the RedisRestore was deleted or changed"),
+
+        // One that Git has brought back must not stand in the way of an emergency.
+        _ when run.Stage == RestoreStage.AwaitingApproval && !observed.IsApproved
+            && next is { Spec.DryRun: not true } =>
+            new JobReport("NotApproved", $"RedisRestore {next.Resource.Metadata.Name} came before an approval"),
+        { Spec.DryRun: not true } when run is { IsExact: true, Stage: <= RestoreStage.BackingUp }
+            && view.Spec.Backup is null =>
+            new JobReport("InvalidSpec", "spec.backup of the cluster was removed, and Exact needs its store"),
+        var order => order.RefuseHalf(record.Half, _seen.Cluster),
+    };
+
+    bool HasUser(Func<AclUser, bool> test) => view.Members.Any(member => member.Server.Users?.Any(test) == true);
+}

@@ -1,0 +1,231 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Writes;
+
+/// <summary>The <see cref="WriteRecord"/> as it is, and as it has to be next.</summary>
+public sealed class WriteState
+{
+    const string Guarding = $"{ReleasedWords.Guarded}, a source server that restarts is made read-only again";
+
+    static readonly WriteRecord Open = new();
+
+    readonly ClusterView _view;
+    readonly RestoreMachine _restores;
+
+    public WriteState(ClusterView view, RestoreMachine restores)
+    {
+        _view = view;
+        _restores = restores;
+        var stored = WriteRecord.Read(view.Observation.CredentialsSecret);
+        Now = stored ?? Open;
+        var next = Advance(NoteHandover(stored ?? InheritedFence.Find(view.Observation) ?? Open));
+        next = CloseOrOpen(AdvanceRestores(next, isSpecInvalid: false), stored, view.Spec.ReadOnly == true);
+        Next = stored is null && next == Open ? null : next;
+    }
+
+    public WriteRecord Now { get; }
+
+    /// <summary>Null for a cluster that has always been open.</summary>
+    public WriteRecord? Next { get; }
+
+    public FollowReport? Report => _view.Observation.Follower.Report;
+
+    /// <summary>The operator's clock may be ahead, so a report also counts if it is fresh for all masters.</summary>
+    public bool IsReportFresh => Report is { At: var at }
+        && (_view.Observation.At - at < FollowReport.StaleAfter || LatestMasterClock - at < FollowReport.StaleAfter);
+
+    /// <summary>
+    /// The age of the oldest write that may be missing; before the first copy, the time since its start.
+    /// </summary>
+    public TimeSpan Lag =>
+        (IsReportFresh ? Report!.At : _view.Observation.At) - (Report?.SyncedAt ?? Now.FollowsSince) ?? default;
+
+    /// <summary>The users of clients that some server has not closed.</summary>
+    public IEnumerable<string> Writers => _view.Members.SelectMany(WritersOn).Distinct();
+
+    /// <summary>Whether a server has yet to be opened.</summary>
+    public bool IsOpening =>
+        !Now.IsReadOnly && _view.Members.Any(member => member.Server.Users?.Any(ClosedWrites.Holds) == true);
+
+    DateTimeOffset? LatestMasterClock => _view.Masters.Max(master => master.Server.Info.ClockMilliseconds) is { } clock
+        ? DateTimeOffset.FromUnixTimeMilliseconds(clock)
+        : null;
+
+    public static WriteState Of(ClusterView view) =>
+        view.GetOrDerive(nameof(WriteState), view => new WriteState(view, RestoreMachine.Standard));
+
+    /// <summary>Whether a follower has closed the server, and the users do not keep it closed yet.</summary>
+    public bool NeedsBar(Member member) =>
+        BarOf(member) is >= WriteBar.Tentative and var bar && (Now.IsHandedOver ? Writers.Any() : bar != Now.OwnToken);
+
+    /// <summary>In place of <see cref="Next"/> while the spec is invalid: only a restore changes the record.</summary>
+    public WriteRecord AdvanceRestoreAlone()
+    {
+        var next = AdvanceRestores(Now, isSpecInvalid: true);
+        var staysReadOnly = Now.IsReadOnly && (_view.Spec.ReadOnly == true || !Now.IsClosedByRestore);
+        return next == Now ? Now : CloseOrOpen(next, Now, staysReadOnly);
+    }
+
+    static int BarOf(Member member) => WriteBar.Read(member.Server.Config);
+
+    static IEnumerable<string> WritersOn(Member member) =>
+        from user in member.Server.Users ?? ClientUsers.Open.Users
+        where !Credentials.IsOwn(user) && !ClosedWrites.Holds(user) && !user.RuleWords.Contains("off")
+        select user.Name;
+
+    /// <summary>A RedisRestore waits for a catch-up.</summary>
+    WriteRecord AdvanceRestores(WriteRecord record, bool isSpecInvalid)
+    {
+        var ofStandby = new ObservedCatchUp(_view, record, IsReportFresh).ReadFacts(isSpecInvalid);
+        record = CatchUpMachine.Standard.Next(record, ofStandby);
+        return _view.Observation.CredentialsSecret is null || record.CatchUp is not null
+            ? record
+            : _restores.Next(record, new RestoreObserver(_view, record, isSpecInvalid).Read());
+    }
+
+    WriteRecord CloseOrOpen(WriteRecord next, WriteRecord? stored, bool wantsReadOnly)
+    {
+        var isClosed =
+            wantsReadOnly || next.IsHandedOver || next.Stage == FollowStage.Following || next.IsClosedByRestore;
+        return next with
+        {
+            IsReadOnly = isClosed,
+            IsUnchanged = next.IsUnchanged && isClosed && next.Restore?.Stage != RestoreStage.Writing,
+            WasAlwaysOpen = !isClosed && !next.StartsHidden && (stored?.WasAlwaysOpen ?? next.Restore is not null),
+            HasVectorSets = isClosed
+                && (next.HasVectorSets || _view.Members.Any(one => one.Server.Info.Modules.Contains("vectorset"))),
+        };
+    }
+
+    WriteRecord NoteHandover(WriteRecord record)
+    {
+        if (_view.Members.Select(BarOf).DefaultIfEmpty().Max() is >= WriteBar.FirstToken and var bar
+            && bar != record.OwnToken)
+        {
+            // The token comes a moment after the promotion, and a script may have ordered the failback by then.
+            var hasOwnKeys = record.Stage != FollowStage.Following
+                || _view.Observation.Follower is { IsReportRead: true, Report: null or { Source: null } };
+            var isProof = !record.IsHandedOver && hasOwnKeys && _view.ServedSlots.IsFull;
+            record = record with { OwnToken = bar, IsHandedOver = true, IsUnchanged = isProof };
+        }
+
+        // A follower adds 1 to the token for a server that it finds open, as in a recreated cluster.
+        var reopened = RedisClusterAnnotations.Reopen.Read(_view.Observation.Cluster);
+        var isReopened = record.OwnToken - reopened is 0 or 1;
+
+        // A master that has restarted before its files were closed may have taken writes.
+        return record with
+        {
+            IsHandedOver = record.IsHandedOver && !isReopened,
+            IsUnchanged = record.IsUnchanged
+                && _view.Masters.All(master => BarOf(master) >= WriteBar.Tentative || !WritersOn(master).Any()),
+        };
+    }
+
+    WriteRecord Advance(WriteRecord record)
+    {
+        var (seen, wanted) = (_view.Observation, _view.Spec.Follow);
+        var follow = wanted is null ? null : wanted with { Promote = null };
+        var ended = record with
+        {
+            Stage = FollowStage.None,
+            Follow = null,
+            SourceToken = null,
+            Former = null,
+            FoundOpen = null,
+        };
+        return record.Stage switch
+        {
+            FollowStage.Following when Report is { Phase: FollowPhase.Promoted } => Promote(record, isForced: false),
+            FollowStage.Following when wanted?.Promote == Promotion.Force => Promote(record, isForced: true),
+
+            // A cluster that has got no key is no second copy.
+            FollowStage.Following when wanted is null && (Report is { Source: null } || IsEmpty()) => ended,
+            FollowStage.Following => record with
+            {
+                // Only the source that was closed can be opened again.
+                Follow = Report?.Phase >= FollowPhase.Closing && follow?.SourceName != record.Follow?.SourceName
+                    ? record.Follow
+                    : follow ?? record.Follow,
+                IsUnchanged = record.IsUnchanged && Report?.Source is null,
+            },
+            _ when wanted is not null && MayBegin(record, wanted) => ended with
+            {
+                Stage = FollowStage.Following,
+                Follow = follow,
+                Run = ContentHash.Of($"{seen.Cluster.Metadata.Uid} {seen.At:O}"),
+                FollowsSince = seen.At,
+            },
+            FollowStage.Cleaning
+                when seen.Follower is { IsReportRead: true, Report: null or { FoundOpen: not null } } =>
+                record with { Stage = FollowStage.Promoted },
+            FollowStage.Promoted when wanted is null => ended,
+            FollowStage.Promoted when Report?.FoundOpen is { } found && found != record.FoundOpen =>
+                record with { FoundOpen = found },
+            FollowStage.Promoted when Report?.Former is { } former && former != record.Former =>
+                record with { Former = former },
+            _ => follow?.SourceName == record.Follow?.SourceName ? record with { Follow = follow } : record,
+        };
+    }
+
+    /// <summary>
+    /// A field that is left in Git, or comes back by a revert, must neither close a cluster that serves writers nor
+    /// promote a cluster that was made again.
+    /// </summary>
+    bool MayBegin(WriteRecord record, RedisClusterFollow wanted) =>
+        wanted.Promote is null && !RestoreState.Of(_view).WasClosed && !record.IsRestoring
+        && (record.IsHandedOver || _view.Observation is { CredentialsSecret: null, WasFormed: false }
+            || (_view.Spec.ReadOnly == true && wanted.SourceName != record.Follow?.SourceName));
+
+    bool IsEmpty() =>
+        _view.IsFormed && !_view.Masters.Any(master => master.Server.Info.IsLoading || master.Server.HoldsKeys);
+
+    WriteRecord Promote(WriteRecord record, bool isForced)
+    {
+        var source = record.Follow!.SourceName;
+        var part = record.CatchUp is { MayBeHalf: true } ? ", or only in part" : "";
+        var loss = Report switch
+        {
+            null => "the follower has left no report, so any key may be missing",
+            { SyncedAt: null } => "the first copy was not complete, so any key may be missing",
+            { LacksRestore: true } =>
+                $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost, and a restore of the source "
+                + $"had not arrived{part}: repeat it here",
+            { MayBeMixed: true } =>
+                $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost, and an unfinished copy may have "
+                + "left a mix of old and new keys",
+            _ => $"writes after {Report.SyncedAt:yyyy-MM-dd HH:mm:ss} UTC may be lost"
+                + (Report.LagBytes > 0 ? $", and at least {ByteText.Of(Report.LagBytes)} had not arrived" : ""),
+        };
+        var until = $"{Report?.SyncedAt:HH:mm:ss} UTC";
+        var arrived = Report?.LastWrites switch
+        {
+            SourceWrites.None => $"{ReleasedWords.Arrived}, as the source counted none in its last seconds",
+            SourceWrites.NoneChosen => $"{ReleasedWords.Arrived}, as no chosen key changed in the last seconds",
+            SourceWrites.SameReadings => "the chosen keys were the same before and after the last round",
+            SourceWrites.LikeExpiry =>
+                $"chosen keys still changed, as they do by expiry, so a client's changes after {until} may be lost",
+            SourceWrites.Seen => $"the source still took writes, so those after {until} may be lost",
+            _ => $"it is unknown whether the writers had stopped, so writes after {until} may be lost",
+        };
+        var guard = Report?.SourceUid is null ? $"; {Guarding}" : "";
+        var closing = Report?.Token is null ? "was not made read-only" : "was made read-only, but may have restarted";
+        var result = isForced ? $"{loss}; {source} {closing}: keep writers away from it"
+            : Report!.Token is null ? $"{arrived}; {source} is still writable: keep writers away from it"
+            : $"{ReleasedWords.Arrived}, and {source} refuses writes{guard}";
+        var differences = Preflight.FindDifferences(Report?.Traits ?? new(), _view.Observation.Cluster);
+        var left = string.Join("; ", Report?.Unsaved is { } unsaved ? differences.Prepend(unsaved) : differences);
+        result += left == "" ? "" : ReleasedWords.LeftToDo + left;
+        return record with
+        {
+            Stage = FollowStage.Cleaning,
+            Result = $"promoted at {_view.Observation.At:yyyy-MM-dd HH:mm:ss} UTC: {result}",
+            WasForced = isForced,
+            SourceToken = Report?.Token,
+            Former = Report?.Former,
+            IsHandedOver = false,
+            IsUnchanged = false,
+        };
+    }
+}

@@ -1,0 +1,169 @@
+using Slotwise.Data.Tests;
+using Slotwise.EndToEnd.Clusters;
+using Slotwise.Redis;
+
+namespace Slotwise.EndToEnd.Backups;
+
+/// <summary>
+/// The remedies that a recovery prints, as printed. <see cref="WorstDayTests"/> and <see cref="RestoreInPlaceTests"/>
+/// have those that need no history.
+/// </summary>
+public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kubernetes)
+{
+    const string Archived = $"backup: {{store: {Claim}, continuous: {{enabled: true}} }}";
+
+    [Fact]
+    public async Task A_refused_time_a_full_scratch_disk_renewed_sessions_and_a_late_approval_lead_to_the_keys()
+    {
+        var cluster = await StartAsync("remedies", shards: 2);
+        var restore = $"slotwise restore orders -n {cluster.Namespace} --mode Exact";
+        await SendAsync(cluster, "SET", "price", "10");
+        await SendAsync(cluster, "SET", "session:1", "old", "EX", "20");
+        var good = await AwaitSecondAsync();
+        await SendAsync(cluster, "SET", "price", "1");
+        await SendAsync(cluster, "SET", "session:1", "new", "EX", "9000");
+
+        var nearest = Find(@"can be restored, (\S+Z)", await TypeAsync($"{restore} --time 2020-01-01T00:00:00Z", 1));
+        Assert.Contains(
+            "with 0 keys", await TypeAsync($"slotwise backup verify orders -n {cluster.Namespace} --time {nearest}"));
+
+        await UseScratchAsync(cluster, "small", "8Mi", "sized");
+        var size = Find(
+            @"needs up to ([\d.]+) MiB.*set spec.from.job.scratch", await TypeAsync($"{restore} --time {good}", 1));
+        await UseScratchAsync(cluster, "large", $"{(int)double.Parse(size, null) + 16}Mi", "sized");
+        var preview = await TypeAsync($"{restore} --time {good} --dry-run");
+        var option = Find(@"1 of the deleted keys are alive .* with (--\S+)", preview);
+        var waiting = await TypeAsync($"{restore} --time {good} {option} 'session:*'", exitCode: 1);
+        await EventuallyAsync("the Job has gone", async () => await ListJobsAsync(cluster) is "" ? null : "it runs");
+
+        await TypeAsync(Find(@"run (kubectl annotate .*=yes-\w+)", waiting));
+        var log = await TypeAsync($"""
+            until kubectl logs -f -n {cluster.Namespace} job/orders-slotwise-inplace -c slotwise; do sleep 0.5; done
+            kubectl wait -n {cluster.Namespace} redisrestore/{Find(@"redisrestore (\S+)", waiting)} \
+                --for=condition=Ready --timeout=2m
+            """);
+
+        Assert.Contains("Restored: restored 1 key", log);
+        Assert.DoesNotContain("replaying", log);
+        Assert.Equal("10", await SendAsync(cluster, "GET", "price"));
+        Assert.Equal("new", await SendAsync(cluster, "GET", "session:1"));
+    }
+
+    [Fact]
+    public async Task A_replaced_key_and_a_deleted_base_say_what_to_do()
+    {
+        var ns = await CreateNamespaceAsync("bad-history");
+        using var server = new StoreServer("rclone", $"{Kubernetes.OwnAddress()}");
+        var store = await RestoreJobTests.ConnectAsync(ns, server);
+        var cluster = ns.Cluster("orders");
+        await cluster.ApplyAsync(1, 0, $"backup: {{store: {store}, continuous: {{enabled: true}} }}");
+        await cluster.WaitForConditionAsync("Archiving", "Archiving");
+        await SendAsync(cluster, "SET", "price", "10");
+        var before = await AwaitSecondAsync();
+        await SendAsync(cluster, "DEL", "price");
+        await ns.KubectlAsync("create", "secret", "generic", "second", "--from-literal=password=second");
+        await cluster.ChangeAsync("\"backup\": {\"store\": {\"encryptionSecret\": {\"name\": \"second\"}}}");
+
+        var restore = $"slotwise restore orders -n {ns.Name} --time {before}";
+        var option = Find("add (--\\S+) NAME/KEY", await TypeAsync(restore, exitCode: 1));
+        await TypeAsync($"{restore} {option} store/password");
+        Assert.Equal("10", await SendAsync(cluster, "GET", "price"));
+
+        await ns.KubectlAsync("rollout", "status", "deployment/orders-slotwise-archiver", "--timeout=2m");
+        await ns.KubectlAsync(
+            "annotate", "rdc/orders", $"slotwise.dev/bases-after={HistoryTime.Format(DateTimeOffset.UtcNow)}");
+        await cluster.WaitForConditionAsync("Archiving", "Archiving", "the ordered bases are stored");
+        using var files = server.Open(prefix: "$(HOME) x");
+        files.List("_history.", default).Where(file => file.Name.Contains(".base-")).ToList()
+            .ForEach(file => files.Delete(file.Name, default));
+
+        await cluster.WaitForConditionAsync("Archiving", "FilesMissing");
+        var doctor = await Kubernetes.SlotwiseAsync("doctor", "orders", "-n", ns.Name);
+        await AwaitSecondAsync();
+        var listed = await TypeAsync(
+            Find($"(slotwise backup list orders -n {ns.Name}) shows what can still", doctor.Output));
+        var first = Find(@"range (\S+Z) to", listed);
+        Assert.True(string.CompareOrdinal(first, before) > 0, listed);
+        Assert.Contains("with 1 key", await TypeAsync($"slotwise backup verify orders -n {ns.Name} --time {first}"));
+    }
+
+    [Fact]
+    public async Task A_recovery_from_an_older_backup_leads_to_the_history_also_after_clients_have_written()
+    {
+        var cluster = await StartAsync("newer", shards: 1);
+        await cluster.WriteKeysAsync(60);
+        await BackUpAsync(cluster, "older");
+        await cluster.WriteKeysAsync(100);
+        await AwaitSecondAsync();
+        await cluster.DeleteAsync();
+
+        await RecoverAsync("id: latest", keys: 60);
+        await RunRemedyAsync("with (time: latest) in place of the id");
+        await RecoverAsync("time: latest", keys: 100);
+        Assert.DoesNotContain("SpecWarning", (await cluster.ConditionsAsync()).Keys);
+
+        await cluster.WriteKeysAsync(120);
+        await AwaitSecondAsync();
+        await cluster.DeleteAsync();
+        await RecoverAsync("id: latest", keys: 60);
+        await SendAsync(cluster, "SET", "written", "since");
+        var id = await RunRemedyAsync(@"\(the id ([\w-]+)");
+        await RecoverAsync($"id: {id}", keys: 120);
+        Assert.Contains("with 120 keys", await TypeAsync($"slotwise backup verify orders {id} -n {cluster.Namespace}"));
+
+        async Task RecoverAsync(string source, int keys)
+        {
+            await cluster.ApplyAsync(1, 0, Archived, $"restoreFrom: {{store: {Claim}, {source}}}");
+            await cluster.WaitForConditionAsync("Restored", "Restored");
+            await cluster.WaitForConditionAsync("Archiving", "Archiving");
+            Assert.Equal(keys, await cluster.CountKeysAsync());
+        }
+
+        async Task<string> RunRemedyAsync(string pattern)
+        {
+            await cluster.WaitForConditionAsync("SpecWarning", "NewerHistory");
+            var message = (await cluster.ConditionsAsync())["SpecWarning"].Message;
+            await TypeAsync(Find("run (kubectl .*?), and", message));
+            return Find(pattern, message);
+        }
+    }
+
+    [Fact]
+    public async Task Half_a_restore_is_served_after_the_printed_acceptance()
+    {
+        var cluster = await StartAsync("accepted", shards: 1);
+        await SendAsync(cluster, "SET", "price", "10");
+        await TypeAsync($"slotwise restore orders -n {cluster.Namespace} --time {await AwaitSecondAsync()}");
+
+        // As if the shard had come back from a file of the middle of a restore. An annotation has the operator look.
+        await SendAsync(cluster, "FUNCTION", "LOAD", HalfMark.Write.ArgumentText(3));
+        await Kubernetes.KubectlAsync(
+            "annotate", "rdc/orders", "-n", cluster.Namespace, "slotwise.dev/accept-half-restore=x");
+        await cluster.WaitForConditionAsync("Restoring", "HalfRestored");
+        await TypeAsync(
+            Find(@"run (kubectl annotate .*=yes-\w+)", (await cluster.ConditionsAsync())["Restoring"].Message));
+
+        await EventuallyAsync(
+            "clients read", async () => await SendAsync(cluster, "GET", "price") is "10" ? null : "no");
+    }
+
+    static async Task UseScratchAsync(TestCluster cluster, string claim, string size, string kind)
+    {
+        await CreateClaimAsync(cluster, size, kind, claim);
+        await cluster.ChangeAsync($$"""
+            "backup": {"job": {"scratch": {"size": "{{size}}", "claimName": "{{claim}}"} } }
+            """);
+    }
+
+    async Task<string> ListJobsAsync(TestCluster cluster) =>
+        (await Kubernetes.KubectlAsync("get", "jobs", "-n", cluster.Namespace, "-o", "name")).Trim();
+
+    async Task<TestCluster> StartAsync(string name, int shards)
+    {
+        var cluster = (await CreateNamespaceAsync(name)).Cluster("orders");
+        await CreateClaimAsync(cluster);
+        await cluster.ApplyAsync(shards, 0, Archived);
+        await cluster.WaitForConditionAsync("Archiving", "Archiving");
+        return cluster;
+    }
+}
