@@ -18,12 +18,13 @@ public sealed partial class RunWorld
 
     /// <summary>
     /// All mistakes are corrected by now. So a value that is still blamed was on trial when a fault hit its server, and
-    /// the user does what the condition says.
+    /// the user does what the condition says, once the status is about the corrected spec.
     /// </summary>
     void TryBlamedValuesAgain()
     {
         var map = Kubernetes.Caches.ConfigMaps.Get(Key with { Name = ClusterNames.ConfigMap(Key.Name) });
-        if (TrialNotes.Of(map).Trials.Any(trial => trial.Failure is { RefusedBy: null }))
+        if (Cluster?.Status?.ObservedGeneration == Cluster?.Metadata.Generation
+            && TrialNotes.Of(map).Trials.Any(trial => trial.Failure is { RefusedBy: null }))
         {
             var notes = new JsonObject { [TrialNotes.Annotation.Name] = null };
             var patch = new JsonObject { ["metadata"] = new JsonObject { ["annotations"] = notes } };
