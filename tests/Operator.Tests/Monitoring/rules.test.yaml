@@ -330,7 +330,7 @@ tests:
     interval: 1m
     input_series:
       - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="Archiving"}
-        values: 0x40
+        values: 0+0x40
       - series: slotwise_cluster_archive_lag_seconds{namespace="shop", rediscluster="orders"}
         values: 4x15 100+60x25
     alert_rule_test:
