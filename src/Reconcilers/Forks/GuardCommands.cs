@@ -55,6 +55,14 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         await SendAsync(kills is [] ? [new("CLIENT", "KILL", "TYPE", "replica")] : kills);
     }
 
+    /// <summary>Asks the server's pod to end the running fork, which has this number.</summary>
+    public async Task EndForkAsync(long fork)
+    {
+        var question = ServerCommands.ConfigGet(VolumeReport.Directive);
+        var title = question.Read((await SendAsync([question]))[0])[VolumeReport.Directive];
+        await SendAsync([ServerCommands.ConfigSet(VolumeReport.Directive, FileForks.WithRequest(title, fork))]);
+    }
+
     public async Task DropStrandedClientsAsync(TimeSpan silence)
     {
         try

@@ -31,6 +31,12 @@ static class GuardWords
         $"{server.Pod} gave up a copy of its keys, as even slowed writes would have exhausted its memory: "
         + Remedy(server));
 
+    public static SlowedShard OfStopped(int shard, ServerTrack server) => new(
+        shard,
+        SlowCause.Stopped,
+        $"writes to shard {shard} were stopped for a fork of {server.Pod} that could not be given up, as even slowed "
+        + $"writes would have exhausted its memory: {Remedy(server)}");
+
     public static SlowedShard OfDelayed(int shard, ServerTrack master, TimeSpan delay) => new(
         shard,
         SlowCause.CopiesDelayed,

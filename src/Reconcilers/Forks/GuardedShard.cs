@@ -6,20 +6,20 @@ namespace Slotwise.Reconcilers.Forks;
 /// <summary>The little that the guard keeps of a shard from the last pass.</summary>
 /// <param name="AppendsOnly">Whether servers keep an append-only file.</param>
 /// <param name="Login">The operator's.</param>
-/// <param name="Servers">The pods that have an address, each with its memory limit.</param>
+/// <param name="Servers">The pods that have an address.</param>
 /// <param name="BufferLimit">The bytes of writes at which the master drops a replica; null for no limit.</param>
 /// <param name="AwaitsReplica">Whether a replica is missing or not in sync.</param>
 sealed record GuardedShard(
     bool AppendsOnly,
     RedisCredentials Login,
-    IReadOnlyList<(ServerReference Server, long? Limit)> Servers,
+    IReadOnlyList<GuardedServer> Servers,
     long? BufferLimit,
     bool AwaitsReplica)
 {
     /// <summary>A smaller master is copied before any buffer can fill.</summary>
     const long LeastMemory = 8 << 20;
 
-    /// <summary>Null if nothing in the shard can run out: it has no memory limit, and no copy is due.</summary>
+    /// <summary>Null if the shard has no memory limit, no copy is due, and no client can be stranded.</summary>
     public static GuardedShard? Of(ClusterView view, int shard)
     {
         if (view.Spec.Paused || Credentials.ForOperator(view.Observation.CredentialsSecret) is not { } login)
@@ -32,7 +32,8 @@ sealed record GuardedShard(
         var awaitsReplica = view.Spec.ReplicasPerShard > members.Count(member =>
             !member.Pod.IsTerminating && NodeHealth.IsInSyncWithItsShard(view, member));
         var isCopyDue = awaitsReplica && members.Exists(member => member.Server.Info.UsedMemory >= LeastMemory);
-        if (!isCopyDue && pods.TrueForAll(pod => ForkRoom.LimitOf(pod) is null))
+        var mayStrand = members.Exists(member => StrandedClients.IsAffected(member.Server.Info));
+        if (!isCopyDue && !mayStrand && pods.TrueForAll(pod => ForkRoom.LimitOf(pod) is null))
         {
             return null;
         }
@@ -41,7 +42,7 @@ sealed record GuardedShard(
         return new GuardedShard(
             RedisConfig.IsAppendOnly(view.Spec),
             login,
-            [.. pods.Select(pod => (pod.Reference!, ForkRoom.LimitOf(pod)))],
+            [.. pods.Select(pod => GuardedServer.Of(view, pod))],
             ReadBufferLimit(limits?.GetValueOrDefault(OutputBufferLimits.Directive)),
             awaitsReplica);
     }

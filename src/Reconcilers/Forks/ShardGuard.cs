@@ -16,10 +16,14 @@ sealed class ShardGuard(
     /// <summary>Forks for append-only files come every few seconds, and the condition must not come and go.</summary>
     static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(1);
 
-    /// <summary>For a fork that no command can end. After that it is taken to hang, and writes go on slowly.</summary>
+    /// <summary>For a fork that cannot be given up. After that it is taken to hang, and writes go on slowly.</summary>
     static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(30);
 
     static readonly TimeSpan ForkEndsWithin = TimeSpan.FromSeconds(2);
+
+    /// <summary>A pod that has not obeyed by then cannot, perhaps for set-proc-title.</summary>
+    static readonly TimeSpan PodObeysWithin = ShardPace.Cycle * 1.5;
+
     static readonly TimeSpan ReplicaAnswersWithin = TimeSpan.FromMilliseconds(20);
 
     readonly long _started = time.GetTimestamp();
@@ -33,6 +37,7 @@ sealed class ShardGuard(
     TimeSpan _pausedUntil;
     TimeSpan _troubledAt;
     TimeSpan? _heldSince;
+    TimeSpan _heldAt;
     TimeSpan _delay;
 
     /// <summary>Why writes were slowed or a copy given up within the last minute; null if they were not.</summary>
@@ -147,7 +152,7 @@ sealed class ShardGuard(
         var gone = _servers.Keys.Except(shard.Servers.Select(one => one.Server.PodUid)).ToList();
         gone.ForEach(uid => _servers.Remove(uid));
         _master = _master is not null && _servers.ContainsValue(_master) ? _master : null;
-        foreach (var (server, limit) in shard.Servers)
+        foreach (var (server, limit, _, _) in shard.Servers)
         {
             var watched = _servers.GetValueOrDefault(server.PodUid) ?? new Watched(server.Pod);
             _servers[server.PodUid] = watched;
@@ -195,40 +200,67 @@ sealed class ShardGuard(
 
     async Task ActAsync(GuardedShard shard, Watched master)
     {
-        var exhausted = _pace.Budgets.FirstOrDefault(budget => budget.IsExhausted)?.Server;
-        var isEnding = exhausted is null || await TryGiveUpAsync(shard, exhausted);
+        var exhausted = _pace.Budgets.Where(budget => budget.IsExhausted).Select(budget => budget.Server);
+        ServerTrack? holding = null;
+        foreach (var server in exhausted)
+        {
+            holding = await TryGiveUpAsync(shard, server) ? holding : server;
+        }
 
-        // A new replica forks while it catches up, so the estimate is at its worst, and the master is not in danger.
-        var isGuess = exhausted is { Info.IsReplica: true, MeasuredCost: null };
-        _heldSince = isEnding || isGuess ? null : _heldSince ?? Now;
+        _heldSince = holding is null ? null : _heldSince ?? Now;
         await DelayCopiesAsync(shard, master);
-        if (_pace.Share < 1)
+        if (holding is not null && _delay == TimeSpan.Zero)
+        {
+            _heldAt = Now;
+            Report(Trouble?.Cause == SlowCause.Stopped ? Trouble : GuardWords.OfStopped(index, holding));
+        }
+        else if (_pace.Share < 1)
         {
             // The first cause stands for as long as it holds, so that the status is written once.
-            var isOver = Trouble is null || (Trouble.Cause == SlowCause.CopyGivenUp && _pace.Copies.Failures == 0);
+            var isOver = Trouble is null
+                || (Trouble.Cause == SlowCause.CopyGivenUp && _pace.Copies.Failures == 0)
+                || (Trouble.Cause == SlowCause.Stopped && Now - _heldAt > ReportedFor);
             Report(isOver ? GuardWords.OfSlowed(index, _pace.Budgets[0]) : Trouble);
         }
     }
 
-    /// <summary>False for a fork that no command ends, such as the rewrite of an append-only file.</summary>
+    /// <summary>False if writes must stop, as the fork goes on.</summary>
     async Task<bool> TryGiveUpAsync(GuardedShard shard, ServerTrack forking)
     {
-        var (server, info) = (_servers.Values.First(one => one.Track == forking), forking.Info);
-        if (server.GivenUp is var (fork, at) && fork == info.Number("total_forks"))
+        var (uid, server) = _servers.First(one => one.Value.Track == forking);
+        var (info, commands) = (forking.Info, server.Commands);
+        var fork = info.Number("total_forks");
+        if (server.GivenUp is var (given, endsBy) && given == fork)
         {
-            return Now - at < ForkEndsWithin;
+            return forking.AnsweredAt < endsBy;
         }
 
-        if (!info.IsForkingForSlots && !(info.IsSaving && info.Replicas.Any(reader => reader.State != "online")))
+        if (info.IsForkingForSlots || (info.IsSaving && info.Replicas.Any(reader => reader.State != "online")))
+        {
+            // The delay comes first, as a replica asks again at once.
+            _pace.Copies.NoteGivenUp(Now, isOfMaster: info.IsMaster);
+            await DelayCopiesAsync(shard, _master!);
+            await (info.IsForkingForSlots ? commands.CancelMoveAsync() : commands.DropCopiesAsync(info));
+            server.GivenUp = (fork, Now + ForkEndsWithin);
+        }
+        else if (forking is { Info.IsReplica: true, MeasuredCost: null })
+        {
+            // A new replica forks while it catches up, so the estimate is at its worst. The master is not in danger.
+            return true;
+        }
+        else if (shard.Servers.First(one => one.Server.PodUid == uid) is { EndsForks: true } pod
+            && server.Files.TryPutOff(forking, pod.Volume))
+        {
+            _pace.Copies.NoteGivenUp(Now, isOfMaster: false);
+            await commands.EndForkAsync(fork);
+            server.GivenUp = (fork, Now + PodObeysWithin);
+        }
+        else
         {
             return false;
         }
 
-        // The delay comes first, as a replica asks again at once.
-        _pace.Copies.NoteGivenUp(Now, isOfMaster: info.IsMaster);
-        await DelayCopiesAsync(shard, _master!);
-        await (info.IsForkingForSlots ? server.Commands.CancelMoveAsync() : server.Commands.DropCopiesAsync(info));
-        (server.GivenUp, GivenUp) = ((info.Number("total_forks"), Now), GivenUp + 1);
+        GivenUp++;
         if (_delay == TimeSpan.Zero)
         {
             Report(GuardWords.OfGivenUp(index, forking));
@@ -276,7 +308,9 @@ sealed class ShardGuard(
 
         public Task<Answer?> Asking { get; set; } = NoQuestion;
 
-        public (long Fork, TimeSpan At)? GivenUp { get; set; }
+        public FileForks Files { get; } = new();
+
+        public (long Fork, TimeSpan EndsBy)? GivenUp { get; set; }
 
         /// <summary>The track, with the answer that has come meanwhile.</summary>
         public ServerTrack Take()

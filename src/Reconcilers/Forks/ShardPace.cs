@@ -107,7 +107,7 @@ public sealed class ShardPace
             : 1;
     }
 
-    static Budget? OfFork(ServerTrack server, ServerTrack master, double cost)
+    Budget? OfFork(ServerTrack server, ServerTrack master, double cost)
     {
         if (server is not { ForkedWith: { } resident, Limit: { } limit })
         {
@@ -122,11 +122,14 @@ public sealed class ShardPace
             return null;
         }
 
-        // A fork beside no writes endangers nothing, however small its room is.
-        var likely = growth + server.EstimateCopied(server.MeasuredCost ?? Math.Min(cost, UsualCost));
+        // The writes that wait for the present pause will get through all at once.
+        var likelyCost = server.MeasuredCost ?? Math.Min(cost, UsualCost);
+        var waiting = Share <= LeastShare ? RateOf(master, likelyCost) * Cycle.TotalSeconds : 0;
+        var likely = growth + server.EstimateCopied(likelyCost) + waiting;
         var spent = growth + server.EstimateCopied(cost);
         return new(BudgetKind.Fork, server, room, spent, RateOf(master, cost), TimeLeft(server))
         {
+            // A fork beside no writes endangers nothing, however small its room is.
             IsExhausted = likely >= room && server.ForkWork >= 1 << 20,
         };
     }

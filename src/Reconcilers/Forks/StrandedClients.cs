@@ -19,6 +19,8 @@ public sealed class StrandedClients
     TimeSpan _sweptAt;
     TimeSpan _hurryUntil;
 
+    public static bool IsAffected(RedisInfo server) => server.ValkeyVersion is ['9', '.', '0' or '1', '.', ..];
+
     /// <summary>The ids of the clients in a CLIENT LIST that are not blocked, and whose input lies unread.</summary>
     public static IEnumerable<string> In(string list, TimeSpan silence) =>
         from line in list.Split('\n')
@@ -34,7 +36,7 @@ public sealed class StrandedClients
     public TimeSpan? TryBeginSweep(TimeSpan now, RedisInfo master)
     {
         var (every, silence) = _sweptAt < _hurryUntil ? (SweepAfterPauses, ShortSilence) : (RoutineSweep, LongSilence);
-        if (master.ValkeyVersion is not ['9', '.', '0' or '1', '.', ..] || now - _sweptAt < every)
+        if (!IsAffected(master) || now - _sweptAt < every)
         {
             return null;
         }

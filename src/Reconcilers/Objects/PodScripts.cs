@@ -6,6 +6,9 @@ namespace Slotwise.Reconcilers.Objects;
 /// <param name="files">The text of each script, by its name.</param>
 public sealed class PodScripts(SortedDictionary<string, string> files)
 {
+    /// <summary>In a server's title, this asks the watch of start.sh to end the running fork.</summary>
+    public const string EndFork = "end-fork-";
+
     public IReadOnlyDictionary<string, string> Files => files;
 
     public string Hash { get; } = ContentHash.Of(
@@ -30,6 +33,10 @@ public sealed class PodScripts(SortedDictionary<string, string> files)
     /// <summary>Whether the probe gives new roots to a server whose certificate has ended.</summary>
     public bool KnowNewRoots =>
         files.GetValueOrDefault(ConfigMaps.ProbeScript, "").Contains("trust_new_roots", StringComparison.Ordinal);
+
+    /// <summary>Whether start.sh obeys <see cref="EndFork"/>.</summary>
+    public bool KnowEndFork { get; } =
+        files.GetValueOrDefault(ConfigMaps.StartScript, "").Contains(EndFork, StringComparison.Ordinal);
 
     public PodScripts With(string script, string text) => new(new(files, StringComparer.Ordinal) { [script] = text });
 }

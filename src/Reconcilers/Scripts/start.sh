@@ -178,9 +178,17 @@ find_fork() {
     done
 }
 
+# True if the server's title has a request of the operator that $fork has not inherited (FileForks.cs).
+is_fork_given_up() {
+    read -r request < /proc/$$/cmdline
+    case $request in *end-fork-*) request=${request#*end-fork-} ;; *) return 1 ;; esac
+    read -r inherited < "/proc/$fork/cmdline"
+    case $inherited in '' | *"end-fork-${request%%.*}."*) return 1 ;; esac
+}
+
 # Ends a fork before the kernel kills the whole container for it (law 22). The operator slows writes so that this never
 # happens, but no operator may be running. The reserve is that of ForkMemory.cs. A server takes SIGUSR1 for no error,
-# and forks again later. Each look costs a process, so looks are frequent only while a fork is near the limit.
+# and forks again later. Each look costs a process, so looks are frequent only while a fork may exhaust the room.
 guard_memory() {
     set +e
     alone=0
@@ -193,8 +201,9 @@ guard_memory() {
             # Clients at full speed copy some 500 MB a second.
             rest=$(((ceiling - used) / 500000)) least=${fork:+10}
             [ "$rest" -ge "${least:=250}" ] || rest=$least
+            [ "$rest" -le 100 ] || [ -z "$fork" ] || rest=100
         fi
-        if [ -n "$fork" ] && [ "$used" -ge "$ceiling" ] && kill -USR1 "$fork"; then
+        if [ -n "$fork" ] && { [ "$used" -ge "$ceiling" ] || is_fork_given_up; } && kill -USR1 "$fork"; then
             echo "memory: ended the server's fork, as the container uses $used of $limit bytes" >> /proc/$$/fd/1
         fi
         rest=$((rest + 1000))

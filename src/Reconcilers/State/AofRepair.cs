@@ -1,13 +1,15 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The note on a pod whose server had a full volume: <c>PROCESS [TIME [REFUSALS REWRITES]]</c>. A server that could
-/// write only a part of its commands leaves zeros in its append-only file. It runs on, but never reads past them again.
+/// The note on a pod whose server had a full volume: <c>PROCESS [TIME [REFUSALS REWRITES BASE]]</c>. A server that
+/// could write only a part of its commands leaves zeros in its append-only file. It runs on, but never reads past them
+/// again.
 /// </summary>
 /// <param name="Process">The run id. A later process has read the file, so the note says nothing about it.</param>
 /// <param name="AskedAt">When a rewrite was last asked for.</param>
 /// <param name="Counts">The server's counts at that time; null if the volume has been full since.</param>
-public sealed record AofRepair(string Process, DateTimeOffset? AskedAt, (long Refusals, long Rewrites)? Counts)
+public sealed record AofRepair(
+    string Process, DateTimeOffset? AskedAt, (long Refusals, long Rewrites, long BaseSize)? Counts)
 {
     public static readonly Annotation<AofRepair> Annotation =
         new("slotwise.dev/aof-repair", Carrier.Pod, Lasts.WithObject, Codecs.Of(Parse));
@@ -17,7 +19,8 @@ public sealed record AofRepair(string Process, DateTimeOffset? AskedAt, (long Re
 
     /// <summary>
     /// Whether the volume was full, and no rewrite that began later has succeeded. The count of refused commands also
-    /// tells of a volume that was full only between two passes, or under an earlier release.
+    /// tells of a volume that was full only between two passes, or under an earlier release. A rewrite that was ended
+    /// for memory reports no error, and shows only in a base that has not changed.
     /// </summary>
     public static bool IsDue(ClusterView view, Member member)
     {
@@ -30,8 +33,9 @@ public sealed record AofRepair(string Process, DateTimeOffset? AskedAt, (long Re
         return member.Server.Volume == VolumeLevel.Full || Of(member) switch
         {
             null => info.DiskRefusals > 0,
-            { Counts: var (refusals, rewrites) } => info.DiskRefusals != refusals
+            { Counts: var (refusals, rewrites, baseSize) } => info.DiskRefusals != refusals
                 || info.AofRewrites <= rewrites
+                || (info.AofBaseSize == baseSize && info.AofSize > baseSize)
                 || info.IsAofBehind
                 || !info.IsAofRewriteOk,
             _ => true,
@@ -40,15 +44,18 @@ public sealed record AofRepair(string Process, DateTimeOffset? AskedAt, (long Re
 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Process} {AskedAt?.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'} {Counts?.Refusals} {Counts?.Rewrites}").TrimEnd();
+        $"{Process} {AskedAt?.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'} "
+        + $"{Counts?.Refusals} {Counts?.Rewrites} {Counts?.BaseSize}").TrimEnd();
 
     static AofRepair? Parse(string text) => text.Split(' ') switch
     {
         [var process] => new(process, null, null),
         [var process, var time] => new(process, ParseTime(time), null),
-        [var process, var time, var first, var second]
-            when long.TryParse(first, out var refusals) && long.TryParse(second, out var rewrites) =>
-            new(process, ParseTime(time), (refusals, rewrites)),
+        [var process, var time, var first, var second, var third]
+            when long.TryParse(first, out var refusals)
+                && long.TryParse(second, out var rewrites)
+                && long.TryParse(third, out var baseSize) =>
+            new(process, ParseTime(time), (refusals, rewrites, baseSize)),
         _ => null,
     };
 

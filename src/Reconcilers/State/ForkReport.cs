@@ -22,6 +22,7 @@ public enum SlowCause
     Fork,
     Buffer,
     CopyGivenUp,
+    Stopped,
 
     /// <summary>The guard has raised <see cref="CopyHold.Delay"/> on the master, and still needs that.</summary>
     CopiesDelayed,

@@ -222,6 +222,7 @@ public static class Conditions
             null => [],
             SlowCause.Fork => [new(WritesSlowed, true, "ForkNeedsRoom", message)],
             SlowCause.Buffer => [new(WritesSlowed, true, "BufferNearlyFull", message)],
+            SlowCause.Stopped => [new(WritesSlowed, true, "WritesStopped", message)],
             _ => [new(WritesSlowed, true, "CopyGivenUp", message)],
         };
     }

@@ -56,7 +56,7 @@ public static class RewriteAofs
             return Await(member, $"the last rewrite did not mend that, and is repeated within a minute: see {logs}");
         }
 
-        var repair = new AofRepair(info.RunId, now, (info.DiskRefusals, info.AofRewrites));
+        var repair = new AofRepair(info.RunId, now, (info.DiskRefusals, info.AofRewrites, info.AofBaseSize));
         return Await(member, "it is being rewritten") with
         {
             Steps = [new RewriteAof(member.Reference, ObjectReference.Of(member.Pod.Pod), repair)],

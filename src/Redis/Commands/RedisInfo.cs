@@ -173,6 +173,9 @@ public sealed class RedisInfo
     /// <summary>In bytes, of all its parts.</summary>
     public long AofSize => Number("aof_current_size");
 
+    /// <summary>The size of the append-only file right after its last rewrite that succeeded.</summary>
+    public long AofBaseSize => Number("aof_base_size");
+
     /// <summary>How many commands were refused as the disk could not be written to, from errorstats.</summary>
     public long DiskRefusals =>
         this["errorstat_MISCONF"]?.Split('=', ',') is [_, var text, ..] && long.TryParse(text, out var count)

@@ -88,6 +88,42 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
         Assert.Contains("BufferNearlyFull", shard.Slowed);
     }
 
+    [Theory]
+    [Trait("Needs", "Processors")]
+    [InlineData(Redis7)]
+    [InlineData(Redis8)]
+    public async Task A_rewrite_that_slowed_writes_would_exhaust_is_given_up_and_ends_later(string image)
+    {
+        var shard = await CreateAsync(image, mebibytes: 512, hasVolumes: true);
+        await shard.FillAsync(", auto-aof-rewrite-percentage: 0");
+        var master = await shard.AddressOfAsync(await shard.PodAsync("master"));
+        var before = await shard.AskMasterAsync();
+        (shard.Rate, shard.Pipeline) = (10_000, 500);
+
+        // The fork would take five minutes, and 2,000 writes get through after each pause.
+        await shard.Cluster.AskAsync(master, "CONFIG", "SET", "rdb-key-save-delay", "1000");
+        await shard.UnderWritesAsync($"{image}: slow rewrite", async () =>
+        {
+            await RewriteAsync();
+            await shard.Cluster.WaitForConditionAsync("WritesSlowed", "CopyGivenUp");
+        });
+
+        Assert.DoesNotContain("WritesStopped", shard.Slowed);
+        Assert.Equal(before.AofBaseSize, (await shard.AskMasterAsync()).AofBaseSize);
+
+        // The request is still in the server's title.
+        await shard.Cluster.AskAsync(master, "CONFIG", "SET", "rdb-key-save-delay", "0");
+        await RewriteAsync();
+        Assert.True((await shard.AskMasterAsync()).AofBaseSize > before.AofBaseSize, "the next rewrite was ended too");
+
+        async Task RewriteAsync()
+        {
+            await shard.Cluster.AskAsync(master, "BGREWRITEAOF");
+            await EventuallyAsync("the fork ends", async () =>
+                RedisInfo.Parse(await shard.Cluster.AskAsync(master, "INFO")).HasFork ? "it runs" : null);
+        }
+    }
+
     [Fact]
     [Trait("Needs", "Processors")]
     public async Task An_operator_that_dies_leaves_no_pause_and_the_pod_ends_its_fork_by_itself()
@@ -128,7 +164,7 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
     public async Task Neither_does_a_pipeline_that_the_pause_of_a_backup_or_a_handover_strands()
     {
         var shard = await CreateAsync(Valkey, mebibytes: 256);
-        await shard.Cluster.ApplyAsync(1, 0, "resources: {limits: {memory: 256Mi} }");
+        await shard.Cluster.ApplyAsync(1, 0);
         await shard.Cluster.WaitUntilReadyAsync();
         var master = await shard.AddressOfAsync(await shard.PodAsync("master"));
         using var client = new TcpClient(master, 6379) { NoDelay = true, ReceiveTimeout = 60_000 };

@@ -22,6 +22,11 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
     /// <summary>Writes a second; null for as many as the machine gives.</summary>
     public int? Rate { get; set; }
 
+    public int Pipeline
+    {
+        set => _writer.Pipeline = value;
+    }
+
     /// <summary>The reasons that the condition WritesSlowed has had.</summary>
     public ICollection<string> Slowed => _slowed.Keys;
 

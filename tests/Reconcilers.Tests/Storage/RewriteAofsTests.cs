@@ -18,7 +18,7 @@ public sealed class RewriteAofsTests
     const string Begun = "aof_rewrites:3";
 
     static readonly AofRepair WasFull = new("process", AskedAt: null, Counts: null);
-    static readonly AofRepair JustAsked = new("process", Given.Now.AddSeconds(-5), (7, 2));
+    static readonly AofRepair JustAsked = new("process", Given.Now.AddSeconds(-5), (7, 2, 500));
     static readonly AofRepair Asked = JustAsked with { AskedAt = Given.Now.AddMinutes(-2) };
 
     static readonly RuleTable Table = new(RewriteAofs.Plan)
@@ -47,6 +47,13 @@ public sealed class RewriteAofsTests
         { "it has succeeded", Says(JustAsked, Refused, Begun) },
         { "it has just failed", Says(JustAsked, Refused, Begun, "aof_last_bgrewrite_status:err"), Waits },
         { "it failed a while ago", Says(Asked, Refused, Begun, "aof_last_bgrewrite_status:err"), Rewrite, Waits },
+        {
+            "it was ended for memory, which is no error",
+            Says(Asked, Refused, Begun, "aof_base_size:500", "aof_current_size:900"),
+            Rewrite,
+            Waits
+        },
+        { "it gave a file of the same size", Says(Asked, Refused, Begun, "aof_base_size:500", "aof_current_size:500") },
         { "the command never arrived", Says(Asked, Refused, "aof_rewrites:2"), Rewrite, Waits },
         { "the volume was full once more", Says(Asked, "errorstat_MISCONF:count=9", Begun), Rewrite, Waits },
     };
