@@ -127,6 +127,30 @@ public sealed class ArchiverTests
     }
 
     [Fact]
+    public void Bad_bases_and_commands_that_cannot_be_replayed_reach_the_condition_and_the_doctor()
+    {
+        var good = Behind(2).Answer!.Report!;
+        (ArchiveReport Report, string Verdict, string Words)[] cases =
+        [
+            (good with { FailingBases = "no room to fork" }, "False BasesFailing", "no room to fork"),
+            (good with { OldestBaseAt = Given.Now.AddHours(-55) }, "False BasesFailing", "no new base since"),
+            (good with { UnreplayableCommands = "TS.INCRBY" }, "True UnreplayableCommands", "TS.INCRBY"),
+        ];
+
+        Assert.All(cases, one =>
+        {
+            var sent = System.Text.Encoding.UTF8.GetBytes(one.Report.ToJson());
+            var view = ViewOf(Silent with { Answer = new(ArchiveReport.Parse(sent)) });
+            var archiving = StatusOf(view).Conditions.Single(condition => condition.Type == "Archiving");
+            Assert.Equal(one.Verdict, $"{archiving.Status} {archiving.Reason}");
+            Assert.Contains(one.Words, archiving.Message);
+            var finding = Checks.Run(new Examination(view))
+                .Single(found => found is { Check: "archive", Urgency: Urgency.Warning });
+            Assert.Contains(one.Words, finding.Problem + finding.Remedy);
+        });
+    }
+
+    [Fact]
     public void The_pod_has_enough_memory_no_rights_and_ports_that_meshes_leave_alone()
     {
         var small = new V1ResourceRequirements { Limits = new Dictionary<string, Quantity> { ["memory"] = "64Mi" } };
