@@ -3,6 +3,7 @@ using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Following;
 using Slotwise.EndToEnd.Ledger;
 using Slotwise.EndToEnd.Scaling;
+using static Slotwise.EndToEnd.Backups.RecoveryTest;
 
 namespace Slotwise.EndToEnd.Releases;
 
@@ -15,6 +16,7 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
     [InlineData("3e3d0b9", false)]
     [InlineData("6c6a79b", true)]
     [InlineData("f3a98a99", true)]
+    [InlineData("7130f71f", true)]
     public async Task No_client_notices_the_upgrade_or_the_way_back(string commit, bool hasEverything)
     {
         var release = await StartEmptyAsync("upgrade");
@@ -61,6 +63,46 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
             var images = await release.Namespace.KubectlAsync("get", "deployments", "-o=jsonpath={..image}");
             Assert.All(images.Split(' '), one => Assert.StartsWith(image, one));
             Assert.Equal(containers, await ReadContainersAsync());
+        }
+    }
+
+    [Fact]
+    public async Task A_restore_of_7130f71f_is_not_repeated_and_its_history_restores()
+    {
+        var release = await StartEmptyAsync("history");
+        var (ns, chart) = (release.Namespace, $"{Variable("REHEARSAL")}/7130f71f/charts/slotwise");
+        var cluster = ns.Cluster("orders");
+        await release.RunAsync("install", chart, "--set-string=image.tag=7130f71f");
+        await CreateClaimAsync(cluster);
+        await cluster.ApplyAsync(1, 0, $"backup: {{store: {Claim}, continuous: {{enabled: true}} }}");
+        await cluster.WaitForConditionAsync("Archiving", "Archiving");
+        await cluster.WriteKeysAsync(10);
+        var second = await AwaitSecondAsync();
+        await SendAsync(cluster, "DEL", "key:1");
+        await RestoreAsync("old", "key:1");
+        Assert.Equal("1", await SendAsync(cluster, "DEL", "key:1"));
+        await SendAsync(cluster, "DEL", "key:2");
+        var processes = await cluster.ProcessesAsync();
+
+        var published = $"--set=image.repository={Registry}/slotwise,image.tag=";
+        await release.RunAsync("upgrade", [.. ChartOf(Registry), "--reset-then-reuse-values", published]);
+        await release.WaitForOperatorsAsync(1);
+
+        // A repetition of the older RedisRestore would have its turn first.
+        await RestoreAsync("new", "key:2");
+        Assert.Equal("value:2", await SendAsync(cluster, "GET", "key:2"));
+        Assert.Equal("0", await SendAsync(cluster, "EXISTS", "key:1"));
+        Assert.Equal(processes, await cluster.ProcessesAsync());
+
+        async Task RestoreAsync(string name, string key)
+        {
+            await Kubernetes.ApplyAsync($$"""
+                apiVersion: redis.slotwise.dev/v1beta1
+                kind: RedisRestore
+                metadata: {name: {{name}}, namespace: {{ns.Name}} }
+                spec: {cluster: orders, from: {time: "{{second}}"}, keys: ["{{key}}"]}
+                """);
+            await ns.KubectlAsync("wait", $"redisrestore/{name}", "--for=condition=Ready", "--timeout=2m");
         }
     }
 
