@@ -62,6 +62,9 @@ public sealed record InPlaceTask(string Name, string Run, bool IsExact, string? 
     public IReadOnlyList<string>? Except { get; init; }
 
     public bool? IsDryRun { get; init; }
+
+    /// <summary>Whether the pod's settings are those of the cluster's <c>spec.backup.job</c>.</summary>
+    public bool UsesBackupJob { get; init; }
 }
 
 /// <summary>What retention has to know besides its limits: ids of backups, and the last loss of keys.</summary>
@@ -131,6 +134,15 @@ public sealed record JobReport(string Reason, string Message)
 
     /// <summary>Of a restore: names writes in the store that the restored keys lack.</summary>
     public string? NewerHistory { get; init; }
+
+    /// <summary>Of a restore: whether its id or time was named. The spec may have changed since.</summary>
+    public bool? WasNamed { get; init; }
+
+    /// <summary>Of a restore from a named id or time: names the writes of a later cluster.</summary>
+    public string? SuccessorWrites { get; init; }
+
+    /// <summary>The backup or second that the user may have wanted, by these warnings.</summary>
+    public string? SuggestedId { get; init; }
 
     /// <summary>Of a restore. The cluster's backups and its history get it.</summary>
     public DataOrigin? Origin { get; init; }

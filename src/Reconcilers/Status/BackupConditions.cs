@@ -72,46 +72,10 @@ public static class BackupConditions
     }
 
     /// <summary>Why the cluster may have other keys than its user expects of <c>spec.restoreFrom</c>.</summary>
-    public static Advice? AdviseOnRestore(ClusterView view)
-    {
-        if (view.Spec.RestoreFrom is not { } source || RestoreState.Of(view) is not { WasClosed: false } restore)
-        {
-            return null;
-        }
-
-        var (ns, name) = view.Observation.Key;
-        var claims = view.Spec.Storage is null
-            ? ""
-            : $" && kubectl delete pvc -l {RedisClusterLabels.Cluster}={name} -n {ns}";
-        var password = view.Spec.Auth is { Enabled: true, PasswordSecret: null } ? " (its password changes)" : "";
-        var lacksFiles = source.Backup is not null && view.Observation.Jobs is { } jobs
-            && (jobs.Source is null || JobReport.Of(jobs.Source)?.Backup is null);
-        var remedy = "To keep the present keys, remove spec.restoreFrom. "
-            + "To restore into the running cluster, use slotwise restore. " + (lacksFiles
-            ? $"RedisBackup {source.Backup} has no files, so a restore needs a store and an id"
-            : "To delete them and restore instead, check the backup with slotwise backup verify, then run "
-                + $"kubectl delete rediscluster {name} -n {ns}{claims}, and apply the manifest again{password}");
-        var why = restore.Result?.Reason == "KeysFound" ? "its PVCs held keys already" : "it is not new";
-        var naming = "naming the right id in spec.restoreFrom"
-            + (source.Time is null ? "" : " in place of the time")
-            + (source.StartEmptyIfNoBackup == true ? ", without startEmptyIfNoBackup" : "");
-        return restore.Result switch
-        {
-            // Such a manifest is meant for the next disaster.
-            null or { Reason: JobReport.StartedEmpty or "Cancelled" } when source.StartEmptyIfNoBackup == true => null,
-            not { Reason: JobReport.Restored } =>
-                new("RestoreSkipped", $"the cluster was not restored, as {why}", remedy),
-            { Fuller: { } fuller } when source.Id is null or "latest" =>
-                new("FullerBackup", fuller, $"{remedy}, {naming}"),
-            { NewerHistory: { } newer } when source.Id == "latest" => new(
-                "NewerHistory",
-                newer,
-                $"{remedy}, with time: latest in place of the id. If clients have written since, do so {naming}"),
-            { NewerHistory: { } newer } when source.Time == "latest" =>
-                new("NewerHistory", newer, $"{remedy}, {naming}"),
-            _ => null,
-        };
-    }
+    public static Advice? AdviseOnRestore(ClusterView view) =>
+        view.Spec.RestoreFrom is { } source && RestoreState.Of(view) is { WasClosed: false } restore
+            ? new RecoveryAdvice(view, source, restore.Result).Find()
+            : null;
 
     static Condition? JudgeHolds(ClusterView view)
     {

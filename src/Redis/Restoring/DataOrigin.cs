@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Slotwise.Redis;
 
 /// <summary>
@@ -8,4 +10,9 @@ namespace Slotwise.Redis;
 /// <param name="WrittenAt">The time of the last write that the keys had.</param>
 /// <param name="WasNamed">Whether the user chose it, and so gave up all later writes.</param>
 /// <param name="Writes">The digest of the masters' write counters when the restore ended.</param>
-public sealed record DataOrigin(string Id, DateTimeOffset WrittenAt, bool WasNamed, string Writes);
+public sealed record DataOrigin(string Id, DateTimeOffset WrittenAt, bool WasNamed, string Writes)
+{
+    /// <summary>Whether only some of its keys were restored.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPartial { get; init; }
+}

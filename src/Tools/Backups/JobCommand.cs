@@ -172,16 +172,21 @@ static class JobCommand
             : restore.Chosen.Backup?.Id ?? "the files";
 
         // The operator starts no Job on keys without a mark, and no client can write. So an earlier pod wrote those.
-        return result is not null
-            ? new(
-                JobReport.Restored,
-                $"{found}: {TransferOptions.Describe(result, "restored")}")
-            {
-                Fuller = restore.Chosen.PassedOver.Fuller,
-                NewerHistory = restore.Chosen.PassedOver.Newer,
-                Origin = restore.FindOrigin(task.Namespace, task.Cluster),
-            }
-            : new JobReport(JobReport.Restored, "a pod finished the restore, but its figures and warnings are unknown");
+        if (result is null)
+        {
+            return new(JobReport.Restored, "a pod finished the restore, but its figures and warnings are unknown");
+        }
+
+        var passed = restore.Chosen.PassedOver;
+        var report = new JobReport(JobReport.Restored, $"{found}: {TransferOptions.Describe(result, "restored")}")
+        {
+            Origin = restore.FindOrigin(task.Namespace, task.Cluster),
+            Fuller = passed.Fuller,
+            WasNamed = restore.IsNamed ? true : null,
+        };
+        return restore.IsNamed
+            ? report with { SuccessorWrites = passed.Successor?.Warning, SuggestedId = passed.Successor?.Id }
+            : report with { NewerHistory = passed.Newer, SuggestedId = passed.SuggestedId };
     }
 
     public static RestoreSource SourceOf(JobTask task, IStore store)

@@ -34,13 +34,15 @@ public sealed class RestoreChoiceTests
                 : RestoreChoice.Review(choice.Point with { Keys = chosen.Keys.Count }, request, store.Contents)
                     .PassedOver;
             var later = store.Stored.FindAll(one => one.Keys.WrittenAt > chosen.Keys.WrittenAt);
-            var hasFuller = store.Stored.Except(later)
-                .Any(one => !one.IsSecond && one.Keys.Count > 2 * chosen.Keys.Count);
+
+            // Of a history, only the last second is compared.
+            var hasFuller = store.Stored.Except(later).Any(one => one.Keys.Count > 2 * chosen.Keys.Count
+                && (!one.IsSecond || one == store.Stored.FindLast(last => last.IsSecond && last.Owner == one.Owner)));
             Assert.True(takesSeconds || !chosen.IsSecond, $"seed {seed}: it is no backup");
             Assert.False(chosen.Keys.Writes.Overlaps(store.GivenUp), $"seed {seed}: undone writes are back");
             Assert.False(later.Intersect(wanted).Any(), $"seed {seed}: newer keys are left");
             Assert.True(later is [] || (newer ?? undone) is not null, $"seed {seed}: newer keys are not named");
-            Assert.True(!hasFuller || fuller is not null, $"seed {seed}: a fuller backup is not named");
+            Assert.True(!hasFuller || fuller is not null, $"seed {seed}: fuller keys are not named");
         }
     }
 
@@ -82,6 +84,52 @@ public sealed class RestoreChoiceTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_manifest_of_an_earlier_recovery_names_the_writes_since_and_does_not_give_them_up(bool byTime)
+    {
+        await using var rig = await ArchiveRig.StartAsync("redis 7.0");
+        await rig.Cluster.RunAsync("SET", "month", "January");
+        var backup = await rig.Files.BackUpAsync(rig.Cluster);
+        var archiver = rig.Start();
+        var second = await archiver.AwaitSecondAsync();
+        await rig.Cluster.RunAsync("SET", "month", "damaged");
+        await archiver.AwaitSecondAsync();
+        await archiver.StopAsync();
+        var named = byTime ? rig.Source with { Time = second } : rig.Source with { Id = backup.Id };
+        Assert.Null((await SucceedAsync(rig, named, month: "June")).Successor);
+
+        var warning = (await SucceedAsync(rig, named)).Successor;
+
+        Assert.Equal("January", (await rig.Cluster.RunAsync("GET", "month")).AsText());
+        foreach (var id in new[] { "latest", warning!.Id })
+        {
+            Assert.Null((await SucceedAsync(rig, rig.Source with { Id = id })).Successor);
+            Assert.Equal("June", (await rig.Cluster.RunAsync("GET", "month")).AsText());
+        }
+    }
+
+    [Fact]
+    public async Task A_recovery_of_some_keys_does_not_hide_the_others()
+    {
+        await using var rig = await ArchiveRig.StartAsync("redis 7.0");
+        await rig.Cluster.RunAsync("SET", "month", "January");
+        await rig.Cluster.RunAsync("SET", "other", "kept");
+        await rig.Files.BackUpAsync(rig.Cluster);
+        var latest = rig.Source with { Id = "latest" };
+        await SucceedAsync(rig, latest, keys: ["month"]);
+
+        await SucceedAsync(rig, latest);
+        Assert.Equal("kept", (await rig.Cluster.RunAsync("GET", "other")).AsText());
+
+        await SucceedAsync(rig, latest, keys: ["month"], month: "June");
+        var passedOver = await SucceedAsync(rig, latest);
+        Assert.Contains("a part of the keys", passedOver.Newer);
+        await SucceedAsync(rig, rig.Source with { Id = passedOver.SuggestedId });
+        Assert.Equal("kept", (await rig.Cluster.RunAsync("GET", "other")).AsText());
+    }
+
+    [Theory]
     [InlineData("*", "good")]
     [InlineData("other", "damaged")]
     public async Task A_recovery_does_not_bring_back_what_an_exact_restore_has_replaced(string pattern, string price)
@@ -106,5 +154,27 @@ public sealed class RestoreChoiceTests
 
         Assert.Equal(price, (await cluster.RunAsync("GET", "price")).AsText());
         Assert.Matches($"^{undo.UndoBackup} .* a restore has replaced", Assert.Single(result!.Warnings));
+    }
+
+    /// <summary>A new cluster recovers, may get a write, and makes a backup.</summary>
+    static async Task<PassedOver> SucceedAsync(
+        ArchiveRig rig, RestoreSource source, string[]? keys = null, string? month = null)
+    {
+        // The time of a cluster's creation has whole seconds.
+        await Task.Delay(TimeSpan.FromSeconds(1));
+        var owner = BackupOwner.Of("orders", $"{Guid.NewGuid()}", DateTimeOffset.UtcNow);
+        await rig.Cluster.FlushAsync();
+        var restore = new Restore(new Import(rig.Cluster.ListAsync) { Choice = new(null, keys) }, source);
+        await restore.RunAsync(default);
+        if (month is not null)
+        {
+            await rig.Cluster.RunAsync("SET", "month", month);
+        }
+
+        await new Backups.Backup(rig.Cluster.ListAsync, rig.Files.Store, "shop", owner)
+        {
+            RestoredFrom = restore.FindOrigin("shop", "orders"),
+        }.RunAsync(default);
+        return restore.Chosen.PassedOver;
     }
 }

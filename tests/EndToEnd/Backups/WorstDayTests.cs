@@ -30,6 +30,9 @@ public sealed class WorstDayTests(KubernetesFixture kubernetes) : BackupTest(kub
         await RunRemedyAsync(cluster, "SpecWarning");
         await cluster.ApplyAsync(1, 0, Storage, $"restoreFrom: {{store: {Claim}, id: latest}}");
         await cluster.WaitForConditionAsync("SpecWarning", "FullerBackup", full);
+        var verify = RecoveryTest.Find(
+            "(slotwise backup verify .*?), then", (await cluster.ConditionsAsync())["SpecWarning"].Message);
+        Assert.Contains("has 100 keys", await RecoveryTest.TypeAsync(verify));
         await RunRemedyAsync(cluster, "SpecWarning");
         await cluster.ApplyAsync(1, 0, Storage, $"restoreFrom: {{store: {Claim}, id: {full}}}");
 

@@ -15,6 +15,12 @@ public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
     /// <summary>Whether <see cref="Newer"/> names a backup, and not a history.</summary>
     public bool IsNewerABackup { get; private init; }
 
+    /// <summary>The id of the fullest, or else of the newer one; null if it is unknown.</summary>
+    public string? SuggestedId { get; private init; }
+
+    /// <summary>These count even where the user has named the source.</summary>
+    public SuccessorWrites? Successor { get; private init; }
+
     /// <param name="secondsRemedy">How the user can ask for a second.</param>
     public IEnumerable<string> Describe(string secondsRemedy)
     {
@@ -30,8 +36,9 @@ public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
         var lacked = others.Where(point => point.WrittenAt > chosen.WrittenAt || WasLeftBehind(point))
             .OrderBy(point => point.WrittenAt)
             .ToLookup(point => timeline.IsUndone(point.At));
+        var fuller = FindFuller(chosen, others);
         return new PassedOver(
-            DescribeFuller(chosen, others) ?? DescribeRefused(chosen, store),
+            DescribeFuller(chosen, fuller) ?? DescribeRefused(chosen, store),
             lacked[false].LastOrDefault() is { } newer ? DescribeNewer(chosen, newer)
                 : store.HistoryDamage is { } why ? $"it is unknown whether a history has later writes ({why.Message})"
                 : null,
@@ -40,12 +47,16 @@ public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
                 : null)
         {
             IsNewerABackup = lacked[false].LastOrDefault() is { IsSecond: false },
+            SuggestedId = (fuller.FirstOrDefault() ?? lacked[false].LastOrDefault())?.Id,
+            Successor = SuccessorWrites.Find(chosen, others, timeline),
         };
 
-        // The cluster was restored from older keys than its predecessor had, and has had writes of its own since.
+        // The cluster was restored from older or fewer keys than its predecessor had.
         bool WasLeftBehind(RestorePoint point) =>
-            point.At <= createdAt && point.WrittenAt > chosen.Origin?.WrittenAt
-            && (chosen.Origin.WasNamed || !timeline.IsUndone(createdAt));
+            chosen.Origin is { } origin && point.At <= createdAt
+            && (point.WrittenAt > origin.WrittenAt
+                || (origin.IsPartial && !point.IsPartialCopy && point.WrittenAt == origin.WrittenAt))
+            && (origin.WasNamed || !timeline.IsUndone(createdAt));
     }
 
     internal static PassedOver OfRefusal(RestorePoint chosen, TransferException refusal) => Nothing with
@@ -65,34 +76,37 @@ public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
         var other = newer.IsSecond
             ? $"the history, {DescribeEnd(newer)}"
             : $"{newer}, which has writes until {HistoryTime.Format(newer.WrittenAt)}";
-        return newer.WrittenAt > chosen.WrittenAt
-            ? $"{chosen} is older than {other}"
-            : $"{chosen} goes on from {chosen.Origin!.Id}, and that is older than {other}";
+        return newer.WrittenAt > chosen.WrittenAt ? $"{chosen} is older than {other}"
+            : chosen.Origin!.IsPartial ? $"{chosen} goes on from a part of the keys, and the rest is in {other}"
+            : $"{chosen} goes on from {chosen.Origin.Id}, and that is older than {other}";
     }
 
     /// <summary>The newest that is much fuller, and those that are much fuller again.</summary>
-    static string? DescribeFuller(RestorePoint chosen, List<RestorePoint> others)
+    static List<RestorePoint> FindFuller(RestorePoint chosen, List<RestorePoint> others)
     {
         if (chosen.Keys is not { } most)
         {
-            return null;
+            return [];
         }
 
-        var named = new List<string>();
+        var fuller = new List<RestorePoint>();
         var earlier = others.Where(one => one.WrittenAt <= chosen.WrittenAt).OrderByDescending(one => one.WrittenAt);
         foreach (var point in earlier)
         {
             if (point.Keys is { } keys
                 && (Spared.IsSharpFall(keys, most) || (keys > most && chosen.Held.Contains(point.Id))))
             {
-                named.Insert(0, $"the earlier {point} has {keys:N0}");
+                fuller.Insert(0, point);
                 most = keys;
             }
         }
 
-        var own = $"{chosen} has only {Plural.Grouped(chosen.Keys.Value, "key")}";
-        return named is [] ? null : string.Join(", and ", named.Take(MostFuller).Prepend(own));
+        return fuller;
     }
+
+    static string? DescribeFuller(RestorePoint chosen, List<RestorePoint> fuller) => fuller is [] ? null
+        : $"{chosen} has only {Plural.Grouped(chosen.Keys!.Value, "key")}"
+            + string.Concat(fuller.Take(MostFuller).Select(point => $", and the earlier {point} has {point.Keys:N0}"));
 
     static string? DescribeRefused(RestorePoint chosen, StoreContents store) =>
         store.Backups.Select(backup => backup.Damage)

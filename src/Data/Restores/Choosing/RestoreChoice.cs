@@ -36,6 +36,7 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
         var points = ListPoints(request, timeline);
         var chosen = points.Where(point => (takesSeconds || !point.IsSecond) && !timeline.IsUndone(point.At))
             .OrderByDescending(point => point.MeanWrittenAt)
+            .ThenBy(point => point.IsPartialCopy)
             .ThenByDescending(point => point.At)
             .ThenByDescending(point => point.IsSecond)
             .FirstOrDefault();

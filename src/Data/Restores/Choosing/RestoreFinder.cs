@@ -35,9 +35,11 @@ public sealed class RestoreFinder(IStore store, CancellationToken token)
         ChosenSource.Of(_histories.Find(time, cluster, ns, own));
 
     /// <summary>Also compares the backup or second with the rest of the store.</summary>
-    public ChosenSource Review(string id)
+    public ChosenSource Review(string id) => Review(FindById(id));
+
+    /// <inheritdoc cref="Review(string)"/>
+    public ChosenSource Review(ChosenSource found)
     {
-        var found = FindById(id);
         var request = new LatestRequest { Cluster = found.Point!.Owner.Name };
         try
         {

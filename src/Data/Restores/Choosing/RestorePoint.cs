@@ -34,7 +34,9 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
     /// <summary>The same, on average over all slots.</summary>
     public DateTimeOffset MeanWrittenAt => Mixed is null ? WrittenAt : HistoryTime.Of(Mixed.Mean);
 
-    bool IsCopy => Origin is not null && Origin.Writes == Writes;
+    public bool IsPartialCopy => IsCopy && Origin!.IsPartial;
+
+    public bool IsCopy => Origin is not null && Origin.Writes == Writes;
 
     public static RestorePoint Of(Manifest backup) =>
         new(BackupId.Parse(backup.Id)!.Owner, backup.Namespace, backup.TakenAt)

@@ -39,18 +39,24 @@ public sealed class Restore(Import import, RestoreSource origin)
 
     public bool HasStartedEmpty { get; private set; }
 
+    public bool IsNamed => origin.Time is not null || Id is not (null or BackupCatalogue.Latest);
+
     IStore Store => origin.Store;
 
     string? Id => origin.Id;
 
     string? Cluster => origin.Cluster;
 
-    bool IsNamed => origin.Time is not null || Id is not (null or BackupCatalogue.Latest);
+    /// <summary>A manifest that is left over from an earlier recovery says nothing of the writes since.</summary>
+    bool GivesUpLaterWrites => IsNamed && Chosen.PassedOver.Successor is not { WasNamedBefore: true };
 
     /// <summary>Null unless the keys came from an earlier cluster with this name and namespace.</summary>
     public DataOrigin? FindOrigin(string ns, string name) =>
         Chosen.FindWrittenAt(ns, name) is { } writtenAt && _writes is not null
-            ? new DataOrigin(Chosen.Moment?.Id ?? Chosen.Backup!.Id, writtenAt, IsNamed, _writes)
+            ? new DataOrigin(Chosen.Moment?.Id ?? Chosen.Backup!.Id, writtenAt, GivesUpLaterWrites, _writes)
+            {
+                IsPartial = import.Choice.HasPatterns || Chosen.Point!.IsPartialCopy,
+            }
             : null;
 
     /// <returns>Null if the cluster was left alone: it has keys of its own, or starts empty.</returns>
@@ -127,8 +133,8 @@ public sealed class Restore(Import import, RestoreSource origin)
         if (origin.Time is { } time)
         {
             return isOfCluster && second is { IsMixed: false } && second.Value.Second == time.ToUnixTimeSeconds()
-                ? finder.FindById(begun)
-                : finder.FindAt(time, Cluster);
+                ? finder.Review(begun)
+                : finder.Review(finder.FindAt(time, Cluster));
         }
 
         return Id switch

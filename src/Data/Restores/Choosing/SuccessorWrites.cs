@@ -1,0 +1,23 @@
+namespace Slotwise.Data.Restores.Choosing;
+
+/// <summary>What clients have written to later clusters than the one that has made a backup or second.</summary>
+/// <param name="Id">The newest backup or second with such writes.</param>
+/// <param name="WasNamedBefore">
+/// Whether one of those clusters named the same source, so that its manifest may be left over in Git.
+/// </param>
+public sealed record SuccessorWrites(string Id, string Warning, bool WasNamedBefore)
+{
+    /// <summary>Null if there are none.</summary>
+    internal static SuccessorWrites? Find(RestorePoint chosen, List<RestorePoint> points, Timeline timeline)
+    {
+        var later = points.FindAll(point => point is { Id: not null, IsCopy: false }
+            && point.Owner.CreatedAt > chosen.Owner.CreatedAt && point.At > chosen.WrittenAt);
+        return later.MaxBy(point => (!timeline.IsUndone(point.At), point.At)) is { } newest
+            ? new(
+                newest.Id!,
+                $"{chosen} lacks the writes of a later cluster: {newest} has them until "
+                + HistoryTime.Format(newest.At),
+                later.Exists(point => point.Origin is { WasNamed: true } origin && origin.Id == chosen.Id))
+            : null;
+    }
+}

@@ -1,0 +1,80 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Status;
+
+/// <summary>What <c>spec.restoreFrom</c> has passed over, and the commands that lead there.</summary>
+/// <param name="result">Null if no restore has run.</param>
+public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source, JobReport? result)
+{
+    const string Latest = "latest";
+    const string Keep = "To keep the present keys, remove spec.restoreFrom";
+
+    NamespacedName Cluster => view.Observation.Key;
+
+    bool WantsLatest => source.Id == Latest || source.Time == Latest;
+
+    bool IsOwnStore => source.Store is not null && source.Store == view.Spec.Backup?.Store;
+
+    public Advice? Find() => result switch
+    {
+        // Such a manifest is meant for the next disaster.
+        null or { Reason: JobReport.StartedEmpty or "Cancelled" } when source.StartEmptyIfNoBackup == true => null,
+        not { Reason: JobReport.Restored } => AdviseOnSkip(),
+        { SuccessorWrites: { } writes } when !WantsLatest => new(
+            "NewerHistory", writes, $"{Keep}, or give it a store and time: latest. {Redo()}, {DescribeNaming()}"),
+        { Fuller: { } fuller } when source.Backup is not null || (WantsLatest && result.WasNamed != true) => new(
+            "FullerBackup",
+            result.NewerHistory is { } newer ? $"{fuller}; {newer}" : fuller,
+            $"{Keep}. {Redo()}, {DescribeNaming()}"),
+        { NewerHistory: { } newer } when source.Id == Latest => new(
+            "NewerHistory",
+            newer,
+            $"{Keep}. {Redo()}, with time: latest in place of the id. If clients have written since, do so "
+            + DescribeNaming()),
+        { NewerHistory: { } newer } when source.Time == Latest =>
+            new("NewerHistory", newer, $"{Keep}. {Redo()}, {DescribeNaming()}"),
+        _ => null,
+    };
+
+    Advice AdviseOnSkip()
+    {
+        var why = result?.Reason == "KeysFound" ? "its PVCs held keys already" : "it is not new";
+        var lacksFiles = source.Backup is not null && view.Observation.Jobs is { } jobs
+            && (jobs.Source is null || JobReport.Of(jobs.Source)?.Backup is null);
+        var verify = source.Backup is { } backup ? $"slotwise backup verify redisbackup/{backup} -n {Cluster.Namespace}"
+            : (source.Cluster ?? Cluster.Name) != Cluster.Name && IsOwnStore ? null
+            : FindVerify(source.Time is { } time ? $"--time '{time}'" : source.Id);
+        var remedy = lacksFiles
+            ? $"RedisBackup {source.Backup} has no files, so a restore needs a store and an id"
+            : Redo(source.Id == Latest ? null : source.Id, verify);
+        return new("RestoreSkipped", $"the cluster was not restored, as {why}", $"{Keep}. {remedy}");
+    }
+
+    string Redo() => Redo(result!.SuggestedId, FindVerify(result.SuggestedId));
+
+    string Redo(string? id, string? verify)
+    {
+        var (ns, name) = Cluster;
+        var inPlace = id is not null && IsOwnStore && source.Keys is null
+            ? $"run {RestoreCommands.Exact(Cluster, id, choice: "")}"
+            : "name the source in a RedisRestore";
+        var check = verify is null ? "make sure that the source can be read" : $"check the source with {verify}";
+        var claims = view.Spec.Storage is null
+            ? ""
+            : $" && kubectl delete pvc -l {RedisClusterLabels.Cluster}={name} -n {ns}";
+        var password = view.Spec.Auth is { Enabled: true, PasswordSecret: null } ? " (its password changes)" : "";
+        return $"To restore into the running cluster, {inPlace}. To delete its keys and restore instead, {check}, then "
+            + $"run kubectl delete rediscluster {name} -n {ns}{claims}, and apply the manifest again{password}";
+    }
+
+    /// <summary>The command reads the store of <c>spec.backup</c>, if there is one.</summary>
+    string? FindVerify(string? what) =>
+        what is not null && source.Store is not null && (IsOwnStore || view.Spec.Backup is null)
+            ? $"slotwise backup verify rediscluster/{Cluster.Name} {what} -n {Cluster.Namespace}"
+            : null;
+
+    string DescribeNaming() => "naming the right id in spec.restoreFrom"
+        + (source.Time is null ? "" : " in place of the time")
+        + (source.Backup is null ? "" : ", with its store, in place of the backup")
+        + (source.StartEmptyIfNoBackup == true ? ", without startEmptyIfNoBackup" : "");
+}
