@@ -216,7 +216,7 @@ spec:
                         required:
                         - name
                   encryptionSecret:
-                    description: A former encryption key of the cluster's store, for an id or a time from before the change.
+                    description: The source's encryption key, if it is not the one that its store or its RedisBackup names.
                     type: object
                     properties:
                       name:
@@ -540,6 +540,12 @@ spec:
               source:
                 description: The id of the backup or second that is read, or a checksum of the files.
                 type: string
+              except:
+                description: The patterns of spec.except, if the operator knows that field.
+                type: array
+                items:
+                  type: string
+                x-kubernetes-list-type: atomic
               added:
                 description: The keys that the cluster lacked at the check.
                 type: integer

@@ -56,7 +56,7 @@ public sealed record RedisRestoreSpec
     public RedisClusterRestore ToRestoreFrom(BackupStore? own) => new()
     {
         Backup = From.Backup,
-        Store = From.Store ?? (From.Backup is null ? WithKey(own) : null),
+        Store = WithKey(From.Store ?? (From.Backup is null ? own : null)),
         Id = From.Id == RedisRestoreSource.BeforeLoss ? "latest" : From.Id,
         Time = From.Time,
         Cluster = From.Cluster ?? (From.Store is null ? Cluster : null),
@@ -66,8 +66,8 @@ public sealed record RedisRestoreSpec
         Job = From.Job,
     };
 
-    BackupStore? WithKey(BackupStore? own) =>
-        own is not null && From.EncryptionSecret is { } former ? own with { EncryptionSecret = former } : own;
+    public BackupStore? WithKey(BackupStore? store) =>
+        store is not null && From.EncryptionSecret is { } former ? store with { EncryptionSecret = former } : store;
 }
 
 public enum RestoreMode
@@ -91,7 +91,7 @@ public sealed record RedisRestoreSource
     /// <summary>Where the id, the time or the files lie. By default, the cluster's spec.backup.store.</summary>
     public BackupStore? Store { get; init; }
 
-    /// <summary>A former encryption key of the cluster's store, for an id or a time from before the change.</summary>
+    /// <summary>The source's encryption key, if it is not the one that its store or its RedisBackup names.</summary>
     public SecretKeyReference? EncryptionSecret { get; init; }
 
     /// <summary>
@@ -140,6 +140,10 @@ public sealed record RedisRestoreStatus
 
     /// <summary>The id of the backup or second that is read, or a checksum of the files.</summary>
     public string? Source { get; init; }
+
+    /// <summary>The patterns of spec.except, if the operator knows that field.</summary>
+    [AtomicList]
+    public IReadOnlyList<string>? Except { get; init; }
 
     /// <summary>The keys that the cluster lacked at the check.</summary>
     public long? Added { get; init; }

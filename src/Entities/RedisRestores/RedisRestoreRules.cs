@@ -17,14 +17,6 @@ public static class RedisRestoreRules
             yield return new("spec.from.store", "", $"{noStore}: name a store, or a RedisBackup");
         }
 
-        if (spec.From is { EncryptionSecret: { } former } and ({ Store: not null } or { Backup: not null }))
-        {
-            yield return new(
-                "spec.from.encryptionSecret",
-                former.Name,
-                "is only for the cluster's own store: remove the field, as a store and a RedisBackup name their key");
-        }
-
         if (spec.Keys is [])
         {
             yield return new("spec.keys", "[]", "chooses no key: add a pattern, or remove the field for all keys");

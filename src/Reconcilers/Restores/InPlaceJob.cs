@@ -41,7 +41,7 @@ static class InPlaceJob
         var spec = facts.Order!.Spec;
         var own = view.Spec.Backup;
         var source = spec.ToRestoreFrom(own?.Store);
-        if ((source.Store ?? run.Backup?.Store) is not { } store
+        if ((source.Store ?? spec.WithKey(run.Backup?.Store)) is not { } store
             || seen.Jobs!.Complete(source.Job ?? own?.Job) is not { } settings)
         {
             return null;
@@ -61,6 +61,7 @@ static class InPlaceJob
                 LostAt = loss?.Lost?.Since ?? loss?.At,
                 Except = spec.Except,
                 IsDryRun = spec.DryRun,
+                UsesBackupJob = source.Job is null && own is not null,
             },
         };
         var job = JobObjects.Build(seen.Cluster, seen.Cluster, task, settings, seen.Place?.IsOpenShift == true);

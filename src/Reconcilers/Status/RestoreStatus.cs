@@ -36,6 +36,7 @@ public static class RestoreStatus
             Conditions = conditions,
             State = verdict.State,
             Source = run?.Preview?.Source,
+            Except = restore.Spec.Except,
             Added = run?.Preview?.Added,
             Changed = run?.Preview?.Changed,
             Deleted = run?.Preview?.Deleted,

@@ -86,6 +86,14 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
         {
             var status = await ReadAsync(created, token);
             var message = status.Conditions is [var ready, ..] ? ready.Message : null;
+            if (status.State is not null && !(created.Spec.Except ?? []).SequenceEqual(status.Except ?? []))
+            {
+                // After a rollback, the CRD has the field, and the operator ignores it.
+                throw new UserErrorException(
+                    "the operator does not confirm spec.except: upgrade it and its CRDs"
+                    + (created.Spec.DryRun == true ? "" : $". {await WithdrawAsync(created)}"));
+            }
+
             if (status.State == JobReport.Completed)
             {
                 return status;

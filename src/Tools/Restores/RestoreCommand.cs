@@ -89,7 +89,6 @@ sealed class RestoreCommand
         RefuseBoth(result, _keys, _slots);
         RefuseBoth(result, _backup, _time);
         RefuseBoth(result, _id, _time);
-        RefuseBoth(result, _backup, _secret);
         if (result.GetValue(_time) is { } time && RestoreTime.FindMistake(time) is { } mistake)
         {
             throw new UserErrorException($"{_time.Name} \"{time}\" {mistake}");
@@ -137,7 +136,7 @@ sealed class RestoreCommand
     RedisRestoreSpec ReadSpec(ParseResult result, string cluster) => new()
     {
         Cluster = cluster,
-        From = result.GetValue(_backup) is { } backup ? new() { Backup = backup }
+        From = result.GetValue(_backup) is { } backup ? new() { Backup = backup, EncryptionSecret = ReadSecret(result) }
             : result.GetValue(_time) is { } time ? new() { Time = time, EncryptionSecret = ReadSecret(result) }
             : new() { Id = result.GetValue(_id) ?? BackupCatalogue.Latest, EncryptionSecret = ReadSecret(result) },
         Keys = result.GetResult(_keys) is null ? null : result.GetValue(_keys),

@@ -14,6 +14,7 @@ public sealed class RestoreCommandTests
     readonly List<string> _writes = [];
     RedisRestore? _ordered;
     bool _isApproved;
+    bool _knowsExcept = true;
 
     [Theory]
     [InlineData("--keys a* --keys b*", 0, 0, "POST PATCH", "the counts")]
@@ -88,6 +89,20 @@ public sealed class RestoreCommandTests
         }
     }
 
+    [Theory]
+    [InlineData(true, "POST PATCH", "Completed")]
+    [InlineData(false, "POST DELETE", "does not confirm spec.except")]
+    public async Task Only_an_operator_that_spares_the_keys_gets_the_approval(bool spares, string writes, string words)
+    {
+        _knowsExcept = spares;
+        using var terminal = new TypedAnswer(() => "yes");
+
+        var said = await OrderAsync(RestoreMode.Exact, call => AnswerAsync(call, 0), terminal, default);
+
+        Assert.Contains(words, said);
+        Assert.Equal(writes, string.Join(' ', _writes));
+    }
+
     [Fact]
     public void Orders_of_one_second_have_different_names_that_fit_a_label()
     {
@@ -109,7 +124,7 @@ public sealed class RestoreCommandTests
         var wanted = new RedisRestore
         {
             Metadata = new() { Name = "r", NamespaceProperty = "shop" },
-            Spec = new() { Cluster = "orders", From = new() { Id = "latest" }, Mode = mode },
+            Spec = new() { Cluster = "orders", From = new() { Id = "latest" }, Mode = mode, Except = ["session:*"] },
         };
         RedisRestoreStatus? status = null;
         var error = await Record.ExceptionAsync(async () => status = await command.RunAsync(wanted, token));
@@ -128,6 +143,7 @@ public sealed class RestoreCommandTests
             Conditions = [new() { Type = "Ready", Status = $"{isDone}", Message = "the counts" }],
             State = isDone ? "Completed" : "AwaitingApproval",
             Approval = isDone ? null : "yes-1",
+            Except = _knowsExcept ? _ordered.Spec.Except : null,
             Added = 1,
             Changed = 0,
             Deleted = deleted,

@@ -196,9 +196,6 @@ public sealed class InPlaceJobTests
             (named with { Slots = "5-16384" }, "spec.slots: 5-16384"),
             (named with { Slots = "," }, "spec.slots: ,"),
             (named with { Slots = "1", Keys = ["a"] }, "spec.slots: 1"),
-            (
-                named with { From = named.From with { EncryptionSecret = new() { Name = "former" } } },
-                "spec.from.encryptionSecret: former"),
             (named with { Keys = [] }, "spec.keys: []"),
             (named with { Keys = [""] }, "spec.keys[0]"),
             (named with { From = named.From with { Backup = "b" } }, "spec.from: backup, store, id"),
