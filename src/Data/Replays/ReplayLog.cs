@@ -76,7 +76,8 @@ sealed class ReplayLog
     /// <param name="exitCode">Null if it still runs.</param>
     public IOException Explain(int? exitCode, string? otherwise = null) => new(exitCode switch
     {
-        Killed => "it was killed, as when memory runs out; a Job gets more by spec.restoreFrom.job.resources",
+        Killed =>
+            "it was killed, as when memory runs out; in a Job, raise spec.restoreFrom.job.resources.limits.memory",
         Crashed => "it has crashed, as servers may when a script in the file fails",
         _ => _cause ?? otherwise ?? $"it ended with exit code {exitCode}",
     });

@@ -28,7 +28,7 @@ public sealed record HalfRestore(string Acceptance, string Choice, string? UndoB
     public string DescribeWaysOut(NamespacedName cluster, string? running = null) =>
         $"To {(UndoBackup is null ? "restore a backup over it" : "go back to the keys from before")}, run "
         + (running is null ? "" : $"kubectl delete redisrestore {running} -n {cluster.Namespace} && ")
-        + $"{RestoreCommands.Exact(cluster, UndoBackup ?? "latest", Choice)}. To serve the keys as they are, run "
+        + $"{RestoreCommands.Exact(cluster, UndoBackup, Choice)}. To serve the keys as they are, run "
         + $"kubectl annotate rediscluster {cluster.Name} -n {cluster.Namespace} --overwrite "
         + $"{RedisClusterAnnotations.AcceptHalfRestore}={Acceptance}";
 }

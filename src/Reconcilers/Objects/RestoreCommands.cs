@@ -8,7 +8,8 @@ public static class RestoreCommands
         (spec.Slots is { } slots ? $" --slots {SlotSet.Parse(slots)}" : Repeat("--keys", spec.Keys))
         + Repeat("--except", spec.Except);
 
-    public static string Exact(NamespacedName cluster, string id, string choice) =>
+    /// <param name="id">Null for the newest backup or second.</param>
+    public static string Exact(NamespacedName cluster, string? id, string choice) =>
         $"{From(cluster, id)}{choice} --mode Exact";
 
     public static string AfterLoss(NamespacedName cluster, SlotSet? slots) =>
@@ -18,8 +19,8 @@ public static class RestoreCommands
         $"kubectl annotate redisrestore {restore.Name} -n {restore.Namespace} --overwrite "
         + $"{RedisRestore.Approve}={approval}";
 
-    static string From(NamespacedName cluster, string id) =>
-        $"slotwise restore {cluster.Name} -n {cluster.Namespace} --id {id}";
+    static string From(NamespacedName cluster, string? id) =>
+        $"slotwise restore {cluster.Name} -n {cluster.Namespace} {(id is null ? "--time latest" : $"--id {id}")}";
 
     static string Repeat(string option, IReadOnlyList<string>? patterns) =>
         string.Concat((patterns ?? []).Select(pattern => $" {option} {Quote(pattern)}"));

@@ -17,6 +17,9 @@ static class InPlaceWork
     const string WhereToGiveKey =
         "put it into a Secret, and add --encryption-secret NAME/KEY, or set spec.from.encryptionSecret";
 
+    const string OrderAgain =
+        ". If the RedisRestore has failed, then repeat slotwise restore, or delete the RedisRestore and apply it again";
+
     public static async Task<JobReport> RunAsync(
         JobTask task, RestoreSource source, Loader? loader, CancellationToken token)
     {
@@ -47,11 +50,19 @@ static class InPlaceWork
         }
         catch (TransferException error)
         {
-            var message = RedisRestoreRules.Rename(error.Message)
-                .Replace("--allow-eviction, or the", "by the RedisCluster's", StringComparison.Ordinal)
-                .Replace(EncryptionKey.WhereToGive, WhereToGiveKey, StringComparison.Ordinal);
-            throw new TransferException(error.Reason, message, error);
+            throw new TransferException(error.Reason, Reword(error.Message, order), error);
         }
+    }
+
+    /// <summary>Makes the remedies of <c>spec.restoreFrom</c> fit a RedisRestore.</summary>
+    public static string Reword(string message, InPlaceTask order)
+    {
+        const string Job = "spec.restoreFrom.job";
+        var field = order.UsesBackupJob ? "the RedisCluster's spec.backup.job" : "spec.from.job";
+        var again = message.Contains(Job, StringComparison.Ordinal) ? OrderAgain : "";
+        return RedisRestoreRules.Rename(message.Replace(Job, field, StringComparison.Ordinal) + again)
+            .Replace("--allow-eviction, or the", "by the RedisCluster's", StringComparison.Ordinal)
+            .Replace(EncryptionKey.WhereToGive, WhereToGiveKey, StringComparison.Ordinal);
     }
 
     static IStore OpenUndoStore(JobTask task) => JobStores.AddressOf(

@@ -63,7 +63,8 @@ public sealed class ReplaySizeTests(ReplaySizeTests.History history)
 
         Assert.Equal(Failure.NoScratchSpace, error.Reason);
         Assert.Matches(
-            "needs up to .*, as .* does not let it write .* set spec.restoreFrom.job.scratch", error.Message);
+            "needs up to .*, as .* does not let it write .* set spec.restoreFrom.job.scratch.size to [0-9]+Mi",
+            error.Message);
     }
 
     [Theory]

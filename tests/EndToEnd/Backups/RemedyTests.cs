@@ -27,10 +27,13 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
         Assert.Contains(
             "with 0 keys", await TypeAsync($"slotwise backup verify orders -n {cluster.Namespace} --time {nearest}"));
 
-        await UseScratchAsync(cluster, "small", "8Mi", "sized");
+        await CreateClaimAsync(cluster, "8Mi", "sized", "small");
+        await UseScratchAsync(cluster, "small", "8Mi");
         var size = Find(
-            @"needs up to ([\d.]+) MiB.*set spec.from.job.scratch", await TypeAsync($"{restore} --time {good}", 1));
-        await UseScratchAsync(cluster, "large", $"{(int)double.Parse(size, null) + 16}Mi", "sized");
+            @"set the RedisCluster's spec.backup.job.scratch.size to (\d+Mi).* scratch.claimName.* repeat slotwise",
+            await TypeAsync($"{restore} --time {good}", exitCode: 1));
+        await CreateClaimAsync(cluster, "64Mi", "sized", "large");
+        await UseScratchAsync(cluster, "large", size);
         var preview = await TypeAsync($"{restore} --time {good} --dry-run");
         var option = Find(@"1 of the deleted keys are alive .* with (--\S+)", preview);
         var waiting = await TypeAsync($"{restore} --time {good} {option} 'session:*'", exitCode: 1);
@@ -50,7 +53,7 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
     }
 
     [Fact]
-    public async Task A_replaced_key_and_a_deleted_base_say_what_to_do()
+    public async Task A_replaced_key_a_deleted_base_and_a_source_that_vanishes_say_what_to_do()
     {
         var ns = await CreateNamespaceAsync("bad-history");
         using var server = new StoreServer("rclone", $"{Kubernetes.OwnAddress()}");
@@ -85,6 +88,22 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
         var first = Find(@"range (\S+Z) to", listed);
         Assert.True(string.CompareOrdinal(first, before) > 0, listed);
         Assert.Contains("with 1 key", await TypeAsync($"slotwise backup verify orders -n {ns.Name} --time {first}"));
+
+        var id = $"{(await BackUpAsync(cluster, "doomed"))["id"]}";
+        await SendAsync(cluster, "SET", "price", "11");
+        await ns.KubectlAsync(
+            "patch", "secret/second", """-p={"stringData": {"password": "third", "former": "second"}}""");
+        restore = $"slotwise restore orders -n {ns.Name} --backup doomed --mode Exact";
+        option = Find("add (--\\S+) NAME/KEY", await TypeAsync(restore, exitCode: 1));
+        var waiting = await TypeAsync($"{restore} {option} second/former", exitCode: 1);
+
+        // The Job has checked the files, and misses them only when it writes.
+        files.List(id, default).ToList().ForEach(file => files.Delete(file.Name, default));
+        await TypeAsync(Find(@"run (kubectl annotate .*=yes-\w+)", waiting));
+        await cluster.WaitForConditionAsync("Restoring", "HalfRestored", "kubectl delete redisrestore");
+        var waysOut = (await cluster.ConditionsAsync())["Restoring"].Message;
+        await TypeAsync(Find("run (kubectl delete redisrestore .*? --mode Exact)", waysOut) + " --yes");
+        Assert.Equal("11", await SendAsync(cluster, "GET", "price"));
     }
 
     [Fact]
@@ -109,7 +128,19 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
         await SendAsync(cluster, "SET", "written", "since");
         var id = await RunRemedyAsync(@"\(the id ([\w-]+)");
         await RecoverAsync($"id: {id}", keys: 120);
-        Assert.Contains("with 120 keys", await TypeAsync($"slotwise backup verify orders {id} -n {cluster.Namespace}"));
+
+        // The manifest still names that id at the next disaster.
+        await cluster.WriteKeysAsync(140);
+        await AwaitSecondAsync();
+        await cluster.DeleteAsync();
+        await RecoverAsync($"id: {id}", keys: 120);
+        await cluster.WaitForConditionAsync("SpecWarning", "NewerHistory", "a later cluster");
+        var warning = (await cluster.ConditionsAsync())["SpecWarning"].Message;
+        Assert.Contains("with 140 keys", await TypeAsync(Find("(slotwise backup verify .*?), then", warning)));
+        await TypeAsync(Find("run (slotwise restore .*? --mode Exact)", warning) + " --yes");
+        await RecoverAsync(Find("a store and (time: latest)", warning), keys: 140);
+        await EventuallyAsync("the warning has gone", async () =>
+            (await cluster.ConditionsAsync()).Keys.FirstOrDefault(type => type == "SpecWarning"));
 
         async Task RecoverAsync(string source, int keys)
         {
@@ -129,31 +160,41 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
     }
 
     [Fact]
-    public async Task Half_a_restore_is_served_after_the_printed_acceptance()
+    public async Task With_only_a_history_a_flush_is_undone_and_half_a_restore_is_replaced_or_accepted()
     {
         var cluster = await StartAsync("accepted", shards: 1);
         await SendAsync(cluster, "SET", "price", "10");
-        await TypeAsync($"slotwise restore orders -n {cluster.Namespace} --time {await AwaitSecondAsync()}");
+        await AwaitSecondAsync();
+        await cluster.AskAllAsync("FLUSHALL");
+        await AwaitSecondAsync();
+        var listed = await TypeAsync($"slotwise backup list orders -n {cluster.Namespace}");
+        await TypeAsync($"slotwise restore orders -n {cluster.Namespace} {Find(@"undo with (--time \S+Z)", listed)}");
+        Assert.Equal("10", await SendAsync(cluster, "GET", "price"));
+        await AwaitSecondAsync();
 
-        // As if the shard had come back from a file of the middle of a restore. An annotation has the operator look.
-        await SendAsync(cluster, "FUNCTION", "LOAD", HalfMark.Write.ArgumentText(3));
-        await Kubernetes.KubectlAsync(
-            "annotate", "rdc/orders", "-n", cluster.Namespace, "slotwise.dev/accept-half-restore=x");
-        await cluster.WaitForConditionAsync("Restoring", "HalfRestored");
-        await TypeAsync(
-            Find(@"run (kubectl annotate .*=yes-\w+)", (await cluster.ConditionsAsync())["Restoring"].Message));
+        await TypeAsync(Find("run (slotwise restore .*? --mode Exact)", await FallBackAsync("x")) + " --yes");
+        Assert.Equal("10", await SendAsync(cluster, "GET", "price"));
 
+        await cluster.WaitUntilReadyAsync();
+        await TypeAsync(Find(@"run (kubectl annotate .*=yes-\w+)", await FallBackAsync("z")));
         await EventuallyAsync(
             "clients read", async () => await SendAsync(cluster, "GET", "price") is "10" ? null : "no");
+
+        // As if the shard had come back from a file of the middle of a restore. An annotation has the operator look.
+        async Task<string> FallBackAsync(string word)
+        {
+            await SendAsync(cluster, "FUNCTION", "LOAD", HalfMark.Write.ArgumentText(3));
+            var note = $"slotwise.dev/accept-half-restore={word}";
+            await Kubernetes.KubectlAsync("annotate", "rdc/orders", "-n", cluster.Namespace, "--overwrite", note);
+            await cluster.WaitForConditionAsync("Restoring", "HalfRestored");
+            return (await cluster.ConditionsAsync())["Restoring"].Message;
+        }
     }
 
-    static async Task UseScratchAsync(TestCluster cluster, string claim, string size, string kind)
-    {
-        await CreateClaimAsync(cluster, size, kind, claim);
+    static async Task UseScratchAsync(TestCluster cluster, string claim, string size) =>
         await cluster.ChangeAsync($$"""
             "backup": {"job": {"scratch": {"size": "{{size}}", "claimName": "{{claim}}"} } }
             """);
-    }
 
     async Task<string> ListJobsAsync(TestCluster cluster) =>
         (await Kubernetes.KubectlAsync("get", "jobs", "-n", cluster.Namespace, "-o", "name")).Trim();

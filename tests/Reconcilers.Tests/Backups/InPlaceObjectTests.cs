@@ -1,5 +1,6 @@
 using Slotwise.Data.Catalogue;
 using Slotwise.Entities;
+using Slotwise.Entities.Validation;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Kubernetes.Stored;
 using Slotwise.Reconcilers.Backups;
@@ -124,6 +125,28 @@ public sealed class InPlaceObjectTests
 
         Assert.Empty(JobCommand.Build().Parse(options).Errors);
         Assert.Contains("too old for a RedisRestore", run.Trouble);
+    }
+
+    [Theory]
+    [InlineData(true, "the RedisCluster's spec.backup.job")]
+    [InlineData(false, "spec.from.job")]
+    public void A_remedy_names_the_settings_that_the_pod_has_and_asks_for_another_run(bool usesBackupJob, string field)
+    {
+        var order = TaskOf(Own, Own).InPlace! with { UsesBackupJob = usesBackupJob };
+
+        var remedy = InPlaceWork.Reword("raise spec.restoreFrom.job.resources.limits.memory", order);
+
+        Assert.Matches($"^raise {field}.resources.limits.memory.*repeat slotwise restore", remedy);
+    }
+
+    [Fact]
+    public void A_former_key_also_opens_a_named_store()
+    {
+        var from = Restore.Spec.From with { Store = Own, EncryptionSecret = new() { Name = "former" } };
+        var spec = Restore.Spec with { From = from };
+
+        Assert.Empty(RedisRestoreRules.Check(spec, Own));
+        Assert.Equal("former", spec.ToRestoreFrom(Own).Store!.EncryptionSecret!.Name);
     }
 
     static JobTask TaskOf(BackupStore source, BackupStore undo) => new("shop", "orders", source)

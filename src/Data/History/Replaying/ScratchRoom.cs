@@ -4,6 +4,7 @@ namespace Slotwise.Data.History.Replaying;
 sealed class ScratchRoom(ReplayLimits limits)
 {
     const long Step = 16 << 20;
+    const string SizeField = "spec.restoreFrom.job.scratch.size";
 
     /// <summary>
     /// A kubelet evicts pods when a tenth is left, first those that use more than they have requested.
@@ -57,14 +58,20 @@ sealed class ScratchRoom(ReplayLimits limits)
         if (bytes > room)
         {
             var why = WhyNoStore is null ? "" : $", as {WhyNoStore}";
-            throw Lack($"it needs up to {ByteText.Of(_used + mostToCome)}{why}, and has {ByteText.Of(_used + room)}");
+            var needed = _used + mostToCome;
+            throw Lack(
+                $"it needs up to {ByteText.Of(needed)}{why}, and has {ByteText.Of(_used + room)}",
+                $"set {SizeField} to {(needed >> 20) + 1}Mi",
+                error: null);
         }
     }
 
-    public static TransferException Lack(string cause, Exception? error = null) => new(
+    public static TransferException Lack(string cause, Exception error) => Lack(cause, $"raise {SizeField}", error);
+
+    static TransferException Lack(string cause, string remedy, Exception? error) => new(
         Failure.NoScratchSpace,
-        $"the replay lacks room in {Path.GetTempPath()} ({cause}): set spec.restoreFrom.job.scratch to that size, with "
-        + "a PVC if the nodes' disks are too small. In a terminal, set TMPDIR",
+        $"the replay lacks room in {Path.GetTempPath()} ({cause}): {remedy}. If the node's disk or the present PVC is "
+        + "too small, name a PVC with that much free space in scratch.claimName. In a terminal, set TMPDIR",
         error);
 
     static (long, long) MeasureDisk()
