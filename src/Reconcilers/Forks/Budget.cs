@@ -43,6 +43,7 @@ public sealed record Budget(BudgetKind Kind, ServerTrack Server, long Room, long
     /// <param name="failures">How many copies have failed in a row. Each makes the next one more frugal.</param>
     public double Leeway(int failures)
     {
+        failures += Kind == BudgetKind.Fork && Server.Files.IsBehind ? 1 : 0;
         var even = ((Room * Aim / (1 + failures)) - Spent) / TimeLeft.TotalSeconds;
         var free = failures > 0 ? 0 : (((Room - NeverFree) * FreePart) - Spent) / Reaction.TotalSeconds;
         return Math.Max(0, Math.Max(even, free)) / Math.Max(1, Rate);

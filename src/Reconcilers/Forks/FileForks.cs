@@ -10,13 +10,22 @@ public sealed class FileForks
     /// <summary>A dump grows old meanwhile, and a new replica has no file at all.</summary>
     static readonly TimeSpan PutOffFor = TimeSpan.FromMinutes(5);
 
-    /// <summary>A server that has not forked again within this time has written its file.</summary>
-    static readonly TimeSpan RetriesWithin = TimeSpan.FromSeconds(10);
+    /// <summary>A file that nobody asks for again within this time is not needed.</summary>
+    static readonly TimeSpan RetriesWithin = TimeSpan.FromMinutes(2);
 
     /// <summary>From there on, a volume is reported as nearly full.</summary>
     const double UsablePart = 0.8;
 
     (TimeSpan First, TimeSpan Last)? _givenUp;
+
+    /// <summary>Changes with each file that is written to its end.</summary>
+    (string Process, long AofBase, long SavedAt) _written;
+
+    /// <summary>False until the first rewrite after a full copy has ended, or while that is unknown.</summary>
+    bool _hasAof;
+
+    /// <summary>Whether a fork was given up, and none has written its file since.</summary>
+    public bool IsBehind => _givenUp is not null;
 
     /// <summary>The title of a server with the request to end its running fork.</summary>
     /// <remarks>
@@ -29,17 +38,26 @@ public sealed class FileForks
             ? $"{{server-mode}}{PodScripts.EndFork}{fork}."
             : word));
 
-    /// <summary>Whether the server's running fork may be given up. The attempt then counts.</summary>
-    /// <param name="server">A server with a fork.</param>
-    /// <param name="volume">The bytes of its volume; null if they are unknown.</param>
-    public bool TryPutOff(ServerTrack server, long? volume)
+    public void Follow(TimeSpan now, RedisInfo info)
     {
-        var (info, now) = (server.Info, server.AnsweredAt!.Value);
-        var since = _givenUp is var (first, last) && now - server.ForkAge - last < RetriesWithin ? first : now;
+        var written = (info.RunId, info.AofBaseSize, info.Number("rdb_last_save_time"));
+        if (written != _written || (!info.HasFork && now - _givenUp?.Last > RetriesWithin))
+        {
+            _givenUp = null;
+        }
 
+        _hasAof = info.IsAofEnabled && (!info.IsAofBehind || (_hasAof && info.RunId == _written.Process));
+        _written = written;
+    }
+
+    /// <summary>Whether the server's running fork may be given up. The attempt then counts.</summary>
+    /// <param name="volume">The bytes of the server's volume; null if they are unknown.</param>
+    public bool TryPutOff(TimeSpan now, RedisInfo info, long? volume)
+    {
         // The next attempt needs room for the keys, and for the writes beside it, which are fewer.
-        var needed = info.AofSize + (2 * info.KeyMemory);
-        if (now - since >= PutOffFor || (info.IsRewritingAof && needed > volume * UsablePart))
+        var lacksRoom = info.AofSize + (2 * info.KeyMemory) > volume * UsablePart;
+        var since = _givenUp?.First ?? now;
+        if (now - since >= PutOffFor || (info.IsRewritingAof && (lacksRoom || (info.IsMaster && !_hasAof))))
         {
             return false;
         }

@@ -58,9 +58,16 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
     /// <summary>Asks the server's pod to end the running fork, which has this number.</summary>
     public async Task EndForkAsync(long fork)
     {
-        var question = ServerCommands.ConfigGet(VolumeReport.Directive);
-        var title = question.Read((await SendAsync([question]))[0])[VolumeReport.Directive];
-        await SendAsync([ServerCommands.ConfigSet(VolumeReport.Directive, FileForks.WithRequest(title, fork))]);
+        try
+        {
+            var question = ServerCommands.ConfigGet(VolumeReport.Directive);
+            var title = question.Read((await SendAsync([question]))[0])[VolumeReport.Directive];
+            await SendAsync([ServerCommands.ConfigSet(VolumeReport.Directive, FileForks.WithRequest(title, fork))]);
+        }
+        catch (RedisException)
+        {
+            // The fork goes on, and the guard stops writes for it.
+        }
     }
 
     public async Task DropStrandedClientsAsync(TimeSpan silence)

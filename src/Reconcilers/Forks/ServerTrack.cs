@@ -29,6 +29,8 @@ public sealed class ServerTrack(string pod)
     /// <summary>Whether it keeps an append-only file. A replica says no while it gets a full copy.</summary>
     public bool AppendsOnly { get; set; }
 
+    public FileForks Files { get; } = new();
+
     /// <summary>Its last answer.</summary>
     public RedisInfo Info { get; private set; } = RedisInfo.Parse("");
 
@@ -85,6 +87,7 @@ public sealed class ServerTrack(string pod)
         _samples.Add(_samples is [.., var last] ? Next(last, at, info) : new Sample(at, 0, 0));
         var isSameFork = info.Number("total_forks") == Info.Number("total_forks");
         Info = info;
+        Files.Follow(at, info);
         Lag = info is { IsReplica: true, IsMasterLinkUp: true } ? Math.Max(0, masterOffset - info.ReplicaOffset) : 0;
         WorkPerByte = ByteRate > 0 ? Math.Max(1, WorkRate / ByteRate) : WorkPerByte;
         _fork = !info.HasFork || before is null ? null

@@ -37,7 +37,7 @@ sealed class ShardGuard(
     TimeSpan _pausedUntil;
     TimeSpan _troubledAt;
     TimeSpan? _heldSince;
-    TimeSpan _heldAt;
+    TimeSpan _exhaustedAt;
     TimeSpan _delay;
 
     /// <summary>Why writes were slowed or a copy given up within the last minute; null if they were not.</summary>
@@ -204,6 +204,7 @@ sealed class ShardGuard(
         ServerTrack? holding = null;
         foreach (var server in exhausted)
         {
+            _exhaustedAt = Now;
             holding = await TryGiveUpAsync(shard, server) ? holding : server;
         }
 
@@ -211,15 +212,14 @@ sealed class ShardGuard(
         await DelayCopiesAsync(shard, master);
         if (holding is not null && _delay == TimeSpan.Zero)
         {
-            _heldAt = Now;
             Report(Trouble?.Cause == SlowCause.Stopped ? Trouble : GuardWords.OfStopped(index, holding));
         }
         else if (_pace.Share < 1)
         {
             // The first cause stands for as long as it holds, so that the status is written once.
             var isOver = Trouble is null
-                || (Trouble.Cause == SlowCause.CopyGivenUp && _pace.Copies.Failures == 0)
-                || (Trouble.Cause == SlowCause.Stopped && Now - _heldAt > ReportedFor);
+                || (Trouble.Cause is SlowCause.CopyGivenUp or SlowCause.Stopped
+                    && _pace.Copies.Failures == 0 && Now - _exhaustedAt > ReportedFor);
             Report(isOver ? GuardWords.OfSlowed(index, _pace.Budgets[0]) : Trouble);
         }
     }
@@ -249,10 +249,10 @@ sealed class ShardGuard(
             return true;
         }
         else if (shard.Servers.First(one => one.Server.PodUid == uid) is { EndsForks: true } pod
-            && server.Files.TryPutOff(forking, pod.Volume))
+            && forking.Files.TryPutOff(Now, info, pod.Volume))
         {
-            _pace.Copies.NoteGivenUp(Now, isOfMaster: false);
-            await commands.EndForkAsync(fork);
+            // A replica that waits for its disk must not delay the next pause.
+            _ = commands.EndForkAsync(fork);
             server.GivenUp = (fork, Now + PodObeysWithin);
         }
         else
@@ -307,8 +307,6 @@ sealed class ShardGuard(
         public GuardCommands Commands { get; set; } = null!;
 
         public Task<Answer?> Asking { get; set; } = NoQuestion;
-
-        public FileForks Files { get; } = new();
 
         public (long Fork, TimeSpan EndsBy)? GivenUp { get; set; }
 

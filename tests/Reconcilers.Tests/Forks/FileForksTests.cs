@@ -5,7 +5,6 @@ namespace Slotwise.Reconcilers.Tests.Forks;
 
 public sealed class FileForksTests
 {
-    readonly ServerTrack _server = new("pod");
     readonly FileForks _forks = new();
 
     [Theory]
@@ -20,8 +19,22 @@ public sealed class FileForksTests
         var putOff = Enumerable.Range(0, 100).TakeWhile(attempt => ForkAndExhaust(attempt * 5, file: 100)).Count();
 
         Assert.Equal(60, putOff);
-        Assert.True(ForkAndExhaust(second: 400, file: 100));
+        Assert.True(ForkAndExhaust(second: 500, file: 100));
     }
+
+    [Fact]
+    public void A_repair_that_is_tried_once_a_minute_is_not_put_off_for_ever() => Assert.Equal(
+        5, Enumerable.Range(0, 100).TakeWhile(minute => ForkAndExhaust(minute * 60, file: 100)).Count());
+
+    [Fact]
+    public void Each_rewrite_that_ends_gives_another_five_minutes() => Assert.All(
+        Enumerable.Range(0, 100), turn => Assert.True(ForkAndExhaust(turn * 5, 100, $"aof_base_size:{turn / 2}")));
+
+    [Theory]
+    [InlineData("master", false)]
+    [InlineData("slave", true)]
+    public void Only_a_replica_may_stay_without_its_first_file(string role, bool isPutOff) =>
+        Assert.Equal(isPutOff, ForkAndExhaust(second: 0, file: 100, $"role:{role}\naof_rewrite_scheduled:1"));
 
     [Fact]
     public void A_request_replaces_the_last_one_and_keeps_what_the_probe_has_reported()
@@ -33,11 +46,12 @@ public sealed class FileForksTests
             FileForks.WithRequest(FileForks.WithRequest(Title, 7), 8));
     }
 
-    bool ForkAndExhaust(int second, long file)
+    bool ForkAndExhaust(int second, long file, string more = "role:master")
     {
-        var forking = $"total_forks:{second + 1}\naof_rewrite_in_progress:1\naof_current_size:{file}";
-        _server.Add(TimeSpan.FromSeconds(second), RedisInfo.Parse(""));
-        _server.Add(TimeSpan.FromSeconds(second + 1), RedisInfo.Parse($"{forking}\nused_memory_dataset:100"));
-        return _forks.TryPutOff(_server, volume: 1000);
+        var idle = $"aof_enabled:1\naof_current_size:{file}\nused_memory_dataset:100\n{more}";
+        var forking = RedisInfo.Parse($"{idle}\naof_rewrite_in_progress:1");
+        _forks.Follow(TimeSpan.FromSeconds(second), RedisInfo.Parse(idle));
+        _forks.Follow(TimeSpan.FromSeconds(second + 1), forking);
+        return _forks.TryPutOff(TimeSpan.FromSeconds(second + 1), forking, volume: 1000);
     }
 }
