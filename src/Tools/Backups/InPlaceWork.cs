@@ -50,17 +50,17 @@ static class InPlaceWork
         }
         catch (TransferException error)
         {
-            throw new TransferException(error.Reason, Reword(error.Message, order), error);
+            throw new TransferException(error.Reason, Reword(error, order), error);
         }
     }
 
     /// <summary>Makes the remedies of <c>spec.restoreFrom</c> fit a RedisRestore.</summary>
-    public static string Reword(string message, InPlaceTask order)
+    public static string Reword(TransferException error, InPlaceTask order)
     {
         const string Job = "spec.restoreFrom.job";
         var field = order.UsesBackupJob ? "the RedisCluster's spec.backup.job" : "spec.from.job";
-        var again = message.Contains(Job, StringComparison.Ordinal) ? OrderAgain : "";
-        return RedisRestoreRules.Rename(message.Replace(Job, field, StringComparison.Ordinal) + again)
+        var again = error.Reason is Failure.NoScratchSpace or Failure.ReplayFailed ? OrderAgain : "";
+        return RedisRestoreRules.Rename(error.Message.Replace(Job, field, StringComparison.Ordinal) + again)
             .Replace("--allow-eviction, or the", "by the RedisCluster's", StringComparison.Ordinal)
             .Replace(EncryptionKey.WhereToGive, WhereToGiveKey, StringComparison.Ordinal);
     }

@@ -191,6 +191,31 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
         }
     }
 
+    [Fact]
+    public async Task A_replay_that_is_killed_for_memory_ends_with_a_higher_limit()
+    {
+        var cluster = await StartAsync("killed", shards: 1, "resources: {limits: {memory: 512Mi} }");
+        await SendAsync(cluster, "SETRANGE", "large", "200000000", "x");
+        await SendAsync(cluster, "DEL", "large");
+        await SendAsync(cluster, "SET", "price", "10");
+        var restore = $"slotwise restore orders -n {cluster.Namespace} --time {await AwaitSecondAsync()}";
+        await SendAsync(cluster, "DEL", "price");
+        await EventuallyAsync("the server has given its memory back", async () =>
+            RedisInfo.Parse(await SendAsync(cluster, "INFO")).ResidentMemory < 64 << 20 ? null : "not yet");
+        await SetAsync("resources.limits.memory", "128Mi");
+        await SetAsync("backup.job.resources.limits.memory", "128Mi");
+        await cluster.WaitUntilShapedAsync(1, 0, Patience);
+
+        var field = Find(@"raise the RedisCluster's spec\.([\w.]+memory)", await TypeAsync(restore, exitCode: 1));
+        await SetAsync(field, "512Mi");
+        await TypeAsync(restore);
+
+        Assert.Equal("10", await SendAsync(cluster, "GET", "price"));
+
+        Task SetAsync(string path, string value) => cluster.ChangeAsync(
+            $"\"{path.Replace(".", "\": {\"")}\": \"{value}\"{new string('}', path.Count('.'))}");
+    }
+
     static async Task UseScratchAsync(TestCluster cluster, string claim, string size) =>
         await cluster.ChangeAsync($$"""
             "backup": {"job": {"scratch": {"size": "{{size}}", "claimName": "{{claim}}"} } }
@@ -199,11 +224,11 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
     async Task<string> ListJobsAsync(TestCluster cluster) =>
         (await Kubernetes.KubectlAsync("get", "jobs", "-n", cluster.Namespace, "-o", "name")).Trim();
 
-    async Task<TestCluster> StartAsync(string name, int shards)
+    async Task<TestCluster> StartAsync(string name, int shards, params string[] more)
     {
         var cluster = (await CreateNamespaceAsync(name)).Cluster("orders");
         await CreateClaimAsync(cluster);
-        await cluster.ApplyAsync(shards, 0, Archived);
+        await cluster.ApplyAsync(shards, 0, [Archived, .. more]);
         await cluster.WaitForConditionAsync("Archiving", "Archiving");
         return cluster;
     }

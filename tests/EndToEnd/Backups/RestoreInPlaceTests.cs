@@ -94,7 +94,7 @@ public sealed class RestoreInPlaceTests(KubernetesFixture kubernetes) : BackupTe
         await OnRestoreAsync("wait", "--for=jsonpath={.status.state}=AwaitingApproval", "--timeout=2m");
         var approval = await OnRestoreAsync("get", "-o", "jsonpath={.status.approval}");
         await cluster.ApplyAsync(2, 0, ToClaim);
-        await cluster.WaitUntilReadyAsync();
+        await cluster.WaitUntilShapedAsync(2, 0, Patience);
         await OnRestoreAsync("annotate", $"slotwise.dev/approve-restore={approval.Trim()}");
         await OnRestoreAsync("wait", "--for=condition=Ready", "--timeout=2m");
         Assert.Equal(100, await cluster.CountKeysAsync());

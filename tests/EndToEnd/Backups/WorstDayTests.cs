@@ -27,18 +27,20 @@ public sealed class WorstDayTests(KubernetesFixture kubernetes) : BackupTest(kub
         var doctor = await Kubernetes.SlotwiseAsync("doctor", "orders", "-n", cluster.Namespace);
         Assert.Contains("was not restored", doctor.Output);
         Assert.Contains(await cluster.EventsAsync(), line => line.Contains("RestoreSkipped"));
+        Assert.Contains("has 1 key", await VerifyAsync());
         await RunRemedyAsync(cluster, "SpecWarning");
         await cluster.ApplyAsync(1, 0, Storage, $"restoreFrom: {{store: {Claim}, id: latest}}");
         await cluster.WaitForConditionAsync("SpecWarning", "FullerBackup", full);
-        var verify = RecoveryTest.Find(
-            "(slotwise backup verify .*?), then", (await cluster.ConditionsAsync())["SpecWarning"].Message);
-        Assert.Contains("has 100 keys", await RecoveryTest.TypeAsync(verify));
+        Assert.Contains("has 100 keys", await VerifyAsync());
         await RunRemedyAsync(cluster, "SpecWarning");
         await cluster.ApplyAsync(1, 0, Storage, $"restoreFrom: {{store: {Claim}, id: {full}}}");
 
         await cluster.WaitUntilReadyAsync();
         Assert.Equal(100, await cluster.CountKeysAsync());
         Assert.DoesNotContain("SpecWarning", (await cluster.ConditionsAsync()).Keys);
+
+        async Task<string> VerifyAsync() => await RecoveryTest.TypeAsync(RecoveryTest.Find(
+            "(slotwise backup verify .*?), then", (await cluster.ConditionsAsync())["SpecWarning"].Message));
     }
 
     [Fact]

@@ -134,7 +134,8 @@ public sealed class InPlaceObjectTests
     {
         var order = TaskOf(Own, Own).InPlace! with { UsesBackupJob = usesBackupJob };
 
-        var remedy = InPlaceWork.Reword("raise spec.restoreFrom.job.resources.limits.memory", order);
+        var remedy = InPlaceWork.Reword(
+            new(Data.Failure.ReplayFailed, "raise spec.restoreFrom.job.resources.limits.memory"), order);
 
         Assert.Matches($"^raise {field}.resources.limits.memory.*repeat slotwise restore", remedy);
     }
