@@ -1,3 +1,4 @@
+using System.Globalization;
 using Slotwise.Redis;
 using Slotwise.Simulation.Redis.Data;
 using Slotwise.Simulation.Redis.Server;
@@ -122,6 +123,11 @@ sealed class ClientConnection
                 return;
             }
 
+            if (TryCountOn(batch))
+            {
+                continue;
+            }
+
             var seen = new CommandSeen(_from, Process, batch.Commands[batch.Next], CommandKinds.IsWrite(batch.Commands[batch.Next])) { Purpose = batch.Purpose };
             var interruption = _world.Judge?.Invoke(seen) ?? Interruption.None;
             if (interruption == Interruption.BeforeEffect)
@@ -164,6 +170,23 @@ sealed class ClientConnection
         {
             Process.Receive(next);
         }
+    }
+
+    /// <summary>A search for stray keys counts thousands of slots. Only its first count needs the checks.</summary>
+    bool TryCountOn(Batch batch)
+    {
+        const string Count = "CLUSTER COUNTKEYSINSLOT";
+        if (batch.Next == 0
+            || batch.Commands[batch.Next] is not { Name: Count } command
+            || batch.Commands[batch.Next - 1].Name != Count
+            || batch.Replies[batch.Next - 1].Kind != RespKind.Integer)
+        {
+            return false;
+        }
+
+        var slot = int.Parse(command.ArgumentText(2), CultureInfo.InvariantCulture);
+        batch.Replies[batch.Next++] = RespValue.Integer(Process.Data.Keys.CountIn(slot));
+        return true;
     }
 
     void Finish(Batch batch)
