@@ -115,7 +115,7 @@ describe_shared() {
         LargestInput) tests EndToEnd 1800 -explicit only -class '*.LargestInputTests' ;;
         Faults) tests Scenarios 3600 -trait alone=False ;;
         Faults.Alone) tests Scenarios 3600 -trait alone=True ;;
-        NodeLoss) tests Scenarios 3600 -namespace '*.NodeLoss' -maxThreads 2 && shown='^Fast: ' ;;
+        NodeLoss) tests Scenarios 3600 -namespace '*.NodeLoss' -maxThreads 2 && shown='^(Fast|Standard): ' ;;
         # With PAGES, the other class may have no case, and xunit fails a theory without one.
         Manual) tests "${rest[@]}" -namespace '*.Manual' -trait- Runs=Alone -class- '*.InstallPageTests' ;;
         *) [[ " $areas " == *" $1 "* ]] && tests "${rest[@]}" -trait- Runs=Alone -namespace "Slotwise.EndToEnd.$1" ;;

@@ -1549,7 +1549,7 @@ spec:
                     - None
                     default: Preferred
                   zones:
-                    description: 'Whether pods of one shard are kept in different zones: if possible, always (a pod waits until a zone is free), or not.'
+                    description: 'Whether pods of one shard are kept in different zones: if possible, always (a pod waits until a zone is free), or not. Unless this is None or you give a spread constraint for zones, all pods prefer the emptiest zone.'
                     type: string
                     enum:
                     - Preferred
@@ -1616,7 +1616,7 @@ spec:
                 type: object
                 properties:
                   quorumLoss:
-                    description: When so many masters are gone that no vote is possible. Auto promotes a replica without a vote, only once it is proven that the old master has ended; with 1 or 2 shards this is the only failover there is. Manual reports it and waits.
+                    description: When so many masters are gone that no vote is possible. Auto promotes a replica without a vote, only once it is proven that the old master has ended, or that a lost half of four or more masters has stopped its writes; with 1 or 2 shards this is the only failover there is. Manual reports it and waits.
                     type: string
                     enum:
                     - Auto
@@ -3266,7 +3266,7 @@ spec:
                 type: integer
                 format: int64
               conditions:
-                description: "Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one node or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed. With backup also BackupOverdue and BackupHeld, and with restoreFrom also Restored. With follow also Following and Promotable, and while writes are refused also ReadOnly. With autoscaling also Autoscaled, and while the shards carry unequal parts also Skewed. With backup.continuous also Archiving."
+                description: Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is True when all slots would take writes again, without a person, after the loss of any one node or zone. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed. With backup also BackupOverdue and BackupHeld, and with restoreFrom also Restored. With follow also Following and Promotable, and while writes are refused also ReadOnly. With autoscaling also Autoscaled, and while the shards carry unequal parts also Skewed. With backup.continuous also Archiving.
                 type: array
                 items:
                   description: A condition as kstatus and kubectl wait read it.

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
 using Slotwise.Reconcilers.Autoscaling;
+using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Fencing;
 using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Forks;
@@ -77,8 +78,13 @@ public sealed partial class RedisClusterController(
     /// <summary>Null where only single passes run.</summary>
     public ForkGuard? Forks { get; init; }
 
+    /// <summary>Null where only single passes run.</summary>
+    public Heartbeats? Heartbeats { get; init; }
+
     public async Task<ReconcileResult> ReconcileAsync(NamespacedName key, CancellationToken cancellationToken)
     {
+        Heartbeats?.Stop(key);
+
         // Kubernetes deletes what a deleted cluster owned, by its owner references.
         if (caches.Clusters.Get(key) is not { Metadata.DeletionTimestamp: null } cached)
         {
@@ -118,6 +124,7 @@ public sealed partial class RedisClusterController(
         Figures?.Keep(key, ClusterFigures.After(Figures.Find(key), view, status, ends));
         var reportAgain = await ReportAsync(view, plan, status, cancellationToken);
         measure.Conclude(plan, ends);
+        Heartbeats?.Start(view);
         var lookAgain = dismissesAgain ? AfterFailure : LookAgain(key, plan, [.. refused, .. outcomes]);
         lookAgain = UsageWatch.FindInterval(view) is { } interval && interval < lookAgain ? interval : lookAgain;
         lookAgain = WorkerFiles.FindInterval(view) is { } telling && telling < lookAgain ? telling : lookAgain;

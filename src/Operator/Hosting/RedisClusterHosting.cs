@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Reconcilers;
+using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Fencing;
 using Slotwise.Reconcilers.Forks;
 using Slotwise.Reconcilers.Objects;
@@ -21,16 +22,18 @@ static class RedisClusterHosting
         var passwords = new RandomPasswordSource();
         var fences = new FenceWatch(new(caches, api, redis, passwords, events, time, log));
         var forks = new ForkGuard(redis, time);
+        var heartbeats = new Heartbeats(redis, time);
         var passes = new RedisClusterController(caches, observer, api, redis, passwords, events, time, log)
         {
             Figures = telemetry?.Clusters,
             Fences = fences,
             Forks = forks,
+            Heartbeats = heartbeats,
         };
         var controller = new Controller<RedisCluster>(
             passes, RedisClusterController.Options, time, loggers.CreateLogger<Controller<RedisCluster>>());
         informers.Attach(controller);
-        forks.Changed = routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
+        heartbeats.Missed = forks.Changed = routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
         jobs.Changed += cluster => controller.Queue.Add(cluster);
 
         // A kubelet tells a second later that a process ended, and clients wait for a new master.

@@ -36,6 +36,11 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
 
     public RuleResult Plan()
     {
+        if (PromoteOverLostHalf() is { } promotion)
+        {
+            return promotion;
+        }
+
         if (lost.Fate.End == ProcessEnd.Unknown)
         {
             return AwaitElection();
@@ -77,17 +82,39 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
 
     bool CanBeElected(Member replica) => !lost.HadNoSlot && _voters.Count * 2 > replica.Server.Cluster.Size;
 
+    /// <summary>
+    /// The first promotion makes a majority, which elects the other replicas, unless they have waited for too long.
+    /// </summary>
+    RuleResult? PromoteOverLostHalf()
+    {
+        var replica = lost.Replicas[0];
+        var isTooLate = replica.Server.Info.MasterSilentFor
+            > Elections.LongestDisconnection(view) + RedisConfig.NodeTimeout(view.Spec);
+        return lost is { Returned: null, HadNoSlot: false }
+            && !MayTakeOver
+            && (isTooLate || !CanBeElected(replica))
+            && LostHalf.Of(view) is { } half
+            && ReplicaFitness.FindOwnObstacle(view, lost, replica) is null
+            && ReplicaFitness.FindMissingData(view, lost, replica) is null
+                ? PromoteUnlessAsked(replica, half: half)
+                : null;
+    }
+
     /// <summary>The master may live. If only the network fails, its peers can tell: they ask each other.</summary>
     RuleResult AwaitElection()
     {
         var replica = lost.Replicas[0];
+        var size = replica.Server.Cluster.Size;
+        var half = LostHalf.Covers(view.Spec, size - _voters.Count, size)
+            ? "A replica is promoted once no server has heard from the silent half for twice cluster-node-timeout. "
+            : "";
         return CanBeElected(replica)
             ? Await(
                 "AwaitingElection",
                 $"{Loss}. If it does not come back, the other masters elect a replica after cluster-node-timeout")
             : Await(
                 "AwaitingProof",
-                $"{Loss}, and without it no majority can elect a replica. {HowToProceed(replica)}");
+                $"{Loss}, and without it no majority can elect a replica. {half}{HowToProceed(replica)}");
     }
 
     string? FindObstacle(Member replica)
@@ -194,12 +221,12 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             : Await("AwaitingProof", $"{Loss}, and {lack}. {HowToProceed(best)}");
     }
 
-    RuleResult PromoteUnlessAsked(Member replica, string? despite = null) =>
+    RuleResult PromoteUnlessAsked(Member replica, string? despite = null, LostHalf? half = null) =>
         Elections.UntilAttemptEnds(view, _history) is { } rest
             ? RuleResult.Of(new Wait("Promoting", $"{Loss}, and a replica was asked to replace it a moment ago", rest))
-            : Promote(replica, FailoverMode.Takeover, despite);
+            : Promote(replica, FailoverMode.Takeover, despite, half);
 
-    RuleResult Promote(Member replica, FailoverMode mode, string? despite = null)
+    RuleResult Promote(Member replica, FailoverMode mode, string? despite = null, LostHalf? half = null)
     {
         var history = _history.With(new FailoverNote(replica.Id, lost.Id, view.Observation.At));
         var noted = ObjectReference.Of(set);
@@ -213,7 +240,8 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             BusPort = replica.Server.Nodes.Find(lost.Id)?.BusPort,
             VoteRequests = mode == FailoverMode.Force ? replica.Server.Cluster.VoteRequestsSent : null,
             ReplicationId = replica.Server.Info.ReplicationId,
-            Fate = lost.Fate.Description,
+            Half = half,
+            Fate = half is null ? lost.Fate.Description : "half of the masters are lost, and have stopped their writes",
             RanOutOfMemory = lost.Fate.RanOutOfMemory,
             Despite = despite,
             IsEmpty = !replica.Server.HoldsKeys,

@@ -13,7 +13,7 @@ namespace Slotwise.Reconcilers.Failover;
 /// <param name="MasterName">The pod of its master, for messages.</param>
 /// <param name="Set">The StatefulSet of the shard.</param>
 /// <param name="History">What to note on it.</param>
-/// <param name="Mode">Whether the other masters vote. Without votes it takes proof that the master ended.</param>
+/// <param name="Mode">Whether the other masters vote. Without votes it takes proof that the master has stopped.</param>
 public sealed record PromoteReplica(
     NodeReference Candidate,
     NodeId MasterId,
@@ -30,6 +30,9 @@ public sealed record PromoteReplica(
 
     /// <summary>Where the master ran, to prove once more that it ended.</summary>
     public NodeTrace? Trace { get; init; }
+
+    /// <summary>The proof for a master that may still run; null where its end is the proof.</summary>
+    public LostHalf? Half { get; init; }
 
     /// <summary>See <see cref="NodeFate.EndsBefore"/>.</summary>
     public DateTimeOffset EndsBefore { get; init; }
@@ -95,6 +98,11 @@ public sealed record PromoteReplica(
             return noted;
         }
 
+        if (Half is not null && await Half.DoubtAsync(context, cancellationToken) is { } doubt)
+        {
+            return StepOutcome.Skipped(doubt);
+        }
+
         // The master may have come back while the note was written.
         if (await FindReturnAsync(context, cancellationToken) is { } back)
         {
@@ -121,6 +129,7 @@ public sealed record PromoteReplica(
     async Task<string?> FindObstacleAsync(StepContext context, CancellationToken cancellationToken)
     {
         if (Mode == FailoverMode.Takeover
+            && Half is null
             && Trace is not null
             && await DoubtProofAsync(context.Kubernetes, Trace, cancellationToken) is { } unproven)
         {

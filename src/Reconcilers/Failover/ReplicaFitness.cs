@@ -6,7 +6,12 @@ namespace Slotwise.Reconcilers.Failover;
 static class ReplicaFitness
 {
     /// <summary>What keeps the replica from being promoted now; null where nothing does.</summary>
-    public static string? FindObstacle(ClusterView view, LostMaster lost, Member replica)
+    public static string? FindObstacle(ClusterView view, LostMaster lost, Member replica) =>
+        FindOwnObstacle(view, lost, replica)
+        ?? (HearsFromMaster(lost, replica) ? $"{replica} still hears from it" : null);
+
+    /// <summary>The same for a master that is known to take no writes.</summary>
+    public static string? FindOwnObstacle(ClusterView view, LostMaster lost, Member replica)
     {
         if (replica.Pod.IsTerminating && !HasLastCopy(view, lost, replica))
         {
@@ -18,12 +23,9 @@ static class ReplicaFitness
             return $"{replica} is loading";
         }
 
-        if (FindUnheardOwner(view, lost, replica) is { } owner)
-        {
-            return $"{replica} was started a moment ago and has not heard yet which slots {owner} owns";
-        }
-
-        return HearsFromMaster(lost, replica) ? $"{replica} still hears from it" : null;
+        return FindUnheardOwner(view, lost, replica) is { } owner
+            ? $"{replica} was started a moment ago and has not heard yet which slots {owner} owns"
+            : null;
     }
 
     /// <summary>

@@ -38,8 +38,18 @@ public static class PodTemplates
     public static string FirstReleaseStampFor(RedisCluster cluster, TemplateExtras extras) =>
         ContentHash.Of(FirstVersion(cluster, extras));
 
-    static JsonNode FirstVersion(RedisCluster cluster, TemplateExtras extras) => ToJson(
-        Merge(cluster, TemplateVersions.ToFirstVersion(RedisPod.Build(cluster, 0, extras with { ScriptSet = 0 }))));
+    static JsonNode FirstVersion(RedisCluster cluster, TemplateExtras extras)
+    {
+        var first = TemplateVersions.ToFirstVersion(RedisPod.Build(cluster, 0, extras with { ScriptSet = 0 }));
+
+        // Only the spec tells an empty list from none, and the user's terms from ours that look the same.
+        var pod = first.Spec! with
+        {
+            TopologySpreadConstraints = cluster.Spec.Scheduling.TopologySpreadConstraints,
+            Affinity = Placement.BuildAffinity(cluster, 0),
+        };
+        return ToJson(Merge(cluster, first with { Spec = pod }));
+    }
 
     /// <summary>The stamp of the same template with another set of scripts: <c>HASH-NUMBER</c>.</summary>
     /// <param name="stamp">The stamp of the template with set 0, which has no number.</param>

@@ -24,7 +24,7 @@ static class RedisPod
         var server = new V1PodTemplateSpec
         {
             Metadata = BuildMetadata(cluster, shard, extras),
-            Spec = BuildPod(cluster, shard, extras),
+            Spec = ZoneSpread.AddTo(BuildPod(cluster, shard, extras), cluster),
         };
         return ExporterSidecar.AddTo(server, cluster, extras.ExporterReplacements);
     }

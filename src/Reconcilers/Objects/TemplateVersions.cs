@@ -9,13 +9,17 @@ namespace Slotwise.Reconcilers.Objects;
 public static class TemplateVersions
 {
     /// <summary>From the newest version back to the first: each entry makes the version before it.</summary>
-    static readonly Func<V1PodTemplateSpec, V1PodTemplateSpec>[] Undo = [ToVersion1];
+    static readonly Func<V1PodTemplateSpec, V1PodTemplateSpec>[] Undo = [ToVersion2, ToVersion1];
 
     /// <summary>
     /// The newest template as the first release makes it, without fields that the models do not know.
     /// </summary>
     public static V1PodTemplateSpec ToFirstVersion(V1PodTemplateSpec newest) =>
         Undo.Aggregate(newest with { Whole = null }, (template, undo) => undo(template));
+
+    /// <summary>Version 3 spreads the whole cluster over the zones.</summary>
+    static V1PodTemplateSpec ToVersion2(V1PodTemplateSpec template) =>
+        template with { Spec = ZoneSpread.RemoveFrom(template.Spec!) };
 
     /// <summary>Version 2 starts fewer programs for its probes, and names the directories that may be lost.</summary>
     static V1PodTemplateSpec ToVersion1(V1PodTemplateSpec template) =>

@@ -5,6 +5,7 @@ public sealed record ClusterObservation
 {
     readonly ILookup<int, PodObservation> _podsByShard = null!;
     readonly ILookup<string, HostObservation>? _hostsByName;
+    readonly bool _spansZones;
 
     /// <summary>When it was made: the only clock of the rules.</summary>
     public required DateTimeOffset At { get; init; }
@@ -20,6 +21,13 @@ public sealed record ClusterObservation
     public UsageObservation Usage { get; init; } = new();
 
     public ForkReport Forks { get; init; } = ForkReport.None;
+
+    /// <summary>Whether there is more than one zone to spread over, even if all pods are in one.</summary>
+    public bool HasZones
+    {
+        get => field || _spansZones;
+        init;
+    }
 
     /// <summary>The scripts that this operator brings.</summary>
     public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
@@ -68,6 +76,7 @@ public sealed record ClusterObservation
         {
             field = value;
             _hostsByName = value.ToLookup(host => host.Name);
+            _spansZones = HostObservation.SpanZones(value.Select(host => host.Zone));
         }
     } = [];
 

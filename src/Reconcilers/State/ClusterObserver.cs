@@ -121,6 +121,9 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var unreached = Services.FindUnreachedAsync(observation, TriesServices ? objects.Services : [], details);
         observation = observation with
         {
+            HasZones = observation.HasZones
+                || (cluster.Spec.Scheduling.Zones != Spread.None
+                    && HostObservation.SpanZones(caches.Hosts.List().Select(HostObservation.ZoneOf))),
             Keys = await keys,
             UnknownNodes = await unknownNodes,
             MissingBytes = await missingBytes,

@@ -28,11 +28,15 @@ public sealed record HostObservation(string Name, DateTimeOffset? ReadySince, bo
             node.Metadata.Name ?? "",
             ready is null ? null : ready.LastTransitionTime ?? DateTimeOffset.MaxValue,
             ready is null && node.Spec?.Taints?.Any(taint => taint.Key == OutOfServiceTaint) == true,
-            node.Metadata.Labels?.GetValueOrDefault(ZoneLabel))
+            ZoneOf(node))
         {
             Address = FindAddress(node)?.Address,
         };
     }
+
+    public static bool SpanZones(IEnumerable<string?> zones) => zones.OfType<string>().Distinct().Skip(1).Any();
+
+    public static string? ZoneOf(V1Node node) => node.Metadata.Labels?.GetValueOrDefault(ZoneLabel);
 
     public static V1NodeAddress? FindAddress(V1Node node) =>
         node.Status?.Addresses?.FirstOrDefault(address => address.Type == "ExternalIP")
@@ -41,7 +45,7 @@ public sealed record HostObservation(string Name, DateTimeOffset? ReadySince, bo
     /// <summary>Keeps what is read of a Node. It also has dozens of images, addresses and conditions.</summary>
     public static V1Node Trim(V1Node node)
     {
-        var zone = node.Metadata.Labels?.GetValueOrDefault(ZoneLabel);
+        var zone = ZoneOf(node);
         var taints = node.Spec?.Taints?.Where(taint => taint.Key == OutOfServiceTaint);
         var conditions = node.Status?.Conditions?.Where(condition => condition.Type == "Ready");
         return new V1Node

@@ -108,8 +108,11 @@ public static class Conditions
             return new(Ready, true, "Ready", all);
         }
 
+        // A master that reaches no majority owns its slots, and refuses every command.
+        var down = view.Masters.Where(master => view.Observation.WasFormed && !master.Server.Cluster.IsOk);
+        var served = view.ServedSlots.Except(SlotSet.UnionOf(down.Select(master => master.Server.Slots)));
         var counts = $"{readyNodes} of {Plural.Of(wantedNodes, "server is", "servers are")} ready, "
-            + $"{view.ServedSlots.Count} of {SlotSet.SlotCount} slots are served";
+            + $"{served.Count} of {SlotSet.SlotCount} slots are served";
         if (view.Spec.Paused)
         {
             return new(Ready, false, "Paused", $"{counts}; {pause ?? "nothing is changed while spec.paused is true"}");

@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Status;
 static class TopologyConditions
 {
     public static IEnumerable<Condition> Judge(ClusterView view) =>
-        [JudgeSlots(view), JudgeReplicas(view), JudgeBalance(view), JudgeQuorum(view)];
+        [JudgeSlots(view), JudgeReplicas(view), JudgeBalance(view), QuorumCondition.Judge(view)];
 
     static Condition JudgeSlots(ClusterView view)
     {
@@ -81,45 +81,4 @@ static class TopologyConditions
 
         return new(Balanced, true, "Balanced", "all shards own their share of the slots");
     }
-
-    static Condition JudgeQuorum(ClusterView view)
-    {
-        if (view.Spec.Shards < 3)
-        {
-            return new(
-                QuorumSafe,
-                false,
-                "TooFewShards",
-                "with 1 or 2 shards no majority of masters is left to elect a replica when one fails: "
-                + "only the operator can fail over");
-        }
-
-        var masters = view.Masters.Where(master => !master.Server.Slots.IsEmpty).ToList();
-        if (FindMajority(masters, master => master.Pod.Host) is { } host)
-        {
-            return new(QuorumSafe, false, "OneHost", Describe("node", host));
-        }
-
-        // With a single zone there is nothing to spread over.
-        var zones = view.Observation.Hosts.Select(known => known.Zone).OfType<string>().Distinct();
-        if (zones.Count() > 1 && FindMajority(masters, master => view.Observation.ZoneOf(master.Pod.Host)) is { } zone)
-        {
-            return new(QuorumSafe, false, "OneZone", Describe("zone", zone));
-        }
-
-        var count = Plural.Of(masters.Count, "master");
-        return masters.Count < 3
-            ? new(QuorumSafe, false, "TooFewMasters", $"slots are served by {count}, too few to elect a replica")
-            : new(QuorumSafe, true, "Spread", $"{count}, no node or zone runs a majority of them");
-
-        string Describe(string kind, IGrouping<string, Member> place) =>
-            $"{kind} {place.Key} runs "
-            + (masters.Count == 1 ? "the only master: " : $"{place.Count()} of {masters.Count} masters: ")
-            + "if it fails, no majority is left to elect replicas";
-    }
-
-    static IGrouping<string, Member>? FindMajority(List<Member> masters, Func<Member, string?> placeOf) => masters
-        .Where(master => placeOf(master) is { Length: > 0 })
-        .GroupBy(master => placeOf(master)!, StringComparer.Ordinal)
-        .FirstOrDefault(place => place.Count() * 2 > masters.Count);
 }

@@ -404,6 +404,16 @@ spec:
                 matchLabels:
                   slotwise.dev/cluster: orders
               topologyKey: kubernetes.io/hostname
+      topologySpreadConstraints:
+      - maxSkew: 1
+        topologyKey: topology.kubernetes.io/zone
+        whenUnsatisfiable: ScheduleAnyway
+        labelSelector:
+          matchLabels:
+            slotwise.dev/cluster: orders
+          matchExpressions:
+          - key: slotwise.dev/shard
+            operator: Exists
       priorityClassName: high
   volumeClaimTemplates:
   - apiVersion: v1

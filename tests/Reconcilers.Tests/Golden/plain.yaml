@@ -396,6 +396,15 @@ spec:
                 matchLabels:
                   slotwise.dev/cluster: orders
               topologyKey: kubernetes.io/hostname
+          - weight: 1
+            podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  slotwise.dev/cluster: orders
+                matchExpressions:
+                - key: slotwise.dev/shard
+                  operator: Exists
+              topologyKey: topology.kubernetes.io/zone
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -26,6 +26,7 @@ static partial class SourceReasons
         ("JobObservation.cs", ["Succeeded", "Failed", "False", "Complete", "True"]),
         ("FollowerObjects.cs", ["Opaque", "Exists", "NoExecute"]),
         ("FollowerObservation.cs", ["ReplicaFailure", "PodScheduled", "False"]),
+        ("ZoneSpread.cs", ["ScheduleAnyway", "Exists"]),
         ("WorkerFiles.cs", ["Running"]),
         ("ArchiverObjects.cs", ["Opaque", "RollingUpdate"]),
         ("ArchiverObservation.cs", ["ReadWriteOncePod", "Failed", "ReplicaFailure"]),

@@ -45,7 +45,8 @@ public sealed class ConditionsTests
             Given.Cluster(3).Silent("orders-1-1"),
             "Ready is False: WaitingForPods",
             "Reconciling is True: WaitingForPods",
-            "ReplicasInSync is False: OutOfSync"
+            "ReplicasInSync is False: OutOfSync",
+            "QuorumSafe is False: NoReplicaElsewhere"
         },
         {
             "the spec is invalid, and the cluster serves",
@@ -58,7 +59,8 @@ public sealed class ConditionsTests
             "Ready is False: InvalidSpec",
             "Stalled is True: InvalidSpec",
             "Reconciling is True: WaitingForPods",
-            "ReplicasInSync is False: OutOfSync"
+            "ReplicasInSync is False: OutOfSync",
+            "QuorumSafe is False: NoReplicaElsewhere"
         },
         {
             "a healthy cluster is paused",
@@ -70,7 +72,8 @@ public sealed class ConditionsTests
             Given.Cluster(3).Wants(spec => spec with { Paused = true }).Silent("orders-1-1"),
             "Ready is False: Paused",
             "Reconciling is False: Paused",
-            "ReplicasInSync is False: OutOfSync"
+            "ReplicasInSync is False: OutOfSync",
+            "QuorumSafe is False: NoReplicaElsewhere"
         },
         {
             "pods are to be replaced",
@@ -116,14 +119,16 @@ public sealed class ConditionsTests
         {
             "no replicas are wanted",
             Given.Cluster(3, replicas: 0),
-            "ReplicasInSync is True: NoReplicas"
+            "ReplicasInSync is True: NoReplicas",
+            "QuorumSafe is False: NoReplicaElsewhere"
         },
         {
             "a replica copies its master",
             Given.Cluster(3).Server("orders-1-1", replica => replica.Info["master_sync_in_progress"] = "1"),
             "Ready is False: Synchronizing",
             "Reconciling is True: Synchronizing",
-            "ReplicasInSync is False: OutOfSync"
+            "ReplicasInSync is False: OutOfSync",
+            "QuorumSafe is False: NoReplicaElsewhere"
         },
 
         {
@@ -229,6 +234,7 @@ public sealed class ConditionsTests
             "Ready is False: WaitingForPods",
             "Reconciling is True: WaitingForPods",
             "ReplicasInSync is False: OutOfSync",
+            "QuorumSafe is False: NoReplicaElsewhere",
             "VolumeNearlyFull is True: Full"
         },
         {

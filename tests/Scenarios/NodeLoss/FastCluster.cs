@@ -41,6 +41,9 @@ sealed class FastCluster : IAsyncDisposable
     /// <summary>By default longer than any fault, so that no failover is the servers' own.</summary>
     public TimeSpan NodeTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
+    /// <summary>Standard makes the same cluster without fences.</summary>
+    public NodeLossPolicy NodeLoss { get; init; } = NodeLossPolicy.Fast;
+
     /// <summary>As they were when the cluster was last seen protected.</summary>
     public IReadOnlyList<Member> Members { get; private set; } = [];
 
@@ -56,7 +59,7 @@ sealed class FastCluster : IAsyncDisposable
         await Resource.ApplyAsync(
             shards,
             replicas: 1,
-            "recovery: {nodeLoss: Fast}",
+            $"recovery: {{nodeLoss: {NodeLoss}}}",
             $"config: {{cluster-node-timeout: {NodeTimeout.TotalMilliseconds:0}}}",
             "scheduling:",
             "  hosts: Required",
@@ -113,7 +116,7 @@ sealed class FastCluster : IAsyncDisposable
     async Task<RedisCluster> AssertConditionsAsync()
     {
         var cluster = await _api.GetAsync<RedisCluster>(Resource.Namespace, Resource.Name, CancellationToken.None);
-        foreach (var type in new[] { "Ready", "Fenced" })
+        foreach (var type in new[] { "Ready", NodeLoss == NodeLossPolicy.Fast ? "Fenced" : "ReplicasInSync" })
         {
             var condition = cluster.Status?.Conditions.FirstOrDefault(one => one.Type == type);
             Assert.True(
@@ -134,7 +137,9 @@ sealed class FastCluster : IAsyncDisposable
         foreach (var member in members)
         {
             // A master counts its good replicas only while it is fenced.
-            var wanted = member.IsMaster ? "min_slaves_good_slaves:1" : "master_link_status:up";
+            var wanted = !member.IsMaster ? "master_link_status:up"
+                : NodeLoss == NodeLossPolicy.Fast ? "min_slaves_good_slaves:1"
+                : "connected_slaves:1";
             var info = (await member.AskAsync("INFO", "replication")).AsText()!;
             Assert.True(info.Contains(wanted, StringComparison.Ordinal), $"{member} lacks {wanted}\n{info}");
         }

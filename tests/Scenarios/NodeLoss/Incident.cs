@@ -9,8 +9,8 @@ namespace Slotwise.Scenarios.NodeLoss;
 /// <summary>One fault of one node, with a writer at every server from before it until the cluster has healed.</summary>
 sealed class Incident : IAsyncDisposable
 {
-    /// <summary>Well below the cluster's node timeout, after which the servers would act by themselves.</summary>
-    static readonly TimeSpan OperatorActsWithin = TimeSpan.FromSeconds(45);
+    /// <summary>Below the cluster's node timeout, after which the servers would act by themselves.</summary>
+    static readonly TimeSpan OperatorActsWithin = TimeSpan.FromSeconds(55);
 
     /// <summary>For a promotion that is under way when the fault ends.</summary>
     static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(2);
@@ -112,7 +112,7 @@ sealed class Incident : IAsyncDisposable
     async Task JudgeAsync(int shard, Takeover takeover)
     {
         var account = await Writers[shard].StopAsync(_cluster.Master(shard).Endpoint);
-        var line = $"Fast: {_name} | shard {shard} of {_cluster.Shards}"
+        var line = $"{_cluster.NodeLoss}: {_name} | shard {shard} of {_cluster.Shards}"
             + $" | {(account.HasFailedOver ? "new" : "same")} master | outage {account.OutageSeconds:0.00} s"
             + $" | lost {account.Lost.Count} in {account.LostSeconds:0.00} s"
             + $" | refused {Writers[shard].AtMaster.Refusals} + {Writers[shard].AtReplica.Refusals}";

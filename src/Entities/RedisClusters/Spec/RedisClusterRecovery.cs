@@ -4,7 +4,8 @@ namespace Slotwise.Entities;
 public sealed record RedisClusterRecovery
 {
     /// <summary>
-    /// When so many masters are gone that no vote is possible. Auto promotes a replica without a vote, only once it is proven that the old master has ended;
+    /// When so many masters are gone that no vote is possible. Auto promotes a replica without a vote, only once it is
+    /// proven that the old master has ended, or that a lost half of four or more masters has stopped its writes;
     /// with 1 or 2 shards this is the only failover there is. Manual reports it and waits.
     /// </summary>
     public QuorumLossPolicy QuorumLoss { get; init; }

@@ -28,7 +28,10 @@ public sealed record RedisClusterScheduling
     /// </summary>
     public Spread Hosts { get; init; }
 
-    /// <summary>Whether pods of one shard are kept in different zones: if possible, always (a pod waits until a zone is free), or not.</summary>
+    /// <summary>
+    /// Whether pods of one shard are kept in different zones: if possible, always (a pod waits until a zone is free),
+    /// or not. Unless this is None or you give a spread constraint for zones, all pods prefer the emptiest zone.
+    /// </summary>
     public Spread Zones { get; init; }
 
     /// <summary>

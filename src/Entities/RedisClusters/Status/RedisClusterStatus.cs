@@ -8,8 +8,8 @@ public sealed record RedisClusterStatus
 
     /// <summary>
     /// Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside
-    /// them. QuorumSafe is False when one failure can take the majority of masters: with 1 or 2 shards, or when one
-    /// node or zone holds a majority. With storage also VolumeNearlyFull, which is True when a volume is filled to 80
+    /// them. QuorumSafe is True when all slots would take writes again, without a person, after the loss of any one
+    /// node or zone. With storage also VolumeNearlyFull, which is True when a volume is filled to 80
     /// %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted
     /// and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed.
     /// In a service mesh also Meshed. With backup also BackupOverdue and BackupHeld, and with restoreFrom also

@@ -13,7 +13,6 @@ static class PlacementCheck
     {
         var seen = exam.View.Observation;
         var scheduling = exam.View.Spec.Scheduling;
-        var hasZones = seen.Hosts.Select(host => host.Zone).OfType<string>().Distinct().Count() > 1;
         var placed = seen.Pods.Where(pod => pod.Host.Length > 0 && pod.Shard < exam.View.Spec.Shards);
         foreach (var shard in placed.GroupBy(pod => pod.Shard).Where(shard => shard.Count() > 1))
         {
@@ -21,7 +20,7 @@ static class PlacementCheck
             {
                 yield return Together(shard, "node", host, scheduling.Hosts);
             }
-            else if (hasZones && shard.Select(pod => seen.ZoneOf(pod.Host)).Distinct().ToList() is [{ } zone])
+            else if (seen.HasZones && shard.Select(pod => seen.ZoneOf(pod.Host)).Distinct().ToList() is [{ } zone])
             {
                 yield return Together(shard, "zone", zone, scheduling.Zones);
             }

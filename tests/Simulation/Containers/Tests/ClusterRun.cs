@@ -12,14 +12,14 @@ namespace Slotwise.Simulation.Containers.Tests;
 /// <summary>A cluster of simulated servers in a simulated Kubernetes, with an operator.</summary>
 sealed class ClusterRun
 {
-    public ClusterRun(ulong seed = 1)
+    public ClusterRun(ulong seed = 1, int hosts = 3)
     {
         Simulator = new Simulator(seed);
         Simulator.Trace.IsKept = true;
         Network = new Network(Simulator);
         Redis = new RedisWorld(Simulator, Network);
         Containers = new RedisContainers(Redis);
-        Kubernetes = new SimulatedKubernetes(Simulator, Network, Containers, new KubernetesDelays(), 3);
+        Kubernetes = new SimulatedKubernetes(Simulator, Network, Containers, new KubernetesDelays(), hosts);
         Kubernetes.Addresses.Released = Redis.RemoveAddress;
         Operator = new SimulatedOperator(
             new OperatorWorld
@@ -44,6 +44,9 @@ sealed class ClusterRun
     public int NodeTimeout { get; init; } = 2000;
 
     public NodeLossPolicy? NodeLoss { get; init; }
+
+    /// <summary>Changes the first spec.</summary>
+    public Func<RedisClusterSpec, RedisClusterSpec> Change { get; set; } = spec => spec;
 
     public Network Network { get; }
 
@@ -70,7 +73,7 @@ sealed class ClusterRun
             new RedisCluster
             {
                 Metadata = new V1ObjectMeta { Name = "orders", NamespaceProperty = "default" },
-                Spec = new RedisClusterSpec
+                Spec = Change(new RedisClusterSpec
                 {
                     Shards = shards,
                     ReplicasPerShard = replicas,
@@ -79,7 +82,7 @@ sealed class ClusterRun
                     Storage = hasStorage ? new RedisClusterStorage { Size = "1Gi" } : null,
                     Config = new SortedDictionary<string, IntOrString>(StringComparer.Ordinal) { ["cluster-node-timeout"] = NodeTimeout },
                     Recovery = new() { NodeLoss = NodeLoss },
-                },
+                }),
             },
             CancellationToken.None);
         await UntilAsync(() => IsReady);

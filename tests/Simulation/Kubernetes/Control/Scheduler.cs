@@ -120,9 +120,12 @@ sealed class Scheduler(Store store, Caches caches)
     {
         var pods = caches.Pods.List().Where(other => other is { Spec.NodeName.Length: > 0, Status.Phase: not ("Succeeded" or "Failed") }).ToLookup(other => other.Spec!.NodeName!);
         var preferences = pod.Spec!.Affinity?.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution ?? [];
+        var spreads = (pod.Spec.TopologySpreadConstraints ?? []).Select(spread =>
+            new V1PodAffinityTerm { LabelSelector = spread.LabelSelector, TopologyKey = spread.TopologyKey });
         return caches.Nodes.List()
             .Where(host => FindReason(host, pod) is null)
-            .OrderBy(host => preferences.Sum(preferred => preferred.Weight * CountNear(host, pod, preferred.PodAffinityTerm)))
+            .OrderBy(host => spreads.Sum(spread => CountNear(host, pod, spread)))
+            .ThenBy(host => preferences.Sum(preferred => preferred.Weight * CountNear(host, pod, preferred.PodAffinityTerm)))
             .ThenBy(host => pods[host.Metadata.Name!].Count())
             .FirstOrDefault()?.Metadata.Name;
     }

@@ -35,7 +35,8 @@ public sealed class Host
     /// <summary>By which the network knows it, too.</summary>
     public string Name { get; }
 
-    public string Zone { get; }
+    /// <summary>Its own, unless a test sets another before the host starts.</summary>
+    public string Zone { get; set; }
 
     /// <summary>Where clients outside reach its node ports.</summary>
     public string Address => string.Create(CultureInfo.InvariantCulture, $"192.0.2.{Index + 1}");

@@ -9,6 +9,8 @@ static class Labels
     public static bool Match(V1LabelSelector? selector, IReadOnlyDictionary<string, string>? labels) => selector switch
     {
         null => false,
+        { MatchExpressions: [{ OperatorProperty: "Exists", Key: var key }] } =>
+            labels?.ContainsKey(key) == true && Match(selector.MatchLabels, labels),
         { MatchExpressions.Count: > 0 } => throw new NotSupportedException("a selector with expressions"),
         _ => Match(selector.MatchLabels, labels),
     };

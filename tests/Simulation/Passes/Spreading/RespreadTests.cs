@@ -84,7 +84,8 @@ public sealed class RespreadTests
         world.Settle();
 
         Assert.True(world.Server("orders-1-0").View.IsMaster);
-        Assert.Equal("True", world.Condition("QuorumSafe").Status);
+        Assert.Equal(
+            "shard 0 has no replica that could take over if zone zone-a fails", world.Condition("QuorumSafe").Message);
     }
 
     /// <summary>Law 13: whoever was elected lately is remembered by the voters, and a new operator knows no better than what is noted.</summary>

@@ -1,0 +1,83 @@
+using System.Text.Json;
+
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>
+/// Spreads a whole cluster over the zones, so that no zone needs to run most masters. It never keeps a pod waiting.
+/// </summary>
+/// <remarks>
+/// The scheduler lets a spread constraint outweigh a preferred anti-affinity, and shuns nodes without a zone for it. So
+/// there is a constraint only where a shard's pods are required to be apart. Otherwise an anti-affinity spreads the
+/// cluster. That counts once for each pod, and has the least weight, so that keeping a shard apart comes first.
+/// </remarks>
+static class ZoneSpread
+{
+    const string Topology = "topology.kubernetes.io/zone";
+
+    public static V1PodSpec AddTo(V1PodSpec pod, RedisCluster cluster)
+    {
+        var zones = cluster.Spec.Scheduling.Zones;
+        if (zones == Spread.None || IsSpreadByUser(cluster.Spec))
+        {
+            return pod;
+        }
+
+        var all = Servers(ClusterMetadata.Selector(cluster));
+        var constraint = new V1TopologySpreadConstraint
+        {
+            MaxSkew = 1,
+            TopologyKey = Topology,
+            WhenUnsatisfiable = "ScheduleAnyway",
+            LabelSelector = all,
+        };
+        var term = new V1WeightedPodAffinityTerm
+        {
+            Weight = 1,
+            PodAffinityTerm = new() { LabelSelector = all, TopologyKey = Topology },
+        };
+        return zones == Spread.Required
+            ? pod with { TopologySpreadConstraints = [.. pod.TopologySpreadConstraints ?? [], constraint] }
+            : WithPreferences(pod, terms => terms.Append(term));
+    }
+
+    /// <summary>Takes back what <see cref="AddTo"/> has added, which is last in its lists.</summary>
+    public static V1PodSpec RemoveFrom(V1PodSpec pod)
+    {
+        if (pod.TopologySpreadConstraints is [.., var constraint] all && IsOurs(constraint.LabelSelector))
+        {
+            pod = pod with { TopologySpreadConstraints = all.Count == 1 ? null : [.. all.SkipLast(1)] };
+        }
+
+        return pod.Affinity?.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution is [_, .., var term]
+            && IsOurs(term.PodAffinityTerm.LabelSelector)
+                ? WithPreferences(pod, terms => terms.SkipLast(1))
+                : pod;
+    }
+
+    /// <summary>The API server refuses a second constraint of the same kind.</summary>
+    static bool IsSpreadByUser(RedisClusterSpec spec) =>
+        spec.Scheduling.TopologySpreadConstraints?.Any(constraint => constraint.TopologyKey == Topology) == true
+        || (spec.PodTemplate is { ValueKind: JsonValueKind.Object } given
+            && JsonObject.Create(given)!["spec"] is JsonObject pod
+            && pod["topologySpreadConstraints"] is JsonArray constraints
+            && constraints.OfType<JsonObject>().Any(constraint => $"{constraint["topologyKey"]}" == Topology));
+
+    /// <summary>The expression tells these selectors from those of earlier versions.</summary>
+    static V1LabelSelector Servers(SortedDictionary<string, string> labels) => new()
+    {
+        MatchLabels = labels,
+        MatchExpressions = [new() { Key = RedisClusterLabels.Shard, OperatorProperty = "Exists" }],
+    };
+
+    static bool IsOurs(V1LabelSelector? selector) =>
+        selector?.MatchExpressions is [{ Key: RedisClusterLabels.Shard, OperatorProperty: "Exists" }];
+
+    static V1PodSpec WithPreferences(
+        V1PodSpec pod, Func<IEnumerable<V1WeightedPodAffinityTerm>, IEnumerable<V1WeightedPodAffinityTerm>> change)
+    {
+        var apart = pod.Affinity!.PodAntiAffinity!;
+        var terms = change(apart.PreferredDuringSchedulingIgnoredDuringExecution!);
+        apart = apart with { PreferredDuringSchedulingIgnoredDuringExecution = [.. terms] };
+        return pod with { Affinity = pod.Affinity with { PodAntiAffinity = apart } };
+    }
+}

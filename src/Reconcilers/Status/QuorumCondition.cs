@@ -1,0 +1,78 @@
+using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.State;
+using static Slotwise.Reconcilers.Status.Conditions;
+
+namespace Slotwise.Reconcilers.Status;
+
+/// <summary>Whether every slot takes writes again after any one host or zone is lost, without a person.</summary>
+static class QuorumCondition
+{
+    public static Condition Judge(ClusterView view)
+    {
+        if (view.Spec.Shards < 3)
+        {
+            return new(
+                QuorumSafe,
+                false,
+                "TooFewShards",
+                "with 1 or 2 shards no majority of masters is left to elect a replica when one fails: "
+                + "only the operator can fail over");
+        }
+
+        var seen = view.Observation;
+        var masters = view.Masters.Where(master => !master.Server.Slots.IsEmpty).ToList();
+        var hosts = new Places("node", member => member.Pod.Host);
+        var zones = new Places("zone", member => seen.HasZones ? seen.ZoneOf(member.Pod.Host) : null);
+        if (FindCrowd(view, masters, hosts) is { } host)
+        {
+            return new(QuorumSafe, false, "OneHost", host);
+        }
+
+        if (FindCrowd(view, masters, zones) is { } zone)
+        {
+            return new(QuorumSafe, false, "OneZone", zone);
+        }
+
+        var count = Plural.Of(masters.Count, "master");
+        if (masters.Count < 3 || !view.ServedSlots.IsFull)
+        {
+            var lack = masters.Count < 3 ? "too few to elect a replica" : "and some by none";
+            return new(QuorumSafe, false, "TooFewMasters", $"slots are served by {count}, {lack}");
+        }
+
+        var survived = seen.HasZones ? "node or zone" : "node";
+        return (FindLoneMaster(view, masters, hosts) ?? FindLoneMaster(view, masters, zones)) is { } lone
+            ? new(QuorumSafe, false, "NoReplicaElsewhere", lone)
+            : new(QuorumSafe, true, "Spread", $"{count}, all slots survive the loss of any {survived}");
+    }
+
+    static string? FindCrowd(ClusterView view, List<Member> masters, Places places) => (
+        from master in masters
+        where places.Of(master) is { Length: > 0 }
+        group master by places.Of(master) into place
+        let count = place.Count()
+        where count * 2 > masters.Count
+            || (count * 2 == masters.Count && count > 1 && !LostHalf.Covers(view.Spec, count, masters.Count))
+        select $"{places.Kind} {place.Key} runs "
+            + (masters.Count == 1 ? "the only master: " : $"{count} of {masters.Count} masters: ")
+            + "if it fails, no majority is left to elect replicas"
+            + (count * 2 == masters.Count ? ", and recovery.quorumLoss is Manual" : "")).FirstOrDefault();
+
+    static string? FindLoneMaster(ClusterView view, List<Member> masters, Places places) => (
+        from master in masters
+        let place = places.Of(master)
+        where place is { Length: > 0 }
+        where !view.ReplicasOf(master.Id).Any(replica => places.Of(replica) != place && CanTakeOver(view, replica))
+        select $"shard {master.Shard} has no replica that could take over if {places.Kind} {place} fails")
+        .FirstOrDefault();
+
+    static bool CanTakeOver(ClusterView view, Member replica) =>
+        NodeHealth.IsInSyncWithItsShard(view, replica)
+        && !replica.Pod.IsTerminating
+        && !replica.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover);
+
+    /// <param name="Kind">The word for such a place.</param>
+    /// <param name="Of">A server's place; null or empty where none counts.</param>
+    sealed record Places(string Kind, Func<Member, string?> Of);
+}
