@@ -215,6 +215,7 @@ image() {
 
 forget() {
     local name
+    find_servers || exit 1
     for name; do
         [ -e "$store/names/$(whole_name "$name")" ] || fail "$name is not in $store"
         with_store images remove "$(whole_name "$name")" > /dev/null && rm "$store/names/$(whole_name "$name")" || fail "$name could not be removed"
