@@ -125,7 +125,7 @@ sealed class Scheduler(Store store, Caches caches)
         return caches.Nodes.List()
             .Where(host => FindReason(host, pod) is null)
             .OrderBy(host => spreads.Sum(spread => CountNear(host, pod, spread)))
-            .ThenBy(host => preferences.Sum(preferred => preferred.Weight * CountNear(host, pod, preferred.PodAffinityTerm)))
+            .ThenBy(host => preferences.Sum(one => one.Weight * CountNear(host, pod, one.PodAffinityTerm)))
             .ThenBy(host => pods[host.Metadata.Name!].Count())
             .FirstOrDefault()?.Metadata.Name;
     }
