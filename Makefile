@@ -16,8 +16,8 @@ SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/
 	conformance end-to-end availability secured families clients backups scenarios simulate mutants walks soak \
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
-	capacity bench-history bench-import bench-shards bench-resp bench-copy full-and-busy release rehearsal endurance
-
+	capacity bench-history bench-import bench-shards bench-resp bench-copy full-and-busy release rehearsal endurance \
+	placement
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
 	@echo 'With KUBECONFIG set, the demo, single suites and benchmarks use that cluster instead of a local one.'
@@ -121,6 +121,9 @@ following: ## moving in from other servers, and a standby in a second Kubernetes
 capacity: ## balance by memory and load, autoscaling and resizing
 	@build/test.sh $@
 
+placement: ## zonal and local disks, and nodes that come late, drain, shut down or go
+	@build/test.sh $@
+
 full-and-busy: ## full shards under the most writes: restart, drain, backup and scaling
 	@build/test.sh $@
 
@@ -160,7 +163,7 @@ bench-scale: ## time to scale
 	@build/compile.sh bench/Bench
 	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench scale
 
-bench-outage: ## how long clients wait in failovers (RUNS=20, PART=cut)
+bench-outage: ## how long clients wait in failovers (RUNS=20, PART=cut or zone)
 	@build/compile.sh bench/Bench
 	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench outage $(PART) $(RUNS)
 

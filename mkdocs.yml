@@ -29,6 +29,7 @@ nav:
       - Install and upgrade the operator: install.md
       - Argo CD and Flux: gitops.md
       - Change a cluster: using.md
+      - Change or replace volumes: storage.md
       - Scale and autoscale: capacity.md
       - Upgrade Redis: upgrade-redis.md
       - Fast failover: node-loss.md
@@ -59,6 +60,7 @@ nav:
       - Memory and forks: reference-memory.md
       - What success means: claims.md
       - Installation: reference-install.md
+      - EKS, GKE, AKS and OpenShift: clouds.md
       - Changes: reference-changes.md
       - Wrong changes: mistakes.md
       - Security: reference-security.md

@@ -10,6 +10,7 @@
 #   cluster.sh program IMAGE FILE  the same for one of a program and all that lies beside it
 #   cluster.sh forget IMAGE...     clusters that start later do not have them
 #   cluster.sh off|on NODE         a host loses its power; it boots
+#   cluster.sh shutdown NODE       a host gives its pods 15 s to end, deletes none of them, and goes off
 # NAME=slotwise tells clusters apart; for up and check: NODES=3 (1 to 15), or their names and zones, HOSTS="NAME/ZONE ...", ADDRESSES=10.N.0.0/16 (any free one from 10.200 to 10.249), IMAGES="redis:7.0 ...",
 # FAMILY=ipv4 (or ipv6, or dual: both, IPv4 first), GRACE=50 (seconds without a heartbeat until a host is lost), SYNC=60 (seconds until a kubelet looks at its pods again)
 # KUBERNETES=1.29 for that version instead of that in versions.txt
@@ -262,6 +263,17 @@ off() {
     inside pkill -KILL -f "$(node_processes "$number")"
     await 10 "the processes of $1 to end" is_off "$number"
 }
+shutdown() {
+    local kubelet
+    need_running
+    node_number "${1:-}" > /dev/null && find_servers || exit 1
+    kubelet=$(inside pgrep -f "^kubelet .*--hostname-override=$1 ") || fail "$1 is off"
+    # A kubelet learns of a shutdown from systemd, which these hosts lack. So a script acts in its place.
+    inside kill -STOP "$kubelet"
+    KUBECONFIG=$state/kubeconfig inside nsenter --target "$kubelet" --mount --pid \
+        timeout 15 "$here/cluster/shutdown.sh" "$1"
+    off "$1"
+}
 
 on() {
     local number
@@ -274,6 +286,8 @@ on() {
 
 command=${1:-}
 case $command in
-    check | prepare | up | down | usage | image | forget | load | program | off | on) need_root && shift && "$command" "$@" ;;
+    check | prepare | up | down | usage | image | forget | load | program | off | on | shutdown)
+        need_root && shift && "$command" "$@"
+        ;;
     *) sed -n '2,/^set/{/^set/d;s/^# \?//;p}' "$0"; exit 2 ;;
 esac

@@ -13,6 +13,9 @@ cluster=$(sed -n 's/^  name: //p' $sample)
 password="kubectl get secret $cluster-auth -o go-template='{{.data.password | base64decode}}{{\"\\n\"}}'"
 set_hello="kubectl exec -i $cluster-0-0 -- redis-cli -c --askpass set hello world"
 PATH=${SLOTWISE_PROGRAM%/*}:$PATH
+# The program does not search the PATH for the runtime, and Homebrew installs that in a folder of its own.
+DOTNET_ROOT=${DOTNET_ROOT:-$(dotnet --list-runtimes | sed -n '$s/.*\[\(.*\)\/shared\/.*/\1/p')}
+export DOTNET_ROOT
 # Each writer of slotwise load has one write on its way, which a killed master may take along.
 writers=16
 
@@ -185,6 +188,7 @@ cat <<HINTS
 
 ==> Try next, in another terminal
 
+  export DOTNET_ROOT="$DOTNET_ROOT"
   export KUBECONFIG="$KUBECONFIG" PATH="${SLOTWISE_PROGRAM%/*}:$(dirname "$(command -v kubectl)"):\$PATH"
   kubectl get rediscluster,pods -o wide
   $password | $set_hello

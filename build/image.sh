@@ -9,9 +9,11 @@ cd "$(dirname "$0")/.."
 image=$1 program=$2 file=$3
 name=${program##*/}
 
-work=$(mktemp -d)
+# Snap's Docker has a /tmp of its own.
+mkdir -p "$(dirname "$file")"
+work=$(mktemp -d "$file.XXXXXX")
 trap 'rm -rf "$work"' EXIT
-mkdir -p "$work/program" "$(dirname "$file")"
+mkdir "$work/program"
 # Folders beside the program hold builds for other runtimes.
 find "${program%/*}" -maxdepth 1 -type f -exec sh -c 'cp -p "$@" "$0"' "$work/program" {} +
 chmod -R a+rX "$work/program"

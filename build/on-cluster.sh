@@ -53,7 +53,8 @@ start_build() {
         detach "$root/build/program.sh" "$root/dist/program"
     else
         unset SLOTWISE_PROGRAM
-        detach docker build --quiet --tag "$image" "$root"
+        docker buildx version > /dev/null 2>&1 || fail "the operator's image needs docker buildx: install that plugin"
+        detach docker buildx build --load --quiet --tag "$image" "$root"
     fi
     building=$!
 }
@@ -107,7 +108,7 @@ use_theirs() {
         case $context in
             kind-* | minikube | k3d-* | slotwise-*) ;;
             *) fail "context $context: such a cluster gets images from a registry only. Push the operator's there" \
-                "(docker build -t NAME . && docker push NAME), and say IMAGE=NAME" ;;
+                "(docker buildx build --platform linux/amd64 -t NAME --push ., or linux/arm64), and say IMAGE=NAME" ;;
         esac
         can_install || has_docker || fail "the operator's image needs Docker: start it, or say IMAGE=NAME"
         start_build

@@ -27,6 +27,7 @@ jobs:
           - make secured
           - make backups following capacity
           - make full-and-busy
+          - make placement
           - make families clients
           - make clients SERVER=valkey/valkey:9.1 BY_NAME=1
           - make walks soak WALKS=5 TRIES=5

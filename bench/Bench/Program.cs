@@ -102,6 +102,8 @@ switch (args)
         return await OnClusterAsync(token => OutageBenchmark.CutOffAsync(CutOffBenchmark.MaxRuns, token));
     case ["outage", "cut", var count] when int.TryParse(count, CultureInfo.InvariantCulture, out var runs) && runs > 0:
         return await OnClusterAsync(token => OutageBenchmark.CutOffAsync(runs, token));
+    case ["outage", "zone"]:
+        return await OnClusterAsync(ZoneBenchmark.RunAloneAsync);
     case ["addresses"]:
         return await OnClusterAsync(token => OutageBenchmark.CompareAddressesAsync(12, token));
     case ["forward"]:
@@ -125,7 +127,7 @@ switch (args)
             + "|copy [hex|text|link|link-packed|large]"
             + "|forward|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]|size [MB]]"
             + "|moves [empty|keys|many|big|packing|jobs [PRODUCT VERSION KEYS RUNS]]"
-            + "|outage [cut] [RUNS]|addresses|local|resp");
+            + "|outage [cut] [RUNS]|outage zone|addresses|local|resp");
         return 2;
 }
 

@@ -12,8 +12,9 @@ recipe_of() {
         redis:7.0) echo make_debian_image redis-7.0 ;;
         redis:7.0-alpine) echo make_alpine_image ;;
         redis:8.0) echo make_debian_image redis-8.0 ;;
-        redis:8.8) echo make_conda_image redis-8.8 ;;
+        redis:7.[24] | redis:8.[68]) echo make_conda_image "${1/:/-}" ;;
         valkey/valkey:8.1) echo make_debian_image valkey-8.1 ;;
+        valkey/valkey:9.0) echo make_conda_image valkey-9.0 ;;
         valkey/valkey:9 | valkey/valkey:9.1) echo make_conda_image valkey-9 ;;
         localhost/modules/redis:8.8) echo make_module_image redis-8.8 ;;
         localhost/modules/valkey-bundle:9.1) echo make_module_image valkey-9 ;;
@@ -78,7 +79,8 @@ get_images() {
             $recipe | import_image "$name" && recipes_sum > "$store/names/$(whole_name "$name")"
         else
             tail -n 1 "$store/pull.log" >&2
-            echo "$name can neither be pulled nor made of packages, which have redis:7.0, redis:7.0-alpine, redis:8.0, redis:8.8, valkey/valkey:8.1, valkey/valkey:9 and $exporter" >&2
+            echo "$name can neither be pulled nor made of packages, which have redis:7.0, 7.0-alpine, 7.2, 7.4, 8.0," \
+                "8.6 and 8.8, valkey/valkey:8.1, 9.0 and 9.1, and $exporter" >&2
             return 1
         fi || return 1
     done

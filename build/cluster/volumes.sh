@@ -1,6 +1,9 @@
 #!/bin/bash
-# The provisioner of two StorageClasses. A claim of `standard` gets a directory of this machine, which every node can mount, as one of a network disk. One of `sized` gets
-# a file system of exactly its size, in memory, so that it can be filled.
+# The provisioner of these StorageClasses. A volume is a directory of this machine.
+#   standard  every node can mount it
+#   sized     the same, with a file system of exactly its size, in memory, so that it can be filled
+#   zonal     it is made for its first pod, and stays in that pod's zone, as a cloud's disk does
+#   local     the same, but it stays on that pod's node, and cannot grow
 # usage: volumes.sh DIRECTORY, in the mount namespace whose mounts the nodes see
 set -uo pipefail
 directory=$1 directories=slotwise.dev/directories file_systems=slotwise.dev/file-systems
@@ -16,6 +19,19 @@ kind: StorageClass
 metadata: {name: sized}
 provisioner: $file_systems
 allowVolumeExpansion: true
+---
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata: {name: zonal}
+provisioner: $directories
+volumeBindingMode: WaitForFirstConsumer
+allowVolumeExpansion: true
+---
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata: {name: local}
+provisioner: $directories
+volumeBindingMode: WaitForFirstConsumer
 Y
 
 discard() { { ! mountpoint -q "$1" || umount "$1"; } && rm -rf "$1"; }
@@ -35,9 +51,19 @@ provide() {
     done
 }
 options() { echo "mode=755,size=$(numfmt --from=auto "$size")"; }
+# Prints the label of the nodes that can mount the claim's volume, and its value.
+place() {
+    local node zone='topology\.kubernetes\.io/zone' selected='volume\.kubernetes\.io/selected-node'
+    [[ $class == zonal || $class == local ]] || { echo kubernetes.io/os linux && return; }
+    node=$(kubectl get pvc "$name" -n "$namespace" -o "jsonpath={.metadata.annotations.$selected}")
+    [ "$class" = zonal ] || { echo kubernetes.io/hostname "$node" && return; }
+    echo "${zone//\\/}" "$(kubectl get node "$node" -o "jsonpath={.metadata.labels.$zone}")"
+}
 # An earlier run of this script may have ended half-way.
 declare -A made
 make() {
+    local label value
+    read -r label value < <(place) && [ -n "$value" ] || return
     mkdir -p "$directory/$uid"
     [ "$provisioner" = $directories ] || mountpoint -q "$directory/$uid" ||
         mount -t tmpfs -o "$(options)" "$uid" "$directory/$uid"
@@ -52,7 +78,7 @@ spec:
   persistentVolumeReclaimPolicy: Delete
   claimRef: {apiVersion: v1, kind: PersistentVolumeClaim, namespace: $namespace, name: $name, uid: $uid}
   local: {path: $directory/$uid}
-  nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/os, operator: In, values: [linux]}]}]}}
+  nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: $label, operator: In, values: ["$value"]}]}]}}
 Y
 }
 # A directory has room for more without being told.

@@ -101,7 +101,7 @@ plan_test_all() {
     unset KUBECONFIG
     need_root
     choose_seeds
-    RunAnalyzers=true build_as_root Operator.sln "${servers[@]}" seaweedfs azurite || return
+    RunAnalyzers=true build_as_root Operator.sln "${servers[@]}" seaweedfs minio azurite || return
     prepare "building the clients" build/clients.sh || return
     lane Demo
     run_without_root
@@ -111,6 +111,7 @@ plan_test_all() {
     IMAGES=$all_images GRACE=10 on_kubernetes run_shared || code=1
     lane Localkube Data.Explicit Operator.Slow Scripts.Explicit &
     FAMILY=ipv6 run_families || code=1
+    run_placement || code=1
     wait
     return $code
 }
@@ -135,6 +136,8 @@ run_families() {
     done
 }
 
+run_placement() { HOSTS='a1/a a2/a b1/b b2/b c1/c' GRACE=10 IMAGES=redis:7.0 on_kubernetes lane Placement; }
+
 # ---- single suites
 
 # usage: single IMAGES SUITE...
@@ -145,6 +148,7 @@ plan_smoke() { IMAGES=${SERVER:-redis:7.0} one_suite Smoke; }
 plan_availability() { GRACE=10 single "$all_images" All.Availability; }
 plan_secured() { GRACE=10 with_clients "$all_images" All.Secured; }
 plan_clients() { with_clients "${SERVER:-redis:7.0}" All.Clients; }
+plan_placement() { build_as_root tests/EndToEnd && run_placement; }
 plan_families() { build_as_root tests/EndToEnd && run_families; }
 plan_backups() { need_root && one_suite Stores && single "$few_images" All.Backups; }
 plan_following() { need_root && one_suite Follower && single "$few_images" All.Following; }

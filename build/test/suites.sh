@@ -3,7 +3,7 @@
 
 # Folders of tests/EndToEnd that make test-all runs as suites of their own, the longest first.
 areas='Mistakes Manual Capacity Availability Following Backups Monitoring Exposure Healing Networks Access Scaling'
-areas+=' Images Busy'
+areas+=' Images Busy Clouds'
 
 # usage: tests PROJECT SECONDS [OPTION...]: a suite of xunit. The bound ends one that hangs.
 tests() { project=$1 bound=$2 command=(-preEnumerateTheories "${@:3}"); }
@@ -146,6 +146,7 @@ describe_single() {
             tests Scenarios "${BOUND:-14400}" -class '*.ScenarioTests' && at_once 2
             shown='^[^ ].* \| [0-9]x[0-9], [a-z]+ \| (lives|killed) \| '
             ;;
+        Placement) tests EndToEnd 3600 "${serial[@]}" -explicit only -namespace '*.Placement' ;;
         Family.*) tests EndToEnd 1800 -explicit on -class '*.FamilyTests' ;;
         Walks)
             export SLOTWISE_WALK=${WALK:-} SLOTWISE_WALKS=${WALKS:-20}

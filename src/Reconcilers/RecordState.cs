@@ -21,7 +21,11 @@ public static class RecordState
     public static RuleResult Plan(ClusterView view)
     {
         var steps = new List<IStep>();
-        foreach (var set in view.Observation.Objects.StatefulSets.Where(set => view.IsOurs(set)))
+
+        // A StatefulSet that was recreated first gets its former notes back.
+        var recreated = SavedStatefulSet.All(view.Observation).Select(saved => saved.Set.Metadata.Name);
+        var sets = view.Observation.Objects.StatefulSets.Where(view.IsOurs);
+        foreach (var set in sets.ExceptBy(recreated, set => set.Metadata.Name))
         {
             var notes = new List<NoteChange>();
             if (view.IsFormed && !ShardNotes.Formed.Read(set))
@@ -35,6 +39,10 @@ public static class RecordState
                 NoteMembers(view, before, shard, notes);
                 NoteFailover(view, set, before, shard, notes);
                 NoteTemplate(view, set, shard, notes);
+                if (notes.Count > 0 && !ShardNotes.Placed.Read(set) && HasNewPod(view, before, shard))
+                {
+                    notes.Add(ShardNotes.Placed.To(true));
+                }
             }
 
             if (notes.Count > 0)
@@ -46,6 +54,9 @@ public static class RecordState
 
         return RuleResult.Of(steps);
     }
+
+    static bool HasNewPod(ClusterView view, IReadOnlyList<MemberNote> before, int shard) =>
+        view.MembersOf(shard).Any(member => before.All(note => note.PodUid != member.Pod.Uid));
 
     static void NoteMembers(
         ClusterView view, IReadOnlyList<MemberNote> before, int shard, List<NoteChange> notes)

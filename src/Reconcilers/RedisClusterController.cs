@@ -104,6 +104,7 @@ public sealed partial class RedisClusterController(
         _dismissal.Remember(observation);
         var dismissesAgain = await _dismissal.DismissAsync(key, cancellationToken);
         var lasting = Results.Of(observation.Cluster);
+        observation = await VolumePlaces.AddToAsync(observation, lasting, kubernetes, time);
         var view = new ClusterView(await OtherAutoscalers.AddToAsync(observation, lasting, kubernetes, time), lasting);
         Fences?.Follow(view);
         Forks?.Follow(view);

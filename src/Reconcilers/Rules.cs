@@ -43,6 +43,7 @@ public static class Rules
 
         // Early, because a master that ends waits for its next replica only as long as its grace period.
         AdoptEndingPods.Plan,
+        AddVolumes.Unblock,
         ReleaseSilentReplicas.Plan,
 
         // Before other healing: nodes of another cluster bring back whatever is repaired while they are still known.
@@ -111,6 +112,7 @@ public static class Rules
         ReportDamagedFiles.Plan,
         ReportIncompleteImage.ForStart,
         RefuseLessMemory.Plan,
+        RefuseVolumes.Plan,
         ReportExporters.Plan,
 
         // Before pods are replaced: a pod that does not start for its modules is reported as that.
@@ -119,6 +121,7 @@ public static class Rules
 
         // Pods that do not run are replaced at once, as nobody is disturbed. All other replacements wait for a healthy
         // cluster.
+        RenewBrokenPods.Plan,
         ReplaceStuckPods.Plan,
         ReplaceCorrectedPods.Plan,
         ReplaceHungStarts.Plan,
@@ -181,12 +184,14 @@ public static class Rules
     [
         // While a StatefulSet is away no note can be written to it, so nothing else may be going on.
         RecreateStatefulSets.Plan,
+        EndVolumeChange.Plan,
 
         // Before masters are spread: a user waits for it.
         RequestedHandovers.Plan,
 
-        // Last: the cluster works just as well without it.
+        // Last: the cluster works just as well without them. A handover costs no copy, so it comes first.
         SpreadMasters.Plan,
+        MoveReplicas.Plan,
     ];
 
     /// <summary>Decides what one pass does. Pure, total and deterministic: the same view gives the same plan.</summary>
@@ -234,6 +239,7 @@ public static class Rules
         plan.Add(KeepFollower.Plan(view));
         plan.Add(ReportFollower.Plan(view));
         plan.Add(ReportIncompleteImage.ForVolumes(view));
+        plan.Add(LabelClaims.Plan(view));
         plan.Add(PublishBinding.Plan(view));
         plan.Add(ProvideServices.Plan(view));
         plan.Add(ExposeServers.Plan(view));

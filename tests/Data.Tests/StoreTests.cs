@@ -9,6 +9,7 @@ public sealed class StoreTests
 {
     [Theory]
     [InlineData("seaweedfs", Explicit = true)]
+    [InlineData("minio", Explicit = true)]
     [InlineData("rclone")]
     [InlineData("azurite", Explicit = true)]
     public async Task A_store_keeps_backups_and_its_refusals_are_explained(string kind)

@@ -82,7 +82,7 @@ public sealed class PlanTests(KubernetesFixture kubernetes) : EndToEndTest(kuber
         await PlanAsync(cluster, 2, "", "orders", "--shards", "6", "--replicas", "2", "--image", Newer, "--set", "maxmemory-policy=allkeys-lru");
         Assert.Contains("spec.paused", (await PlanAsync(cluster, 1, "", "orders", "--shards", "0"))["refusals"]!.ToJsonString(), StringComparison.Ordinal);
         Assert.Equal("BadConfig", Refusal(await PlanAsync(cluster, 1, "", "orders", "--set", "maxmemory-polizy=noeviction")).Reason);
-        Assert.Contains("neither added nor removed", Refusal(await PlanFileAsync("storage: {size: 1Gi}")).Message, StringComparison.Ordinal);
+        Assert.Contains("spec.storage", Refusal(await PlanFileAsync("storage: {size: 2Gi, maxSize: 1Gi}")).Message);
         Assert.StartsWith("spec.replicas: there is no such field", Refusal(await PlanFileAsync("replicas: 2")).Message, StringComparison.Ordinal);
         Assert.Equal("TemplateRefused", Refusal(await PlanFileAsync("podTemplate: {spec: {containers: [{name: Not_A_Name, image: x}]}}")).Reason);
 

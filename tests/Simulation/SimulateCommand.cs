@@ -70,8 +70,9 @@ static class SimulateCommand
     static int RunMany(ulong? first, int seeds, FileInfo? report)
     {
         var start = TimeProvider.System.GetTimestamp();
-        (ulong First, int Seeds)[] ranges =
-            first is { } given ? [(given, seeds)] : [(1, seeds), (FeatureWalk.FirstSeed, (seeds + 3) / 4)];
+        (ulong First, int Seeds)[] ranges = first is { } given
+            ? [(given, seeds)]
+            : [(1, seeds), (FeatureWalk.FirstSeed, (seeds + 3) / 4), (CloudWalk.FirstSeed, (seeds + 7) / 8)];
         var survey = Survey.Of(ranges.SelectMany(range => ScenarioGenerator.Draw(range.First, range.Seeds)));
         var names = string.Join(" and ", ranges.Select(one => $"{one.First} to {one.First + (ulong)one.Seeds - 1}"));
         var text = SurveyReport.Write(survey, names, TimeProvider.System.GetElapsedTime(start));

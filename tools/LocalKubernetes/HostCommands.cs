@@ -30,6 +30,8 @@ static class HostCommands
                 new ClusterScript(cluster.Name).RunAsync(["off", host.Name], cancellationToken)),
             Command("on", "The power comes back: the host boots, and starts the pods again that are still bound to it.", [], (cluster, host, _, cancellationToken) =>
                 new ClusterScript(cluster.Name).RunAsync(["on", host.Name], cancellationToken)),
+            Command("shutdown", "The pods get 15 s to end, and then the power goes.", [], (cluster, host, _, token) =>
+                new ClusterScript(cluster.Name).RunAsync(["shutdown", host.Name], token)),
             Command("cut", "Cuts the network between a host and others: what is sent is lost without an answer. Its processes live on.", [Others, Server, Machine], (cluster, host, parsed, cancellationToken) =>
                 HostLinks.CutAsync(cluster, host, Ends(parsed) is { Count: > 0 } ends ? ends : [HostLinks.Hosts], cancellationToken)),
             Command("mend", "Mends what was cut; without others and options, all of it.", [Others, Server, Machine], (cluster, host, parsed, cancellationToken) =>

@@ -9,6 +9,8 @@ interface IMeasuredCluster
 
     Task CreateAsync(int shards, bool onVolumes, CancellationToken cancellationToken);
 
+    Task DeleteAsync(CancellationToken cancellationToken);
+
     /// <summary>Waits until it has all its pods, none of which is one of <paramref name="gone"/>, and all servers agree.</summary>
     Task WaitUntilWholeAsync(IReadOnlyList<V1Pod> gone, CancellationToken cancellationToken);
 }

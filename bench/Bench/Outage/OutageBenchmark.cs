@@ -45,6 +45,7 @@ static class OutageBenchmark
         }
 
         await RollAsync(home, cancellationToken);
+        await ZoneBenchmark.RunAsync(home, cancellationToken);
         await CutOffBenchmark.RunAsync(home, runs, cancellationToken);
     }
 

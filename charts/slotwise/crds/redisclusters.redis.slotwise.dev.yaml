@@ -193,11 +193,11 @@ spec:
                 type: boolean
                 default: false
               storage:
-                description: 'A volume for every server. Without it the servers are ephemeral: keys live in memory and in the replicas alone. It can be neither added nor removed later: make a new cluster and move the data by its spec.follow.cluster.'
+                description: 'A volume for every server. Without it the servers are ephemeral: keys live in memory and in the replicas alone. Adding it later replaces the pods, replicas first. It cannot be removed once every server has a volume.'
                 type: object
                 properties:
                   size:
-                    description: Size of each volume, such as 10Gi. It may grow, where the storage class allows it, but never shrink; where it is not allowed, it can be taken back to status.volumeSize. An append-only file takes up to three times the memory limit while it is rewritten.
+                    description: Size of each volume, such as 10Gi. Volumes grow in place where their class allows it. A smaller size gives each server a new volume, replicas first. An append-only file takes up to three times the memory limit while it is rewritten.
                     x-kubernetes-int-or-string: true
                     anyOf:
                     - type: integer
@@ -219,7 +219,7 @@ spec:
                     maxLength: 32
                     pattern: ^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([kMGTPE]|[KMGTPE]i|[eE][0-9]{1,2})?$
                   storageClassName:
-                    description: The storage class, or the default one of the Kubernetes cluster. An empty text asks for none, hence for volumes that were made by hand. It cannot be changed.
+                    description: The storage class, or the default one of the Kubernetes cluster. An empty text asks for none, hence for volumes that were made by hand. A change gives each server a new volume, replicas first.
                     type: string
                     minLength: 0
                     maxLength: 253
@@ -239,10 +239,6 @@ spec:
                     default: Retain
                 required:
                 - size
-                x-kubernetes-validations:
-                - rule: has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
-                  message: "storage.storageClassName cannot be changed, because a PVC's class is fixed: restore it, or make a new RedisCluster and move the data by its spec.follow.cluster"
-                  fieldPath: .storageClassName
               config:
                 description: "Settings of redis.conf, such as maxmemory-policy: allkeys-lru. What the server can change while it runs is changed live on every server and read back, the rest by replacing pods. Settings that the operator owns are refused: addresses and ports, the cluster's own files, users, TLS, replication, modules. Values are written as in redis.conf; true is yes and false is no, and quotes within the quotes of YAML do not belong to a value."
                 type: object
@@ -1557,13 +1553,25 @@ spec:
                     - None
                     default: Preferred
                   respread:
-                    description: Whether masters that failovers brought together on one node or in one zone are spread again, by handing over when nothing else is to be done.
+                    description: Whether the cluster is spread again when nothing else is to be done. Masters that share a node or a zone hand over. If that cannot make the cluster survive the loss of any node or zone, replicas move.
                     type: boolean
                     default: true
               podTemplate:
                 description: 'Merged into the template of every pod, lists by name: labels, annotations, sidecar containers, volumes. The container redis may add env and volumeMounts only. hostNetwork, hostPID, hostIPC, privileged containers and the like are refused. A change replaces the pods. The NetworkPolicy of the cluster blocks the ports of sidecars: one of your own that selects the label slotwise.dev/cluster opens them.'
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              commonLabels:
+                description: Labels for every object that is made for this cluster. A change replaces the pods.
+                type: object
+                additionalProperties:
+                  type: string
+                maxProperties: 32
+              commonAnnotations:
+                description: Annotations for every object that is made for this cluster. A change replaces the pods.
+                type: object
+                additionalProperties:
+                  type: string
+                maxProperties: 32
               rebalance:
                 description: How slots are spread over the shards.
                 type: object
@@ -1977,6 +1985,9 @@ spec:
                 description: Narrows the NetworkPolicy NAME-bus, which otherwise admits everybody to the ports of clients and exporters. The operator, the gateway and the cluster's own pods always get through.
                 type: object
                 properties:
+                  enabled:
+                    description: With false, the operator makes no NetworkPolicy, and every pod may reach the gossip port unless a policy of your own closes it. Default true.
+                    type: boolean
                   clients:
                     description: Who may reach the servers. Without the list everybody may. An empty list leaves it to your own policies.
                     type: array
@@ -3227,9 +3238,6 @@ spec:
             - rule: "!has(self.config) || !has(self.config.min__dash__replicas__dash__to__dash__write) || string(self.config.min__dash__replicas__dash__to__dash__write) == '0' || (string(self.config.min__dash__replicas__dash__to__dash__write).matches('^[1-5]$') && int(string(self.config.min__dash__replicas__dash__to__dash__write)) < self.replicasPerShard)"
               message: 'config.min-replicas-to-write must be 0 or less than replicasPerShard, else a shard that loses one replica refuses every write: lower it or add replicas'
               fieldPath: .config
-            - rule: has(self.storage) == has(oldSelf.storage)
-              message: "storage can be neither added nor removed, because a StatefulSet's PVCs are fixed: make a new RedisCluster and move the data by its spec.follow.cluster"
-              fieldPath: .storage
             - rule: "!has(self.users) || self.users.all(user, user.name != 'default' && !user.name.startsWith('slotwise-'))"
               message: "users must not name default, whose password is that of spec.auth, nor a user that begins with slotwise-, as the operator's own do: choose another name"
               fieldPath: .users
@@ -3352,7 +3360,7 @@ spec:
                 x-kubernetes-list-map-keys:
                 - index
               volumeSize:
-                description: The largest size that a volume of the cluster was asked to have; absent without storage. As long as storage refuses to grow them, storage.size can be taken back to it.
+                description: The largest size that a volume of the cluster was asked to have; absent until every server has a volume.
                 type: string
                 minLength: 0
                 maxLength: 32
@@ -3440,6 +3448,6 @@ spec:
           message: 'metadata.name must have at most 40 characters, because the names and labels of pods are made from it: choose a shorter name'
         - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
           message: 'metadata.name must begin with a letter and hold only lower-case letters, digits and inner hyphens, because Services are named by it: choose such a name'
-        - rule: "!has(self.spec.storage) || !has(oldSelf.spec.storage) || double(string(self.spec.storage.size).find('^[0-9.]+([eE][0-9]+)?')) * {'': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G': 1000000000.0, 'T': 1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei': 1152921504606846976.0}[string(self.spec.storage.size).find('[A-Za-z]*$')] >= [double(string(oldSelf.spec.storage.size).find('^[0-9.]+([eE][0-9]+)?')) * {'': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G': 1000000000.0, 'T': 1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei': 1152921504606846976.0}[string(oldSelf.spec.storage.size).find('[A-Za-z]*$')], has(self.status) && has(self.status.volumeSize) ? double(self.status.volumeSize.find('^[0-9.]+([eE][0-9]+)?')) * {'': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G': 1000000000.0, 'T': 1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei': 1152921504606846976.0}[self.status.volumeSize.find('[A-Za-z]*$')] : 1e30].min()"
-          message: 'storage.size may grow, but not shrink below what the volumes were asked to have (status.volumeSize), because a volume cannot: restore it, or make a new RedisCluster and move the data by its spec.follow.cluster'
-          fieldPath: .spec.storage.size
+        - rule: has(self.spec.storage) || !has(oldSelf.spec.storage) || (has(self.status) && !has(self.status.volumeSize))
+          message: 'storage cannot be removed once every server has a volume: put it back. To keep keys in memory alone, make a new RedisCluster and move them by its spec.follow.cluster'
+          fieldPath: .spec.storage

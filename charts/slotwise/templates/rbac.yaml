@@ -29,7 +29,7 @@ subjects:
     namespace: {{ $.Release.Namespace }}
 {{- end }}
 ---
-# Hosts belong to no namespace; whether one is lost decides whether a master on it may be replaced without votes.
+# Nodes and volumes belong to no namespace. They tell whether a master or a disk is lost.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -40,6 +40,12 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, watch]
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get]
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -17,7 +17,13 @@ public sealed class ObjectApplier(IKubernetesApi api)
     /// The desired object has its name and the fields to own, no resourceVersion and no status. Fields that the cache
     /// does not keep of the live one count as missing.
     /// </summary>
-    public async Task<Applied<T>> ApplyIfChangedAsync<T>(T desired, T? live, CancellationToken cancellationToken)
+    public Task<Applied<T>> ApplyIfChangedAsync<T>(T desired, T? live, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<T> =>
+        ApplyIfChangedAsync(desired, live, Task.FromResult, cancellationToken);
+
+    /// <summary>The same, with additions that are made only for a write, and that the stamp leaves out.</summary>
+    public async Task<Applied<T>> ApplyIfChangedAsync<T>(
+        T desired, T? live, Func<T, Task<T>> addAsync, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
         if (live is not null && IsApplied(desired, live))
@@ -25,7 +31,8 @@ public sealed class ObjectApplier(IKubernetesApi api)
             return new Applied<T>(live, Written: false);
         }
 
-        var applied = await api.ApplyAsync(Stamp(desired), new ApplyOptions { FieldManager = FieldManager }, cancellationToken);
+        var sent = await addAsync(Stamp(desired));
+        var applied = await api.ApplyAsync(sent, new ApplyOptions { FieldManager = FieldManager }, cancellationToken);
         if (live is null && HasMoreMetadata(applied.Metadata, desired.Metadata))
         {
             await TakeFieldsAsync<T>(applied.Metadata, cancellationToken);

@@ -16,6 +16,8 @@ namespace Slotwise.Kubernetes.Json;
 [JsonSerializable(typeof(V1Node))]
 [JsonSerializable(typeof(V1PersistentVolumeClaim))]
 [JsonSerializable(typeof(V1HorizontalPodAutoscaler))]
+[JsonSerializable(typeof(V1PersistentVolume))]
+[JsonSerializable(typeof(V1StorageClass))]
 [JsonSerializable(typeof(V1ResourceQuota))]
 [JsonSerializable(typeof(V1StatefulSet))]
 [JsonSerializable(typeof(V1Deployment))]

@@ -8,6 +8,7 @@ using Slotwise.Tools.Following;
 using Slotwise.Tools.Load;
 using Slotwise.Tools.Plan;
 using Slotwise.Tools.PortForward;
+using Slotwise.Tools.Replace;
 using Slotwise.Tools.Restores;
 using Slotwise.Tools.Status;
 
@@ -32,6 +33,7 @@ static class SlotwiseCommand
             DoctorCommand.Build(),
             LoadCommand.Build(),
             FailoverCommand.Build(),
+            ReplaceCommand.Build(),
             PortForwardCommand.Build(),
             BackupCommand.Build(),
             RestoreCommand.Build(),

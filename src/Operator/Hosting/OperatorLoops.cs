@@ -143,7 +143,10 @@ sealed partial class OperatorLoops(
             {
                 await kubernetes.ListAsync<RedisCluster>(ns, new ListOptions { Limit = 1 }, cancellationToken);
                 var isOpenShift = await kubernetes.HasGroupAsync("security.openshift.io", cancellationToken);
-                return new OperatorPlace(options.Kubernetes.Namespace, isOpenShift);
+                return new OperatorPlace(options.Kubernetes.Namespace, isOpenShift)
+                {
+                    Pod = await FindOwnPodAsync(cancellationToken),
+                };
             }
             catch (KubernetesApiException error) when (ErrorText.IsKindUnknown(error))
             {
@@ -157,6 +160,18 @@ sealed partial class OperatorLoops(
             }
 
             await Task.Delay(pause, time, cancellationToken);
+        }
+    }
+
+    async Task<V1Pod?> FindOwnPodAsync(CancellationToken token)
+    {
+        try
+        {
+            return await kubernetes.GetAsync<V1Pod>(options.Kubernetes.Namespace, Environment.MachineName, token);
+        }
+        catch (KubernetesApiException error) when (error.IsNotFound || error.IsForbidden)
+        {
+            return null;
         }
     }
 

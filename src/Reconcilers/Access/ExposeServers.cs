@@ -131,13 +131,10 @@ public static class ExposeServers
 
         if (seen.Gateway.IsRead && Image(view) is { } image)
         {
-            // Admission may raise its resources or rewrite its image, and no apply would undo that.
-            var (deployment, live) = (GatewayObjects.BuildDeployment(seen.Cluster, image), seen.Gateway.Deployment);
-            if (live is null
-                || !ObjectApplier.IsMadeFrom(deployment, live)
-                || live.Spec?.Replicas != deployment.Spec!.Replicas)
+            var deployment = GatewayObjects.BuildDeployment(seen.Cluster, image);
+            foreach (var step in Deployments.Keep(seen, deployment, seen.Gateway.Deployment))
             {
-                yield return new ApplyObject<V1Deployment>(deployment, uid);
+                yield return step;
             }
         }
     }

@@ -126,7 +126,7 @@ public sealed class BackupPlan
         {
             Steps.Add(new NoteResult(ObjectReference.Of(Current), run.Report ?? new("JobFailed", run.Trouble)));
         }
-        else if (wanted is not null && BackupJob.IsOutdated(run, wanted))
+        else if (wanted is not null && (BackupJob.IsOutdated(run, wanted) || run.IsStranded(_now)))
         {
             Steps.Add(new RemoveJob(ObjectReference.Of(run.Job)));
         }
@@ -204,7 +204,7 @@ public sealed class BackupPlan
                 Name = NameAt(due.Value),
                 NamespaceProperty = cluster.Metadata.NamespaceProperty,
                 Labels = new SortedDictionary<string, string> { [RedisClusterLabels.Scheduled] = name },
-            };
+            }.WithCommon(cluster.Spec);
             Steps.Add(new CreateOnce<RedisBackup>(new() { Metadata = metadata, Spec = new() { Cluster = name } }));
         }
 

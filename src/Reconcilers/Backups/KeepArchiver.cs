@@ -50,7 +50,9 @@ public static class KeepArchiver
         var name = ArchiverObjects.NameOf(seen.Key.Name);
         var live = seen.Objects.NetworkPolicies.FirstOrDefault(policy => policy.Metadata.Name == name);
         var operatorNamespace = seen.Place?.Namespace ?? Policies.OperatorNamespaceOf(live);
-        return Apply(seen, Policies.BuildForArchiver(seen.Cluster, operatorNamespace), live);
+        return seen.Cluster.Spec.NetworkPolicy?.Enabled == false
+            ? []
+            : Apply(seen, Policies.BuildForArchiver(seen.Cluster, operatorNamespace), live);
     }
 
     static IStep[] KeepPods(ClusterObservation seen, V1Secret secret)
@@ -68,7 +70,7 @@ public static class KeepArchiver
 
         var isOpenShift = seen.Place?.IsOpenShift == true;
         var deployment = ArchiverObjects.BuildDeployment(seen.Cluster, settings, archiver.Claim, isOpenShift);
-        return [.. tellings, .. Apply(seen, deployment, archiver.Deployment)];
+        return [.. tellings, .. Deployments.Keep(seen, deployment, archiver.Deployment, DiskRequest.Spool)];
     }
 
     static IStep[] Apply<T>(ClusterObservation seen, T desired, T? live)

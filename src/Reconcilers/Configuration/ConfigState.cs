@@ -129,9 +129,8 @@ public sealed class ConfigState
         MemoryLimit.Directive or MemoryLimit.Backlog => MaxMemory >= UsualMemory
             && !_view.Spec.Config.Keys.Any(own => own.Equals(name, StringComparison.OrdinalIgnoreCase)
                 || own.Equals(MemoryDefaults.Clients, StringComparison.OrdinalIgnoreCase)),
-        _ when MemoryDefaults.Names.Contains(name) => !_view.Spec.Config.Keys.Any(own =>
-            own.Equals(name, StringComparison.OrdinalIgnoreCase)),
-        _ => false,
+        _ when MemoryDefaults.Names.Contains(name) => !IsGiven(name),
+        _ => ComesWithVolumes(name),
     };
 
     /// <summary>Whether servers take the directive only when they start.</summary>
@@ -165,6 +164,7 @@ public sealed class ConfigState
     bool Has(Member member, string name, string value)
     {
         if (CopyHold.Needs(member.Server, name)
+            || (ComesWithVolumes(name) && member.Pod.LacksVolume)
             || (name == CopyHold.Delay && _view.Observation.Forks.Of(member.Shard)?.Cause == SlowCause.CopiesDelayed)
             || (name == WriteBar.Directive && KeepsBar(member, value))
             || ((name == WriteBar.Directive || Fence.Periods.Contains(name)) && IsReplacedBehindFence(member)))
@@ -183,6 +183,16 @@ public sealed class ConfigState
         // A server that does not report a directive started with the file's value. Else it would be set in every pass.
         return File?.GetValueOrDefault(name) == value;
     }
+
+    bool IsGiven(string name) => _view.Spec.Config.Keys.Contains(name, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>
+    /// While volumes are added, each server gets these with its volume, and the first of them is their trial. So no
+    /// master forks for a file that would end with its pod.
+    /// </summary>
+    bool ComesWithVolumes(string name) => name is "appendonly" or "rdb-del-sync-files"
+        && _view is { Spec.Storage: not null, LacksVolumes: true }
+        && !IsGiven(name);
 
     /// <summary>Switch-overs and fences use the directive too, and an import task must never meet it.</summary>
     bool KeepsBar(Member member, string wanted) =>
@@ -216,8 +226,9 @@ public sealed class ConfigState
 
         // The stamp tells what the operator wrote last, whatever the text says by now.
         var scripts = ScriptState.Of(_view).Stored;
+        var cluster = _view.Observation.Cluster;
         var written = ConfigMaps.Build(
-            _view.Observation.Cluster, settled, TlsConfig.Of(map), scripts, WantsHostnames, StartAddresses.Of(map));
+            cluster, settled, TlsConfig.Of(map), scripts, WantsHostnames, StartAddresses.Of(map), _view.LacksVolumes);
         var source = (map.Metadata.Uid, map.Metadata.ResourceVersion, written.Data![ConfigMaps.RedisConfKey]);
         return _view.Lasting.GetOrDerive(nameof(ReadFile), source, () => ObjectApplier.IsMadeFrom(written, map))
             ? settled

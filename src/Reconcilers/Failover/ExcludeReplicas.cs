@@ -67,7 +67,8 @@ public static class ExcludeReplicas
             return isExcluded ? null : new ForbidElection(member.Reference, reason, member.Server.IsMaster);
         }
 
-        return isExcluded && !MayBeOlderUnnoted(view, member)
+        // A host that shuts down runs the hooks of its pods without deleting them.
+        return isExcluded && !MayBeOlderUnnoted(view, member) && !view.IsShuttingDown(member.Pod)
             ? new AllowElection(view.Observation.Key.Namespace, member.Reference)
             : null;
     }

@@ -35,6 +35,11 @@ public static class Handovers
             return Await(view, $"{master} does not hand over while {ending.Name} is being deleted");
         }
 
+        if (shard.FirstOrDefault(view.IsShuttingDown) is { } doomed)
+        {
+            return Await(view, $"{master} does not hand over while node {doomed.Host} shuts down");
+        }
+
         // Others made it the master. The next pass finds that noted, with the time from which it counts. A guest is
         // never noted.
         if (view.MasterOf(master.Shard) == master

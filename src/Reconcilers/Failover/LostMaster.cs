@@ -100,7 +100,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
 
     static bool StartsWithItsData(ClusterView view, NodeTrace trace, PodObservation? pod)
     {
-        if (view.Spec.Storage is not null)
+        if (pod is null ? view.Spec.Storage is not null : view.HasVolume(pod))
         {
             return pod is null or { IsStarting: true }
                 || (pod.IsTerminating && view.Observation.Host(pod.Host) is { IsReady: true });

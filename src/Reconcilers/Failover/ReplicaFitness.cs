@@ -61,7 +61,7 @@ static class ReplicaFitness
     /// </summary>
     static bool HasLastCopy(ClusterView view, LostMaster lost, Member replica) =>
         replica.Server.HoldsKeys
-        && (view.Spec.Storage is null || !RedisConfig.IsAppendOnly(view.Spec))
+        && (!view.HasVolume(replica.Pod) || !RedisConfig.IsAppendOnly(view.Spec))
         && lost.Replicas.All(other => other.Pod.IsTerminating || FindMissingData(view, lost, other) is not null);
 
     /// <summary>

@@ -47,9 +47,7 @@ public static class KeepFollower
         {
             var deployment = FollowerObjects.BuildDeployment(seen.Cluster, task, image);
             steps.AddRange(followers.SelectMany(pod => WorkerFiles.Tell(pod, live!, seen.At)));
-            steps.AddRange(ObjectApplier.IsApplied(deployment, seen.Follower.Deployment)
-                ? []
-                : [new ApplyObject<V1Deployment>(deployment, seen.Cluster.Metadata.Uid!)]);
+            steps.AddRange(Deployments.Keep(seen, deployment, seen.Follower.Deployment, DiskRequest.Spool));
         }
 
         return RuleResult.Of(steps);

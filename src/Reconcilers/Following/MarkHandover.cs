@@ -28,7 +28,7 @@ public sealed record MarkHandover(V1ConfigMap Desired) : IObjectStep, IQuietRepa
 
         var owned = ClusterMetadata.Owned(seen.Cluster, ClusterNames.HandoverMap(seen.Key.Name));
         var kept = owned with { OwnerReferences = null, Labels = ClusterMetadata.KeptLabels(seen.Cluster, null) };
-        var metadata = mark is null ? owned : kept.With(HandoverMark.Annotation.To(mark));
+        var metadata = mark is null ? owned : kept.WithCommon(view.Spec).With(HandoverMark.Annotation.To(mark));
         return RuleResult.Of([new MarkHandover(new V1ConfigMap { Metadata = metadata })]);
     }
 

@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Masters;
 
-static class Leaders
+public static class Leaders
 {
     /// <summary>
     /// The master that the other nodes of a shard should follow: the one that owns slots. A shard may own none because

@@ -59,7 +59,7 @@ public static class ArchiverObjects
         var annotations = ServiceMesh.ExcludeInbound(
             settings.PodAnnotations, $"{ClusterPorts.ArchiveReport},{ClusterPorts.ArchiverReady}");
         var pod = BuildPod(cluster, task, settings, isOpenShift ? null : JobObjects.UserId);
-        var template = PodAdditions.Apply(settings with { PodAnnotations = annotations }, labels, pod);
+        var template = PodAdditions.Apply(cluster.Spec, settings with { PodAnnotations = annotations }, labels, pod);
         return new V1Deployment
         {
             Metadata = ClusterMetadata.Owned(cluster, NameOf(name)),

@@ -44,13 +44,13 @@ public static class ClusterMetadata
     }
 
     /// <summary>Metadata of an object that is deleted with the cluster.</summary>
-    public static V1ObjectMeta Owned(RedisCluster cluster, string name, int? shard = null) => new()
+    public static V1ObjectMeta Owned(RedisCluster cluster, string name, int? shard = null) => new V1ObjectMeta
     {
         Name = name,
         NamespaceProperty = cluster.Metadata.NamespaceProperty,
         Labels = Labels(cluster, shard),
         OwnerReferences = [Owner(cluster) with { Controller = true }],
-    };
+    }.WithCommon(cluster.Spec);
 
     /// <summary>
     /// Has an object deleted with the cluster. The cluster is not its controller, so this also fits objects that a

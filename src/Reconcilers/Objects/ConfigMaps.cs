@@ -66,13 +66,15 @@ public static class ConfigMaps
     /// <param name="scripts">The sets of scripts; null for those of this release alone.</param>
     /// <param name="wantsHostnames">Whether servers announce hostnames even if these files need none.</param>
     /// <param name="addresses">The Services of the pods; null for none.</param>
+    /// <param name="lacksVolumes">Whether some pods have no volume yet, whose hooks must not rely on one.</param>
     public static V1ConfigMap Build(
         RedisCluster cluster,
         IReadOnlyDictionary<string, string>? directives = null,
         TlsConfig? tls = null,
         IReadOnlyList<ScriptSet>? scripts = null,
         bool wantsHostnames = false,
-        StartAddresses? addresses = null)
+        StartAddresses? addresses = null,
+        bool lacksVolumes = false)
     {
         scripts ??= [new ScriptSet(0, Scripts)];
         directives ??= RedisConfig.Directives(cluster, RedisConfig.MemoryLimit(cluster.Spec.Resources));
@@ -82,7 +84,7 @@ public static class ConfigMaps
         var data = new SortedDictionary<string, string>(files, StringComparer.Ordinal)
         {
             [RedisConfKey] = RedisConfig.Render(cluster, lines),
-            [ShardScript] = RenderShardScript(cluster, hostnames) + addresses?.Script,
+            [ShardScript] = RenderShardScript(cluster, hostnames, lacksVolumes) + addresses?.Script,
         };
         if (tls is not null)
         {
@@ -108,10 +110,11 @@ public static class ConfigMaps
         return [.. names];
     }
 
-    static string RenderShardScript(RedisCluster cluster, bool hostnames) => FormattableString.Invariant($"""
+    static string RenderShardScript(RedisCluster cluster, bool hostnames, bool lacksVolumes) =>
+        FormattableString.Invariant($"""
         replicas={cluster.Spec.ReplicasPerShard}
         grace={cluster.Spec.TerminationGracePeriodSeconds}
-        volume={(cluster.Spec.Storage is null ? "no" : "yes")}
+        volume={(cluster.Spec.Storage is null || lacksVolumes ? "no" : "yes")}
         node_mark={new NodeNames(NamespacedName.Of(cluster)).Mark}
         hostnames={(hostnames ? "yes" : "no")}
         {HandoverLimits.Script}

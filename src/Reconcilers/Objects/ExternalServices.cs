@@ -41,7 +41,8 @@ public static class ExternalServices
 
         return new V1Service
         {
-            Metadata = GatewayObjects.Owned(cluster, NameOf(name, route)) with { Annotations = annotations },
+            Metadata = (GatewayObjects.Owned(cluster, NameOf(name, route)) with { Annotations = annotations })
+                .WithCommon(cluster.Spec),
             Spec = new V1ServiceSpec
             {
                 Type = access.Type.ToString(),

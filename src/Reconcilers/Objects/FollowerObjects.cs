@@ -99,7 +99,7 @@ public static class FollowerObjects
             PriorityClassName = cluster.Spec.Scheduling.PriorityClassName,
             Tolerations = [.. cluster.Spec.Scheduling.Tolerations ?? [], LeavesLostHost],
         };
-        return PodAdditions.Apply(task.Follow, labels, pod);
+        return PodAdditions.Apply(cluster.Spec, task.Follow, labels, pod);
     }
 
     static IEnumerable<(string Path, V1Volume Volume)> VolumesOf(FollowTask task)

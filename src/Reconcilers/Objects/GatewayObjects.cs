@@ -30,7 +30,7 @@ public static class GatewayObjects
     {
         var labels = ClusterMetadata.Labels(cluster);
         labels[RedisClusterLabels.Gateway] = cluster.Metadata.Name!;
-        return ClusterMetadata.Owned(cluster, name) with { Labels = labels };
+        return (ClusterMetadata.Owned(cluster, name) with { Labels = labels }).WithCommon(cluster.Spec);
     }
 
     /// <summary>The image that a Deployment runs; null where there is none.</summary>
@@ -57,7 +57,8 @@ public static class GatewayObjects
     public static V1Deployment BuildDeployment(RedisCluster cluster, string image)
     {
         var gateway = cluster.Spec.Access!.Gateway ?? new RedisClusterGateway();
-        var metadata = new V1ObjectMeta { Labels = PodLabels(cluster, gateway), Annotations = gateway.PodAnnotations };
+        var metadata = new V1ObjectMeta { Labels = PodLabels(cluster, gateway), Annotations = gateway.PodAnnotations }
+            .WithCommon(cluster.Spec);
         return new V1Deployment
         {
             Metadata = Owned(cluster),

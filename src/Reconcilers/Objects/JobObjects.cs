@@ -43,7 +43,9 @@ public static class JobObjects
             : task.InPlace is not null ? InPlaceName(task.Cluster)
             : RestoreName(task.Cluster, task.HasLoader);
         var pod = BuildPod(cluster, name, task, settings, VolumesOf(task), isOpenShift ? null : UserId);
-        var template = StoreAffinity.ForJob(PodAdditions.Apply(settings, labels, pod), task, cluster.Spec);
+        var undisturbed = settings with { PodAnnotations = JobEvictions.Discourage(settings.PodAnnotations) };
+        var template =
+            StoreAffinity.ForJob(PodAdditions.Apply(cluster.Spec, undisturbed, labels, pod), task, cluster.Spec);
         var controller = ClusterMetadata.Owner(cluster) with
         {
             Kind = owner.Kind,
@@ -59,8 +61,8 @@ public static class JobObjects
                 NamespaceProperty = task.Namespace,
                 Labels = labels,
                 OwnerReferences = [controller],
-            },
-            Spec = new V1JobSpec(template, BackoffLimit: 4, (long)TimeSpan.FromDays(1).TotalSeconds),
+            }.WithCommon(cluster.Spec),
+            Spec = new V1JobSpec(template, BackoffLimit: 4, TimeSpan.SecondsPerDay, JobEvictions.AreNoFailures),
         };
     }
 
@@ -91,7 +93,7 @@ public static class JobObjects
     {
         var labels = LabelsOf(task, settings);
         labels[RedisClusterLabels.Relay] = "true";
-        var template = StoreAffinity.ForJob(PodAdditions.Apply(settings, labels, pod), task, spec);
+        var template = StoreAffinity.ForJob(PodAdditions.Apply(spec, settings, labels, pod), task, spec);
         return new V1Pod
         {
             Metadata = template.Metadata! with { NamespaceProperty = task.Namespace },

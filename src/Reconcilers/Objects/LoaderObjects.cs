@@ -28,7 +28,7 @@ public static class LoaderObjects
                     [RedisClusterLabels.Name] = "slotwise-replay",
                 },
                 OwnerReferences = [ClusterMetadata.Owner(cluster) with { BlockOwnerDeletion = null }],
-            },
+            }.WithCommon(spec),
             Spec = pod with
             {
                 RestartPolicy = "Never",

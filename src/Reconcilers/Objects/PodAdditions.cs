@@ -4,7 +4,8 @@ namespace Slotwise.Reconcilers.Objects;
 static class PodAdditions
 {
     /// <summary>Only the first container gets the variables, as a loader runs a file's commands.</summary>
-    public static V1PodTemplateSpec Apply(IPodSettings given, IReadOnlyDictionary<string, string> labels, V1PodSpec pod)
+    public static V1PodTemplateSpec Apply(
+        RedisClusterSpec? spec, IPodSettings given, IReadOnlyDictionary<string, string> labels, V1PodSpec pod)
     {
         var main = pod.Containers[0];
         var variables = (given.Env ?? []).Where(one => one.Name != JobTask.Variable).Select(VariableOf).ToList();
@@ -12,7 +13,7 @@ static class PodAdditions
         var place = given.Scheduling;
         return new V1PodTemplateSpec
         {
-            Metadata = new V1ObjectMeta { Labels = labels, Annotations = given.PodAnnotations },
+            Metadata = new V1ObjectMeta { Labels = labels, Annotations = given.PodAnnotations }.WithCommon(spec),
             Spec = pod with
             {
                 Containers = [main with { Env = [.. own, .. variables] }, .. pod.Containers.Skip(1)],

@@ -23,6 +23,13 @@ public static class PodNotes
     public static readonly Annotation<int?> ExporterPasswords =
         new("slotwise.dev/exporter-passwords", Carrier.PodTemplate, Lasts.WhileNeeded, Codecs.Count);
 
+    /// <summary>The user gives up the pod with its volume. The request ends with the pod.</summary>
+    public static readonly Annotation<bool> Replace = new(
+        "slotwise.dev/replace",
+        Carrier.Pod,
+        Lasts.WithObject,
+        new(text => text == "true", isRequested => isRequested ? "true" : null));
+
     /// <summary>
     /// Names a server that lost its memory and waits for a replica that may have its keys. It gives these keys up and
     /// lets the server start empty.
@@ -32,4 +39,7 @@ public static class PodNotes
         Carrier.Pod,
         Lasts.WhileNeeded,
         new(text => NodeId.TryParse(text, out var id) ? id : null, id => $"{id}"));
+
+    public static string ReplaceCommand(V1Pod pod) =>
+        $"kubectl annotate pod {pod.Metadata.Name} -n {pod.Metadata.NamespaceProperty} {Replace}=true";
 }

@@ -42,7 +42,7 @@ static class RedisPod
         }
 
         var metadata = new V1ObjectMeta { Labels = ClusterMetadata.Labels(cluster, shard), Annotations = annotations };
-        return metadata.With(
+        return metadata.WithCommon(cluster.Spec).With(
             RedisClusterAnnotations.Restart.To(extras.Restart), PodNotes.LeavesUserOpen.To(extras.LeavesUserOpen));
     }
 
@@ -241,8 +241,6 @@ static class RedisPod
             new() { Name = PodVolume, DownwardAPI = new V1DownwardAPIVolumeSource { Items = [startEmpty] } },
             new() { Name = TemporaryVolume, EmptyDir = new V1EmptyDirVolumeSource { SizeLimit = "64Mi" } },
         ];
-        return cluster.Spec.Storage is not null
-            ? volumes
-            : [.. volumes, new V1Volume { Name = ClusterNames.DataVolume, EmptyDir = new V1EmptyDirVolumeSource() }];
+        return cluster.Spec.Storage is not null ? volumes : [.. volumes, .. VolumeClaims.Directory];
     }
 }

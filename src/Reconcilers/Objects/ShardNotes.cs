@@ -33,6 +33,14 @@ public static class ShardNotes
     public static readonly Annotation<int?> RetiredClaims =
         new("slotwise.dev/retired-claims", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Count);
 
+    /// <summary>The uids of the claims that a change of <c>spec.storage</c> replaces.</summary>
+    public static readonly Annotation<IReadOnlyList<string>> OutdatedClaims =
+        new("slotwise.dev/outdated-claims", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.List(",", Codecs.Text));
+
+    /// <summary>A pod was placed under a release that moves replicas. An upgrade alone moves none.</summary>
+    public static readonly Annotation<bool> Placed =
+        new("slotwise.dev/placed", Carrier.StatefulSet, Lasts.WithObject, Codecs.Mark("true"));
+
     /// <summary>Since when the API server refuses a pod that the shard lacks.</summary>
     public static readonly Annotation<DateTimeOffset?> PodRefused =
         new("slotwise.dev/pod-refused", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Time);

@@ -34,11 +34,9 @@ public static class StatefulSets
 
     static V1PersistentVolumeClaim BuildClaim(RedisCluster cluster, int shard, RedisClusterStorage storage) => new()
     {
-        Metadata = new V1ObjectMeta
-        {
-            Name = ClusterNames.DataVolume,
-            Labels = ClusterMetadata.KeptLabels(cluster, shard),
-        },
+        Metadata = CommonMetadata.ForClaim(
+            new() { Name = ClusterNames.DataVolume, Labels = ClusterMetadata.KeptLabels(cluster, shard) },
+            cluster.Spec),
         Spec = new V1PersistentVolumeClaimSpec
         {
             AccessModes = ["ReadWriteOnce"],

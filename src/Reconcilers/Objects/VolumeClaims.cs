@@ -7,6 +7,18 @@ public static class VolumeClaims
 {
     const string StorageResource = "storage";
 
+    /// <summary>What a pod has in place of a volume: a directory that ends with the pod.</summary>
+    public static IReadOnlyList<V1Volume> Directory { get; } =
+        [new() { Name = ClusterNames.DataVolume, EmptyDir = new() }];
+
+    /// <summary>Whether the pod has only that <see cref="Directory"/>.</summary>
+    public static bool IsAbsentFrom(V1PodSpec? pod) =>
+        pod?.Volumes?.Any(volume => volume is { Name: ClusterNames.DataVolume, EmptyDir: not null }) == true;
+
+    /// <summary>Whether a provisioner made the volume for the host of its first pod, and would do so again.</summary>
+    public static bool FollowedItsPod(V1PersistentVolumeClaim? claim) =>
+        claim?.Metadata.Annotations?.ContainsKey("volume.kubernetes.io/selected-node") == true;
+
     /// <summary>The requested size; null where the claim does not say.</summary>
     public static Quantity? RequestOf(V1PersistentVolumeClaim? claim) => Read(claim?.Spec?.Resources?.Requests);
 

@@ -16,10 +16,11 @@ public static class InvalidSpec
         var errors = CheckFields(view);
         if (errors.Count == 0)
         {
-            RedisClusterValidation.TryValidateChange(view.Spec, ReadStorage(view), out errors);
+            var hasVolumes = view.Observation.Objects.StatefulSets.Any(view.IsOurs) && !view.LacksVolumes;
+            RedisClusterValidation.TryValidateChange(view.Spec, hasVolumes, out errors);
         }
 
-        var all = errors.Concat(NameCollisions.Find(view));
+        var all = errors.Concat(NameCollisions.Find(view)).Concat(CheckEarlierVolumes(view).Take(1));
         return [.. all.Select(error => new Refusal("InvalidSpec", error.ToString()))];
     }
 
@@ -30,12 +31,16 @@ public static class InvalidSpec
             return errors;
         });
 
-    /// <summary>The volumes that the shards were created with; null before there are shards.</summary>
-    static LiveStorage? ReadStorage(ClusterView view)
-    {
-        var sets = view.Observation.Objects.StatefulSets.Where(view.IsOurs).ToList();
-        return sets.Count == 0
-            ? null
-            : new LiveStorage(sets.Max(VolumeClaims.SizeOf), VolumeClaims.TemplateOf(sets[0])?.Spec?.StorageClassName);
-    }
+    /// <summary>A replica that got the kept volume of an earlier cluster would overwrite the keys on it.</summary>
+    static IEnumerable<FieldError> CheckEarlierVolumes(ClusterView view) =>
+        from claim in view.Spec.Storage is not null && view.LacksVolumes ? view.Observation.Objects.Claims : []
+        where claim.Metadata.CreationTimestamp < view.Observation.Cluster.Metadata.CreationTimestamp
+        where ClusterMetadata.ShardOf(claim.Metadata) is { } shard
+            && view.StatefulSet(shard) is { } set
+            && VolumeClaims.TemplateOf(set) is null
+        select new FieldError(
+            "spec.storage",
+            $"{view.Spec.Storage!.Size}",
+            $"PVC {claim.Metadata.Name} is left from an earlier cluster of this name. To keep the present keys, delete "
+            + "that cluster's PVCs. To get its keys instead, delete this RedisCluster, and create it with storage");
 }

@@ -25,6 +25,8 @@ public sealed class ProjectedCluster
         Seen = view.Observation with
         {
             Keys = SlotKeys.None,
+            AllHosts = new([]),
+            VolumePlaces = new SortedDictionary<string, VolumePlace>(),
             UnknownNodes = [],
             EarlierPods = [],
             EndedPods = [],

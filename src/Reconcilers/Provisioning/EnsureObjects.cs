@@ -54,7 +54,8 @@ public static class EnsureObjects
         AddNetworkPolicy(steps, view);
         var scripts = ScriptState.Of(view).Wanted;
         var (hostnames, addresses) = (ConfigState.Of(view).WantsHostnames, AddressState.Of(view).NextFile);
-        var map = ConfigMaps.Build(cluster, ConfigFile.Next(view), tls.NextConfig(), scripts, hostnames, addresses);
+        var map = ConfigMaps.Build(
+            cluster, ConfigFile.Next(view), tls.NextConfig(), scripts, hostnames, addresses, view.LacksVolumes);
         var details = map.Data![ConfigMaps.RedisConfKey] + map.Data.GetValueOrDefault(TlsConfig.Key)
             + map.Data[ConfigMaps.ShardScript] + string.Join(' ', scripts.Select(set => set.Note));
         AddIfDifferent(steps, view, map, objects.ConfigMaps, details);
@@ -99,6 +100,13 @@ public static class EnsureObjects
     static void AddNetworkPolicy(List<IStep> steps, ClusterView view)
     {
         var (seen, live) = (view.Observation, view.Observation.Objects.NetworkPolicies);
+        if (view.Spec.NetworkPolicy?.Enabled == false)
+        {
+            steps.AddRange(live.Where(view.IsOurs).Select(own =>
+                new DeleteObject<V1NetworkPolicy>(seen.Key.Namespace, own.Metadata.Name!, own.Metadata.Uid!)));
+            return;
+        }
+
         var operatorNamespace = seen.Place?.Namespace
             ?? Policies.OperatorNamespaceOf(Find(live, ClusterNames.NetworkPolicy(seen.Key.Name)));
         var hasModules = ModuleState.Of(view).Files.Count > 0;
@@ -219,7 +227,10 @@ public static class EnsureObjects
         var cluster = view.Observation.Cluster;
         var wanted = StatefulSets.Build(cluster, shard);
         var spec = wanted.Spec! with { Template = RollState.Of(view).TemplateForNew(shard) };
-        steps.Add(new ApplyObject<V1StatefulSet>(wanted with { Spec = spec }, cluster.Metadata.Uid!));
+        steps.Add(new ApplyObject<V1StatefulSet>(wanted with { Spec = spec }, cluster.Metadata.Uid!)
+        {
+            Disk = DiskRequest.OfServer(view.Spec),
+        });
     }
 
     /// <summary>

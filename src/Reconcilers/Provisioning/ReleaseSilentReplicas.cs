@@ -14,7 +14,7 @@ public static class ReleaseSilentReplicas
     /// <summary>A replica that works confirms its offset every second, and a deleted one ends within seconds.</summary>
     static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
 
-    public static RuleResult Plan(ClusterView view) => view.Spec.Storage is not null || !view.MastersAgree
+    public static RuleResult Plan(ClusterView view) => !view.MastersAgree
         ? RuleResult.Nothing
         : RuleResult.Of(
         [
@@ -27,6 +27,7 @@ public static class ReleaseSilentReplicas
 
     static bool HasLastCopy(ClusterView view, Member master) =>
         master is { Server.HoldsKeys: true, Server.Slots.IsEmpty: false }
+        && !view.HasVolume(master.Pod)
         && view.Observation.Pods.Where(pod => pod.Shard == master.Shard).All(pod => pod.IsTerminating);
 
     /// <summary>The master is the second witness: the operator alone may be cut off from the replica.</summary>

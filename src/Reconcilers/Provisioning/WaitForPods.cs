@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Provisioning;
@@ -102,6 +103,7 @@ public static class WaitForPods
         view.Observation.Host(pod.Host) is { IsReady: false, IsOutOfService: false } host
             ? $", but its node {host.Name} does not report: if it is off for good, delete its Node or taint it with "
             + "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute, so that the pod is replaced"
+            + (OtherCopy.Find(view, pod) is null ? "" : $". {HowToReplace(view, pod)}")
             : "";
 
     /// <summary>The scheduler names neither the claim nor the class that makes no volume for it.</summary>
@@ -117,7 +119,7 @@ public static class WaitForPods
         return claim.Spec?.StorageClassName is { } storageClass
             ? $". PVC {name} has no volume; its class (spec.storage.storageClassName) is {storageClass}: "
             + $"see kubectl describe pvc {name} -n {claim.Metadata.NamespaceProperty}. "
-            + "A class cannot be changed: make that one work, or create another RedisCluster with another class"
+            + "Make that class work, or name another one"
             : $". PVC {name} has no volume, as spec.storage.storageClassName is not set "
             + "and the Kubernetes cluster has no default class: "
             + "kubectl annotate storageclass NAME storageclass.kubernetes.io/is-default-class=true "
@@ -130,14 +132,17 @@ public static class WaitForPods
         // The scheduler says it in other words since Kubernetes 1.34.
         var isKept = IsUnschedulableFor(pod, "volume node affinity conflict")
             || IsUnschedulableFor(pod, "didn't match PersistentVolume's node affinity");
-        return isKept && view.Observation.ClaimOf(pod.Name)?.Metadata is { Name: var claim, NamespaceProperty: var ns }
+        return isKept && view.Observation.ClaimOf(pod.Name)?.Metadata.Name is { } claim
             ? " Its volume can only be used in the zone or on the node where it was made. "
             + (view.MasterOf(pod.Shard) is { } master
-                ? $"{master} has the keys of the shard. If that place is gone for good, and the volume with it: "
-                    + $"kubectl delete pvc {claim} -n {ns} --wait=false, then kubectl delete pod {pod.Name} -n {ns}"
+                ? $"{master} has the keys of the shard. {HowToReplace(view, pod)}"
                 : $"Bring that back, as PVC {claim} may hold the last copy of the shard's keys")
             : "";
     }
+
+    static string HowToReplace(ClusterView view, PodObservation pod) =>
+        $"To give up this pod{(view.HasVolume(pod) ? " and its volume" : "")}, run: "
+        + PodNotes.ReplaceCommand(pod.Pod);
 
     static string HintOnSpread(ClusterView view, PodObservation pod)
     {

@@ -26,7 +26,7 @@ static class InPlaceJob
         // A pod that works is left alone, also by a new operator. A success is needed until the record has it.
         var isCorrected = wanted is not null && JobNotes.MadeFrom.Read(wanted) != JobNotes.MadeFrom.Read(live.Job);
         var isOver = live is { IsRunning: false, Report: not { Reason: JobReport.Restored } }
-            && (isCorrected || seen.At - live.EndedAt > TriesAgainAfter);
+            && (isCorrected || live.IsStranded(seen.At) || seen.At - live.EndedAt > TriesAgainAfter);
         return facts?.Job is null || isOver ? [new RemoveJob(ObjectReference.Of(live.Job))] : [];
     }
 

@@ -120,10 +120,11 @@ public static class RestoreCluster
             { Report.Reason: "UnknownFormat" } when !isOutdated => Start(task with { HasLoader = true }),
             { IsRunning: true } => Wait(DescribeProgress(view) ?? "the files are being checked"),
             { Report: { } report } when !isOutdated => Refuse(report.Reason, report.Message),
-            _ when seen.At - run.ChangedAt > StartsWithin && !isOutdated => Refuse("JobFailed", run.Trouble),
+            _ when run.IdleFor(seen.At) > StartsWithin && !isOutdated => Refuse("JobFailed", run.Trouble),
             _ => Wait(run.DescribeWait("restore", seen.At)),
         };
-        var isOver = isOutdated || seen.At - (run.EndedAt ?? (run.IsRunning ? null : run.ChangedAt)) > TriesAgainAfter;
+        var rest = (seen.At - run.EndedAt) ?? (run.IsRunning ? null : run.IdleFor(seen.At));
+        var isOver = isOutdated || run.IsStranded(seen.At) || rest > TriesAgainAfter;
         return answer with { Steps = [.. answer.Steps, .. Remove(runs.Skip(isOver ? 0 : 1))] };
 
         RuleResult Start(JobTask started)

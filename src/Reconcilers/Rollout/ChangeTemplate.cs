@@ -29,6 +29,9 @@ public sealed record ChangeTemplate(
     /// <summary>What <c>kubectl rollout restart</c> writes on a pod template.</summary>
     const string RolloutRestart = "kubectl.kubernetes.io/restartedAt";
 
+    /// <summary>What the pods write to their host.</summary>
+    public DiskRequest? Disk { get; init; }
+
     public IReadOnlyList<ServerReference> Servers => [];
 
     public string Description => $"change the pod template of StatefulSet {Set}: {Reason}";
@@ -61,8 +64,10 @@ public sealed record ChangeTemplate(
                 return refusal;
             }
 
+            var desired =
+                Disk is null ? Desired : await Disk.AddToAsync(Desired, context.Kubernetes, cancellationToken);
             var applied = await new ObjectApplier(context.Kubernetes).ApplyIfChangedAsync(
-                Desired with { Metadata = metadata }, live: null, cancellationToken);
+                desired with { Metadata = metadata }, live: null, cancellationToken);
             return SeenTemplate.IsNew(applied.Object)
                 ? StepOutcome.Done("TemplateChanged", $"the pod template of StatefulSet {Set} is changed: {Reason}")
                 : await NoteRestoredAsync(applied.Object, context, cancellationToken);

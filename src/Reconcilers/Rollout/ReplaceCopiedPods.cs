@@ -28,7 +28,7 @@ public static class ReplaceCopiedPods
                    where shards.Except(templates).Any(shard => shard.Shard == pod.Shard && shard.IsTemplateObserved)
                    select new EndCopiedPod(ObjectReference.Of(pod.Pod));
         return new RuleResult(
-            [.. templates.Take(1).Select(shard => RollSteps.ChangeTemplate(view, shard)), .. pods],
+            [.. templates.Take(1).SelectMany(shard => RollSteps.ChangeTemplate(view, shard).Steps), .. pods],
             [],
             [.. kept.Select(Refuse)]);
     }
@@ -40,7 +40,7 @@ public static class ReplaceCopiedPods
     /// <summary>A copy from another namespace was started empty, and no operator has given it slots.</summary>
     static bool MayHaveKeysInMemory(ClusterView view, PodObservation pod) =>
         pod.IsRunning
-        && !(view.Spec.Storage is not null && RedisConfig.IsAppendOnly(view.Spec))
+        && !(view.HasVolume(pod) && RedisConfig.IsAppendOnly(view.Spec))
         && PodOrigin.Of(pod.Pod.Spec, view.Observation.Key)!.IsFromHere;
 
     static Refusal Refuse(PodObservation pod) => new(

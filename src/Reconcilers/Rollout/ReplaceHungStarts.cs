@@ -17,7 +17,7 @@ public static class ReplaceHungStarts
         .. from shard in RollState.Of(view).Shards
            from pod in shard.Pods
            where Hangs(view, pod) && PodTemplates.StampOf(pod.Pod.Metadata) == shard.LiveStamp
-           where view.Spec.Storage is not null || !ReplaceStuckPods.MayHaveFiles(view, shard, pod)
+           where view.HasVolume(pod) || !ReplaceStuckPods.MayHaveFiles(view, shard, pod)
            select RollSteps.Replace(view, shard, pod) with { Reason = "its server has hung since it restarted" },
     ]);
 

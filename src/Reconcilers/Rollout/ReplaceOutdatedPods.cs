@@ -37,7 +37,8 @@ public static class ReplaceOutdatedPods
             || ResizePods.AreUnderWay(view)
             || RefuseImage.Refuse(view) is not null
             || RefuseUpdate.Refuse(view) is not null
-            || RefuseLessMemory.RefusePods(view) is not null)
+            || RefuseLessMemory.RefusePods(view) is not null
+            || RefuseVolumes.Refuse(view) is not null)
         {
             return RuleResult.Nothing;
         }
@@ -58,7 +59,7 @@ public static class ReplaceOutdatedPods
         return RuleResult.Join(turns.Except(postponed)
             .OrderByDescending(turn => turn.WhyUnready is not null)
             .ThenBy(turn => turn.Roll.IsDue)
-            .ThenByDescending(turn => (turn.Roll.IsRolling, turn.Roll.HasBegun))
+            .ThenByDescending(turn => (turn.Roll.IsRolling, HasBegun(view, turn.Roll)))
             .ThenBy(turn => turn.Roll.Shard)
             .Take(MaxShards(view))
             .Select(turn => turn switch
@@ -73,11 +74,17 @@ public static class ReplaceOutdatedPods
     /// <summary>
     /// How many shards may be disturbed at a time: one until a pod of the new template has worked for a while, then
     /// fewer than half, so that the other masters are a majority. With one or two masters there is no such majority,
-    /// and one shard is allowed all the same.
+    /// and one shard is allowed all the same. Volumes are always replaced one by one, as the next one may be missing.
     /// </summary>
-    static int MaxShards(ClusterView view) => RollState.Of(view).Shards.Any(shard => HasLasted(view, shard.Stamp))
-        ? Math.Max(1, Math.Min(view.Spec.Update.MaxParallelShards, (view.Spec.Shards - 1) / 2))
-        : 1;
+    static int MaxShards(ClusterView view) =>
+        RollState.Of(view).Shards is var shards
+        && shards.Any(shard => HasLasted(view, shard.Stamp))
+        && shards.All(shard => shard is { Renewals: [], SetChange: null })
+            ? Math.Max(1, Math.Min(view.Spec.Update.MaxParallelShards, (view.Spec.Shards - 1) / 2))
+            : 1;
+
+    static bool HasBegun(ClusterView view, ShardRoll shard) =>
+        shard.HasBegun || VolumeChange.HasBegun(view, shard.Shard);
 
     /// <summary>Whether a pod of the template with this stamp works, and has done so for a while.</summary>
     static bool HasLasted(ClusterView view, string? stamp) => RollState.Of(view).MadeFrom(stamp).Any(member =>
@@ -111,10 +118,15 @@ public static class ReplaceOutdatedPods
     static RuleResult PlanShard(ClusterView view, ShardRoll shard)
     {
         // Not before its turn: until then a lost host brings back pods of a template that is known to work.
+        if (shard.SetChange is not null)
+        {
+            return ReplaceStatefulSet.Plan(view, shard);
+        }
+
         if (!shard.IsTemplateCurrent)
         {
             var others = RollState.Of(view).Shards.Where(other => other.Shard != shard.Shard);
-            return RuleResult.Of([RollSteps.ChangeTemplate(view, shard, others)]);
+            return RollSteps.ChangeTemplate(view, shard, others);
         }
 
         if (!shard.IsTemplateObserved)
@@ -142,8 +154,10 @@ public static class ReplaceOutdatedPods
         }
 
         // Replicas go first, as their end disturbs no client; of these, one that does not work.
-        var replica = outdated.Where(member => member.Id != master.Id)
+        var replica = outdated
+            .Where(member => member.Id != master.Id && !AddVolumes.MustWait(view, shard, member.Ordinal))
             .OrderBy(member => NodeHealth.IsWhole(view, member))
+            .ThenByDescending(member => shard.Renewals is [] ? default : member.Server.Volume)
             .ThenByDescending(member => member.Ordinal)
             .FirstOrDefault();
 
@@ -152,7 +166,7 @@ public static class ReplaceOutdatedPods
         if (replica is { Pod.IsReady: true } && outdated.Contains(master) && !master.Pod.IsReady)
         {
             return HasNothingToHandOver(master)
-                ? RuleResult.Of([RollSteps.Replace(view, shard, master.Pod)])
+                ? Replace(view, shard, master.Pod)
                 : RollSteps.HandOver(view, shard, master, members.Where(member => member.Pod.IsReady));
         }
 
@@ -168,7 +182,7 @@ public static class ReplaceOutdatedPods
     /// <summary>The next pod needs a fork of the master. A whole copy stays if that fork cannot end.</summary>
     static RuleResult PlanReplica(ClusterView view, ShardRoll shard, Member master, Member replica) =>
         !replica.Server.IsInSync || ForkRoom.FindLack(master) is not { } lack
-            ? RuleResult.Of([RollSteps.Replace(view, shard, replica.Pod)])
+            ? Replace(view, shard, replica.Pod)
             : GrowMaster.Find(master, shard.Pattern) is { } growth ? RuleResult.Of([growth])
             : RuleResult.Refuse("NoMemoryForFork", $"{replica} is not replaced ({shard.Reason}), as {lack}");
 
@@ -211,17 +225,20 @@ public static class ReplaceOutdatedPods
     /// <summary>Redis elects no successor for a master without slots.</summary>
     static bool HasNothingToHandOver(Member master) => master.Server is { Slots.IsEmpty: true, HoldsKeys: false };
 
-    /// <summary>Only the master is outdated. Once it has handed over it is a replica, and is replaced as one.</summary>
+    /// <summary>It is the master's turn. Once it has handed over it is a replica, and is replaced as one.</summary>
     static RuleResult PlanMaster(ClusterView view, ShardRoll shard, Member master, List<Member> members)
     {
         if (HasNothingToHandOver(master))
         {
-            return RuleResult.Of([RollSteps.Replace(view, shard, master.Pod)]);
+            return Replace(view, shard, master.Pod);
         }
 
         if (view.Spec.NodesPerShard > 1)
         {
-            return RollSteps.HandOver(view, shard, master, members.Where(member => shard.IsCurrent(member.Pod)));
+            // No replica is current yet where pod 0 leads and is the first to get a volume.
+            var current = members.FindAll(member => shard.IsCurrent(member.Pod));
+            var isFirst = current is [] && AddVolumes.MustWait(view, shard, ordinal: 1);
+            return RollSteps.HandOver(view, shard, master, isFirst ? members : current);
         }
 
         // The spec wants no replica any more, and one is still there: RemoveReplicas comes first.
@@ -230,11 +247,11 @@ public static class ReplaceOutdatedPods
             return RuleResult.Nothing;
         }
 
-        if (view.Spec.Storage is not null && master.Server.Info is { IsAofEnabled: true, IsAofWriteOk: true } info)
+        if (view.HasVolume(master.Pod) && master.Server.Info is { IsAofEnabled: true, IsAofWriteOk: true } info)
         {
             return info.IsAofBehind
                 ? Wait($"{master} has not written all of its data to its volume yet", view.GossipInterval)
-                : RuleResult.Of([RollSteps.Replace(view, shard, master.Pod)]);
+                : Replace(view, shard, master.Pod);
         }
 
         return RuleResult.Refuse(
@@ -245,8 +262,22 @@ public static class ReplaceOutdatedPods
     }
 
     /// <summary>A member whose volume is full, or was full and may have a damaged append-only file.</summary>
-    static Member? FindFull(ClusterView view, ShardRoll shard) => view.FindFullVolume(shard.Shard)
-        ?? view.MembersOf(shard.Shard).FirstOrDefault(member => AofRepair.IsDue(view, member));
+    static Member? FindFull(ClusterView view, ShardRoll shard) => (
+        from member in view.MembersOf(shard.Shard)
+        let isFull = view.HasVolume(member.Pod) && member.Server.Volume == VolumeLevel.Full
+        where (isFull || AofRepair.IsDue(view, member)) && !LeavesItsVolume(shard, member)
+        orderby isFull descending
+        select member).FirstOrDefault();
+
+    /// <summary>A new volume is a way out of a full one. But no replica gives up the shard's only sound file.</summary>
+    static bool LeavesItsVolume(ShardRoll shard, Member full) => shard.RenewalOf(full.Pod) is not null
+        && !(full.Server.IsMaster
+            && shard.Renewals.Any(other => other.Pod.Server is { IsMaster: false, Volume: VolumeLevel.Roomy }));
+
+    static RuleResult Replace(ClusterView view, ShardRoll shard, PodObservation pod) =>
+        shard.RenewalOf(pod) is not { } renewal ? RuleResult.Of([RollSteps.Replace(view, shard, pod)])
+        : RollSteps.Renew(view, shard, pod, renewal.Claim) is { } step ? RuleResult.Of([step])
+        : RuleResult.Of(RenewBrokenPods.WaitForCopy(view, renewal));
 
     static RuleResult WaitForRoom(ClusterView view, Member full)
     {

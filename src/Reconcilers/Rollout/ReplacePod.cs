@@ -39,11 +39,22 @@ public sealed record ReplacePod(
     /// <summary>The pod that takes its place. The pod stays if the API server would refuse that one.</summary>
     public NewPods? Successor { get; init; }
 
+    /// <summary>The claim that is deleted with the pod; null if its successor takes the volume over.</summary>
+    public V1ObjectMeta? Claim { get; init; }
+
+    /// <summary>What has the keys of <see cref="Claim"/>; null only for a claim that holds none.</summary>
+    public OtherCopy? Copy { get; init; }
+
+    /// <summary>Whether the pod's host is lost, and would never confirm its end.</summary>
+    public bool IsForced { get; init; }
+
     public IReadOnlyList<ServerReference> Servers => Server is null ? [] : [Server.Server];
 
     public int Stage => Stages.Redis;
 
-    public string Description => $"replace {Name}: {Reason}";
+    public string Description => $"replace {Name}{WithClaim}: {Reason}";
+
+    string WithClaim => Claim is null ? "" : " with its volume";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
@@ -69,13 +80,13 @@ public sealed record ReplacePod(
 
         try
         {
-            var options = new DeleteOptions { PreconditionUid = Uid, PreconditionResourceVersion = ResourceVersion };
-            if (Budget is null || !await TryEvictAsync(context, options, cancellationToken))
+            if (await DoubtVolumeAsync(context, cancellationToken) is { } change)
             {
-                await context.Kubernetes.DeleteAsync<V1Pod>(Namespace, Name, options, cancellationToken);
+                return StepOutcome.Skipped(change);
             }
 
-            return StepOutcome.Done("PodReplaced", $"{Name} is replaced: {Reason}");
+            await EndAsync(context, cancellationToken);
+            return StepOutcome.Done("PodReplaced", $"{Name} is replaced{WithClaim}: {Reason}");
         }
         catch (KubernetesApiException e) when (e.Code == HttpStatusCode.TooManyRequests)
         {
@@ -91,6 +102,11 @@ public sealed record ReplacePod(
     public void Project(ProjectedCluster cluster) => cluster.Change(Name, node =>
     {
         cluster.End(node);
+        if (Claim is not null)
+        {
+            cluster.Objects.Delete<V1PersistentVolumeClaim>(Claim.Name!);
+        }
+
         if (!node.Slots.IsEmpty)
         {
             // A master without a replica comes back from its volume, with its slots.
@@ -100,7 +116,42 @@ public sealed record ReplacePod(
     });
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [new(this, ActionKind.ReplacePod, $"replace pod {Name}", Reason) { Pods = [Name] }];
+        [new(this, ActionKind.ReplacePod, $"replace pod {Name}{WithClaim}", Reason) { Pods = [Name] }];
+
+    /// <summary>The cache of pods may be behind that of claims, so the claim may be the successor's.</summary>
+    async Task<string?> DoubtVolumeAsync(StepContext context, CancellationToken token) =>
+        Claim is not null && (await context.Kubernetes.GetAsync<V1Pod>(Namespace, Name, token)).Metadata.Uid != Uid
+            ? $"{Name} is replaced already"
+            : await (Copy?.DoubtAsync(context, token) ?? Task.FromResult<string?>(null));
+
+    /// <summary>
+    /// A claim cannot be undeleted, so the budget decides first. Any other pod may be gone at once, and its successor
+    /// must not find the old claim.
+    /// </summary>
+    async Task EndAsync(StepContext context, CancellationToken token)
+    {
+        var options = new DeleteOptions
+        {
+            PreconditionUid = Uid,
+            PreconditionResourceVersion = Claim is null ? ResourceVersion : null,
+            GracePeriodSeconds = IsForced ? 0 : null,
+        };
+        var isEvicted = Budget is not null && await TryEvictAsync(context, options, token);
+        if (Claim is not null)
+        {
+            var observed = new DeleteOptions
+            {
+                PreconditionUid = Claim.Uid,
+                PreconditionResourceVersion = Copy is null ? Claim.ResourceVersion : null,
+            };
+            await context.Kubernetes.DeleteAsync<V1PersistentVolumeClaim>(Namespace, Claim.Name!, observed, token);
+        }
+
+        if (!isEvicted)
+        {
+            await context.Kubernetes.DeleteAsync<V1Pod>(Namespace, Name, options, token);
+        }
+    }
 
     /// <summary>Why the pod may not end, by what its server says now; null where it may.</summary>
     string? WhyNot(ClusterNodesTable nodes)
@@ -120,7 +171,7 @@ public sealed record ReplacePod(
             return null;
         }
 
-        if (!Server.IsMaster)
+        if (!Server.IsMaster || (Claim is not null && !myself.Slots.IsEmpty))
         {
             return $"{Name} is a master by now";
         }

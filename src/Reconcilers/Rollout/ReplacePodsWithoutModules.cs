@@ -29,7 +29,7 @@ public static class ReplacePodsWithoutModules
             return RuleResult.Nothing;
         }
 
-        return !shard.IsTemplateCurrent ? RuleResult.Of([RollSteps.ChangeTemplate(view, shard)])
+        return !shard.IsTemplateCurrent ? RollSteps.ChangeTemplate(view, shard)
             : shard.IsTemplateObserved ? RuleResult.Of([RollSteps.Replace(view, shard, pod)])
             : RuleResult.Nothing;
     }

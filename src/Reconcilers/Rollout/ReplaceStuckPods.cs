@@ -17,11 +17,8 @@ namespace Slotwise.Reconcilers.Rollout;
 /// </remarks>
 public static class ReplaceStuckPods
 {
-    /// <summary>
-    /// How long a pod may be unschedulable before the user is told: volumes are made, and hosts added, only when a pod
-    /// asks for them.
-    /// </summary>
-    static readonly TimeSpan Scheduling = TimeSpan.FromSeconds(15);
+    /// <summary>How long a pod may wait for a new volume before the user is told.</summary>
+    static readonly TimeSpan Provisioning = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// After this time a pod is not about to start: what it mounts does not exist, or its volume cannot be attached.
@@ -65,6 +62,7 @@ public static class ReplaceStuckPods
     /// </summary>
     static bool IsHeldBack(ClusterView view, ShardRoll shard) =>
         shard is { LacksPods: true, IsTemplateCurrent: false, IsTemplateObserved: true }
+        && !AddVolumes.IsBlocked(view, shard)
         && (!view.Observation.WasFormed
             || RollState.Of(view).HasStarted(shard.Stamp)
             || !RollState.Of(view).HasStarted(shard.LiveStamp));
@@ -72,7 +70,10 @@ public static class ReplaceStuckPods
     /// <summary>Whether a pod of another template does not run and can end without losing data.</summary>
     static bool IsStuck(ClusterView view, ShardRoll shard, PodObservation pod)
     {
-        if (pod is not { Server: null, IsTerminating: false, IsBeingRestored: false } || shard.IsCurrent(pod))
+        if (pod is not { Server: null, IsTerminating: false, IsBeingRestored: false }
+            || shard.IsCurrent(pod)
+            || (view.Spec.Storage is not null && AddVolumes.MustWait(view, shard, pod.Ordinal))
+            || shard.RenewalOf(pod) is { Cause: RenewalCause.Request })
         {
             return false;
         }
@@ -107,7 +108,7 @@ public static class ReplaceStuckPods
     internal static bool HasNothingToLose(ClusterView view, ShardRoll shard, PodObservation pod) =>
         !view.Observation.WasFormed
         || pod.NeverStarted
-        || view.Spec.Storage is not null
+        || view.HasVolume(pod)
         || view.MasterOf(shard.Shard) is not null
         || (shard.Pods.All(other => other.HasEnded || other.NeverStarted || other.Server is { HoldsKeys: false })
             && !MayHaveFiles(view, shard, pod));
@@ -156,7 +157,8 @@ public static class ReplaceStuckPods
         .. from shard in RollState.Of(view).Shards
            from pod in shard.Pods
            where shard.IsCurrent(pod) && pod.StartProblem is not null && !(pod.Server is not null && pod.IsReady)
-           where pod.Host.Length > 0 || AgeOf(view, pod) > Scheduling
+           where shard.RenewalOf(pod) is null or { Cause: RenewalCause.Storage }
+           where pod.Host.Length > 0 || HasWaitedForPlace(view, shard, pod)
            let isNoted = MemberNote.ReadAll(shard.Set).Any(note => note.PodUid == pod.Uid)
            where !isNoted || LastWords.FindDamagedFile(pod.LastEnd) is null
            let past = isNoted && (pod.Restarts > 0 || pod.HasEnded) ? "has served before and "
@@ -168,8 +170,20 @@ public static class ReplaceStuckPods
                    ? $"{pod.Name} {MemoryKill.Words}: {MemoryKill.Remedy}. No other pod is replaced until it runs"
                    : $"{pod.Name} {past}does not start: {pod.StartProblem.Message}. "
                        + "No other pod is replaced until it does. "
-                       + $"{AdviseOnAffinity(view, shard, pod)}Correct the spec, or revert the change"),
+                       + $"{AdviseOnAffinity(view, shard, pod)}{AdviseOnClaim(view, pod)}"
+                       + "Correct the spec, or revert the change"),
     ];
+
+    /// <summary>Who has loosened the anti-affinity expects no new host.</summary>
+    static bool HasWaitedForPlace(ClusterView view, ShardRoll shard, PodObservation pod) =>
+        AgeOf(view, pod) > Provisioning
+        && (!NodeWait.Covers(pod.Pod, view.Observation.At) || AdviseOnAffinity(view, shard, pod).Length > 0);
+
+    static string AdviseOnClaim(ClusterView view, PodObservation pod) =>
+        view.Observation.ClaimOf(pod.Name) is { Status.Phase: not "Bound" } claim
+            ? $"PVC {claim.Metadata.Name} has no volume, and spec.storage.storageClassName is "
+                + $"{view.Spec.Storage?.StorageClassName ?? "not set"}. "
+            : "";
 
     /// <summary>
     /// Where pods of a shard may share a host from now on, the old ones still have the old rule, and keep new ones off
@@ -204,7 +218,7 @@ public static class ReplaceStuckPods
     {
         if (!shard.IsTemplateCurrent)
         {
-            return [RollSteps.ChangeTemplate(view, shard)];
+            return RollSteps.ChangeTemplate(view, shard).Steps;
         }
 
         if (!shard.IsTemplateObserved)
@@ -242,7 +256,7 @@ public static class ReplaceStuckPods
             && !member.Server.IsInSync
             && member.Version?.CanFollow(version) == false).ToList();
         return stranded.Count == 0 ? []
-            : !shard.IsTemplateCurrent ? [RollSteps.ChangeTemplate(view, shard)]
+            : !shard.IsTemplateCurrent ? RollSteps.ChangeTemplate(view, shard).Steps
             : shard.IsTemplateObserved ? stranded.Select(member => RollSteps.Replace(view, shard, member.Pod))
             : [];
     }

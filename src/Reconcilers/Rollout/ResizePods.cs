@@ -23,7 +23,7 @@ public static class ResizePods
     public static RuleResult Plan(ClusterView view) => RuleResult.Join(
     [
         AskFirst(view, RuleResult.Join([.. FindPossible(view).Select(pod => Plan(view, pod))])),
-        .. FindResized(view).Take(1).Select(shard => RuleResult.Of([RollSteps.ChangeTemplate(view, shard)])),
+        .. FindResized(view).Take(1).Select(shard => RollSteps.ChangeTemplate(view, shard)),
     ]);
 
     public static bool AreUnderWay(ClusterView view) => FindPossible(view).Count > 0 || FindResized(view).Any();
@@ -134,9 +134,9 @@ public static class ResizePods
     static PodResize? Find(ClusterView view, RollState roll, ShardRoll shard, PodObservation pod)
     {
         var (stamp, note) = (roll.Stamps.Of(pod.Pod.Metadata), ResizeNote.Of(pod));
-        var former = (roll.FindWithTemplate(stamp) ?? shard).Set.Spec!.Template;
+        var former = DiskRequest.Without((roll.FindWithTemplate(stamp) ?? shard).Set.Spec!.Template, shard.Pattern);
         var next = new ResizeNote(StampWith(null), StampWith(view.Spec.Resources), view.Observation.At, pod.Restarts);
-        return (stamp != next.Wanted || IsNoted(pod))
+        return ((stamp != next.Wanted && !DiskRequest.IsOutgrown(pod.Pod, view.Spec)) || IsNoted(pod))
             && (note?.Basis == next.Basis || stamp == StampWith(PodTemplates.RedisOf(former)?.Resources))
                 ? new(pod, next, former, shard.Pattern)
                 : null;

@@ -36,6 +36,13 @@ public sealed class RollState
     /// <summary>The wanted shards that have a StatefulSet, by index.</summary>
     public IReadOnlyList<ShardRoll> Shards { get; }
 
+    /// <summary>The shards that are being removed. Only their broken pods get new volumes.</summary>
+    public IEnumerable<ShardRoll> Leaving =>
+        from shard in _view.SurplusShards
+        let set = _view.StatefulSet(shard)
+        where set is { Metadata.DeletionTimestamp: null, Spec.Replicas: > 0 }
+        select OfShard(_view, Stamps, shard, set);
+
     /// <summary>How many pods are still to be replaced.</summary>
     public int PodsLeft => Shards.Sum(shard => shard.Outdated.Count);
 
@@ -83,8 +90,14 @@ public sealed class RollState
         var wanted = view.Spec.NodesPerShard;
         var pods = view.Observation.PodsOf(shard).Where(pod => pod.Ordinal < wanted).ToList();
         var lacksPods = pods.Count < Math.Min(wanted, set.Spec.Replicas ?? 1);
+        List<Renewal> renewals = [.. pods.Select(pod => Renewal.Of(view, pod)).OfType<Renewal>()];
+        var needsNewSet = VolumeChange.NeedsNewSet(view, set)
+            || (renewals.Count > 0 && VolumeClaims.SizeOf(set) < view.Spec.Storage?.Size);
         return new ShardRoll(shard, set, stamps, pattern, template, isCurrent, pods, lacksPods)
         {
+            Renewals = renewals,
+            SetChange = needsNewSet ? VolumeChange.Describe(set, view.Spec.Storage) : null,
+
             // Without a replica, the next pod would need the module just the same.
             WithLeftoverModules = wanted > 1 ? ModuleState.Of(view).WithLeftovers : [],
         };
@@ -166,8 +179,7 @@ public sealed class RollState
     public V1PodTemplateSpec TemplateForNew(int shard)
     {
         var cluster = _view.Observation.Cluster;
-        var extras = Extras(_view, RestartOf(cluster.Metadata));
-        var wanted = PodTemplates.Build(cluster, shard, WithScripts(_view, Stamps, extras));
+        var wanted = TemplateOf(cluster, shard);
         if (IsProven(PodTemplates.StampOf(wanted.Metadata)))
         {
             return wanted;
@@ -175,6 +187,7 @@ public sealed class RollState
 
         var proven = Shards
             .Where(other => IsProven(other.LiveStamp))
+            .Where(other => (VolumeClaims.TemplateOf(other.Set) is null) == (cluster.Spec.Storage is null))
             .OrderByDescending(other => other.IsTemplateCurrent)
             .FirstOrDefault();
         if (proven is null)
@@ -185,6 +198,10 @@ public sealed class RollState
         // A template made from the spec is complete. A live one has lost whatever the models do not know.
         return PodTemplates.ForShard(proven.IsTemplateCurrent ? proven.Pattern : proven.Set.Spec!.Template, shard);
     }
+
+    /// <summary>The template of a spec, with the extras that are wanted now.</summary>
+    public V1PodTemplateSpec TemplateOf(RedisCluster other, int shard) =>
+        PodTemplates.Build(other, shard, WithScripts(_view, Stamps, Extras(_view, RestartOf(other.Metadata))));
 
     static TemplateExtras Extras(ClusterView view, string? restart) =>
         new(restart, ConfigState.Of(view).FixedLines)

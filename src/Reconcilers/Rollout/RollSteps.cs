@@ -10,13 +10,18 @@ public static class RollSteps
 {
     /// <summary>
     /// Gives the StatefulSet of a shard the wanted pod template, and leaves everything else of it as it is: other rules
-    /// decide how many pods it has, and its claim templates are immutable.
+    /// decide how many pods it has. Its claim templates are immutable, so adding volumes needs a new StatefulSet.
     /// </summary>
     /// <param name="view">What was observed.</param>
     /// <param name="shard">The shard.</param>
     /// <param name="later">The shards that follow: an update does not begin if a quota would stop it half-way.</param>
-    public static ChangeTemplate ChangeTemplate(ClusterView view, ShardRoll shard, params IEnumerable<ShardRoll> later)
+    public static RuleResult ChangeTemplate(ClusterView view, ShardRoll shard, params IEnumerable<ShardRoll> later)
     {
+        if ((VolumeClaims.TemplateOf(shard.Set) is null) != (view.Spec.Storage is null))
+        {
+            return RefuseVolumes.Refuse(view) is null ? ReplaceStatefulSet.Plan(view, shard) : RuleResult.Nothing;
+        }
+
         var live = shard.Set.Spec!;
         var wanted = StatefulSets.Build(view.Observation.Cluster, shard.Shard);
         var desired = wanted with
@@ -40,7 +45,8 @@ public static class RollSteps
         {
             Counted = [.. later.Prepend(shard).SelectMany(other => other.Outdated).Select(pod => pod.Name)],
         };
-        return new ChangeTemplate(desired, ObjectReference.Of(shard.Set), observed, successors, shard.Reason);
+        var step = new ChangeTemplate(desired, ObjectReference.Of(shard.Set), observed, successors, shard.Reason);
+        return RuleResult.Of([step with { Disk = DiskRequest.OfServer(view.Spec) }]);
     }
 
     /// <summary>Has a master hand over, so that its pod can be replaced.</summary>
@@ -50,6 +56,27 @@ public static class RollSteps
         var successor = new NewPods(ObjectReference.Of(shard.Set), master.Pod.Name);
         return plan.Steps is [Handover step] ? plan with { Steps = [step with { Successor = successor }] } : plan;
     }
+
+    /// <summary>Ends a pod with its volume; null while it may have the last copy of some keys.</summary>
+    /// <param name="claim">Null for a pod without a volume.</param>
+    public static ReplacePod? Renew(
+        ClusterView view, ShardRoll shard, PodObservation pod, V1PersistentVolumeClaim? claim)
+    {
+        var copy = OtherCopy.Find(view, pod);
+        var isEmpty = (pod.NeverStarted && (claim is null || VolumeChange.IsUnused(claim)))
+            || (view.IsFormed && pod.Server is { IsMaster: true, Slots.IsEmpty: true, HoldsKeys: false });
+        var step = Replace(view, shard, pod);
+        return copy is null && !isEmpty ? null : step with
+        {
+            Claim = claim?.Metadata,
+            Copy = copy,
+            IsForced = IsOnLostHost(view, pod),
+            Successor = step.Successor! with { HasNewClaim = claim is not null },
+        };
+    }
+
+    public static bool IsOnLostHost(ClusterView view, PodObservation pod) =>
+        pod.Host.Length > 0 && view.Observation.Host(pod.Host) is not { IsReady: true };
 
     /// <summary>Ends a pod, so that its StatefulSet makes a new one.</summary>
     public static ReplacePod Replace(ClusterView view, ShardRoll shard, PodObservation pod)

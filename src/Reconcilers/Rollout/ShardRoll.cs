@@ -3,6 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Kubernetes.Json;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Rollout;
 
@@ -28,6 +29,12 @@ public sealed record ShardRoll(
     /// <summary>Pods whose servers have loaded a removed module to read their volumes. They are outdated too.</summary>
     public IReadOnlyList<PodObservation> WithLeftoverModules { get; init; } = [];
 
+    /// <summary>Pods that are to be given up with their volumes. They are outdated too.</summary>
+    public IReadOnlyList<Renewal> Renewals { get; init; } = [];
+
+    /// <summary>Why the StatefulSet has to be recreated before a pod gets a new volume; null if it need not.</summary>
+    public string? SetChange { get; init; }
+
     /// <summary>The pod template that the spec asks for.</summary>
     public V1PodTemplateSpec Template => Own.Value;
 
@@ -37,14 +44,15 @@ public sealed record ShardRoll(
     /// <summary>The stamp of the template that the StatefulSet has.</summary>
     public string? LiveStamp => Stamps.Of(Set.Spec?.Template.Metadata);
 
-    /// <summary>The pods that were made from another template, by ordinal.</summary>
-    public IReadOnlyList<PodObservation> Outdated => field ??= [.. Pods.Where(pod => !IsCurrent(pod))];
+    /// <summary>The pods that are to be replaced, by ordinal.</summary>
+    public IReadOnlyList<PodObservation> Outdated =>
+        field ??= [.. Pods.Where(pod => !IsCurrent(pod) || RenewalOf(pod) is not null)];
 
     /// <summary>Whether its template or a pod is to be replaced.</summary>
-    public bool IsDue => !IsTemplateCurrent || Outdated.Count > 0;
+    public bool IsDue => !IsTemplateCurrent || SetChange is not null || Outdated.Count > 0;
 
     /// <summary>Whether its template was replaced and some of its pods were not.</summary>
-    public bool IsRolling => IsTemplateCurrent && Outdated.Count > 0;
+    public bool IsRolling => IsTemplateCurrent && SetChange is null && Outdated.Count > 0;
 
     /// <summary>The same for any template, also one that the spec has taken back since.</summary>
     public bool HasBegun => Pods.Any(pod => Stamps.Of(pod.Pod.Metadata) != LiveStamp);
@@ -62,9 +70,13 @@ public sealed record ShardRoll(
         && (ResizeNote.Of(pod)?.Wanted is null || PodResize.Fits(pod, Pattern));
 
     /// <summary>Why its pods are replaced, for people.</summary>
-    public string Reason => IsTemplateCurrent
-        ? ShardNotes.Update.Read(Set) ?? RollReason.Unknown
-        : RollReason.Describe(Set.Spec!.Template, Pattern);
+    public string Reason => SetChange ?? (IsTemplateCurrent
+        ? Renewals.FirstOrDefault(renewal => renewal.Cause != RenewalCause.Storage)?.Reason
+            ?? ShardNotes.Update.Read(Set)
+            ?? RollReason.Unknown
+        : RollReason.Describe(DiskRequest.Without(Set.Spec!.Template, Pattern), Pattern));
+
+    public Renewal? RenewalOf(PodObservation pod) => Renewals.FirstOrDefault(renewal => renewal.Pod.Uid == pod.Uid);
 }
 
 /// <summary>Why pods are replaced, in a few words for people.</summary>

@@ -222,8 +222,8 @@ public sealed class ClusterInformers
         : set;
 
     /// <summary>
-    /// Keeps where a pod runs, its origin, image and modules, and what its server may use. With a thousand clusters,
-    /// the rest of the pod specs would take most of the operator's memory.
+    /// Keeps where a pod runs, its origin, image and modules, what its server may use, and whether it lacks a volume.
+    /// With a thousand clusters, the rest of the pod specs would take most of the operator's memory.
     /// </summary>
     static V1Pod Trim(V1Pod pod) => pod with
     {
@@ -231,6 +231,7 @@ public sealed class ClusterInformers
         {
             NodeName = pod.Spec?.NodeName,
             RuntimeClassName = pod.Spec?.RuntimeClassName,
+            Volumes = VolumeClaims.IsAbsentFrom(pod.Spec) ? VolumeClaims.Directory : null,
             Containers =
             [
                 .. from container in pod.Spec?.Containers ?? []

@@ -5,6 +5,7 @@ public sealed record ClusterObservation
 {
     readonly ILookup<int, PodObservation> _podsByShard = null!;
     readonly ILookup<string, HostObservation>? _hostsByName;
+    readonly ILookup<string?, V1PersistentVolumeClaim> _claimsByName = null!;
     readonly bool _spansZones;
 
     /// <summary>When it was made: the only clock of the rules.</summary>
@@ -45,7 +46,15 @@ public sealed record ClusterObservation
     /// <summary>
     /// The objects that carry the cluster's label. Some may belong to an earlier cluster of the same name.
     /// </summary>
-    public required ClusterObjects Objects { get; init; }
+    public required ClusterObjects Objects
+    {
+        get;
+        init
+        {
+            field = value;
+            _claimsByName = value.Claims.ToLookup(claim => claim.Metadata.Name);
+        }
+    }
 
     /// <summary>The pods of this cluster, by shard and ordinal, each with what its server said.</summary>
     public required IReadOnlyList<PodObservation> Pods
@@ -79,6 +88,13 @@ public sealed record ClusterObservation
             _spansZones = HostObservation.SpanZones(value.Select(host => host.Zone));
         }
     } = [];
+
+    /// <summary>Every host, also those without a pod of this cluster. They are listed only when needed.</summary>
+    public Lazy<IReadOnlyList<V1Node>> AllHosts { get; init; } = new([]);
+
+    /// <summary>Where the volumes of pods can be mounted, by pod, as far as that was read.</summary>
+    public IReadOnlyDictionary<string, VolumePlace> VolumePlaces { get; init; } =
+        new SortedDictionary<string, VolumePlace>(StringComparer.Ordinal);
 
     /// <summary>
     /// The Secrets that the spec names, by name; null for one that does not exist. Those that were not read yet are
@@ -173,7 +189,7 @@ public sealed record ClusterObservation
     {
         get
         {
-            // While a StatefulSet is being recreated, its notes are on a claim.
+            // While a StatefulSet is being recreated, its notes are in its saved copy.
             var sets = Objects.StatefulSets.Concat(SavedStatefulSet.All(this).Select(saved => saved.Set));
             return sets.Any(set => set.Metadata.IsControlledBy(Cluster.Metadata.Uid) && ShardNotes.Formed.Read(set));
         }
@@ -191,16 +207,21 @@ public sealed record ClusterObservation
     public ClusterObservation Under(RedisCluster resource) =>
         this with { Cluster = AutoscaledShards.ApplyTo(resource, Objects), AskedShards = resource.Spec.Shards };
 
+    public ClusterObservation WithAllHosts(Lazy<IReadOnlyList<V1Node>> hosts) => this with
+    {
+        AllHosts = hosts,
+        HasZones = HasZones
+            || (Cluster.Spec.Scheduling.Zones != Spread.None
+                && HostObservation.SpanZones(hosts.Value.Select(HostObservation.ZoneOf))),
+    };
+
     /// <summary>The pods of a shard, by ordinal.</summary>
     public IEnumerable<PodObservation> PodsOf(int shard) => _podsByShard[shard];
 
     public PodObservation? Pod(int shard, int ordinal) => PodsOf(shard).FirstOrDefault(pod => pod.Ordinal == ordinal);
 
-    public V1PersistentVolumeClaim? ClaimOf(string pod)
-    {
-        var name = $"{ClusterNames.DataVolume}-{pod}";
-        return Objects.Claims.FirstOrDefault(claim => claim.Metadata.Name == name);
-    }
+    public V1PersistentVolumeClaim? ClaimOf(string pod) =>
+        _claimsByName[$"{ClusterNames.DataVolume}-{pod}"].FirstOrDefault();
 
     public HostObservation? Host(string name) => _hostsByName?[name].FirstOrDefault();
 

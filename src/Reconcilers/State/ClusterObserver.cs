@@ -119,11 +119,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var unknownNodes = details.AskUnknownNodesAsync(key, doors);
         var missingBytes = details.MeasureMissingBytesAsync();
         var unreached = Services.FindUnreachedAsync(observation, TriesServices ? objects.Services : [], details);
-        observation = observation with
+        observation = observation.WithAllHosts(new(caches.Hosts.List)) with
         {
-            HasZones = observation.HasZones
-                || (cluster.Spec.Scheduling.Zones != Spread.None
-                    && HostObservation.SpanZones(caches.Hosts.List().Select(HostObservation.ZoneOf))),
             Keys = await keys,
             UnknownNodes = await unknownNodes,
             MissingBytes = await missingBytes,

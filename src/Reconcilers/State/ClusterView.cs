@@ -139,7 +139,7 @@ public sealed class ClusterView
 
     /// <summary>
     /// The largest size asked for by claims of wanted pods, present or not, and by StatefulSets for new claims; null
-    /// without storage. Volumes cannot shrink, so the user may not ask for less.
+    /// without storage.
     /// </summary>
     public Quantity? LargestVolume
     {
@@ -158,6 +158,11 @@ public sealed class ClusterView
             return claims.Select(VolumeClaims.RequestOf).Concat(sets.Select(VolumeClaims.SizeOf)).Max();
         }
     }
+
+    /// <summary>Whether some pod has no volume, or some StatefulSet makes such pods.</summary>
+    public bool LacksVolumes => GetOrDerive(nameof(LacksVolumes), view =>
+        view.Observation.Pods.Any(pod => pod.LacksVolume)
+        || view.Observation.Objects.StatefulSets.Any(set => view.IsOurs(set) && VolumeClaims.TemplateOf(set) is null));
 
     /// <summary>Whether the user accepts that servers short of memory evict keys or refuse writes.</summary>
     public bool AllowsEviction => RedisClusterAnnotations.AllowEviction.Read(Observation.Cluster);
@@ -194,6 +199,11 @@ public sealed class ClusterView
     /// <summary>The member with this node id; null when no server answered under it.</summary>
     public Member? Find(NodeId id) => _byId.TryGetValue(id, out var member) ? member : null;
 
+    /// <summary>Whether the pod's successor will find its files.</summary>
+    public bool HasVolume(PodObservation pod) => Spec.Storage is not null && !pod.LacksVolume;
+
+    public bool IsShuttingDown(PodObservation pod) => Observation.Host(pod.Host) is { IsShuttingDown: true };
+
     /// <summary>The members of a shard, by ordinal.</summary>
     public IEnumerable<Member> MembersOf(int shard) => _byShard[shard];
 
@@ -211,9 +221,8 @@ public sealed class ClusterView
     /// A member of the shard whose volume is full; null if there is none. Such a shard has no room for keys of other
     /// shards, nor for the copy that a new replica asks for.
     /// </summary>
-    public Member? FindFullVolume(int shard) => Spec.Storage is null
-        ? null
-        : MembersOf(shard).FirstOrDefault(member => member.Server.Volume == VolumeLevel.Full);
+    public Member? FindFullVolume(int shard) =>
+        MembersOf(shard).FirstOrDefault(member => HasVolume(member.Pod) && member.Server.Volume == VolumeLevel.Full);
 
     /// <summary>
     /// Nodes that a member knows and that are no members themselves, once for each member that knows them.

@@ -18,6 +18,9 @@ public sealed record HostObservation(string Name, DateTimeOffset? ReadySince, bo
     /// <summary>Where its node ports are: its external address if it has one, else its internal one.</summary>
     public string? Address { get; init; }
 
+    /// <summary>Whether its kubelet is ending all pods, without deleting them.</summary>
+    public bool IsShuttingDown { get; init; }
+
     public bool IsReady => ReadySince is not null;
 
     public static HostObservation Of(V1Node node)
@@ -31,6 +34,8 @@ public sealed record HostObservation(string Name, DateTimeOffset? ReadySince, bo
             ZoneOf(node))
         {
             Address = FindAddress(node)?.Address,
+            IsShuttingDown = conditions?.Any(condition => condition is { Type: "Ready", Status: "False" }
+                && condition.Message?.Contains("node is shutting down", StringComparison.Ordinal) == true) == true,
         };
     }
 
@@ -45,8 +50,6 @@ public sealed record HostObservation(string Name, DateTimeOffset? ReadySince, bo
     /// <summary>Keeps what is read of a Node. It also has dozens of images, addresses and conditions.</summary>
     public static V1Node Trim(V1Node node)
     {
-        var zone = ZoneOf(node);
-        var taints = node.Spec?.Taints?.Where(taint => taint.Key == OutOfServiceTaint);
         var conditions = node.Status?.Conditions?.Where(condition => condition.Type == "Ready");
         return new V1Node
         {
@@ -55,11 +58,11 @@ public sealed record HostObservation(string Name, DateTimeOffset? ReadySince, bo
                 Name = node.Metadata.Name,
                 Uid = node.Metadata.Uid,
                 ResourceVersion = node.Metadata.ResourceVersion,
-                Labels = zone is null
-                    ? null
-                    : new SortedDictionary<string, string>(StringComparer.Ordinal) { [ZoneLabel] = zone },
+
+                // All hosts have much the same names of labels.
+                Labels = node.Metadata.Labels?.ToDictionary(label => string.Intern(label.Key), label => label.Value),
             },
-            Spec = new V1NodeSpec { Taints = taints?.ToList() },
+            Spec = node.Spec,
             Status = new V1NodeStatus(conditions?.ToList(), FindAddress(node) is { } address ? [address] : null),
         };
     }

@@ -59,10 +59,11 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
     /// <summary>When Kubernetes gave the Job up, or saw it complete; null before.</summary>
     public DateTimeOffset? EndedAt => End?.LastTransitionTime;
 
-    /// <summary>When the last pod was made or ended, or else when the Job was made.</summary>
+    /// <summary>When the last pod was made, got its host or ended, or else when the Job was made.</summary>
     public DateTimeOffset? ChangedAt => Pods.Select(pod => pod.Metadata.CreationTimestamp)
         .Concat(Containers.Select(container => container?.State?.Terminated?.FinishedAt))
         .Concat(Pods.Select(pod => pod.Metadata.DeletionTimestamp))
+        .Concat(Pods.Select(NodeWait.EndOf))
         .Append(Job.Metadata.CreationTimestamp)
         .Max();
 
@@ -80,6 +81,15 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
             ?? Pods.SelectMany(pod => pod.Status?.Conditions ?? []).LastOrDefault(one => one.Status == "False")?.Message
             ?? "it has no pod yet: check the Job's events for a quota or a missing service account",
     };
+
+    /// <summary>For how long no pod has come any further, less the usual wait for a new host.</summary>
+    public TimeSpan? IdleFor(DateTimeOffset now) =>
+        now - ChangedAt - (Pods.Any(NodeWait.LacksHost) ? NodeWait.Patience : TimeSpan.Zero);
+
+    /// <summary>Whether its last pod was deleted on a lost host. Kubernetes starts no other pod then.</summary>
+    public bool IsStranded(DateTimeOffset now) => End is null
+        && Pods.MaxBy(pod => pod.Metadata.CreationTimestamp) is { Status.Phase: not ("Succeeded" or "Failed") } last
+        && last.Metadata.DeletionTimestamp < now;
 
     /// <summary>A phase while the pod is on its way as usual, and else the <see cref="Trouble"/>.</summary>
     public string DescribeWait(string kind, DateTimeOffset now) =>

@@ -57,6 +57,9 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     public string? Image =>
         Pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer)?.Image;
 
+    /// <summary>Whether its files end with it. The spec does not tell while volumes are being added.</summary>
+    public bool LacksVolume => VolumeClaims.IsAbsentFrom(Pod.Spec);
+
     public bool IsTerminating => Pod.Metadata.DeletionTimestamp is not null;
 
     /// <summary>Whether its readiness probe succeeds, so that clients reach it through the Service.</summary>

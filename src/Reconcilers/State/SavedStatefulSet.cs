@@ -4,31 +4,31 @@ using Slotwise.Kubernetes.Apply;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// A StatefulSet that is being recreated for volumes of another size, as Kubernetes does not allow a change of its
-/// claim template. It is saved on a claim of the shard before the old one is deleted, so that after a crash the
-/// operator can still create it: with the pod template from which the running pods came, so that it adopts them as they
-/// are, and with the notes of the old one.
+/// A StatefulSet that is being recreated for other volumes, as Kubernetes allows no change of its claim template.
+/// It is saved on the ConfigMap before the old one is deleted, so that after a crash the operator can still create it,
+/// with the notes of the old one. Formats up to 21 saved it on a claim.
 /// </summary>
 /// <param name="Set">The StatefulSet to create, with the notes and the uid of the old one.</param>
-/// <param name="Claim">The claim on which it is saved.</param>
-public sealed record SavedStatefulSet(V1StatefulSet Set, V1PersistentVolumeClaim Claim)
+/// <param name="Holder">The object on which it is saved.</param>
+public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holder)
 {
-    /// <summary>On a claim while the StatefulSet of its shard is being recreated.</summary>
     public static readonly Annotation<V1StatefulSet> Annotation = new(
         "slotwise.dev/statefulset",
-        Carrier.Claim,
+        Carrier.ConfigMap | Carrier.Claim,
         Lasts.WhileNeeded,
         new(Parse, set => JsonSerializer.Serialize(set, V1StatefulSet.JsonTypeInfo)));
 
     /// <summary>
     /// The annotations to restore. They are written separately, so that they do not become part of what is applied.
     /// </summary>
-    public IEnumerable<NoteChange> Notes => NoteChanges.CopyOf(Set.Metadata);
+    public IEnumerable<NoteChange> Notes => NoteChanges.CopyOf(Set.Metadata).Where(note => IsKept(note.Name));
 
     /// <summary>The object to apply.</summary>
-    public V1StatefulSet Desired => Set with { Metadata = Set.Metadata with { Uid = null, Annotations = null } };
-
-    static SortedDictionary<string, string> NoNotes { get; } = [];
+    public V1StatefulSet Desired => Set with
+    {
+        Metadata = (Set.Metadata with { Uid = null, Annotations = null })
+            .With(NoteChanges.CopyOf(Set.Metadata).Except(Notes)),
+    };
 
     /// <summary>The StatefulSet that is saved for a shard of this cluster; null if there is none.</summary>
     public static SavedStatefulSet? Find(ClusterObservation observation, int shard)
@@ -39,19 +39,22 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, V1PersistentVolumeClaim
 
     /// <summary>All that are saved for this cluster, and not for an earlier one of the same name.</summary>
     public static IEnumerable<SavedStatefulSet> All(ClusterObservation observation) =>
-        from claim in observation.Objects.Claims
-        let set = Annotation.Read(claim)
+        from holder in HoldersIn(observation)
+        let set = Annotation.Read(holder)
         where set is not null && set.Metadata.IsControlledBy(observation.Cluster.Metadata.Uid)
-        select new SavedStatefulSet(set, claim);
+        select new SavedStatefulSet(set, holder);
+
+    /// <summary>The objects that have the annotation, whatever it says.</summary>
+    public static IEnumerable<IKubernetesObject> HoldersIn(ClusterObservation observation) =>
+        observation.Objects.ConfigMaps.Concat<IKubernetesObject>(observation.Objects.Claims).Where(Annotation.IsOn);
 
     /// <summary>The note that saves it.</summary>
     /// <param name="desired">The StatefulSet to create.</param>
     /// <param name="live">The one that exists, with its notes.</param>
     public static NoteChange NoteFor(V1StatefulSet desired, V1StatefulSet live)
     {
-        var kept = (live.Metadata.Annotations ?? NoNotes).Where(note => IsKept(note.Key)).ToDictionary();
-        var notes = new SortedDictionary<string, string>(kept, StringComparer.Ordinal);
-        var saved = desired with { Metadata = desired.Metadata with { Uid = live.Metadata.Uid, Annotations = notes } };
+        var kept = NoteChanges.CopyOf(live.Metadata).Where(note => IsKept(note.Name));
+        var saved = desired with { Metadata = desired.Metadata.With(kept) with { Uid = live.Metadata.Uid } };
         return Annotation.To(saved);
     }
 
@@ -64,7 +67,7 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, V1PersistentVolumeClaim
         && annotation != ObjectApplier.StampAnnotation.Name
         && annotation != ShardNotes.SeenTemplate.Name;
 
-    /// <summary>Other clients may write to a claim as well, so text that cannot be read is ignored.</summary>
+    /// <summary>Other clients may write there as well, so text that cannot be read is ignored.</summary>
     static V1StatefulSet? Parse(string text)
     {
         try

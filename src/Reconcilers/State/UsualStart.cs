@@ -13,6 +13,10 @@ public static class UsualStart
         pod.StartProblem?.Message.Contains("unbound immediate PersistentVolumeClaims", StringComparison.Ordinal)
         ?? false;
 
+    /// <summary>Whether the scheduler misses a claim or its volume, for which no new host would help.</summary>
+    public static bool LacksClaim(PodObservation pod) =>
+        pod.StartProblem?.Message.Contains("PersistentVolumeClaim", StringComparison.OrdinalIgnoreCase) ?? false;
+
     /// <summary>Whether Kubernetes reports nothing against the pod, and none of its containers has ended.</summary>
     public static bool IsUneventful(V1Pod pod) =>
         new PodObservation(pod, Shard: 0, Ordinal: 0, Server: null, WhyNoAnswer: null)

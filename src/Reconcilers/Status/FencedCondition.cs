@@ -35,6 +35,16 @@ static class FencedCondition
             return new(Fenced, false, "Unprotected", "a service mesh hides lost nodes: see Meshed");
         }
 
+        if (view.Observation.Place?.Pod is { } own && ServiceMesh.Of(view.Observation.Cluster, own) is { } mesh)
+        {
+            return new(
+                Fenced,
+                false,
+                "Unprotected",
+                $"the operator's pod is in the service mesh {mesh.Name}, which hides lost nodes: give that pod the "
+                + $"{(mesh.OptOut.IsLabel ? "label" : "annotation")} {mesh.OptOut.Key}={mesh.OptOut.Value}");
+        }
+
         List<string> gaps =
         [
             .. from shard in Enumerable.Range(0, view.Spec.Shards)

@@ -48,7 +48,7 @@ public static class StatusBuilder
             Ready = $"{ready}/{wanted}",
             Slots = $"{view.ServedSlots.Count}/{SlotSet.SlotCount}",
             Shards = [.. shards.Select(shard => BuildShard(view, shard))],
-            VolumeSize = view.LargestVolume?.ToString(),
+            VolumeSize = view.LacksVolumes ? null : view.LargestVolume?.ToString(),
             ExternalAddress = view.Spec.IsExposed && view.Observation.Published?.Find(pod: null) is { } first
                 ? new RedisEndpoint(first.Host!, first.Port).ToString()
                 : null,

@@ -15,6 +15,9 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
     /// <summary>The outcome where the API server lacks the kind; null for a kind of Kubernetes itself.</summary>
     public StepOutcome? IfKindIsUnknown { get; init; }
 
+    /// <summary>What the pods of a StatefulSet or a Deployment write to their host.</summary>
+    public DiskRequest? Disk { get; init; }
+
     public int Stage => Desired is V1ConfigMap or V1Secret ? Stages.Mounted : Stages.Objects;
 
     public string Description => $"apply {Desired.Kind} {Desired.Metadata.Name}";
@@ -30,7 +33,7 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
 
         try
         {
-            return await LiveObjects.ApplyAsync(api, Desired, live, cancellationToken);
+            return await LiveObjects.ApplyAsync(api, Desired, live, cancellationToken, Disk);
         }
         catch (KubernetesApiException e) when (e.IsNotFound && IfKindIsUnknown is { } outcome)
         {

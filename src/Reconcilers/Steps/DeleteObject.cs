@@ -39,6 +39,8 @@ public sealed record DeleteObject<T>(string Namespace, string Name, string Uid) 
         var reason = view.Observation.Objects.All.OfType<T>().First(obj => obj.Metadata.Name == Name) switch
         {
             V1Service => PodServices.PodOf(view.Observation.Key.Name, Name) is null ? "spec.access" : "spec.announce",
+            V1NetworkPolicy => "spec.networkPolicy.enabled is false",
+            V1PersistentVolumeClaim when view.Spec.Storage is null => "spec.storage is taken back",
             V1PersistentVolumeClaim => "spec.storage.whenScaled is Delete",
             var live => Phrases.ShapeOf(view, live),
         };

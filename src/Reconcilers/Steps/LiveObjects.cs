@@ -24,10 +24,14 @@ static class LiveObjects
 
     /// <summary>Creates or changes an object unless it is as desired.</summary>
     public static async Task<StepOutcome> ApplyAsync<T>(
-        IKubernetesApi kubernetes, T desired, T? live, CancellationToken cancellationToken)
+        IKubernetesApi kubernetes, T desired, T? live, CancellationToken cancellationToken, DiskRequest? disk = null)
         where T : class, IKubernetesObject<T>
     {
-        var applied = await new ObjectApplier(kubernetes).ApplyIfChangedAsync(desired, live, cancellationToken);
+        var applied = await new ObjectApplier(kubernetes).ApplyIfChangedAsync(
+            desired,
+            live,
+            stamped => disk?.AddToAsync(stamped, kubernetes, cancellationToken) ?? Task.FromResult(stamped),
+            cancellationToken);
         var name = $"{desired.Kind} {desired.Metadata.Name}";
         return !applied.Written ? StepOutcome.Skipped($"{name} is up to date")
             : live is null ? StepOutcome.Done("Created", $"created {name}")

@@ -24,6 +24,9 @@ public sealed record NewPods(ObjectReference Set, string Name)
     /// <summary>What the pods are made from, if the StatefulSet does not have that template yet.</summary>
     public V1PodTemplateSpec? Template { get; init; }
 
+    /// <summary>Whether the pod also gets a new claim. Quotas cannot judge that, as they count the old one.</summary>
+    public bool HasNewClaim { get; init; }
+
     /// <summary>Why the step that gives up the pod must not go on; null where it may.</summary>
     public async Task<StepOutcome?> RefuseAsync(StepContext context, CancellationToken cancellationToken)
     {
@@ -35,7 +38,11 @@ public sealed record NewPods(ObjectReference Set, string Name)
     /// <summary>The same for a StatefulSet as it would be after a change.</summary>
     public Task<StepOutcome?> RefuseAsync(V1StatefulSet set, StepContext context, CancellationToken token) =>
         JudgeAsync(
-            () => AskAboutPodAsync(set, context.Kubernetes, token),
+            async () => HasNewClaim
+                && await AskAboutClaimAsync(set, context.Kubernetes, token) is { } refusal
+                && ExceededQuota.Read(refusal) is null
+                    ? refusal
+                    : await AskAboutPodAsync(set, context.Kubernetes, token),
             $"no pod is replaced, as the API server would refuse the successor of {Name}",
             "Correct the spec or that rule, or revert the change",
             context.Time);

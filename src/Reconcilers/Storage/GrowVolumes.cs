@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -46,7 +47,7 @@ public static class GrowVolumes
                 steps.Add(unlabel);
             }
 
-            if (!isUsed || claim.Status?.Phase != "Bound")
+            if (!isUsed || claim.Status?.Phase != "Bound" || IsGivenUp(view, users[claim.Metadata.Name!].First()))
             {
                 continue;
             }
@@ -67,7 +68,7 @@ public static class GrowVolumes
         {
             var smaller = growing.Select(ObjectReference.Of).ToList();
             var before = VolumeClaims.RequestOf(growing[0])!.Value;
-            steps.Add(new GrowClaims(smaller, wanted, before, view.LargestVolume!.Value)
+            steps.Add(new GrowClaims(smaller, wanted, before)
             {
                 IsAutomatic = wanted > storage.Size,
             });
@@ -75,6 +76,11 @@ public static class GrowVolumes
 
         return new RuleResult(steps, waits, []);
     }
+
+    /// <summary>A volume that fills up grows all the same, as its turn may be far away.</summary>
+    static bool IsGivenUp(ClusterView view, PodObservation pod) =>
+        pod is { Server.Volume: VolumeLevel.Roomy } or { IsTerminating: true } or { NeverStarted: true }
+        && RollState.Of(view).Find(pod.Shard)?.RenewalOf(pod) is not null;
 
     /// <summary>With a maxSize, all volumes follow the largest one, and that grows by half when it fills up.</summary>
     static Quantity FindSize(ClusterView view, RedisClusterStorage storage)
@@ -149,11 +155,7 @@ public static class GrowVolumes
 /// <param name="Claims">The claims that ask for less.</param>
 /// <param name="Size">The wanted size.</param>
 /// <param name="Before">What the first of them asks for now.</param>
-/// <param name="Largest">
-/// The most that any claim of the cluster asks for now. Claims cannot shrink, so the size cannot be set back below it.
-/// </param>
-public sealed record GrowClaims(
-    IReadOnlyList<ObjectReference> Claims, Quantity Size, Quantity Before, Quantity Largest) : IObjectStep
+public sealed record GrowClaims(IReadOnlyList<ObjectReference> Claims, Quantity Size, Quantity Before) : IObjectStep
 {
     public bool IsAutomatic { get; init; }
 
@@ -165,7 +167,6 @@ public sealed record GrowClaims(
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var largest = Largest;
         foreach (var claim in Claims)
         {
             var resources = new JsonObject { ["requests"] = new JsonObject { ["storage"] = Size.ToString() } };
@@ -173,11 +174,10 @@ public sealed record GrowClaims(
             {
                 var spec = new JsonObject { ["resources"] = resources };
                 await claim.PatchAsync<V1PersistentVolumeClaim>(api, [], spec, cancellationToken);
-                largest = Size;
             }
             catch (KubernetesApiException e) when ((e.IsForbidden && !e.IsNamespaceTerminating) || e.IsInvalid)
             {
-                return StepOutcome.Refused(Explain(claim, e.Message, largest), "VolumesNotGrown");
+                return StepOutcome.Refused(Explain(claim, e.Message), "VolumesNotGrown");
             }
         }
 
@@ -203,11 +203,11 @@ public sealed record GrowClaims(
     public IEnumerable<ForecastAction> Explain(ClusterView view) => Claims.Select(claim =>
         this.Changes<V1PersistentVolumeClaim>(claim.Name, "the size", IsAutomatic ? Field : $"{Field} is {Size}"));
 
-    string Explain(ObjectReference claim, string refusal, Quantity largest)
+    string Explain(ObjectReference claim, string refusal)
     {
-        var wayBack = IsAutomatic ? ", or remove that field" : largest < Size
-            ? $", or set spec.storage.size back to {largest}"
-            : $"; the size cannot be set back, as other PVCs ask for {largest} already";
+        var wayBack = IsAutomatic
+            ? ", or remove that field"
+            : $", or set spec.storage.size back to {Before}, or give each pod a new volume with slotwise replace";
         return $"{Field} {(IsAutomatic ? "allows " : "")}{Size}: "
             + $"PVC {claim} stays at {Before}: {refusal}. The cluster keeps running. "
             + "Allow it in the StorageClass (allowVolumeExpansion: true) and in the namespace (ResourceQuota)"

@@ -21,9 +21,12 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
             : null;
 
     /// <summary>For how long no pod has been at work in this stage.</summary>
-    public TimeSpan Idle => Job is { IsRunning: true } || _seen.RestoreSignal is not null
+    public TimeSpan Idle => Job is { IsRunning: true } || _seen.RestoreSignal is not null || AwaitsHost
         ? TimeSpan.Zero
         : _seen.At - new[] { Job?.ChangedAt, run.Since, _seen.WatchedSince }.Max()!.Value;
+
+    /// <summary>Clients that are refused must not wait for an autoscaler.</summary>
+    bool AwaitsHost => !run.ClosesWrites && Job?.Pods.Any(pod => NodeWait.Covers(pod, _seen.At)) == true;
 
     public bool IsApproved => run.IsApprovedBy(Order?.Resource);
 

@@ -38,7 +38,7 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
             obstacle ??= $"the server in pod {late} answered and then stopped answering: try again";
         }
 
-        var examination = new Examination(view)
+        var examination = new Examination(await WithAllHostsAsync(live, view, cancellationToken))
         {
             HasOperator = hasOperator,
             Operators = await operators,
@@ -52,5 +52,21 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
             where T : class, IKubernetesObject<T> => live.Api.AskAsync(
                 (client, token) => client.ListAsync<T>(view.Observation.Key.Namespace, new() { Limit = null }, token),
                 cancellationToken);
+    }
+
+    /// <summary>Other commands read only the hosts of the cluster's pods, and so know of no empty zone.</summary>
+    static async Task<ClusterView> WithAllHostsAsync(LiveCluster live, ClusterView view, CancellationToken token)
+    {
+        try
+        {
+            var all = new ListOptions { Limit = null, ResourceVersion = "0" };
+            var hosts = await live.Api.AskAsync((client, limit) => client.ListAsync<V1Node>(null, all, limit), token);
+            return new(view.Observation.WithAllHosts(new(hosts.Items)));
+        }
+        catch (Exception error) when (error is KubernetesApiException or UserErrorException)
+        {
+            // They only serve the advice on placement.
+            return view;
+        }
     }
 }

@@ -1,6 +1,5 @@
-using System.Text.RegularExpressions;
 using Slotwise.Reconcilers.Failover;
-using Slotwise.Reconcilers.Status;
+using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Failover;
 
@@ -10,7 +9,7 @@ namespace Slotwise.Tools.Failover;
 /// </summary>
 /// <param name="observe">Reads the cluster afresh, and asks its servers.</param>
 /// <param name="say">Shows a line of progress.</param>
-public sealed partial class FailoverRun(
+public sealed class FailoverRun(
     IKubernetesApi api,
     FailoverGoal goal,
     Func<CancellationToken, Task<ClusterView>> observe,
@@ -29,7 +28,7 @@ public sealed partial class FailoverRun(
     /// <summary>The program ends 28 s after Ctrl-C.</summary>
     static readonly TimeSpan FindsOutWithin = TimeSpan.FromSeconds(24);
 
-    readonly HashSet<string> _said = [];
+    readonly OperatorWaits _waits = new(say);
 
     string Cluster => $"{goal.Cluster.Name} -n {goal.Cluster.Namespace}";
 
@@ -71,13 +70,6 @@ public sealed partial class FailoverRun(
     static bool IsExpected(Exception error) => error
         is UserErrorException or OperationCanceledException or KubernetesUnreachableException or KubernetesApiException;
 
-    static string? FindWait(ClusterView view) => view.Observation.Cluster.Status?.Conditions
-        .FirstOrDefault(one => one is { Type: Conditions.Reconciling or Conditions.Stalled, Status: "True" })?.Message;
-
-    /// <summary>Countdowns and amounts, but not the numbers in a pod's name.</summary>
-    [GeneratedRegex(@"(?<![\w-])\d+")]
-    private static partial Regex Figures();
-
     async Task<string> AwaitSuccessAsync(CancellationToken token)
     {
         var started = time.GetTimestamp();
@@ -97,10 +89,10 @@ public sealed partial class FailoverRun(
                 throw new UserErrorException($"gave up after {HandoverRequest.Lifetime.TotalMinutes} minutes");
             }
 
-            var wait = FindWait(view);
-            if (wait is not null && time.GetElapsedTime(started) > QuietFor && _said.Add(Figures().Replace(wait, "")))
+            var wait = OperatorWaits.Find(view);
+            if (wait is not null && time.GetElapsedTime(started) > QuietFor)
             {
-                say($"Waiting: {wait}");
+                _waits.Tell(wait);
             }
 
             if (isOpen && wait is not null)

@@ -34,7 +34,7 @@ sealed class StoreServer : IDisposable
                 $"AccountName=tester;AccountKey={Secret};BlobEndpoint={Endpoint}/tester",
         };
         WriteCertificate(host);
-        Directory.CreateDirectory($"{_folder}/data");
+        Directory.CreateDirectory($"{_folder}/data/backups");
         File.WriteAllText($"{_folder}/s3.json", $$"""
             {"identities": [{"name": "tester", "actions": ["Admin", "Read", "Write", "List"],
                 "credentials": [{"accessKey": "tester", "secretKey": "{{Secret}}"}]}]}
@@ -47,6 +47,7 @@ sealed class StoreServer : IDisposable
                 $"rclone serve s3 data --addr {host}:{port} --auth-key tester,{Secret} --cert tls.crt --key tls.key",
             "azurite" =>
                 $"azurite-blob --blobHost {host} --blobPort {port} --location data --disableTelemetry --silent",
+            "minio" => $"minio server data --address {host}:{port} --certs-dir certificates",
             _ => $"weed server -dir=data -ip={host} -ip.bind={host} {ports} "
                 + "-master.volumeSizeLimitMB=64 -volume.max=50 "
                 + $"-s3 -s3.port={port} -s3.port.grpc={FreePort.Find()} -s3.port.iceberg=0 -s3.config=s3.json",
@@ -78,6 +79,10 @@ sealed class StoreServer : IDisposable
             {
                 ["PATH"] = Programs,
                 ["AZURITE_ACCOUNTS"] = $"tester:{Secret}",
+                ["MINIO_ROOT_USER"] = "tester",
+                ["MINIO_ROOT_PASSWORD"] = Secret,
+                ["MINIO_BROWSER"] = "off",
+                ["MINIO_UPDATE"] = "off",
                 ["AWS_EC2_METADATA_DISABLED"] = "true",
             },
         });
@@ -112,7 +117,6 @@ sealed class StoreServer : IDisposable
 
     async Task PrepareAsync()
     {
-        Directory.CreateDirectory($"{_folder}/data/backups");
         if (Scheme == "azure")
         {
             var options = new BlobClientOptions(BlobClientOptions.ServiceVersion.V2023_11_03);

@@ -99,7 +99,7 @@ public sealed class VolumeTests(KubernetesFixture kubernetes) : EndToEndTest(kub
     }
 
     [Fact]
-    public async Task What_cannot_be_had_is_refused_or_said_in_the_words_of_Kubernetes()
+    public async Task A_missing_class_is_named_in_the_words_of_Kubernetes_and_can_be_corrected()
     {
         var cluster = (await CreateNamespaceAsync("wishful")).Cluster("wishful");
         await cluster.ApplyAsync(1, 0, "storage: {size: 1Gi, storageClassName: nowhere, whenDeleted: Delete}");
@@ -107,9 +107,8 @@ public sealed class VolumeTests(KubernetesFixture kubernetes) : EndToEndTest(kub
             (await cluster.ConditionsAsync()).GetValueOrDefault("Reconciling") is { } condition && condition.Message.Contains("unbound immediate PersistentVolumeClaims", StringComparison.Ordinal)
                 ? null : string.Join('\n', (await cluster.ConditionsAsync()).Values));
 
-        var smaller = await Kubernetes.TryKubectlAsync("", "patch", "rediscluster", "wishful", "-n", cluster.Namespace, "--type=merge", "-p", """{"spec": {"storage": {"size": "512Mi"}}}""");
-        Assert.NotEqual(0, smaller.ExitCode);
-        Assert.Contains("storage.size may grow, but not shrink", smaller.Errors, StringComparison.Ordinal);
+        await cluster.ChangeAsync("\"storage\": {\"storageClassName\": \"zonal\"}");
+        await cluster.WaitUntilReadyAsync();
     }
 
     /// <summary>The pods and how often they were restarted: whoever restarts a process changes it.</summary>

@@ -17,6 +17,9 @@ sealed class PodWebhook(KubernetesFixture kubernetes, string ns, Func<JsonNode, 
 {
     WebApplication? _server;
 
+    /// <summary>Whether it changes the namespace's Deployments instead, whenever they are written.</summary>
+    public bool ChangesDeployments { get; init; }
+
     public async Task StartAsync()
     {
         Assert.SkipUnless(
@@ -51,8 +54,20 @@ sealed class PodWebhook(KubernetesFixture kubernetes, string ns, Func<JsonNode, 
                   caBundle: {{Convert.ToBase64String(Encoding.ASCII.GetBytes(authority.Root))}}
                   service: {name: injector, namespace: {{ns}}, port: {{new Uri(_server.Urls.Single()).Port}} }
             """);
+        string[] trial = ["run", "trial", $"--labels={RedisClusterLabels.Cluster}=trial"];
+        if (ChangesDeployments)
+        {
+            trial = ["create", "deployment", "trial"];
+            await kubernetes.KubectlAsync("patch", "mutatingwebhookconfiguration", ns, """
+                -p={"webhooks": [{"name": "injector.slotwise.dev", "objectSelector": null, "rules": [
+                    {"apiGroups": ["apps"], "apiVersions": ["v1"], "resources": ["deployments"],
+                     "operations": ["CREATE", "UPDATE"]}]}]}
+                """);
+        }
+
         await Eventually.SeenAsync("the webhook injects", TimeSpan.FromSeconds(60), async () =>
-            await kubernetes.TryKubectlAsync("", "run", "trial", "-n", ns, "--image=redis:7.0", $"--labels={RedisClusterLabels.Cluster}=trial", "--dry-run=server", "-o", "json") is var made
+            await kubernetes.TryKubectlAsync("", [.. trial, "-n", ns, "--image=redis:7.0", "--dry-run=server", "-ojson"])
+                is var made
             && made.Output.Contains(sign, StringComparison.Ordinal) ? null : $"{made}");
     }
 

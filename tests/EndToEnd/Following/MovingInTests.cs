@@ -45,7 +45,12 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
         await using var servers = new RedisConnectionPool();
         var master = pods[0];
         await using var writer = new CountingWriter(async command =>
-            (await servers.Get(new(master, 6379), master, Login).ExecuteAsync([command], Patience, default))[0]);
+        {
+            // A follower that shares the processors with an unpaced writer may never catch up.
+            await Task.Delay(1);
+            var server = servers.Get(new(master, 6379), master, Login);
+            return (await server.ExecuteAsync([command], Patience, default))[0];
+        });
 
         await MoveInAsync(ns, "Sentinel", writer, "sentinel", async () =>
         {

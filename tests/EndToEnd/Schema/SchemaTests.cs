@@ -49,45 +49,22 @@ public sealed class SchemaTests(OwnDefinition definition) : IClassFixture<OwnDef
         StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("""{"size":"10Gi"}""", """{"size":"10240Mi"}""", true)]
-    [InlineData("""{"size":"10G"}""", """{"size":"1e10"}""", true)]
-    [InlineData("""{"size":"10Gi"}""", """{"size":"1e10"}""", false)]
-    [InlineData("""{"size":"10Gi"}""", """{"size":"11Gi"}""", true)]
-    [InlineData("""{"size":"10Gi"}""", """{"size":"10G"}""", false)]
-    [InlineData("""{"size":"10Gi"}""", """{"size":"9.99Gi"}""", false)]
-    [InlineData("""{"size":10}""", """{"size":"10"}""", true)]
-    [InlineData("""{"size":"1k"}""", """{"size":999}""", false)]
-    [InlineData("""{"size":"1Gi","storageClassName":"a"}""", """{"size":"1Gi","storageClassName":"a"}""", true)]
-    [InlineData("""{"size":"1Gi","storageClassName":"a"}""", """{"storageClassName":"b"}""", false)]
-    [InlineData("""{"size":"1Gi","storageClassName":"a"}""", """{"storageClassName":null}""", false)]
-    [InlineData("""{"size":"1Gi","storageClassName":""}""", """{"storageClassName":null}""", false)]
-    [InlineData("""{"size":"1Gi"}""", """{"storageClassName":"a"}""", false)]
-    [InlineData("null", """{"size":"1Gi"}""", false)]
-    [InlineData("""{"size":"1Gi"}""", "null", false)]
-    public async Task What_a_volume_cannot_follow_is_refused(string before, string change, bool isTaken)
+    [InlineData("""{"size":"10Gi"}""", "\"10Gi\"", """{"size":"1Gi"}""", true)]
+    [InlineData("""{"size":"1Gi"}""", "\"1Gi\"", """{"storageClassName":"a"}""", true)]
+    [InlineData("null", "null", """{"size":"1Gi"}""", true)]
+    [InlineData("""{"size":"1Gi"}""", "null", "null", true)]
+    [InlineData("""{"size":"1Gi"}""", "\"1Gi\"", "null", false)]
+    public async Task Storage_may_change_but_stays_once_every_server_has_a_volume(
+        string before, string volumeSize, string change, bool isTaken)
     {
         var name = await CreateAsync($$"""{"storage":{{before}} }""");
+        var status = $$"""{"status":{"observedGeneration":1,"volumeSize":{{volumeSize}} } }""";
+        Assert.Null(await definition.TryPatchStatusAsync(name, status));
 
         var refusal = await definition.TryPatchAsync(name, $$"""{"spec":{"storage":{{change}} } }""");
 
         Assert.Equal(isTaken, refusal is null);
         Assert.True(isTaken || refusal!.Contains("spec.storage", StringComparison.Ordinal), refusal);
-    }
-
-    /// <summary>What the volumes were asked to have is the least that may be asked for, whatever was asked for since.</summary>
-    [Theory]
-    [InlineData("1Gi", true)]
-    [InlineData("1.5Gi", true)]
-    [InlineData("1000Mi", false)]
-    public async Task A_growth_is_taken_back_as_far_as_the_status_has_it(string size, bool isTaken)
-    {
-        var name = await CreateAsync("""{"storage":{"size":"2Gi"}}""");
-        Assert.Null(await definition.TryPatchStatusAsync(name, """{"status":{"volumeSize":"1Gi"}}"""));
-
-        var refusal = await definition.TryPatchAsync(name, $$"""{"spec":{"storage":{"size":"{{size}}"} } }""");
-
-        Assert.Equal(isTaken, refusal is null);
-        Assert.True(isTaken || refusal!.Contains("status.volumeSize", StringComparison.Ordinal), refusal);
     }
 
     [Fact]

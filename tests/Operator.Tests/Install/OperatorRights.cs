@@ -27,10 +27,14 @@ public static class OperatorRights
     [
         new("", "configmaps", Apply),
 
-        // They grow, and go with the cluster where the user asked for it; those of removed shards and replicas are
-        // deleted then.
+        // They grow, are replaced, and go with the cluster or their shard where the user asked for it.
         new("", "persistentvolumeclaims", ["delete", "patch", .. Read]),
 
+        // Only a volume itself tells which hosts can mount it.
+        new("", "persistentvolumes", ["get"]),
+
+        // A replica moves to a new volume only if its class still exists.
+        new("storage.k8s.io", "storageclasses", ["get"]),
         // Read afresh before anything is done without votes, which only the proof of an end allows; their zones are
         // those over which masters are spread.
         new("", "nodes", ["get", .. Read]),

@@ -20,12 +20,12 @@ public sealed class RecordStateTests
         {
             "the cluster is whole for the first time",
             Given.Cluster(1).NeverFormed(),
-            "formed; members orders-0-0 on host-0 master, orders-0-1 on host-1 in-sync; seen-template"
+            "formed; members orders-0-0 on host-0 master, orders-0-1 on host-1 in-sync; placed; seen-template"
         },
         {
             "the cluster is forming, and only its master has slots",
             Given.Cluster(1).NeverFormed().Server("orders-0-0", master => master.Slots = SlotSet.Of(1)),
-            "members orders-0-0 on host-0 master; seen-template"
+            "members orders-0-0 on host-0 master; placed; seen-template"
         },
         {
             "the StatefulSet belongs to an earlier cluster of the same name",

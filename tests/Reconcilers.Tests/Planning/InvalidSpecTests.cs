@@ -11,8 +11,8 @@ public sealed class InvalidSpecTests
     {
         ["a valid spec"] = (WithStorage(), []),
         ["volumes grow"] = (WithStorage().Wants(Storage("3Gi")), []),
-        ["volumes shrink"] = (WithStorage().Wants(Storage("1Gi")), ["spec.storage.size"]),
-        ["volumes of another class"] = (WithStorage().Wants(Storage("2Gi", "fast")), ["spec.storage.storageClassName"]),
+        ["volumes shrink"] = (WithStorage().Wants(Storage("1Gi")), []),
+        ["volumes of another class"] = (WithStorage().Wants(Storage("2Gi", "fast")), []),
         ["storage is removed"] = (WithStorage().Wants(spec => spec with { Storage = null }), ["spec.storage"]),
         ["storage is removed before there are shards"] = (
             WithStorage().Wants(spec => spec with { Storage = null }).Observed(observation => observation with
@@ -20,11 +20,16 @@ public sealed class InvalidSpecTests
                 Objects = observation.Objects with { StatefulSets = [] },
             }),
             []),
+        ["a common label would change the selectors"] = (WithLabel("slotwise.dev/shard", "1"), ["spec.commonLabels"]),
+        ["a common label has a space"] = (WithLabel("team", "a b"), ["spec.commonLabels"]),
+        ["clients are named for a NetworkPolicy that is off"] = (
+            WithStorage().Wants(spec => spec with { NetworkPolicy = new() { Enabled = false, Clients = [] } }),
+            ["spec.networkPolicy.enabled"]),
         ["two fields are invalid"] = (
             WithStorage().Wants(spec => spec with { Shards = 200, ReplicasPerShard = 5, Tls = new RedisClusterTls() }),
             ["spec.shards", "spec.tls"]),
-        ["a field is invalid and volumes shrink"] = (
-            WithStorage().Wants(Storage("1Gi")).Wants(spec => spec with { Tls = new RedisClusterTls() }),
+        ["a field is invalid and storage is removed"] = (
+            WithStorage().Wants(spec => spec with { Storage = null, Tls = new RedisClusterTls() }),
             ["spec.tls"]),
     };
 
@@ -42,6 +47,9 @@ public sealed class InvalidSpecTests
         Assert.Equal(fields, refusals.Select(refusal => refusal.Message.Split(':')[0]));
         Assert.All(refusals, refusal => Assert.Equal("InvalidSpec", refusal.Reason));
     }
+
+    static Given WithLabel(string name, string value) => WithStorage()
+        .Wants(spec => spec with { CommonLabels = new SortedDictionary<string, string> { [name] = value } });
 
     static Given WithStorage() => Given.Cluster(3, storage: "2Gi");
 

@@ -122,13 +122,13 @@ public sealed class WaitForPodsTests
             "the host of a volume is gone",
             Given.Cluster(3, storage: "1Gi")
                 .Server("orders-1-1", Unschedulable("2 node(s) had volume node affinity conflict")),
-            "kubectl delete pvc data-orders-1-1 -n default"
+            "kubectl annotate pod orders-1-1 -n default slotwise.dev/replace=true"
         },
         {
             "the host of a volume is gone, in the words of Kubernetes 1.34",
             Given.Cluster(3, storage: "1Gi")
                 .Server("orders-1-1", Unschedulable("2 node(s) didn't match PersistentVolume's node affinity")),
-            "kubectl delete pvc data-orders-1-1 -n default"
+            "kubectl annotate pod orders-1-1 -n default slotwise.dev/replace=true"
         },
         {
             "there are too few hosts for the pods of a shard",
@@ -159,7 +159,7 @@ public sealed class WaitForPodsTests
         "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
         "storageclass.kubernetes.io/is-default-class=true",
         "kubectl describe pvc data-orders-1-1 -n default",
-        "kubectl delete pvc data-orders-1-1 -n default",
+        "kubectl annotate pod orders-1-1 -n default slotwise.dev/replace=true",
         "spec.scheduling.hosts is Required",
         "spec.scheduling.zones is Required",
         "Secret orders-credentials was changed",

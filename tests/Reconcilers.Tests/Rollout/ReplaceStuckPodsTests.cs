@@ -54,12 +54,12 @@ public sealed class ReplaceStuckPodsTests
             "refuses: ImagePullBackOff"
         },
         {
-            "the first pod of a new template has found no host for a moment",
-            NewImage(3).Rolled(0, 1).Server("orders-0-1", HasNoHost(seconds: 10))
+            "the first pod of a new template has found no host for as long as autoscalers take",
+            NewImage(3).Rolled(0, 1).Server("orders-0-1", HasNoHost(seconds: 590))
         },
         {
             "the first pod of a new template has found no host for longer",
-            NewImage(3).Rolled(0, 1).Server("orders-0-1", HasNoHost(seconds: 20)),
+            NewImage(3).Rolled(0, 1).Server("orders-0-1", HasNoHost(seconds: 610)),
             "refuses: Unschedulable"
         },
         {

@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Tests.Storage;
 public sealed class RecreateStatefulSetsTests
 {
     const string Waits = "waits: ReplacingStatefulSet";
-    const string RemovesCopy = "remove the saved StatefulSet from PVC data-orders-0-0";
+    const string RemovesCopy = "remove the saved StatefulSet from PersistentVolumeClaim data-orders-0-0";
 
     static readonly RuleTable Beginning = new(RecreateStatefulSets.Plan)
     {
@@ -25,7 +25,7 @@ public sealed class RecreateStatefulSetsTests
         },
         { "the nodes do not agree on the slots", Larger.Server("orders-0-0", master => master.Slots = SlotSet.Empty) },
         { "the pods are to be replaced first", Larger.Wants(spec => spec with { Image = "redis:7.2" }) },
-        { "no claim can keep what the StatefulSet is to be", Larger.Claim("orders-0-0", _ => null), Recreates(1) },
+        { "a claim is missing", Larger.Claim("orders-0-0", _ => null), Recreates(0) },
         { "the servers remember a failover", FailedOver(secondsAgo: 50), Waits },
         { "the servers have forgotten a failover", FailedOver(secondsAgo: 70), Recreates(0) },
     };
@@ -36,7 +36,7 @@ public sealed class RecreateStatefulSetsTests
         {
             "the StatefulSet was saved and not deleted",
             Saved,
-            "remove the saved StatefulSet orders-0 from PVC data-orders-0-0"
+            RemovesCopy
         },
         { "the StatefulSet is being deleted", Saved.StatefulSet(0, IsBeingDeleted), Waits },
         { "the StatefulSet is gone", Saved.StatefulSet(0, _ => null), "apply StatefulSet orders-0", Waits },

@@ -33,6 +33,7 @@ public sealed class BypassTests
         // annotations of users and of other programs
         "PodTemplateRules:2 ResourcePatch:3 ExporterSidecar:2 ServiceMesh:5 GatewayObjects TemplateVersions:2",
         "RedisPod ExternalServices ChangeTemplate PodAdditions RepeatedRestore",
+        "CommonMetadata:4 LabelClaims VolumeClaims V1StorageClass",
         // all annotations at once, to copy, compare or drop them
         "ObjectApplier DesiredState Redaction CanonicalTemplate LiveObjects RefusedSteps TakeOverObject:2",
         "NamedSecretValues SavedStatefulSet:3 ClusterInformers ProjectedCluster ProjectedObjects"));
@@ -58,7 +59,7 @@ public sealed class BypassTests
         "ReleasedWords:3",
         // the words of Kubernetes
         "KubernetesApiException PodDialer LivePlan:2 ServiceRefusals NewPods ReplaceStatefulSet ApplyExternalService:3",
-        "LackingPrograms:2 UsualStart ReplaceStuckPods ReplacePod MakeRoomForPods:2 ReportExporters",
+        "LackingPrograms:2 UsualStart:2 HostObservation ReplaceStuckPods ReplacePod MakeRoomForPods:2 ReportExporters",
         // the words of servers and of their settings
         "ClusterWriter BusProtection LastWords:2 UserState ReplacePasswords WaitForPods ReportFullServers",
         "ConfigFile:3 ConfigureServers:3 ProjectedNode ReplayLog",

@@ -63,6 +63,12 @@ public interface IWorld
     /// <summary>A host loses its power, and comes back.</summary>
     void TurnHostOff(int host, TimeSpan lasts);
 
+    /// <summary>A host ends its pods within 15 s without deleting them, and comes back.</summary>
+    void ShutHostDown(int host, TimeSpan lasts);
+
+    /// <summary>A host goes with its Node, and comes back.</summary>
+    void RemoveHost(int host, TimeSpan lasts);
+
     /// <summary>A host does not reach the others nor the API server.</summary>
     void CutHost(int host, TimeSpan lasts);
 

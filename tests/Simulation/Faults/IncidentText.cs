@@ -37,6 +37,8 @@ public static class IncidentText
             [BalancerChange.Kind] => new BalancerChange(),
             [HostOff.Kind, var host, var time] => new HostOff(int.Parse(host, CultureInfo.InvariantCulture), Time(time)),
             [HostCut.Kind, var host, var time] => new HostCut(int.Parse(host, CultureInfo.InvariantCulture), Time(time)),
+            [HostShutdown.Kind, var host, var time] => new HostShutdown(int.Parse(host, null), Time(time)),
+            [HostRemoval.Kind, var host, var time] => new HostRemoval(int.Parse(host, null), Time(time)),
             [ResourceChange.Kind, ..] => new ResourceChange(line[(ResourceChange.Kind.Length + 1)..]),
             [ResourceDeletion.Kind] => new ResourceDeletion(),
             [ResourceApplication.Kind] => new ResourceApplication(),

@@ -46,6 +46,10 @@ static class FeatureList
         new("spec.resources", "a pod is resized in place", Writes("Pod/resize")),
         new("spec.storage.maxSize", "a volume grows by half", world =>
             world.Kubernetes.Caches.Claims.List().Any(claim => $"{VolumeClaims.CapacityOf(claim)}" == "1536Mi")),
+        new("spec.storage.storageClassName", "a volume is replaced", ReplacesVolume),
+        new(HostRemoval.Kind, "a lost volume is replaced", ReplacesVolume),
+        new(HostRemoval.Kind, "a replica moves", Writes("MoveReplica")),
+        new("slotwise.dev/replace", "a pod is replaced", Writes("ReplacePod")),
         new("spec.update", "a pod is replaced", Writes("delete Pod")),
         new("spec.scheduling.priorityClassName", "a pod has it", OnAPod(pod => pod.Spec!.PriorityClassName == "high")),
         new("spec.podTemplate", "a pod has it", OnAPod(pod => pod.Metadata.Labels!.ContainsKey("team"))),
@@ -92,6 +96,8 @@ static class FeatureList
 
     static Func<RunWorld, bool> Writes(string words) =>
         world => world.Points.Keys.Any(write => write.Contains(words, StringComparison.Ordinal));
+
+    static bool ReplacesVolume(RunWorld world) => Writes("ReplacePod: delete PersistentVolumeClaim")(world);
 
     static int Owners(RunWorld world) => world.Servers.Count(server => !world.SlotsOf(server).IsEmpty);
 

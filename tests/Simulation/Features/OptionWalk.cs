@@ -12,9 +12,9 @@ static class OptionWalk
     static readonly string[] Options =
     [
         "'metrics':{'enabled':true,'image':'exporter:1','port':9122,'resources':{}}",
-        "'networkPolicy':{'clients':[{'podSelector':{}}],'metrics':[{'namespaceSelector':{}}]}",
+        "'networkPolicy':{'enabled':true,'clients':[{'podSelector':{}}],'metrics':[{'namespaceSelector':{}}]}",
         "'imagePullPolicy':'Always','imagePullSecrets':[{'name':'registry'}]",
-        "'podTemplate':{'metadata':{'labels':{'team':'shop'}}}",
+        "'podTemplate':{'metadata':{'labels':{'team':'shop'}}},'commonLabels':{'a':'b'},'commonAnnotations':{'c':'d'}",
         "'maxMemoryPercent':50",
         "'readOnly':true",
         "'scheduling':{'hosts':'Required','zones':'None','respread':false}",

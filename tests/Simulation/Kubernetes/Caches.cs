@@ -21,6 +21,8 @@ sealed class Caches(Store store)
 
     public LiveCache<V1PersistentVolumeClaim> Claims { get; } = new(store);
 
+    public LiveCache<V1PersistentVolume> Volumes { get; } = new(store);
+
     public LiveCache<V1PodDisruptionBudget> Budgets { get; } = new(store);
 
     public LiveCache<V1ConfigMap> ConfigMaps { get; } = new(store);

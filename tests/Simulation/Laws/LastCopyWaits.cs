@@ -18,7 +18,7 @@ sealed class LastCopyWaits() : Law("1", "the last copy waits for the next pod")
 
     public override void Tick()
     {
-        if (World.Scenario.Shape.HasVolumes || World.IsDeleted)
+        if (World.Scenario.Shape.HasVolumes || World.Cluster?.Status?.VolumeSize is not null || World.IsDeleted)
         {
             _holders = [];
             return;

@@ -7,5 +7,6 @@ public static class MutantList
     [
         .. PlanMutants.All, .. RollingMutants.All, .. FailoverMutants.All, .. TrialMutants.All, .. RedisMutants.All,
         .. KubernetesMutants.All, .. ScriptMutants.All, .. FeatureMutants.All, .. ForkMutants.All,
+        .. CloudMutants.All,
     ];
 }

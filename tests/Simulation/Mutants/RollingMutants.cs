@@ -54,6 +54,7 @@ static class RollingMutants
         }
 
         var others = RollState.Of(view).Shards.Where(shard => !shard.IsTemplateCurrent && !edited.Contains(shard.Set.Metadata.Name!));
-        return plan with { Steps = [.. plan.Steps, .. others.Select(shard => RollSteps.ChangeTemplate(view, shard))] };
+        var changes = others.SelectMany(shard => RollSteps.ChangeTemplate(view, shard).Steps);
+        return plan with { Steps = [.. plan.Steps, .. changes] };
     }
 }

@@ -162,7 +162,10 @@ sealed partial class ClusterCase
 
     /// <summary>Without those that stay: what is remembered of failovers, of where nodes run, of templates and of the pace of moves, why pods were replaced, for people, and since when masters share a host.</summary>
     static IEnumerable<string> NotesOf(V1StatefulSet set) =>
-        set.Metadata.Annotations!.Keys.Where(note => note is not ("slotwise.dev/failover" or "slotwise.dev/members" or "slotwise.dev/move-pace" or "slotwise.dev/respread" or "slotwise.dev/seen-template" or "slotwise.dev/update")).Order(StringComparer.Ordinal);
+        set.Metadata.Annotations!.Keys
+            .Where(note => note.Split('/') is ["slotwise.dev", not ("common" or "failover" or "members" or "move-pace"
+                or "moves" or "placed" or "respread" or "seen-template" or "update")])
+            .Order(StringComparer.Ordinal);
 
     static bool Holds(ServerProcess server, string key, string value) => server.View.Keys.TryGet(key, out var held) && held.Text == value;
 }

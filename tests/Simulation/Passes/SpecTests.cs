@@ -65,30 +65,14 @@ public sealed class SpecTests
         Assert.Contains("belongs to RedisCluster orders-nodes: give the cluster another name", world.Condition("Stalled").Message, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("5Gi", "fast", "spec.storage.size")]
-    [InlineData("10Gi", "slow", "spec.storage.storageClassName")]
-    public void Volumes_do_not_shrink_nor_change_their_class(string size, string storageClass, string field)
-    {
-        var world = Unchecked();
-        world.Create(ClusterCase.NewCluster(change: spec => spec with { Storage = new RedisClusterStorage { Size = "10Gi", StorageClassName = "fast" } }));
-        world.Pass();
-
-        world.Change(spec => spec with { Storage = new RedisClusterStorage { Size = size, StorageClassName = storageClass } });
-        world.Pass();
-
-        Assert.Equal("InvalidSpec", world.Condition("Stalled").Reason);
-        Assert.Contains(field, world.Condition("Stalled").Message, StringComparison.Ordinal);
-    }
-
     [Fact]
-    public void Volumes_are_not_added_later()
+    public void Volumes_are_not_removed()
     {
         var world = Unchecked();
-        world.Create(ClusterCase.NewCluster());
-        world.Pass();
+        world.Create(ClusterCase.NewCluster(change: ClusterCase.WithVolumes));
+        world.Settle();
 
-        world.Change(ClusterCase.WithVolumes);
+        world.Change(spec => spec with { Storage = null });
         world.Pass();
 
         Assert.Equal("InvalidSpec", world.Condition("Stalled").Reason);

@@ -17,6 +17,8 @@ public sealed partial class RunWorld
     {
         "take-over" => Servers.FirstOrDefault(server => server.View.IsInSync) is { } replica
             && TryAnnotate<V1Pod>(replica.Name, annotation, $"{Simulator.Time.GetUtcNow():O}"),
+        "replace" => Kubernetes.Caches.Pods.OwnedBy(Key).MinBy(IsReady) is { } pod
+            && TryAnnotate<V1Pod>(pod.Metadata.Name!, annotation, "true"),
         "start-empty" => TryGiveKeysUp(),
         "release-backups" => TryAnnotate<RedisCluster>(Key.Name, annotation, Backups.Held),
         "accept-findings" => TryAnnotate<RedisCluster>(Key.Name, annotation, FindWordAfter("--accept ")),

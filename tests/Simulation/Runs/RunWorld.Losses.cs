@@ -111,7 +111,7 @@ public sealed partial class RunWorld
         foreach (var ending in AllServers.Where(other => other == server || (SameShard(other.Name, pod.Name) && IsEnding(other))))
         {
             _dismissed.Add(ending);
-            if (ending == server ? losesVolume : !Scenario.Shape.HasVolumes)
+            if (ending == server ? losesVolume : !HasVolume(ending.Name))
             {
                 _doomed.Add(ending);
             }
@@ -153,7 +153,7 @@ public sealed partial class RunWorld
         foreach (var ending in AllServers.Where(other => !pods.Contains(other.Name) && pods.Any(pod => SameShard(pod, other.Name)) && IsEnding(other)))
         {
             _dismissed.Add(ending);
-            if (!Scenario.Shape.HasVolumes)
+            if (!HasVolume(ending.Name))
             {
                 _doomed.Add(ending);
             }

@@ -56,6 +56,7 @@ public sealed partial class RunWorld
         ?? Servers.Where(server => !server.IsPaused).Select(FindUnrest).FirstOrDefault(unrest => unrest is not null)
         ?? Servers.Where(FatalValues.HangsForGood).Select(server => $"{server.Name} still hangs").FirstOrDefault()
         ?? FindFormingNeighbour()
+        ?? FindDueMove()
         ?? FindWrongFence()
         ?? FindWrongUser()
         ?? FindWrongTls()
@@ -80,6 +81,14 @@ public sealed partial class RunWorld
             set.Metadata.Annotations?.GetValueOrDefault(CrowdedMasters.Annotation.Name) is { } note
             && DateTimeOffset.Parse(note.Split(' ')[1], null).AddMinutes(5) < Simulator.Time.GetUtcNow() + Silence);
     }
+
+    /// <summary>A replica moves a while after its note, which is no late write.</summary>
+    string? FindDueMove() => !Outcome.IsRefused && Kubernetes.Caches.StatefulSets.OwnedBy(Key).Any(set =>
+        MoveNote.Annotation.Read(set) is { } note
+        && note.IsDue(Simulator.Time.GetUtcNow() + (2 * Silence))
+        && !note.IsDue(Simulator.Time.GetUtcNow() - (2 * Silence)))
+            ? "a replica is about to move"
+            : null;
 
     string? FindFormingNeighbour() =>
         Kubernetes.Caches.Clusters.Get(Neighbour)?.Status?.Conditions

@@ -12,6 +12,10 @@ public sealed partial class RunWorld
     /// <summary>Whether there is such a claim and nobody has deleted it.</summary>
     public bool HasClaim(string name) => ClaimOf(name) is { Metadata.DeletionTimestamp: null };
 
+    /// <summary>Whether a pod's files outlast it. Volumes that are added during a run do not count.</summary>
+    public bool HasVolume(string pod) => Scenario.Shape.HasVolumes
+        && ClaimOf($"data-{pod}") is not { Metadata.DeletionTimestamp: not null };
+
     /// <summary>What would be lost with the volume of a claim; null for nothing.</summary>
     public string? NeedFor(string claim)
     {

@@ -22,7 +22,6 @@ namespace Slotwise.Simulation.Runs;
 public sealed partial class RunWorld
 {
     const string OperatorName = "operator-0";
-    const int HostCount = 3;
 
     /// <summary>How often the laws look at the world although the operator does nothing.</summary>
     static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
@@ -61,7 +60,12 @@ public sealed partial class RunWorld
             VotersTake = () => Between.Milliseconds(0, 2000).Draw(hooks),
         };
         var delays = KubernetesDelays.Draw(Simulator.NewRandom("delays"));
-        Kubernetes = new SimulatedKubernetes(Simulator, Network, Containers, delays, HostCount);
+        Kubernetes = new SimulatedKubernetes(Simulator, Network, Containers, delays, scenario.Shape.Zones.Length);
+        foreach (var host in Kubernetes.Hosts)
+        {
+            host.Zone = $"zone-{scenario.Shape.Zones[host.Index]}";
+        }
+
         Redis.Harming = NoteHarm;
         Kubernetes.Api.Choose = ChooseFault;
         Kubernetes.Addresses.Released = Redis.RemoveAddress;

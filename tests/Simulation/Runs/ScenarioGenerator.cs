@@ -22,6 +22,11 @@ public static class ScenarioGenerator
     public static Scenario Draw(ulong seed)
     {
         var random = new Random((int)(Mix(seed) >> 33));
+        if (seed >= CloudWalk.FirstSeed)
+        {
+            return CloudWalk.Draw(seed, random);
+        }
+
         if (seed >= FeatureWalk.FirstSeed)
         {
             return FeatureWalk.Draw(seed, random);

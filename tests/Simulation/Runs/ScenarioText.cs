@@ -15,6 +15,7 @@ public static class ScenarioText
         text.Append(CultureInfo.InvariantCulture, $"seed {scenario.Seed}\n");
         text.Append(CultureInfo.InvariantCulture, $"cluster {shape.Shards} shards {shape.Replicas} replicas {(shape.HasVolumes ? "volumes" : "memory")} {shape.Image} {Milliseconds(shape.NodeTimeout)}{(shape.HasNeighbour ? " neighbour" : "")}\n");
         text.Append(CultureInfo.InvariantCulture, $"clients {shape.Keys} keys {Milliseconds(shape.Pause)}\n");
+        text.Append(shape.Zones == Shape.OwnZones ? "" : $"zones {shape.Zones}\n");
         text.Append(shape.Features is null ? "" : $"features {shape.Features}\n");
         foreach (var (at, what) in scenario.Incidents)
         {
@@ -60,6 +61,9 @@ public static class ScenarioText
                     break;
                 case ["clients", var keys, "keys", var pause]:
                     clients = (int.Parse(keys, CultureInfo.InvariantCulture), Time(pause));
+                    break;
+                case ["zones", var zones] when shape is not null:
+                    shape = shape with { Zones = zones };
                     break;
                 case ["features", ..] when shape is not null:
                     shape = shape with { Features = line["features ".Length..] };

@@ -3,6 +3,8 @@ namespace Slotwise.Simulation.Runs;
 /// <summary>What a run begins with.</summary>
 public sealed record Shape
 {
+    public const string OwnZones = "abc";
+
     public required int Shards { get; init; }
 
     public required int Replicas { get; init; }
@@ -18,6 +20,9 @@ public sealed record Shape
 
     /// <summary>Whether a second cluster is in the same world, with which addresses can be exchanged.</summary>
     public bool HasNeighbour { get; init; }
+
+    /// <summary>The zone of each host, as a letter.</summary>
+    public string Zones { get; init; } = OwnZones;
 
     /// <summary>How many different keys clients write.</summary>
     public required int Keys { get; init; }

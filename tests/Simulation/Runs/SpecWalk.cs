@@ -15,7 +15,7 @@ public static class SpecWalk
     /// <summary>A merge patch of the resource.</summary>
     /// <param name="random">Decides.</param>
     /// <param name="shards">How many shards the walk began with; it never goes far from there.</param>
-    /// <param name="hasVolumes">Whether the resource has storage, which can be neither added nor removed.</param>
+    /// <param name="hasVolumes">Whether the resource has storage, which cannot be removed then.</param>
     /// <param name="upgrades">The images between which the servers may be changed.</param>
     public static string Draw(Random random, int shards, bool hasVolumes, params ReadOnlySpan<string> upgrades)
     {
@@ -40,7 +40,7 @@ public static class SpecWalk
             // What the API server refuses.
             19 => Spec("shards", Pick(random, "0", "-1", "501", "\"three\"")),
             20 => Spec("config", Pick(random, """{"port":"7000"}""", """{"cluster-enabled":"no"}""", """{"masteruser":"me"}""")),
-            _ => Spec("storage", hasVolumes ? "null" : """{"size":"1Gi"}"""),
+            _ => Spec("storage", hasVolumes ? "null" : """{"size":"0"}"""),
         };
     }
 

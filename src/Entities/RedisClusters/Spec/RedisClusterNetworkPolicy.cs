@@ -4,6 +4,12 @@ namespace Slotwise.Entities;
 public sealed record RedisClusterNetworkPolicy
 {
     /// <summary>
+    /// With false, the operator makes no NetworkPolicy, and every pod may reach the gossip port unless a policy of your
+    /// own closes it. Default true.
+    /// </summary>
+    public bool? Enabled { get; init; }
+
+    /// <summary>
     /// Who may reach the servers. Without the list everybody may. An empty list leaves it to your own policies.
     /// </summary>
     [MaxEntries(64)]

@@ -35,8 +35,8 @@ public sealed record RedisClusterScheduling
     public Spread Zones { get; init; }
 
     /// <summary>
-    /// Whether masters that failovers brought together on one node or in one zone are spread again, by handing over
-    /// when nothing else is to be done.
+    /// Whether the cluster is spread again when nothing else is to be done. Masters that share a node or a zone hand
+    /// over. If that cannot make the cluster survive the loss of any node or zone, replicas move.
     /// </summary>
     public bool Respread { get; set; } = true;
 }

@@ -59,7 +59,7 @@ public sealed record RedisClusterSpec
 
     /// <summary>
     /// A volume for every server. Without it the servers are ephemeral: keys live in memory and in the replicas alone.
-    /// It can be neither added nor removed later: make a new cluster and move the data by its spec.follow.cluster.
+    /// Adding it later replaces the pods, replicas first. It cannot be removed once every server has a volume.
     /// </summary>
     public RedisClusterStorage? Storage { get; init; }
 
@@ -104,6 +104,14 @@ public sealed record RedisClusterSpec
     /// </summary>
     [PreserveUnknownFields]
     public JsonElement? PodTemplate { get; init; }
+
+    /// <summary>Labels for every object that is made for this cluster. A change replaces the pods.</summary>
+    [MaxEntries(32)]
+    public IReadOnlyDictionary<string, string>? CommonLabels { get; init; }
+
+    /// <summary>Annotations for every object that is made for this cluster. A change replaces the pods.</summary>
+    [MaxEntries(32)]
+    public IReadOnlyDictionary<string, string>? CommonAnnotations { get; init; }
 
     /// <summary>How slots are spread over the shards.</summary>
     public RedisClusterRebalance Rebalance { get; init => field = value ?? new(); } = new();

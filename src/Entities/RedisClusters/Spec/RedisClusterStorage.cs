@@ -7,8 +7,9 @@ public sealed record RedisClusterStorage
         "^([0-9]*[1-9][0-9]*(\\.[0-9]*)?|[0-9]*\\.[0-9]*[1-9][0-9]*)([kMGTPE]|[KMGTPE]i|[eE][0-9]{1,2})?$";
 
     /// <summary>
-    /// Size of each volume, such as 10Gi. It may grow, where the storage class allows it, but never shrink; where it is not allowed, it can be
-    /// taken back to status.volumeSize. An append-only file takes up to three times the memory limit while it is rewritten.
+    /// Size of each volume, such as 10Gi. Volumes grow in place where their class allows it. A smaller size gives each
+    /// server a new volume, replicas first. An append-only file takes up to three times the memory limit while it is
+    /// rewritten.
     /// </summary>
     [StringLength(32)]
     [RegularExpression(SizePattern)]
@@ -22,7 +23,10 @@ public sealed record RedisClusterStorage
     [RegularExpression(SizePattern)]
     public Quantity? MaxSize { get; init; }
 
-    /// <summary>The storage class, or the default one of the Kubernetes cluster. An empty text asks for none, hence for volumes that were made by hand. It cannot be changed.</summary>
+    /// <summary>
+    /// The storage class, or the default one of the Kubernetes cluster. An empty text asks for none, hence for volumes
+    /// that were made by hand. A change gives each server a new volume, replicas first.
+    /// </summary>
     [StringLength(253)]
     public string? StorageClassName { get; init; }
 

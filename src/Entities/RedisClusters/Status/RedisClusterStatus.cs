@@ -46,8 +46,7 @@ public sealed record RedisClusterStatus
     public IReadOnlyList<RedisClusterShardStatus> Shards { get; init => field = value ?? []; } = [];
 
     /// <summary>
-    /// The largest size that a volume of the cluster was asked to have; absent without storage. As long as storage refuses to grow them, storage.size can be taken
-    /// back to it.
+    /// The largest size that a volume of the cluster was asked to have; absent until every server has a volume.
     /// </summary>
     [StringLength(32)]
     public string? VolumeSize { get; init; }

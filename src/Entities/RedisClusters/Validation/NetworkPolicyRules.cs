@@ -13,7 +13,9 @@ static class NetworkPolicyRules
     const string Spelling = "up to 63 letters, digits, '-', '_' and '.', with a letter or a digit at both ends";
 
     public static IEnumerable<FieldError> Check(RedisClusterNetworkPolicy? policy) =>
-        [.. CheckPeers("clients", policy?.Clients), .. CheckPeers("metrics", policy?.Metrics)];
+        policy is { Enabled: false } and not { Clients: null, Metrics: null }
+            ? [new("spec.networkPolicy.enabled", "false", "admits everybody: remove it, or remove clients and metrics")]
+            : [.. CheckPeers("clients", policy?.Clients), .. CheckPeers("metrics", policy?.Metrics)];
 
     static IEnumerable<FieldError> CheckPeers(string list, IReadOnlyList<V1NetworkPolicyPeer>? peers) =>
         (peers ?? []).SelectMany((peer, index) => CheckPeer($"spec.networkPolicy.{list}[{index}]", peer).Take(1));

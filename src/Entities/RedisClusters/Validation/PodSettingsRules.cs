@@ -5,9 +5,7 @@ static class PodSettingsRules
 {
     public static IEnumerable<FieldError> Check(string field, IPodSettings? pod) =>
     [
-        .. from key in pod?.PodAnnotations?.Keys ?? []
-           where NetworkPolicyRules.CheckLabel(field, key.ToLowerInvariant(), []).Any()
-           select new FieldError($"{field}.podAnnotations", key, "is no name of an annotation: write [DOMAIN/]NAME"),
+        .. CheckAnnotations($"{field}.podAnnotations", pod?.PodAnnotations),
         .. CheckLabels($"{field}.scheduling.nodeSelector", pod?.Scheduling?.NodeSelector),
         .. from one in (pod?.Env ?? []).Index()
            let remedy = FindMistake(one.Item)
@@ -27,6 +25,11 @@ static class PodSettingsRules
                or RedisClusterLabels.Store
            select new FieldError($"{field}.podLabels", key, "the operator finds its pods by this label: remove it"),
     ];
+
+    public static IEnumerable<FieldError> CheckAnnotations(string field, IReadOnlyDictionary<string, string>? given) =>
+        from key in given?.Keys ?? []
+        where NetworkPolicyRules.CheckLabel(field, key.ToLowerInvariant(), []).Any()
+        select new FieldError(field, key, "is no name of an annotation: write [DOMAIN/]NAME");
 
     static IEnumerable<FieldError> CheckScratch(string field, JobScratch? scratch, BackupStore?[] stores)
     {

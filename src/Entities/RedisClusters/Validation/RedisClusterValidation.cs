@@ -31,6 +31,7 @@ public static class RedisClusterValidation
             .. PodSettingsRules.Check("spec.follow", resource.Spec.Follow),
             .. AutoscalingRules.Check(resource.Spec),
             .. NetworkPolicyRules.Check(resource.Spec.NetworkPolicy),
+            .. CommonMetadataRules.Check(resource.Spec),
             .. resource.Spec.Metrics is { Enabled: true } metrics ? CheckExporter(resource.Spec, metrics) : [],
         ];
         return errors.Count == 0;
@@ -38,11 +39,11 @@ public static class RedisClusterValidation
 
     /// <summary>Whether a spec can be reached from what exists.</summary>
     /// <param name="spec">What is wanted.</param>
-    /// <param name="live">What exists, or null where no StatefulSet of the cluster does, so that anything can be made.</param>
+    /// <param name="hasVolumes">Whether the cluster has servers, all of them with a volume.</param>
     /// <param name="errors">Every field at fault; empty if there is none.</param>
-    public static bool TryValidateChange(RedisClusterSpec spec, LiveStorage? live, out IReadOnlyList<FieldError> errors)
+    public static bool TryValidateChange(RedisClusterSpec spec, bool hasVolumes, out IReadOnlyList<FieldError> errors)
     {
-        errors = live is null ? [] : [.. RedisClusterRules.All.SelectMany(rule => Broken(rule, rule.CheckChange?.Invoke(spec, live)))];
+        errors = [.. RedisClusterRules.All.SelectMany(rule => Broken(rule, rule.CheckChange?.Invoke(spec, hasVolumes)))];
         return errors.Count == 0;
     }
 

@@ -30,8 +30,8 @@ public sealed record ValidationRule
     /// <summary>The rule for one object by itself: the fields at fault. Null for a rule about a change.</summary>
     public Func<RedisCluster, IEnumerable<Violation>>? Check { get; init; }
 
-    /// <summary>The rule for a change of an object whose storage exists: the fields at fault. Null for a rule about one object by itself.</summary>
-    public Func<RedisClusterSpec, LiveStorage, IEnumerable<Violation>>? CheckChange { get; init; }
+    /// <summary>The rule for a change, given whether all servers have volumes. Null for other rules.</summary>
+    public Func<RedisClusterSpec, bool, IEnumerable<Violation>>? CheckChange { get; init; }
 }
 
 /// <summary>A field that breaks a rule.</summary>

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
@@ -7,6 +8,7 @@ namespace Slotwise.Tools.Doctor.Diagnosis;
 static class PlacementCheck
 {
     const string Name = "placement";
+    const string Events = "see the cluster's events";
 
     /// <summary>Shards whose pods all share a host or a zone.</summary>
     public static IEnumerable<Finding> FindTogether(Examination exam)
@@ -30,8 +32,7 @@ static class PlacementCheck
             UrgencyOf(spread),
             Name,
             $"all pods of shard {shard.Key} share {kind} {place}: if it fails, no replica is left to take over",
-            $"make room in another {kind}, then delete the pod of a replica"
-            + (exam.View.Spec.Storage is null ? "" : $", with its PVC if the volume is bound to the {kind}")
+            AdviseOnMove(exam, $"make room in another {kind}", shard.Key)
             + $"; spec.scheduling.{(kind == "zone" ? "zones" : "hosts")}: Required keeps them apart");
     }
 
@@ -51,13 +52,13 @@ static class PlacementCheck
                 break;
             case { Reason: ("OneHost" or "OneZone") and var reason, Message: { } message }:
                 var isHost = reason == "OneHost";
-                var spread = $"add {(isHost ? "nodes" : "zones")} and restart the cluster (docs/using.md)";
+                var spread = AdviseOnMove(exam, $"add {(isHost ? "nodes" : "zones")}");
                 yield return new(
                     UrgencyOf(isHost ? view.Spec.Scheduling.Hosts : view.Spec.Scheduling.Zones),
                     Name,
                     message,
                     SpreadMasters.CanSpread(view)
-                        ? exam.OperatorWill("hand over to a better placed replica after five calm minutes", spread)
+                        ? exam.OperatorWill("hand over to a better placed replica after five calm minutes", Events)
                         : view.Spec.Scheduling.Respread ? spread : $"set spec.scheduling.respread, or {spread}");
                 break;
         }
@@ -70,6 +71,20 @@ static class PlacementCheck
                 $"slots are spread unevenly, and spec.rebalance.mode is Manual; {moves}",
                 "review the moves, and approve them");
         }
+    }
+
+    static string AdviseOnMove(Examination exam, string withoutHost, int? shard = null)
+    {
+        var isAutomatic = MoveReplicas.IsAllowed(exam.View);
+        var moves = exam.View.GetOrDerive(nameof(MoveReplicas), MoveReplicas.Find);
+        if (moves.Find(move => move.Replica.Shard == (shard ?? move.Replica.Shard)) is not { } best)
+        {
+            return $"{withoutHost}, {(isAutomatic ? "so that replicas can move" : "then run slotwise doctor again")}";
+        }
+
+        var byHand = $"check that node {best.Target.Metadata.Name} has room, and run "
+            + $"slotwise replace {exam.View.Observation.Key.Name} {best.Replica} -n {exam.Namespace}";
+        return isAutomatic ? exam.OperatorWill($"move {best.Replica} to another node", byHand) : byHand;
     }
 
     /// <summary>Who switched spreading off accepts the risk.</summary>

@@ -48,7 +48,7 @@ static class VolumeCheck
                     Urgency.Critical,
                     Name,
                     $"PVC {claim.Metadata.Name} has lost its volume",
-                    "restore the PersistentVolume; or, if another pod of the shard is in sync, delete PVC and pod");
+                    "restore the PersistentVolume; or, if another pod of the shard is in sync, use slotwise replace");
             }
             else if (claim is { Metadata.DeletionTimestamp: not null }
                 && !pod.IsTerminating
@@ -60,7 +60,7 @@ static class VolumeCheck
                     Name,
                     $"PVC {claim.Metadata.Name} was deleted: its data goes as soon as {pod.Name} does",
                     "set persistentVolumeReclaimPolicy: Retain on its PersistentVolume to keep the data; "
-                    + "the next pod of this name gets an empty PVC, and copies its master");
+                    + "the operator gives the pod a new volume as soon as another pod has the shard's keys");
             }
         }
 

@@ -112,6 +112,11 @@ sealed class ControlPlane
 
     void HaveClaimsFollowed()
     {
+        foreach (var name in new[] { ClaimBinder.LocalClass, ClaimBinder.ZonalClass })
+        {
+            _world.Store.Add(new V1StorageClass { Metadata = new() { Name = name } });
+        }
+
         var claims = Loop(new ClaimBinder(_world.Store, _caches, () => _world.GrowsVolumes).Look);
         _caches.Claims.AddHandler((before, after) => claims.Add((after ?? before)!));
         _caches.Pods.AddHandler((before, after) =>

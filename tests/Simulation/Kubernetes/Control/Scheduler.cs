@@ -7,11 +7,6 @@ namespace Slotwise.Simulation.Kubernetes.Control;
 /// <summary>Finds hosts for pods: those that they must not have are out; of the others the one with the fewest pods that they would rather be apart from.</summary>
 sealed class Scheduler(Store store, Caches caches)
 {
-    /// <summary>The class of volumes that are a host's own disks.</summary>
-    public const string LocalClass = "local";
-
-    const string SelectedNode = "volume.kubernetes.io/selected-node";
-
     /// <summary>Changes of hosts, pods and volumes wake those that wait at once; this is for what nothing tells of.</summary>
     static readonly TimeSpan Retry = TimeSpan.FromSeconds(30);
 
@@ -30,7 +25,7 @@ sealed class Scheduler(Store store, Caches caches)
         {
             var scheduled = Conditions.With(pod, new V1Condition { Type = "PodScheduled", Status = "True" }, store.Now);
             store.Write(scheduled with { Spec = pod.Spec! with { NodeName = host } });
-            KeepVolumes(pod, host);
+            ProvideVolumes(pod, host);
             return null;
         }
 
@@ -54,7 +49,7 @@ sealed class Scheduler(Store store, Caches caches)
                     return $"persistentvolumeclaim \"{name}\" not found";
                 case { Metadata.DeletionTimestamp: not null }:
                     return $"persistentvolumeclaim \"{name}\" is being deleted";
-                case { Status.Phase: not "Bound" }:
+                case { Status.Phase: not "Bound" } claim when !ClaimBinder.AwaitsPod(claim):
                     return "pod has unbound immediate PersistentVolumeClaims";
             }
         }
@@ -73,7 +68,7 @@ sealed class Scheduler(Store store, Caches caches)
         host.Spec?.Unschedulable == true ? "were unschedulable"
         : !TakesPods(host) ? "had untolerated taint(s)"
         : !Labels.Match(pod.Spec!.NodeSelector, host.Metadata.Labels) ? "didn't match Pod's node affinity/selector"
-        : ClaimsOf(pod).Any(claim => claim.Metadata.Annotations?.GetValueOrDefault(SelectedNode) is { } home && home != host.Metadata.Name) ? "had volume node affinity conflict"
+        : ClaimsOf(pod).Any(claim => !CanMount(host, claim)) ? "had volume node affinity conflict"
         : !IsWithItsCompany(host, pod) ? "didn't match pod affinity rules"
         : Apart(pod).Any(term => CountNear(host, pod, term) > 0) ? "didn't match pod anti-affinity rules"
         : IsKeptOff(host, pod) ? "didn't satisfy existing pods anti-affinity rules"
@@ -106,13 +101,16 @@ sealed class Scheduler(Store store, Caches caches)
     IEnumerable<V1PersistentVolumeClaim> ClaimsOf(V1Pod pod) =>
         (pod.Spec!.Volumes ?? []).Select(volume => volume.PersistentVolumeClaim?.ClaimName).OfType<string>().Select(name => caches.Claims.Get(new NamespacedName(pod.Metadata.NamespaceProperty!, name))).OfType<V1PersistentVolumeClaim>();
 
-    /// <summary>Volumes of the class for a host's own disks stay where their first pod was.</summary>
-    void KeepVolumes(V1Pod pod, string host)
+    bool CanMount(V1Node host, V1PersistentVolumeClaim claim) =>
+        caches.Volumes.Get(new("", claim.Spec!.VolumeName ?? ""))?.Spec!.NodeAffinity!.Required
+            is not { NodeSelectorTerms: [{ MatchExpressions: [{ Key: var label, Values: [var place] }] }] }
+        || host.Metadata.Labels![label] == place;
+
+    void ProvideVolumes(V1Pod pod, string host)
     {
-        foreach (var claim in ClaimsOf(pod).Where(claim => claim.Spec?.StorageClassName == LocalClass && claim.Metadata.Annotations?.ContainsKey(SelectedNode) != true))
+        foreach (var claim in ClaimsOf(pod).Where(ClaimBinder.AwaitsPod))
         {
-            var annotations = new SortedDictionary<string, string>((claim.Metadata.Annotations ?? new Dictionary<string, string>()).ToDictionary(), StringComparer.Ordinal) { [SelectedNode] = host };
-            store.Write(claim with { Metadata = claim.Metadata with { Annotations = annotations } });
+            ClaimBinder.Bind(store, claim, caches.Nodes.Get(new("", host)));
         }
     }
 

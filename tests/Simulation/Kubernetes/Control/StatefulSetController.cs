@@ -80,6 +80,12 @@ sealed class StatefulSetController(Store store, Caches caches)
         for (var ordinal = 0; ordinal < wanted; ordinal++)
         {
             var pod = pods.Find(pod => pod.Metadata.Name == NameOf(set, ordinal));
+            if (pod is { Status.Phase: "Succeeded" or "Failed", Metadata.DeletionTimestamp: null })
+            {
+                store.Delete(pod, new DeleteOptions());
+                pods.Remove(pod);
+            }
+
             if (pod is null or { Status.Phase: "Pending" } && !TryMakeClaims(set, ordinal))
             {
                 return false;
@@ -89,9 +95,18 @@ sealed class StatefulSetController(Store store, Caches caches)
             {
                 return false;
             }
+
+            // The real controller makes the claim, and then fails to add it to the pod.
+            if (set.Spec.VolumeClaimTemplates is [var claim]
+                && pod is { Status.Phase: not ("Succeeded" or "Failed") }
+                && pod.Spec!.Volumes!.Any(volume => volume.Name == claim.Metadata.Name && volume.EmptyDir is not null))
+            {
+                TryMakeClaims(set, ordinal);
+                return false;
+            }
         }
 
-        foreach (var pod in pods.Where(pod => pod.Metadata.DeletionTimestamp is null && (OrdinalOf(set, pod) >= wanted || pod.Status?.Phase is "Succeeded" or "Failed")))
+        foreach (var pod in pods.Where(pod => pod.Metadata.DeletionTimestamp is null && OrdinalOf(set, pod) >= wanted))
         {
             store.Delete(pod, new DeleteOptions());
         }

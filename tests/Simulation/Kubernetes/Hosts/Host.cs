@@ -13,6 +13,7 @@ public sealed class Host
     readonly SortedDictionary<string, SortedDictionary<string, Volume>> _directories = new(StringComparer.Ordinal);
     readonly SortedSet<string> _images = new(StringComparer.Ordinal);
     Kubelet? _kubelet;
+    bool _isShuttingDown;
 
     internal Host(SimulatedKubernetes world, int index)
     {
@@ -86,9 +87,45 @@ public sealed class Host
 
         _world.Simulator.Trace.Add(Name, "power off");
         IsOn = false;
+        _isShuttingDown = false;
         _world.Network.SetOff(Name, true);
         _kubelet?.LosePower();
         _kubelet = null;
+    }
+
+    /// <summary>Its kubelet ends all pods, and deletes none. After this time the power is off.</summary>
+    public void ShutDown(TimeSpan within)
+    {
+        if (_kubelet is not { } life)
+        {
+            return;
+        }
+
+        _isShuttingDown = true;
+        if (ReachesApi && Node is { } node)
+        {
+            var ready = new V1Condition { Type = "Ready", Status = "False", Message = "node is shutting down" };
+            _world.Store.Write(node with { Status = node.Status! with { Conditions = [ready] } });
+        }
+
+        life.Pods.Values.ToList().ForEach(pod => pod.End(within));
+        _world.Simulator.After(within, () =>
+        {
+            if (_kubelet == life)
+            {
+                TurnOff();
+            }
+        });
+    }
+
+    /// <summary>A cloud takes the machine away, and deletes its Node.</summary>
+    public void Remove()
+    {
+        TurnOff();
+        if (Node is { } node)
+        {
+            _world.Store.Delete(node, new());
+        }
     }
 
     /// <summary>What it is about to have done; null when nothing: it boots, or brings up or ends a pod. What waits for something else is not counted.</summary>
@@ -162,7 +199,7 @@ public sealed class Host
     /// <summary>What a kubelet does with its first beat after the control plane gave it up.</summary>
     void SayReady()
     {
-        if (Node is { } node && !Conditions.IsReady(node))
+        if (Node is { } node && !Conditions.IsReady(node) && !_isShuttingDown)
         {
             _world.Store.Write(node with { Status = BuildStatus() });
         }

@@ -44,16 +44,12 @@ static class Rules
     static (string Field, string Why)? FaultOf(RedisCluster? before, RedisCluster after)
     {
         RedisClusterValidation.TryValidate(after, out var errors);
-        RedisClusterValidation.TryValidateChange(after.Spec, before is null ? null : StorageOf(before), out var changes);
+        var hasVolumes = before is { Spec.Storage: not null, Status: null or { VolumeSize: not null } };
+        RedisClusterValidation.TryValidateChange(after.Spec, hasVolumes, out var changes);
         return errors.Concat(changes).FirstOrDefault(IsSeen) is { } fault ? (fault.Field, fault.Remedy) : null;
     }
 
     static bool IsSeen(FieldError error) => !UnseenFields.Any(field => error.Field.StartsWith(field, StringComparison.Ordinal)) && !UnseenFaults.Contains(error.Remedy);
-
-    /// <summary>A growth that the storage refused can be taken back: volumes are as large as the status says.</summary>
-    static LiveStorage StorageOf(RedisCluster cluster) => new(
-        cluster.Spec.Storage is { } storage ? Quantity.TryParse(cluster.Status?.VolumeSize, out var size) && size < storage.Size ? size : storage.Size : (Quantity?)null,
-        cluster.Spec.Storage?.StorageClassName);
 
     static (string Field, string Why)? FaultOf(V1StatefulSet? before, V1StatefulSet after) =>
         !Labels.Match(after.Spec!.Selector, after.Spec.Template.Metadata?.Labels) ? ("spec.template.metadata.labels", "`selector` does not match template `labels`")

@@ -30,6 +30,7 @@ public sealed class ForecastTests
         ["a directive"] = (OneShard, spec => Set(spec, "maxmemory-policy", "allkeys-lru")),
         ["a directive that needs a start"] = (OneShard, spec => Set(spec, "io-threads", "2")),
         ["a memory limit"] = (OneShard, spec => Limit(spec, "512Mi")),
+        ["smaller volumes"] = (Volumes, spec => spec with { Storage = spec.Storage! with { Size = "512Mi" } }),
         ["larger volumes"] = (Volumes, spec => spec with { Storage = spec.Storage! with { Size = "2Gi" } }),
         ["a password"] = (OneShard, spec => spec with { Auth = new RedisClusterAuth { Enabled = true } }),
         ["an exporter"] = (OneShard, spec => spec with { Metrics = new RedisClusterMetrics { Enabled = true } }),

@@ -179,9 +179,8 @@ public sealed class GrowthTests
         AssertGrown(world, 2, 1, "2Gi");
     }
 
-    /// <summary>The CEL of the resource has its say here, too: by it alone going back was a shrink.</summary>
     [Fact]
-    public void A_growth_that_is_refused_can_be_taken_back_but_no_further()
+    public void A_growth_that_is_refused_can_be_taken_back()
     {
         var world = Stored(2, 1, "1Gi");
         Refuse(world, _ => true);
@@ -192,7 +191,6 @@ public sealed class GrowthTests
             world.Condition("Stalled").Message, StringComparison.Ordinal);
         Assert.Contains("or set spec.storage.size back to 1Gi", world.Condition("Stalled").Message, StringComparison.Ordinal);
 
-        Assert.Contains("spec.storage.size", Assert.Throws<KubernetesApiException>(() => Grow(world, "1000Mi")).Message, StringComparison.Ordinal);
         Grow(world, "2Gi");
         world.Run(10);
         Assert.Equal("VolumesNotGrown", world.Condition("Stalled").Reason);
@@ -205,7 +203,7 @@ public sealed class GrowthTests
 
     /// <summary>As when a quota has room for some claims only.</summary>
     [Fact]
-    public void What_some_claims_ask_for_already_cannot_be_taken_back_and_that_is_said()
+    public void A_claim_that_cannot_grow_is_replaced_on_request()
     {
         var world = Stored(2, 1, "1Gi");
         Refuse(world, name => name == "data-orders-1-0");
@@ -216,12 +214,11 @@ public sealed class GrowthTests
         Assert.Contains(
             "PVC data-orders-1-0 stays at 1Gi", world.Condition("Stalled").Message, StringComparison.Ordinal);
         Assert.Contains(
-            "the size cannot be set back, as other PVCs ask for 2Gi already",
+            "give each pod a new volume with slotwise replace",
             world.Condition("Stalled").Message, StringComparison.Ordinal);
         Assert.Equal("2Gi", world.Status.VolumeSize);
-        Assert.Throws<KubernetesApiException>(() => Grow(world, "1Gi"));
 
-        world.Refuse = null;
+        world.Patch<V1Pod>("orders-1-0", """{"metadata":{"annotations":{"slotwise.dev/replace":"true"}}}""");
         world.Settle();
         AssertGrown(world, 2, 1, "2Gi");
     }
@@ -281,8 +278,8 @@ public sealed class GrowthTests
         {
             Assert.Equal(size, VolumeClaims.RequestOf(claim).ToString());
             Assert.Equal(size, VolumeClaims.CapacityOf(claim).ToString());
-            Assert.Null(claim.Metadata.Annotations?.GetValueOrDefault(SavedStatefulSet.Annotation.Name));
         });
+        Assert.DoesNotContain(world.Caches.ConfigMaps.List(), SavedStatefulSet.Annotation.IsOn);
         Assert.All(world.Caches.StatefulSets.List(), set => Assert.Equal(size, VolumeClaims.SizeOf(set).ToString()));
     }
 

@@ -14,6 +14,7 @@ public sealed class SurveyTests
     [InlineData(ExposureWalk.FirstSeed, 4)]
     [InlineData(AddressWalk.FirstSeed + 60, 4)]
     [InlineData(FeatureWalk.FirstSeed + 80, 4 * FeatureWalk.Round, Traits = ["Suite", "Long"])]
+    [InlineData(CloudWalk.FirstSeed, 14, Traits = ["Suite", "Long"])]
     [InlineData(20UL, 40, Traits = ["Suite", "Long"])]
     [InlineData(TlsWalk.FirstSeed + 2, 3, Traits = ["Suite", "Long"])]
     [InlineData(ExposureWalk.FirstSeed + 4, 11, Traits = ["Suite", "Long"])]

@@ -1,0 +1,31 @@
+namespace Slotwise.Entities.Validation;
+
+/// <summary>The rules of <c>spec.commonLabels</c> and <c>spec.commonAnnotations</c>.</summary>
+static class CommonMetadataRules
+{
+    const string Labels = "spec.commonLabels";
+    const string Annotations = "spec.commonAnnotations";
+
+    /// <summary>The operator keeps a copy for every object.</summary>
+    const int MostCharacters = 4096;
+
+    static readonly string[] OwnPrefixes =
+        ["slotwise.dev/", "statefulset.kubernetes.io/", "apps.kubernetes.io/", "batch.kubernetes.io/"];
+
+    public static IEnumerable<FieldError> Check(RedisClusterSpec spec) =>
+    [
+        .. spec.CommonLabels?.SelectMany(label => NetworkPolicyRules.CheckLabel(Labels, label.Key, [label.Value]))
+            ?? [],
+        .. PodSettingsRules.CheckAnnotations(Annotations, spec.CommonAnnotations),
+        .. CheckMap(Labels, spec.CommonLabels),
+        .. CheckMap(Annotations, spec.CommonAnnotations),
+    ];
+
+    static IEnumerable<FieldError> CheckMap(string field, IReadOnlyDictionary<string, string>? map) =>
+        map?.Sum(entry => entry.Key.Length + entry.Value.Length) is > MostCharacters and var length
+            ? [new(field, $"{length} characters", $"may have {MostCharacters}: remove or shorten entries")]
+            : from key in map?.Keys ?? []
+              where key is RedisClusterLabels.Name or RedisClusterLabels.Instance or RedisClusterLabels.ManagedBy
+                  || OwnPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal))
+              select new FieldError(field, key, "is set by the operator or by Kubernetes: remove it");
+}

@@ -1,0 +1,60 @@
+namespace Slotwise.Reconcilers.Masters;
+
+/// <summary>How far a placement is from surviving the loss of any host or zone.</summary>
+public sealed class PlacementRisk
+{
+    readonly List<ShardPlaces> _shards;
+    readonly int _mostMasters;
+    readonly ILookup<string?, ShardPlaces> _byHost;
+    readonly ILookup<string?, ShardPlaces> _byZone;
+
+    /// <param name="shards">Where the servers run now.</param>
+    /// <param name="mostMasters">How many masters may be lost at once.</param>
+    public PlacementRisk(IEnumerable<ShardPlaces> shards, int mostMasters)
+    {
+        _shards = [.. shards];
+        _mostMasters = mostMasters;
+
+        // Handovers cost no copy, so they do what they can.
+        while (Measure() > 0 && MasterSpread.Choose(_shards) is var (shard, candidate))
+        {
+            var (master, replicas) = _shards[shard];
+            _shards[shard] = new(replicas[candidate], [master, .. replicas.Where((_, index) => index != candidate)]);
+        }
+
+        Risk = Measure();
+        _byHost = _shards.ToLookup(shard => shard.Master.Host);
+        _byZone = _shards.ToLookup(shard => shard.Master.Zone);
+    }
+
+    /// <summary>Counts surplus masters in each place, and shards that are in one place, after all handovers.</summary>
+    public int Risk { get; }
+
+    /// <summary>The risk after one server of a shard has moved, and the best one leads that shard.</summary>
+    public int After(int shard, MasterPlace from, MasterPlace to)
+    {
+        List<MasterPlace> places = [_shards[shard].Master, .. _shards[shard].Candidates, to];
+        places.Remove(from);
+        return Risk + places.Min(master =>
+            ChangeOf(_shards[shard], new(master, places), _byHost, place => place.Host)
+            + ChangeOf(_shards[shard], new(master, places), _byZone, place => place.Zone));
+    }
+
+    static int CountIfLone(ShardPlaces shard, Func<MasterPlace, string?> placeOf) =>
+        placeOf(shard.Master) is { } place && shard.Candidates.All(replica => placeOf(replica) == place) ? 1 : 0;
+
+    int ChangeOf(
+        ShardPlaces before, ShardPlaces after, ILookup<string?, ShardPlaces> led, Func<MasterPlace, string?> placeOf)
+    {
+        var (from, to) = (placeOf(before.Master), placeOf(after.Master));
+        var relief = from != to && from is not null && led[from].Count() > _mostMasters ? 1 : 0;
+        var burden = from != to && to is not null && led[to].Count() >= _mostMasters ? 1 : 0;
+        return burden - relief + CountIfLone(after, placeOf) - CountIfLone(before, placeOf);
+    }
+
+    int Measure() => Measure(place => place.Host) + Measure(place => place.Zone);
+
+    int Measure(Func<MasterPlace, string?> placeOf) => _shards.Sum(shard => CountIfLone(shard, placeOf))
+        + _shards.Select(shard => placeOf(shard.Master)).OfType<string>().CountBy(place => place)
+            .Sum(masters => Math.Max(0, masters.Value - _mostMasters));
+}

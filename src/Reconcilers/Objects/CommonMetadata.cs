@@ -1,0 +1,61 @@
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>Gives objects the labels and annotations that the spec has for all of them. Their own ones win.</summary>
+public static class CommonMetadata
+{
+    /// <summary>The names of the entries that a claim was given. Claims are patched, so no apply removes any.</summary>
+    public static readonly Annotation<(string Labels, string Annotations)?> Given =
+        new("slotwise.dev/common", Carrier.Claim, Lasts.WhileNeeded, Codecs.TwoWords);
+
+    /// <param name="spec">Null where the cluster is gone.</param>
+    public static V1ObjectMeta WithCommon(this V1ObjectMeta metadata, RedisClusterSpec? spec) => metadata with
+    {
+        Labels = Merge(metadata.Labels, spec?.CommonLabels),
+        Annotations = Merge(metadata.Annotations, spec?.CommonAnnotations),
+    };
+
+    /// <summary>For the template of a claim, whose claims record the names.</summary>
+    public static V1ObjectMeta ForClaim(V1ObjectMeta metadata, RedisClusterSpec spec) =>
+        metadata.WithCommon(spec).With(NoteFor(spec));
+
+    /// <summary>The patch that gives a claim exactly the common entries; null if it has them.</summary>
+    public static JsonObject? PatchFor(V1PersistentVolumeClaim claim, RedisClusterSpec spec)
+    {
+        var (present, given) = (claim.Metadata, Given.Read(claim));
+        if (given is null && spec is { CommonLabels: null, CommonAnnotations: null })
+        {
+            return null;
+        }
+
+        var labels = FindChanges(present.Labels, given?.Labels, spec.CommonLabels);
+        var annotations = FindChanges(present.Annotations, given?.Annotations, spec.CommonAnnotations);
+        if (NoteFor(spec) is var note && note.Changes(claim))
+        {
+            annotations[note.Name] = note.Text;
+        }
+
+        return labels.Count + annotations.Count == 0
+            ? null
+            : new JsonObject { ["labels"] = labels, ["annotations"] = annotations };
+    }
+
+    static NoteChange NoteFor(RedisClusterSpec spec) =>
+        spec.CommonLabels?.Count > 0 || spec.CommonAnnotations?.Count > 0
+            ? Given.To((NamesOf(spec.CommonLabels), NamesOf(spec.CommonAnnotations)))
+            : Given.Removal;
+
+    static string NamesOf(IReadOnlyDictionary<string, string>? entries) =>
+        string.Join(',', (entries?.Keys ?? []).Order(StringComparer.Ordinal));
+
+    static JsonObject FindChanges(
+        IReadOnlyDictionary<string, string>? present, string? former, IReadOnlyDictionary<string, string>? wanted) =>
+        new(from key in (wanted?.Keys ?? []).Union(former?.Split(',') ?? [])
+            let value = wanted?.GetValueOrDefault(key)
+            where present?.GetValueOrDefault(key) != value
+            select KeyValuePair.Create(key, (JsonNode?)value));
+
+    static IReadOnlyDictionary<string, string>? Merge(
+        IReadOnlyDictionary<string, string>? own, IReadOnlyDictionary<string, string>? common) =>
+        common is null or { Count: 0 } ? own : new SortedDictionary<string, string>(
+            (own?.AsEnumerable() ?? []).UnionBy(common, entry => entry.Key).ToDictionary(), StringComparer.Ordinal);
+}

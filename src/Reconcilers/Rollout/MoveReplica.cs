@@ -1,0 +1,37 @@
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Rollout;
+/// <summary>Counts the try first, so that no operator repeats a vain move at once.</summary>
+/// <param name="Class">The StorageClass of the volume that is given up; null if none is.</param>
+/// <param name="IsClassNamed">False if the next volume is of the default class.</param>
+public sealed record MoveReplica(ChangeStatefulSet Note, ReplacePod Replacement, string? Class, bool IsClassNamed)
+    : IStep
+{
+    public IReadOnlyList<ServerReference> Servers => Replacement.Servers;
+
+    public string Description => Replacement.Description;
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        if (await Note.ExecuteAsync(context.Kubernetes, cancellationToken) is { Result: not StepResult.Done } failure)
+        {
+            return failure;
+        }
+
+        return Class is null || await IsClassOfferedAsync(context.Kubernetes, cancellationToken)
+            ? await Replacement.ExecuteAsync(context, cancellationToken)
+            : StepOutcome.Failed(
+                $"{Replacement.Name} is not moved, as StorageClass {Class} is gone or is no longer the default: "
+                + "set spec.storage.storageClassName");
+    }
+
+    public void Project(ProjectedCluster cluster) => Replacement.Project(cluster);
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => Replacement.Explain(view);
+
+    async Task<bool> IsClassOfferedAsync(IKubernetesApi api, CancellationToken token) =>
+        await LiveObjects.FindAsync<V1StorageClass>(api, new() { Name = Class }, token) is { } found
+        && (IsClassNamed || found.IsDefault());
+}

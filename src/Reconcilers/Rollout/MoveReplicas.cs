@@ -1,0 +1,149 @@
+using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>
+/// Replaces a replica when the cluster would not survive the loss of a host or a zone, handovers cannot mend that, and
+/// another host could. So it is after all hosts were drained in turn, or when a zone has got its first host late.
+/// </summary>
+/// <remarks>The scheduler places the next pod, and prefers empty hosts. If it chooses badly, tries get rare.</remarks>
+public static class MoveReplicas
+{
+    const string Reason = "it is needed on another node, so that the cluster survives the loss of a node or a zone";
+
+    public static RuleResult Plan(ClusterView view)
+    {
+        if (view.StatefulSet(0) is not { } set || !IsWhole(view))
+        {
+            return RuleResult.Nothing;
+        }
+
+        var note = MoveNote.Annotation.Read(set);
+        var moves = IsAllowed(view) ? Find(view) : [];
+        if (moves is not [{ Risk: var risk }, ..])
+        {
+            return note is null ? RuleResult.Nothing : RuleResult.Of([Note(set, null)]);
+        }
+
+        if (note is null || risk < note.Risk)
+        {
+            return RuleResult.Of([Note(set, new(risk, Tries: 0, view.Observation.At))]);
+        }
+
+        var step = note.IsDue(view.Observation.At)
+            ? moves.Select(move => Replace(view, move)).OfType<ReplacePod>().MinBy(one => one.Claim is not null)
+            : null;
+        if (step is null)
+        {
+            return RuleResult.Nothing;
+        }
+
+        var next = note with { Tries = note.Tries + 1, Since = view.Observation.At };
+        var named = view.Spec.Storage?.StorageClassName;
+        var kind = step.Claim is null ? null : named ?? view.Observation.ClaimOf(step.Name)!.Spec?.StorageClassName;
+        return RuleResult.Of([new MoveReplica(Note(set, next), step, kind, IsClassNamed: named is not null)]);
+    }
+
+    /// <summary>Whether the operator makes such moves by itself.</summary>
+    public static bool IsAllowed(ClusterView view) => view.Spec is { Scheduling.Respread: true, Update.Paused: false }
+        && Renewal.MayActUnasked(view);
+
+    /// <summary>The moves that lower the risk, the best first.</summary>
+    public static List<ReplicaMove> Find(ClusterView view)
+    {
+        if (!IsWhole(view))
+        {
+            return [];
+        }
+
+        var seen = view.Observation;
+        var masters = Enumerable.Range(0, view.Spec.Shards).Select(shard => view.MasterOf(shard)!).ToList();
+        var shards = masters.ConvertAll(master => new ShardPlaces(
+            PlaceOf(master), [.. view.ReplicasOf(master.Id).Select(PlaceOf)]));
+        var placement = new PlacementRisk(shards, CountExpendable(view.Spec));
+        if (placement.Risk == 0)
+        {
+            return [];
+        }
+
+        var targets = FindTargets(view);
+        return
+        [
+            .. from master in masters
+               from replica in view.ReplicasOf(master.Id)
+               from target in targets
+               let after = placement.After(master.Shard, PlaceOf(replica), Place(view, HostObservation.Of(target)))
+               where after < placement.Risk
+               orderby after
+               select new ReplicaMove(replica, target, placement.Risk),
+        ];
+
+        MasterPlace PlaceOf(Member member) =>
+            Place(view, seen.Host(member.Pod.Host) ?? new(member.Pod.Host, null, false, null));
+    }
+
+    static MasterPlace Place(ClusterView view, HostObservation host) => new(
+        view.Spec.Scheduling.Hosts == Spread.None ? null : host.Name,
+        view.Spec.Scheduling.Zones == Spread.None || !view.Observation.HasZones ? null : host.Zone);
+
+    static bool IsWhole(ClusterView view) => view is { IsFormed: true, Spec.ReplicasPerShard: > 0 }
+        && Enumerable.Range(0, view.Spec.Shards).All(shard => view.MasterOf(shard) is not null)
+        && view.Members.All(member => NodeHealth.IsWhole(view, member));
+
+    /// <summary>With one or two shards, no placement leaves a majority.</summary>
+    static int CountExpendable(RedisClusterSpec spec) => spec.Shards < 3 ? spec.Shards
+        : LostHalf.Covers(spec, spec.Shards / 2, spec.Shards) ? spec.Shards / 2
+        : (spec.Shards - 1) / 2;
+
+    /// <summary>In each zone, the two hosts with the fewest pods of this cluster: one may run the master.</summary>
+    static List<V1Node> FindTargets(ClusterView view)
+    {
+        var pods = view.Observation.Pods.ToLookup(pod => pod.Host);
+        return
+        [
+            .. from host in view.Observation.AllHosts.Value
+               where Takes(view, host)
+               orderby pods[host.Metadata.Name!].Count()
+               group host by HostObservation.ZoneOf(host) into zone
+               from host in zone.Take(2)
+               select host,
+        ];
+    }
+
+    static bool Takes(ClusterView view, V1Node host) =>
+        view.StatefulSet(0)?.Spec?.Template.Spec is { } pod && HostFit.Takes(host, pod);
+
+    /// <summary>Null if the replica could be left without a host, a volume or a copy.</summary>
+    static ReplacePod? Replace(ClusterView view, ReplicaMove move)
+    {
+        var (seen, pod) = (view.Observation, move.Replica.Pod);
+        if (RollState.Of(view).Find(pod.Shard) is not { IsDue: false } shard
+            || !seen.AllHosts.Value.Any(host => host.Metadata.Name == pod.Host && Takes(view, host))
+            || ForkRoom.FindLack(view.MasterOf(pod.Shard)!) is not null
+            || view.MembersOf(pod.Shard).Any(member => AofRepair.IsDue(view, member)))
+        {
+            return null;
+        }
+
+        var (claim, place) = (seen.ClaimOf(pod.Name), seen.VolumePlaces.GetValueOrDefault(pod.Name));
+        var step = !view.HasVolume(pod) || (place is not null && HostFit.Matches(move.Target, place.Required))
+            ? RollSteps.Replace(view, shard, pod)
+            : place is not null && IsMadeAgain(shard, claim!) ? RollSteps.Renew(view, shard, pod, claim)
+            : null;
+        return step is null ? null : step with { Reason = Reason };
+    }
+
+    /// <summary>Whether the next pod will get a volume like this one, wherever it runs.</summary>
+    static bool IsMadeAgain(ShardRoll shard, V1PersistentVolumeClaim claim) =>
+        VolumeClaims.FollowedItsPod(claim) && VolumeClaims.RequestOf(claim) <= VolumeClaims.SizeOf(shard.Set);
+
+    static ChangeStatefulSet Note(V1StatefulSet set, MoveNote? note) =>
+        new(ObjectReference.Of(set), [MoveNote.Annotation.To(note)], "record whether a replica is to move");
+}
+
+/// <param name="Risk">The cluster's risk before the move.</param>
+public sealed record ReplicaMove(Member Replica, V1Node Target, int Risk);

@@ -1,0 +1,71 @@
+using System.Numerics;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>Refuses new volumes for servers that have no replica, and new volumes that the keys would fill.</summary>
+public static class RefuseVolumes
+{
+    /// <summary>A volume holds a base, as many writes since, and the next base.</summary>
+    const int CopiesInRewrite = 3;
+
+    public static RuleResult Plan(ClusterView view) =>
+        Refuse(view) is { } refusal ? RuleResult.Of([refusal]) : RuleResult.Nothing;
+
+    /// <summary>Why no pod that works may be replaced; null where pods may.</summary>
+    public static Refusal? Refuse(ClusterView view) => view.GetOrDerive(nameof(RefuseVolumes), view =>
+        RollState.Of(view).Shards.Where(shard => shard.IsDue).ToList() is [_, ..] due
+            ? RefuseWithoutReplica(view, due) ?? RefuseSize(view, due) ?? RefuseFilled(view, due)
+            : null);
+
+    static Refusal? RefuseWithoutReplica(ClusterView view, List<ShardRoll> due) => (
+        from shard in due
+        where view.Spec.ReplicasPerShard == 0
+        let master = view.MasterOf(shard.Shard)
+        where master is not null && (shard.RenewalOf(master.Pod) is not null || AwaitsVolume(view, master.Pod))
+        select new Refusal(
+            "WouldLoseKeys",
+            $"replacing {master} ({shard.Reason}) would lose its keys, as it has no replica that could keep them. "
+            + "Set spec.replicasPerShard to 1, which can be undone afterwards")).FirstOrDefault();
+
+    /// <summary>Only for volumes that are smaller than those of all masters, so that going back always works.</summary>
+    static Refusal? RefuseSize(ClusterView view, List<ShardRoll> due)
+    {
+        var size = view.Spec.Storage?.MaxSize ?? view.Spec.Storage?.Size;
+        var shrinks = due.Exists(shard => shard.Pods.Any(pod => AwaitsVolume(view, pod))
+            || shard.Renewals.Any(one =>
+                one.Cause == RenewalCause.Storage && VolumeClaims.RequestOf(one.Claim) > size));
+        var isInUse = view.Masters.Any(master => view.HasVolume(master.Pod)
+            && VolumeClaims.RequestOf(view.Observation.ClaimOf(master.Pod.Name)) <= size);
+        if (!shrinks || isInUse
+            || view.Members.MaxBy(NeedOf) is not { } largest || NeedOf(largest) <= size?.Amount)
+        {
+            return null;
+        }
+
+        // Rounded, as the status must not change with traffic.
+        var enough = BitOperations.RoundUpToPowerOf2((ulong)(NeedOf(largest) >> 20) + 1);
+        return TooSmall(view, $"the largest shard needs up to {enough}Mi while its append-only file is rewritten");
+    }
+
+    static Refusal? RefuseFilled(ClusterView view, List<ShardRoll> due) => (
+        from shard in due
+        where shard.SetChange is null && VolumeChange.HasBegun(view, shard.Shard)
+        from member in view.MembersOf(shard.Shard)
+        where view.Observation.ClaimOf(member.Pod.Name)?.Metadata.CreationTimestamp
+            >= shard.Set.Metadata.CreationTimestamp
+        where !shard.Outdated.Contains(member.Pod) && member.Server.Volume != VolumeLevel.Roomy
+        select TooSmall(view, $"the new volume of {member} is at least 80 % full")).FirstOrDefault();
+
+    /// <summary>A file may be packed, and its base may be old.</summary>
+    static long NeedOf(Member member) =>
+        Math.Max(CopiesInRewrite * member.Server.Info.AofBaseSize, member.Server.Info.KeyMemory);
+
+    static bool AwaitsVolume(ClusterView view, PodObservation pod) => view.Spec.Storage is not null && pod.LacksVolume;
+
+    static Refusal TooSmall(ClusterView view, string why) => new(
+        "VolumeTooSmall",
+        $"spec.storage.size is {view.Spec.Storage?.Size}, but {why}. No further pod is replaced: "
+        + "raise the size, or revert the change");
+}

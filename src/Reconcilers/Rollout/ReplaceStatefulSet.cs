@@ -1,0 +1,202 @@
+using System.Text.Json;
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>
+/// Saves the successor of a StatefulSet on the ConfigMap, and deletes the set without its pods, which keep running. A
+/// later pass creates the successor, when the old set is gone. A set that has changed since it was observed is left
+/// alone, as the successor was made from its notes.
+/// </summary>
+/// <param name="Live">The StatefulSet, with the notes that its successor is to have.</param>
+/// <param name="Map">The ConfigMap. Its version lets only one of several such steps succeed.</param>
+/// <param name="Successor">The successor as it will be applied.</param>
+/// <param name="Pods">
+/// Make the cluster an owner of the pods. Else nothing would delete them if the cluster is deleted while they have no
+/// StatefulSet and no operator runs.
+/// </param>
+/// <param name="Purpose">Why.</param>
+public sealed record ReplaceStatefulSet(
+    V1StatefulSet Live,
+    V1ObjectMeta Map,
+    V1StatefulSet Successor,
+    IReadOnlyList<ChangeOwners<V1Pod>> Pods,
+    string Purpose) : IStep
+{
+    public const string Reason = "ReplacingStatefulSet";
+
+    /// <summary>The pod that is replaced next, which the API server has to admit; null if all pods stay.</summary>
+    public NewPods? NextPod { get; init; }
+
+    public IReadOnlyList<ServerReference> Servers => [];
+
+    public int Stage => Stages.Last;
+
+    public string Description => $"recreate StatefulSet {Set}: {Purpose}";
+
+    ObjectReference Set => ObjectReference.Of(Live);
+
+    /// <summary>Gives a shard the claim template and the pod template of the spec.</summary>
+    public static RuleResult Plan(ClusterView view, ShardRoll shard) =>
+        Plan(view, shard, view.Observation.Cluster, shard.Own);
+
+    /// <summary>The same as if the spec had no storage.</summary>
+    public static RuleResult PlanWithoutVolumes(ClusterView view, ShardRoll shard)
+    {
+        var cluster = view.Observation.Cluster with { Spec = view.Spec with { Storage = null } };
+        return InvalidSpec.Of(view).Count > 0
+            ? RuleResult.Nothing
+            : Plan(view, shard, cluster, new(() => RollState.Of(view).TemplateOf(cluster, shard.Shard)));
+    }
+
+    static RuleResult Plan(ClusterView view, ShardRoll shard, RedisCluster cluster, Lazy<V1PodTemplateSpec> template)
+    {
+        var built = StatefulSets.Build(cluster, shard.Shard);
+        if (view.ConfigMap is not { } map || SavedStatefulSet.Annotation.IsOn(map))
+        {
+            return RuleResult.Of(new Wait(Reason, Describe(built), view.GossipInterval));
+        }
+
+        if (UntilForgotten(view, shard.Set) is { } rest)
+        {
+            var why = $"{Describe(built)}, when the servers have forgotten its last failover";
+            return RuleResult.Of(new Wait(Reason, why, rest));
+        }
+
+        var spec = built.Spec! with { Template = template.Value, Replicas = shard.Set.Spec!.Replicas };
+        var outdated = VolumeChange.FindOutdated(view, shard.Shard).Select(claim => claim.Metadata.Uid!).ToList();
+        var notes = shard.Set.Metadata.With(
+            ShardNotes.OutdatedClaims.To(outdated is [] ? null : outdated),
+            ShardNotes.Update.To(shard.IsDue ? shard.Reason : ShardNotes.Update.Read(shard.Set)));
+        var step = new ReplaceStatefulSet(
+            shard.Set with { Metadata = notes },
+            map.Metadata,
+            built with { Spec = spec },
+            [.. OwnPods(view, shard.Shard)],
+            VolumeChange.Describe(shard.Set, cluster.Spec.Storage))
+        {
+            NextPod = shard.Outdated is [var next, ..]
+                ? new(ObjectReference.Of(shard.Set), next.Name) { HasNewClaim = true }
+                : null,
+        };
+        return RuleResult.Of([step]);
+    }
+
+    public static string Describe(V1StatefulSet set) => $"StatefulSet {set.Metadata.Name} is recreated "
+        + $"{(VolumeClaims.SizeOf(set) is { } size ? $"with volumes of {size}" : "without volumes")}, "
+        + "while its pods keep running";
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var api = context.Kubernetes;
+        if (await RefuseSuccessorAsync(context, cancellationToken) is { } refusal)
+        {
+            return refusal;
+        }
+
+        var options = new DeleteOptions
+        {
+            PreconditionUid = Set.Uid,
+            PreconditionResourceVersion = Live.Metadata.ResourceVersion,
+            PropagationPolicy = "Orphan",
+        };
+        try
+        {
+            foreach (var step in Pods)
+            {
+                await step.ExecuteAsync(api, cancellationToken);
+            }
+
+            var saved = NoteChanges.Patch([SavedStatefulSet.NoteFor(Successor, Live)], Map.ResourceVersion);
+            await ObjectReference.Of(Map).PatchAsync<V1ConfigMap>(api, saved, spec: null, cancellationToken);
+            await api.DeleteAsync<V1StatefulSet>(Set.Namespace, Set.Name, options, cancellationToken);
+            return StepOutcome.Done(
+                "StatefulSetReplaced", $"StatefulSet {Set} is recreated while its pods keep running: {Purpose}");
+        }
+        catch (KubernetesApiException e) when (e.IsNotFound || e.IsConflict)
+        {
+            return StepOutcome.Skipped($"StatefulSet {Set}, a pod of it or the ConfigMap was changed meanwhile");
+        }
+    }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        cluster.Objects.Apply(Successor);
+        cluster.Objects.Note<V1StatefulSet>(
+            Set.Name,
+            ShardNotes.OutdatedClaims.To(ShardNotes.OutdatedClaims.Read(Live)),
+            ShardNotes.Update.To(ShardNotes.Update.Read(Live)));
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Changes<V1StatefulSet>(Set.Name, "the PVC template", Purpose)];
+
+    /// <summary>
+    /// How long the servers still remember the shard's last failover; null when they do not. The operator must not
+    /// forget it earlier (law 13), and for a moment the new set has no notes.
+    /// </summary>
+    static TimeSpan? UntilForgotten(ClusterView view, V1StatefulSet set)
+    {
+        var memory = HandoverLimits.CandidateMemory * RedisConfig.NodeTimeout(view.Spec);
+        var rest = FailoverHistory.Of(set).Last?.At + memory - view.Observation.At;
+        return rest > TimeSpan.Zero ? rest : null;
+    }
+
+    static IEnumerable<ChangeOwners<V1Pod>> OwnPods(ClusterView view, int shard) =>
+        from pod in view.Observation.PodsOf(shard)
+        let cluster = view.Observation.Cluster
+        where !pod.Pod.Metadata.IsOwnedBy(cluster.Metadata.Uid)
+        select new ChangeOwners<V1Pod>(
+            pod.Pod.Metadata,
+            [.. pod.Pod.Metadata.OwnerReferences ?? [], ClusterMetadata.Owner(cluster)],
+            $"delete {pod.Name} with the cluster, even while it has no StatefulSet");
+
+    /// <summary>A claim template that admission changes would be recreated again and again.</summary>
+    async Task<StepOutcome?> RefuseSuccessorAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var outlook = await TrySuccessorAsync(context.Kubernetes, cancellationToken);
+        var (wanted, admitted) = (VolumeClaims.TemplateOf(Successor), VolumeClaims.TemplateOf(outlook));
+        if (wanted?.Spec?.StorageClassName != admitted?.Spec?.StorageClassName
+            || (wanted is not null && !DesiredState.IsSatisfiedBy(ToJson(wanted), ToJson(admitted!))))
+        {
+            return StepOutcome.Refused(
+                $"a webhook would change the PVC template of StatefulSet {Set} to {VolumeClaims.SizeOf(outlook)} of "
+                + $"class {admitted?.Spec?.StorageClassName ?? "default"}: ask for that in spec.storage, "
+                + "or exempt the cluster from the webhook",
+                "TemplateRefused");
+        }
+
+        return NextPod is null
+            ? null
+            : await NextPod.RefuseAsync(outlook with { Metadata = Live.Metadata }, context, cancellationToken);
+
+        static JsonNode? ToJson(V1PersistentVolumeClaim claim) =>
+            JsonSerializer.SerializeToNode(claim, V1PersistentVolumeClaim.JsonTypeInfo);
+    }
+
+    /// <summary>
+    /// Asks by a dry run whether the API server would take the successor. A policy that is younger than the set may
+    /// refuse it, and the pods would have no StatefulSet for ever. The name is a free one, as some policies are asked
+    /// only when an object is created.
+    /// </summary>
+    async Task<V1StatefulSet> TrySuccessorAsync(IKubernetesApi kubernetes, CancellationToken cancellationToken)
+    {
+        var trial = Successor with { Metadata = Successor.Metadata with { Name = $"{Set.Name}-trial" } };
+        try
+        {
+            var options = new ApplyOptions { FieldManager = RedisClusterLabels.FieldManager, DryRun = true };
+            return await kubernetes.ApplyAsync(trial, options, cancellationToken);
+        }
+        catch (KubernetesApiException e)
+            when (e.IsForbidden && e.Message.Contains("exceeded quota", StringComparison.Ordinal))
+        {
+            // The old set frees its share first.
+            return Successor;
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>
+/// What a change of <c>spec.storage</c> cannot do to existing volumes: add them, give them another class, or shrink
+/// them. Only a change counts, so kept, restored and hand-made volumes stay, whatever their class and size.
+/// </summary>
+public static class VolumeChange
+{
+    /// <summary>Whether the StatefulSet makes volumes that no growth can turn into those of the spec.</summary>
+    public static bool NeedsNewSet(ClusterView view, V1StatefulSet set) => InvalidSpec.Of(view).Count == 0
+        && (VolumeClaims.TemplateOf(set), view.Spec.Storage) switch
+        {
+            (null, null) => false,
+            ({ } template, { } storage) => template.Spec?.StorageClassName != storage.StorageClassName
+                || VolumeClaims.RequestOf(template) > storage.Size,
+            _ => true,
+        };
+
+    /// <summary>Whether the shard's StatefulSet was recreated for a change that some pod still waits for.</summary>
+    public static bool HasBegun(ClusterView view, int shard) =>
+        view.StatefulSet(shard) is var set
+        && VolumeClaims.TemplateOf(set) is not null
+        && view.Observation.PodsOf(shard).Any(pod => pod.LacksVolume
+            || ShardNotes.OutdatedClaims.Read(set)?.Contains(view.Observation.ClaimOf(pod.Name)?.Metadata.Uid) == true);
+
+    /// <summary>The claims of a shard that are to be replaced, also those that no pod uses now.</summary>
+    public static IEnumerable<V1PersistentVolumeClaim> FindOutdated(ClusterView view, int shard) =>
+        from claim in view.Observation.Objects.Claims
+        where ClusterMetadata.ShardOf(claim.Metadata) == shard && IsOutdated(view, shard, claim)
+        select claim;
+
+    public static bool IsOutdated(ClusterView view, int shard, V1PersistentVolumeClaim claim)
+    {
+        if (view.StatefulSet(shard) is not { } set || InvalidSpec.Of(view).Count > 0)
+        {
+            return false;
+        }
+
+        var template = VolumeClaims.TemplateOf(set);
+        var isListed = ShardNotes.OutdatedClaims.Read(set)?.Contains(claim.Metadata.Uid) == true;
+        if (view.Spec.Storage is not { } storage)
+        {
+            return isListed || template is not null;
+        }
+
+        // The default class is unknown. So without a name, only the class that was named last is wrong.
+        var (named, size) = (template?.Spec?.StorageClassName, VolumeClaims.RequestOf(claim));
+        var hasWrongClass = storage.StorageClassName is { } wanted
+            ? claim.Spec?.StorageClassName != wanted && (isListed || named != wanted)
+            : named is not null && claim.Spec?.StorageClassName == named;
+        var isTooLarge = size > (storage.MaxSize ?? storage.Size)
+            && (isListed || VolumeClaims.RequestOf(template) > storage.Size);
+
+        // A size that was too small is corrected by new volumes too, as their class may not let them grow.
+        var isTooSmall = size < storage.Size && (IsUnused(claim) || HasBegun(view, shard));
+        return (isListed && !NeedsNewSet(view, set) && VolumeClaims.RequestOf(template) == storage.Size)
+            || hasWrongClass || isTooLarge || isTooSmall;
+    }
+
+    /// <summary>Whether the claim never had a volume.</summary>
+    public static bool IsUnused(V1PersistentVolumeClaim claim) =>
+        claim is { Status.Phase: "Pending", Spec.VolumeName: null or "" };
+
+    /// <summary>What differs between the volumes that a StatefulSet makes and those of the spec.</summary>
+    public static string Describe(V1StatefulSet set, RedisClusterStorage? storage) =>
+        (VolumeClaims.TemplateOf(set), storage) switch
+        {
+            (_, null) => "storage taken back",
+            (null, _) => "storage added",
+            ({ Spec.StorageClassName: var named }, _) when named != storage.StorageClassName =>
+                $"storage class {named ?? "default"} -> {storage.StorageClassName ?? "default"}",
+            _ when VolumeClaims.SizeOf(set) != storage.Size =>
+                $"volumes of {storage.Size} instead of {VolumeClaims.SizeOf(set)}",
+            _ => "labels and annotations of PVCs",
+        };
+}

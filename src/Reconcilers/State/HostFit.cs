@@ -1,0 +1,39 @@
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>Which hosts a pod or a volume may use, as the scheduler judges it. Free resources are unknown.</summary>
+public static class HostFit
+{
+    /// <summary>Whether the host takes new pods of this kind.</summary>
+    public static bool Takes(V1Node host, V1PodSpec pod) =>
+        host.Spec?.Unschedulable != true
+        && HostObservation.Of(host).IsReady
+        && (host.Spec?.Taints ?? []).All(taint => taint.Effect == "PreferNoSchedule" || Tolerates(pod, taint))
+        && pod.NodeSelector?.All(label => host.Metadata.Labels?.GetValueOrDefault(label.Key) == label.Value) != false
+        && Matches(host, pod.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution);
+
+    /// <param name="selector">Null for all hosts.</param>
+    public static bool Matches(V1Node host, V1NodeSelector? selector) =>
+        selector is null || selector.NodeSelectorTerms.Any(term =>
+            (term.MatchExpressions ?? []).All(one => Holds(one, host.Metadata.Labels?.GetValueOrDefault(one.Key)))
+            && (term.MatchFields ?? []).All(one => Holds(one, host.Metadata.Name)));
+
+    static bool Tolerates(V1PodSpec pod, V1Taint taint) => (pod.Tolerations ?? []).Any(one =>
+        (string.IsNullOrEmpty(one.Key) || one.Key == taint.Key)
+        && (string.IsNullOrEmpty(one.Effect) || one.Effect == taint.Effect)
+        && (one.OperatorProperty == "Exists" || (one.Value ?? "") == (taint.Value ?? "")));
+
+    static bool Holds(V1NodeSelectorRequirement requirement, string? value) =>
+        (requirement.OperatorProperty, requirement.Values ?? []) switch
+        {
+            ("In", var values) => values.Contains(value),
+            ("NotIn", var values) => !values.Contains(value),
+            ("Exists", _) => value is not null,
+            ("DoesNotExist", _) => value is null,
+            ("Gt", [var bound]) => Number(value) > Number(bound),
+            ("Lt", [var bound]) => Number(value) < Number(bound),
+            _ => false,
+        };
+
+    static long? Number(string? text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+}

@@ -1,0 +1,18 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Steps;
+
+/// <summary>Keeps the Deployments of the gateway, the follower and the archiver.</summary>
+static class Deployments
+{
+    /// <summary>Admission may raise its resources or rewrite its image, and no apply would undo that.</summary>
+    public static IStep[] Keep(
+        ClusterObservation seen, V1Deployment desired, V1Deployment? live, DiskRequest? disk = null) =>
+        live is not null
+        && ObjectApplier.IsMadeFrom(desired, live)
+        && live.Metadata.IsControlledBy(seen.Cluster.Metadata.Uid)
+        && live.Spec?.Replicas == desired.Spec!.Replicas
+            ? []
+            : [new ApplyObject<V1Deployment>(desired, seen.Cluster.Metadata.Uid!) { Disk = disk }];
+}

@@ -1,0 +1,35 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Storage;
+
+/// <summary>Deletes the claims of volumes that were added and taken back, and then the note of a change.</summary>
+public static class EndVolumeChange
+{
+    public static RuleResult Plan(ClusterView view) => RuleResult.Of(
+    [
+        .. from shard in RollState.Of(view).Shards
+           let listed = ShardNotes.OutdatedClaims.Read(shard.Set)
+           where listed is not null && !shard.IsDue
+           from step in Plan(view, shard, listed)
+           select step,
+    ]);
+
+    static IEnumerable<IStep> Plan(ClusterView view, ShardRoll shard, IReadOnlyList<string> listed)
+    {
+        var left = view.Observation.Objects.Claims.Where(claim => listed.Contains(claim.Metadata.Uid)).ToList();
+        if (left.Count == 0)
+        {
+            var purpose = $"record that shard {shard.Shard} has no more volumes to replace";
+            return [new ChangeStatefulSet(ObjectReference.Of(shard.Set), [ShardNotes.OutdatedClaims.Removal], purpose)];
+        }
+
+        var isInMemory = view.Spec.Storage is null && view.Observation.PodsOf(shard.Shard).All(pod => pod.LacksVolume);
+        return from claim in left
+               where isInMemory && claim.Metadata.DeletionTimestamp is null
+               select new DeleteObject<V1PersistentVolumeClaim>(
+                   view.Observation.Key.Namespace, claim.Metadata.Name!, claim.Metadata.Uid!);
+    }
+}

@@ -1,0 +1,26 @@
+using System.Text.RegularExpressions;
+using Slotwise.Reconcilers.Status;
+
+namespace Slotwise.Tools.Live;
+
+/// <summary>Tells a user who waits for the operator what that waits for, each thing once.</summary>
+sealed partial class OperatorWaits(Action<string> say)
+{
+    readonly HashSet<string> _said = [];
+
+    /// <summary>Null if the operator reports no work.</summary>
+    public static string? Find(ClusterView view) => view.Observation.Cluster.Status?.Conditions
+        .FirstOrDefault(one => one is { Type: Conditions.Reconciling or Conditions.Stalled, Status: "True" })?.Message;
+
+    public void Tell(string wait)
+    {
+        if (_said.Add(Figures().Replace(wait, "")))
+        {
+            say($"Waiting: {wait}");
+        }
+    }
+
+    /// <summary>Countdowns and amounts, but not the numbers in a pod's name.</summary>
+    [GeneratedRegex(@"(?<![\w-])\d+")]
+    private static partial Regex Figures();
+}

@@ -1,0 +1,40 @@
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Replace;
+
+/// <summary><c>slotwise replace NAME POD</c>: asks the operator to give up a pod with its volume, and waits.</summary>
+static class ReplaceCommand
+{
+    public static Command Build()
+    {
+        var name = new Argument<string>("NAME") { Description = "The name of the RedisCluster" };
+        var pod = new Argument<string>("POD") { Description = "The pod that is to be given up; a master hands over" };
+        var where = new LiveOptions();
+        var command = new Command("replace", "Replaces a pod and its volume, as on a lost or drained node")
+        {
+            name, pod,
+        };
+        where.AddTo(command);
+        command.SetAction(async (result, token) =>
+        {
+            await using var live = where.Open(result, result.GetRequiredValue(name));
+            var view = await live.ObserveAsync(await live.ReadResourceAsync(token), token);
+            var goal = ReplaceGoal.Of(view, result.GetRequiredValue(pod));
+            if (await live.FindMissingOperatorAsync(view, token) is { } absence)
+            {
+                throw new UserErrorException(absence);
+            }
+
+            using var api = live.Api.OpenForWriting();
+            var run = new ReplaceRun(api, goal, ObserveAsync, Say, TimeProvider.System);
+            await result.InvocationConfiguration.Output.WriteLineAsync(TextLayout.Fit(await run.RunAsync(token)));
+
+            void Say(string line) =>
+                result.InvocationConfiguration.Error.WriteLine(TextLayout.Wrap(line, TextLayout.ErrorWidth));
+
+            async Task<ClusterView> ObserveAsync(CancellationToken limit) =>
+                await live.ObserveAnywayAsync(await live.ReadResourceAsync(limit), limit);
+        });
+        return command;
+    }
+}

@@ -1,0 +1,50 @@
+using Slotwise.Reconcilers.Masters;
+
+namespace Slotwise.Tools.Replace;
+
+/// <summary>The pod and the claim that are to be given up, as the command has found them.</summary>
+/// <param name="Claim">Null for a pod without a volume.</param>
+public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1PersistentVolumeClaim? Claim)
+{
+    /// <exception cref="UserErrorException">That pod cannot be replaced.</exception>
+    public static ReplaceGoal Of(ClusterView view, string podName)
+    {
+        var key = view.Observation.Key;
+        var cluster = $"{key.Name} -n {key.Namespace}";
+        var pod = view.Observation.Pods.FirstOrDefault(pod => pod.Name == podName || $"pod/{pod.Name}" == podName)
+            ?? throw new UserErrorException(
+                $"{key.Name} has no pod \"{podName}\": name one that slotwise status {cluster} lists");
+        var claim = view.HasVolume(pod) ? view.Observation.ClaimOf(pod.Name) : null;
+        var objection = view.Spec switch
+        {
+            { Paused: true } => $"{key.Name} is paused: set spec.paused to false first",
+            { Update.Paused: true } when pod.IsReady => "updates are paused: set spec.update.paused to false first",
+            _ when pod.Ordinal >= view.Spec.NodesPerShard || (pod.Shard >= view.Spec.Shards && pod.IsReady) =>
+                $"{pod.Name} is being removed by scaling: wait for that",
+            _ when view.LeaderOf(pod.Shard) is null || !view.ServedSlots.IsFull =>
+                $"{pod.Name} may have the last copy of keys that no master serves: see slotwise doctor {cluster}",
+            { ReplicasPerShard: 0 } =>
+                $"{pod.Name} has the only copy of its keys: set spec.replicasPerShard to 1 first",
+            _ when view.HasVolume(pod) && claim is null =>
+                $"{pod.Name} has no PVC with the label {RedisClusterLabels.Cluster}={key.Name}: label its PVC first",
+            _ => null,
+        };
+        return objection is null ? new ReplaceGoal(key, pod, claim) : throw new UserErrorException(objection);
+    }
+
+    /// <summary>The pod that still has what is to be given up. A drain may have made another one meanwhile.</summary>
+    public PodObservation? FindPending(ClusterView view) =>
+        view.Observation.Pod(Pod.Shard, Pod.Ordinal) is { } pod
+        && (Claim is null ? pod.Uid == Pod.Uid : view.Observation.ClaimOf(Pod.Name)?.Metadata.Uid == Claim.Metadata.Uid)
+            ? pod
+            : null;
+
+    /// <summary>What to tell the user once the new server has the shard's keys; null until then.</summary>
+    public string? FindSuccess(ClusterView view) =>
+        FindPending(view) is null
+        && view.MembersOf(Pod.Shard).FirstOrDefault(member => member.Ordinal == Pod.Ordinal) is { } successor
+        && NodeHealth.IsReady(view, successor)
+            ? $"{successor} runs on node {successor.Pod.Host}{(Claim is null ? "" : " with a new volume")}, "
+                + $"and has the keys of shard {Pod.Shard}."
+            : null;
+}

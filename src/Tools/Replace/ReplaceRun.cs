@@ -1,0 +1,99 @@
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Replace;
+
+/// <summary>Requests a replacement and waits. The request stays if the run ends early, and the run says so.</summary>
+/// <param name="observe">Reads the cluster afresh, and asks its servers.</param>
+/// <param name="say">Shows a line of progress.</param>
+public sealed class ReplaceRun(
+    IKubernetesApi api,
+    ReplaceGoal goal,
+    Func<CancellationToken, Task<ClusterView>> observe,
+    Action<string> say,
+    TimeProvider time)
+{
+    static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    /// <summary>For a new node, and the copy of a large shard.</summary>
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
+
+    /// <summary>Longer than a standby operator needs to take over.</summary>
+    static readonly TimeSpan IsSeenWithin = TimeSpan.FromSeconds(45);
+
+    readonly OperatorWaits _waits = new(say);
+
+    string WhatStays =>
+        $"The operator goes on: see slotwise status {goal.Cluster.Name} -n {goal.Cluster.Namespace}. If it has not "
+        + $"begun, withdraw the request with kubectl annotate pod {goal.Pod.Name} -n {goal.Cluster.Namespace} "
+        + $"{PodNotes.Replace}-";
+
+    /// <returns>What the servers have confirmed.</returns>
+    public async Task<string> RunAsync(CancellationToken token)
+    {
+        await RequestAsync(goal.Pod, token);
+        say($"Asked the operator to replace {goal.Pod.Name}"
+            + (goal.Claim is null ? "." : $", and to delete PVC {goal.Claim.Metadata.Name}."));
+        try
+        {
+            return await AwaitSuccessAsync(token);
+        }
+        catch (OperationCanceledException) when (token.IsCancellationRequested)
+        {
+            say($"Interrupted. {WhatStays}");
+            throw;
+        }
+        catch (Exception error)
+            when (error is UserErrorException or KubernetesUnreachableException or KubernetesApiException)
+        {
+            throw new UserErrorException($"{error.Message}. {WhatStays}", error);
+        }
+    }
+
+    async Task RequestAsync(PodObservation pod, CancellationToken token)
+    {
+        try
+        {
+            await ObjectReference.Of(pod.Pod).NoteAsync<V1Pod>(api, PodNotes.Replace.To(true), token);
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            throw new UserErrorException(
+                $"you may not annotate {pod.Name} ({error.Message}): ask for a role that allows patch on pods", error);
+        }
+    }
+
+    async Task<string> AwaitSuccessAsync(CancellationToken token)
+    {
+        var asked = goal.Pod.Uid;
+        var started = time.GetTimestamp();
+        var lastWait = started;
+        while (time.GetElapsedTime(started) < Patience)
+        {
+            await Task.Delay(Interval, time, token);
+            var view = await observe(token);
+            if (goal.FindSuccess(view) is { } success)
+            {
+                return success;
+            }
+
+            if (goal.FindPending(view) is { } pod && pod.Uid != asked)
+            {
+                await RequestAsync(pod, token);
+                asked = pod.Uid;
+            }
+
+            if (OperatorWaits.Find(view) is { } wait)
+            {
+                _waits.Tell(wait);
+                lastWait = time.GetTimestamp();
+            }
+            else if (time.GetElapsedTime(lastWait) > IsSeenWithin)
+            {
+                throw new UserErrorException("no operator reacts: check that it runs, and is as new as this command");
+            }
+        }
+
+        throw new UserErrorException($"gave up waiting after {Patience.TotalMinutes} minutes");
+    }
+}
