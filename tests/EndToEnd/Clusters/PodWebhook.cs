@@ -66,8 +66,8 @@ sealed class PodWebhook(KubernetesFixture kubernetes, string ns, Func<JsonNode, 
         }
 
         await Eventually.SeenAsync("the webhook injects", TimeSpan.FromSeconds(60), async () =>
-            await kubernetes.TryKubectlAsync("", [.. trial, "-n", ns, "--image=redis:7.0", "--dry-run=server", "-ojson"])
-                is var made
+            await kubernetes.TryKubectlAsync(
+                "", [.. trial, "-n", ns, "--image=redis:7.0", "--dry-run=server", "-ojson"]) is var made
             && made.Output.Contains(sign, StringComparison.Ordinal) ? null : $"{made}");
     }
 

@@ -25,7 +25,7 @@ public sealed class NodeTests(KubernetesFixture kubernetes) : CloudTest(kubernet
     [Fact(Explicit = true)]
     public async Task A_local_disk_is_replaced_by_itself_when_its_Node_is_gone_and_on_request_while_it_is_silent()
     {
-        var cluster = await CreateAsync("local", "config: {cluster-node-timeout: 5000}");
+        var cluster = await CreateAsync("local", shards: 3, "config: {cluster-node-timeout: 5000}");
         var volumes = await ListVolumesAsync(cluster);
         var (gone, lost) = await FindMasterNodeAsync(cluster);
 
@@ -67,7 +67,10 @@ public sealed class NodeTests(KubernetesFixture kubernetes) : CloudTest(kubernet
         }
 
         Assert.Equal("False", (await cluster.ConditionsAsync())["QuorumSafe"].Status);
-        await cluster.WaitForConditionAsync("QuorumSafe", "Spread");
+
+        // Masters hand over after five calm minutes.
+        await Eventually.SeenAsync("the cluster is safe", TimeSpan.FromMinutes(10), async () =>
+            (await cluster.ConditionsAsync())["QuorumSafe"] is { Status: not "True" } risk ? $"{risk}" : null);
         await SettleAsync(cluster);
         (await load.StopAsync()).AssertNothingWasNoticedByWhoFollows();
         Assert.NotEmpty((await ReadPodsAsync(cluster))["c1"]);
@@ -113,10 +116,30 @@ public sealed class NodeTests(KubernetesFixture kubernetes) : CloudTest(kubernet
         (await load.StopAsync()).AssertNothingWasNoticedByWhoFollows();
     }
 
-    static async Task AssertWholeAsync(TestCluster cluster)
+    [Fact(Explicit = true)]
+    public async Task Four_shards_take_writes_again_after_a_zone_of_two_nodes_is_lost()
+    {
+        var cluster = await CreateAsync("zonal", shards: 4);
+        var pods = await ReadPodsAsync(cluster);
+        var masters = (await cluster.GetAsync())["status"]!["shards"]!.AsArray().Select(shard => $"{shard!["master"]}");
+        var zone = Nodes.Chunk(2).Take(2).MaxBy(one => one.SelectMany(node => pods[node]).Intersect(masters).Count())!;
+        var survivor = await Kubernetes.KubectlAsync(
+            "get", "pod", pods["c1"].First(), "-n", cluster.Namespace, "-o=jsonpath={.status.podIP}");
+
+        await PowerAsync("off", zone);
+
+        var writes = string.Concat(Enumerable.Range(0, 40).Select(key => $"SET lost-zone:{key} 1 PX 1\n"));
+        await EventuallyAsync("every shard takes writes", async () =>
+            await cluster.CliAsync(["-c", "-h", survivor], writes, seconds: 3) is var result
+            && result.Output.Split('\n').Count(line => line == "OK") == 40 ? null : $"{result}");
+        await PowerAsync("on", zone);
+        await AssertWholeAsync(cluster, shards: 4);
+    }
+
+    static async Task AssertWholeAsync(TestCluster cluster, int shards = 3)
     {
         await SettleAsync(cluster);
-        await cluster.AssertWholeAsync(3, 1);
+        await cluster.AssertWholeAsync(shards, 1);
         Assert.Equal(Keys, await cluster.CountKeysAsync());
     }
 
@@ -140,13 +163,13 @@ public sealed class NodeTests(KubernetesFixture kubernetes) : CloudTest(kubernet
         await Kubernetes.KubectlAsync("delete", "node", node);
     }
 
-    async Task<TestCluster> CreateAsync(string kind, params string[] more)
+    async Task<TestCluster> CreateAsync(string kind, int shards = 3, params string[] more)
     {
         // The operator runs on this machine, so that it survives every node.
         var ns = await CreateNamespaceAsync("nodes", hasOperator: false);
         await ns.StartOperatorAsync();
         var cluster = ns.Cluster("orders");
-        await cluster.ApplyAsync(3, 1, [$"storage: {{size: 1Gi, storageClassName: {kind}}}", .. more]);
+        await cluster.ApplyAsync(shards, 1, [$"storage: {{size: 1Gi, storageClassName: {kind}}}", .. more]);
         await cluster.WaitUntilReadyAsync();
         await cluster.WaitForConditionAsync("QuorumSafe", "Spread");
         await cluster.WriteKeysAsync(Keys);

@@ -88,7 +88,8 @@ public sealed class WaitForPodsTests
             Given.Cluster(3)
                 .Server("orders-1-1", Terminating)
                 .Host("host-2", host => host with { ReadySince = null }),
-            "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
+            "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
+            "kubectl annotate pod orders-1-1 -n default slotwise.dev/replace=true"
         },
         {
             "a pod is being deleted, and its host was declared off",

@@ -33,7 +33,7 @@ public sealed class BypassTests
         // annotations of users and of other programs
         "PodTemplateRules:2 ResourcePatch:3 ExporterSidecar:2 ServiceMesh:5 GatewayObjects TemplateVersions:2",
         "RedisPod ExternalServices ChangeTemplate PodAdditions RepeatedRestore",
-        "CommonMetadata:4 LabelClaims VolumeClaims V1StorageClass",
+        "CommonMetadata:4 CommonMetadataRules:3 LabelClaims VolumeClaims V1StorageClass",
         // all annotations at once, to copy, compare or drop them
         "ObjectApplier DesiredState Redaction CanonicalTemplate LiveObjects RefusedSteps TakeOverObject:2",
         "NamedSecretValues SavedStatefulSet:3 ClusterInformers ProjectedCluster ProjectedObjects"));

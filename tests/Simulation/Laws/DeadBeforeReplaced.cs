@@ -41,7 +41,7 @@ sealed class DeadBeforeReplaced() : Law("4", "a master is replaced only when it 
     }
 
     /// <summary>A master that was replaced a moment ago still counts among the lost ones.</summary>
-    bool IsOfLostHalf(ServerProcess master, ServerProcess candidate)
+    static bool IsOfLostHalf(ServerProcess master, ServerProcess candidate)
     {
         var away = candidate.Cluster.Nodes.Count(node => node.IsMaster && candidate.View.Suspects(node.Id));
         return (master.IsPaused || !master.Cluster.IsOk) && away >= 2 && 2 * away == candidate.Cluster.Size;

@@ -43,7 +43,8 @@ public static class RedisClusterValidation
     /// <param name="errors">Every field at fault; empty if there is none.</param>
     public static bool TryValidateChange(RedisClusterSpec spec, bool hasVolumes, out IReadOnlyList<FieldError> errors)
     {
-        errors = [.. RedisClusterRules.All.SelectMany(rule => Broken(rule, rule.CheckChange?.Invoke(spec, hasVolumes)))];
+        errors =
+            [.. RedisClusterRules.All.SelectMany(rule => Broken(rule, rule.CheckChange?.Invoke(spec, hasVolumes)))];
         return errors.Count == 0;
     }
 

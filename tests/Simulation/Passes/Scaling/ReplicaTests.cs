@@ -147,7 +147,8 @@ public sealed class ReplicaTests
     [Fact]
     public void No_replica_makes_room_for_a_pod_whose_volume_is_lost()
     {
-        var world = ClusterCase.Formed(replicas: 2, change: spec => spec with { Storage = new RedisClusterStorage { Size = "1Gi", StorageClassName = ClaimBinder.LocalClass } });
+        var local = new RedisClusterStorage { Size = "1Gi", StorageClassName = ClaimBinder.LocalClass };
+        var world = ClusterCase.Formed(replicas: 2, change: spec => spec with { Storage = local });
         var lost = world.Replica(0).Name;
         var other = world.Servers.Last(server => server.Name.StartsWith("orders-0-", StringComparison.Ordinal) && server.Name != lost && !server.View.IsMaster).Name;
         world.Patch<V1Node>(world.HostOf(lost).Name, """{"spec":{"unschedulable":true}}""");
@@ -155,7 +156,7 @@ public sealed class ReplicaTests
         world.Wait(50);
         world.Delete<V1Pod>(lost, grace: 0);
         world.Run(20);
-        Assert.Contains($"kubectl annotate pod {lost}", world.Condition("Reconciling").Message, StringComparison.Ordinal);
+        Assert.Contains($"kubectl annotate pod {lost}", world.Condition("Reconciling").Message);
 
         world.Change(spec => spec with { ReplicasPerShard = 1 });
         world.Run(5);

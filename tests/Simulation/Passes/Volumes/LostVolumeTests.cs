@@ -40,7 +40,7 @@ public sealed class LostVolumeTests
 
         host.Remove();
         world.Run(20);
-        host.TurnOn();
+        host.TurnOn(atOnce: true);
 
         volumes.AssertSettles();
         Assert.Empty(volumes.Deleted);
