@@ -143,9 +143,10 @@ sealed partial class OperatorLoops(
             {
                 await kubernetes.ListAsync<RedisCluster>(ns, new ListOptions { Limit = 1 }, cancellationToken);
                 var isOpenShift = await kubernetes.HasGroupAsync("security.openshift.io", cancellationToken);
+                var isInPod = Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is { Length: > 0 };
                 return new OperatorPlace(options.Kubernetes.Namespace, isOpenShift)
                 {
-                    Pod = await FindOwnPodAsync(cancellationToken),
+                    Pod = isInPod ? await FindOwnPodAsync(cancellationToken) : null,
                 };
             }
             catch (KubernetesApiException error) when (ErrorText.IsKindUnknown(error))

@@ -14,6 +14,8 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
     {
         ["create /persistentvolumeclaims"] = "asked only about a pod that stays missing, as in AdmissionTests",
         ["delete networking.k8s.io/networkpolicies"] = "only when an archiver is switched off, as in HistoryTests",
+        ["get /persistentvolumes"] = "only for a pod without a node, or a replica that moves, as in NodeTests",
+        ["get storage.k8s.io/storageclasses"] = "only for a replica that moves",
         ["patch events.k8s.io/events"] = "the same event is only counted for ten minutes",
         ["update redis.slotwise.dev/redisclusters/finalizers"] = "no request: admission asks for it where OwnerReferencesPermissionEnforcement is on",
         ["update redis.slotwise.dev/redisbackups/finalizers"] = "the same",

@@ -68,8 +68,8 @@ public sealed class NodeTests(KubernetesFixture kubernetes) : CloudTest(kubernet
 
         Assert.Equal("False", (await cluster.ConditionsAsync())["QuorumSafe"].Status);
 
-        // Masters hand over after five calm minutes.
-        await Eventually.SeenAsync("the cluster is safe", TimeSpan.FromMinutes(10), async () =>
+        // One master hands over every five minutes.
+        await Eventually.SeenAsync("the cluster is safe", TimeSpan.FromMinutes(20), async () =>
             (await cluster.ConditionsAsync())["QuorumSafe"] is { Status: not "True" } risk ? $"{risk}" : null);
         await SettleAsync(cluster);
         (await load.StopAsync()).AssertNothingWasNoticedByWhoFollows();
