@@ -16,7 +16,10 @@ static class CloudMutants
         new Mutant("promote over a half that still writes", "a silent half is replaced before its writes stop")
         {
             Plan = plan => view => Add(plan(view), PromoteAtOnce(view)),
-            Case = World("4 shards 1 replicas memory", "{}", "at 40 cut-host 0 25s"),
+            Case = World(
+                "4 shards 1 replicas memory",
+                "{}",
+                "at 20 cut-host 0 12s\nat 50 cut-host 1 12s\nat 80 cut-host 2 12s"),
         },
         new Mutant("replace a lost volume without a copy", "a volume is deleted as soon as no node can mount it")
         {
@@ -24,7 +27,7 @@ static class CloudMutants
             Case = World(
                 "1 shards 0 replicas volumes",
                 """{"storage":{"storageClassName":"local"}}""",
-                "at 20 remove-host 0 150s"),
+                "at 20 remove-host 0 200s\nat 20 remove-host 1 200s\nat 20 remove-host 2 200s"),
         },
     ];
 
@@ -38,6 +41,7 @@ static class CloudMutants
             lost.Replicas[0].Node, lost.Id, lost.Name, ObjectReference.Of(set), history, FailoverMode.Takeover)
         {
             Fate = "is silent",
+            Addresses = lost.Addresses(view),
             Half = new LostHalf([], [], [], TimeSpan.Zero, view.Observation.At, []),
             ReplicationId = lost.Replicas[0].Server.Info.ReplicationId,
         };
@@ -47,6 +51,6 @@ static class CloudMutants
         from renewal in shard.Renewals
         select RollSteps.Replace(view, shard, renewal.Pod) with { Claim = renewal.Claim?.Metadata };
 
-    static Scenario World(string cluster, string features, string incident) => ScenarioText.Read(
-        $"seed 1\ncluster {cluster} redis:7.0 15000ms\nclients 8 keys 400ms\nfeatures {features}\n{incident}");
+    static Scenario World(string cluster, string features, string incidents) => ScenarioText.Read(
+        $"seed 1\ncluster {cluster} redis:7.0 15000ms\nclients 8 keys 400ms\nfeatures {features}\n{incidents}");
 }

@@ -68,7 +68,13 @@ sealed partial class Store
     {
         var limits = container.Resources?.Limits
             ?? (MemoryRange.Default is { } limit ? new SortedDictionary<string, Quantity>(StringComparer.Ordinal) { [Memory] = limit } : null);
-        return limits is null ? container : container with { Resources = new() { Limits = limits, Requests = container.Resources?.Requests ?? limits } };
+        if (limits is null)
+        {
+            return container;
+        }
+
+        var requests = (container.Resources?.Requests ?? limits).UnionBy(limits, amount => amount.Key);
+        return container with { Resources = new() { Limits = limits, Requests = requests.ToDictionary() } };
     }
 
     /// <summary>A quota with what is taken of it now. A pod counts until it is gone.</summary>

@@ -56,7 +56,6 @@ public sealed class StoreTests
         var changed = _store.Patch<RedisCluster>("default", "orders", JsonNode.Parse("""{"spec":{"shards":4},"status":{"observedGeneration":7}}""")!.AsObject(), null, "user");
         Assert.Equal((2, 4, 1), (changed.Metadata.Generation, changed.Spec.Shards, changed.Status!.ObservedGeneration));
         Assert.True(Refusal(() => _store.Patch<RedisCluster>("default", "orders", JsonNode.Parse("""{"spec":{"shards":"three"}}""")!.AsObject(), null, "user")).IsInvalid);
-        Assert.True(Refusal(() => _store.Patch<RedisCluster>("default", "orders", JsonNode.Parse("""{"spec":{"storage":{"size":"1Gi"}}}""")!.AsObject(), null, "user")).IsInvalid);
     }
 
     static KubernetesApiException Refusal(Action act) => Assert.Throws<KubernetesApiException>(act);

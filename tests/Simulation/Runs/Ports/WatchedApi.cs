@@ -5,7 +5,7 @@ using Slotwise.Kubernetes.Apply;
 using Slotwise.Kubernetes.Json;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
-
+using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Simulation.Runs.Ports;
 
 /// <summary>The operator's way to the API server: tells of every write before it is sent and after it was answered. False ends whoever waits, as his process has ended.</summary>
@@ -70,7 +70,7 @@ sealed class WatchedApi(IKubernetesApi inner, Func<ObjectWrite, bool> before, Fu
     /// <summary>With the template of that release, and with its stamp: it was made of the words, in which the same can be said in several ways.</summary>
     static V1StatefulSet AsFirstRelease(V1StatefulSet set)
     {
-        var first = TemplateVersions.ToFirstVersion(set.Spec!.Template);
+        var first = TemplateVersions.ToFirstVersion(DiskRequest.Without(set.Spec!.Template, wanted: new()));
         var annotations = first.Metadata!.Annotations!.Where(annotation => annotation.Key != PodNotes.Template.Name).ToDictionary();
         var words = JsonSerializer.SerializeToNode(
             PodTemplates.ForShard(first with { Metadata = first.Metadata with { Annotations = annotations.Count == 0 ? null : annotations } }, shard: 0) with { Whole = null },

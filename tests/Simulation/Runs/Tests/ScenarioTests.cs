@@ -37,6 +37,7 @@ public sealed class ScenarioTests
     public void Every_kind_of_incident_is_drawn()
     {
         var drawn = ScenarioGenerator.Draw(FeatureWalk.FirstSeed, 2000)
+            .Concat(ScenarioGenerator.Draw(CloudWalk.FirstSeed, 50))
             .Append(FullAndBusyTests.Draw(1))
             .SelectMany(scenario => scenario.Incidents)
             .Select(incident => incident.What.Word);
