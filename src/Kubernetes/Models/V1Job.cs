@@ -16,8 +16,8 @@ public sealed record V1JobSpec(
     long? ActiveDeadlineSeconds,
     V1PodFailurePolicy? PodFailurePolicy = null);
 
-public sealed record V1PodFailurePolicy(IReadOnlyList<V1PodFailurePolicyRule> Rules);
+public sealed record V1PodFailurePolicy(IReadOnlyList<V1PodFailurePolicyRule>? Rules);
 
-public sealed record V1PodFailurePolicyRule(string Action, IReadOnlyList<V1Condition>? OnPodConditions = null);
+public sealed record V1PodFailurePolicyRule(string? Action, IReadOnlyList<V1Condition>? OnPodConditions = null);
 
 public sealed record V1JobStatus(IReadOnlyList<V1Condition>? Conditions = null);
