@@ -116,7 +116,13 @@ public sealed record ReplacePod(
     });
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [new(this, ActionKind.ReplacePod, $"replace pod {Name}{WithClaim}", Reason) { Pods = [Name] }];
+    [
+        new(this, ActionKind.ReplacePod, $"replace pod {Name}{WithClaim}", Reason)
+        {
+            Pods = [Name],
+            Target = Claim is null ? null : ProjectedObjects.KeyOf<V1PersistentVolumeClaim>(Claim.Name!),
+        },
+    ];
 
     /// <summary>The cache of pods may be behind that of claims, so the claim may be the successor's.</summary>
     async Task<string?> DoubtVolumeAsync(StepContext context, CancellationToken token) =>
