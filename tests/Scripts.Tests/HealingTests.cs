@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
@@ -156,6 +157,26 @@ public sealed class HealingTests
 
         Task IsWrittenAsync() => Eventually.HoldsAsync("the file is written", async () =>
             (await pod.AskAsync(ServerCommands.Info("persistence"))).IsAofBehind ? "not yet" : null);
+    }
+
+    [Theory]
+    [InlineData("dash")]
+    [InlineData("busybox")]
+    public async Task A_server_starts_although_it_has_saved_a_replica_under_another_shard_id(string shell)
+    {
+        await using var cluster = await ScriptedCluster.FormAsync(shell, "valkey", "8.1", 1, 1);
+        var pod = cluster[0, 1];
+        await cluster.WriteAsync(cluster[0, 0], Keys);
+        await pod.KillAsync();
+        var table = Find(pod, "nodes.conf");
+        using var sed = Process.Start("sed", ["-i", $"/slave/s/id=[0-9a-f]*/id={new string('a', 40)}/", table]);
+        await sed.WaitForExitAsync();
+
+        await pod.StartAsync();
+
+        await cluster.SettledAsync();
+        Assert.Contains("the shard ids of their masters", pod.ReadLog());
+        Assert.Equal(Keys, await pod.KeysAsync());
     }
 
     /// <summary>Ends the server, damages a file, and starts the container as often as a kubelet would.</summary>

@@ -268,6 +268,11 @@ sealed class ScriptedCluster : IAsyncDisposable
         {
             await Eventually.HoldsAsync($"{pod.Name} knows the cluster", async () =>
             {
+                if (pod.HasEnded)
+                {
+                    return $"its container has ended:\n{pod.ReadLog()}";
+                }
+
                 var (nodes, info, replication) = (await pod.AskAsync(ClusterCommands.Nodes), await pod.AskAsync(ClusterCommands.Info), await pod.AskAsync(ServerCommands.Info("replication")));
                 return !info.IsOk ? "cluster_state:fail"
                     : nodes.Nodes.Count != Pods.Count ? $"it knows {nodes.Nodes.Count} nodes"

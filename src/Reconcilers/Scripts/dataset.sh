@@ -198,6 +198,26 @@ is_table() {
         && ! grep -qv -e '^[0-9a-f]\{40\} [^ ]*:[0-9][^ ]*\( [^ ]\{1,\}\)\{6\}' -e '^vars ' -e '^$' "$1"
 }
 
+# A server that ends soon after a replica has joined may have saved that replica with another shard id than its master.
+# Valkey 8.1 and Redis 7.2 never start from such a table (valkey #2171). Replicas of replicas take more rounds.
+align_shard_ids() {
+    for _ in 1 2 3; do
+        nodes=$(sed -n 's/^\([0-9a-f]*\) [^ ]*,shard-id=\([0-9a-f]*\)[^ ]* [^ ]* \([0-9a-f-]*\) .*/\1=\2,\3/p' \
+            "$data/nodes.conf" 2> /dev/null) || return 0
+        edits=
+        for node in $nodes; do
+            followed=${node#*,} its_shard=${node#*=}
+            case $nodes in *"$followed=${its_shard%,*},"*) continue ;; *"$followed="*) ;; *) continue ;; esac
+            its_shard=${nodes#*"$followed="}
+            edits="$edits/^${node%=*} /s/,shard-id=[0-9a-f]*/,shard-id=${its_shard%%,*}/;"
+        done
+        [ -n "$edits" ] || return 0
+        echo "start: giving the replicas in $data/nodes.conf the shard ids of their masters"
+        sed "$edits" "$data/nodes.conf" > "$data/nodes.conf.new" || true
+        replace_table || return 0
+    done
+}
+
 may_replace_table() {
     find_master || write_given_table
 }

@@ -138,6 +138,7 @@ printf '%s\n' 'cluster-enabled yes' 'port 0' 'cluster-config-file /dev/null/node
 
 heal_table
 pass_gate
+align_shard_ids
 prepare_modules
 
 # In a cluster that is closed to writes, the user default is off while the server replays its files with that user's
