@@ -22,7 +22,9 @@ public sealed record OtherSide(
     /// </param>
     public string? FindObstacleToLift(ClusterNodesTable nodes, FenceNote? note, long? cutSince)
     {
-        var rivals = nodes.Nodes.Where(node => node.MasterId == nodes.Myself!.Id)
+        // A successor with the same epoch is a master in this table, but has no slots there.
+        var rivals = nodes.Nodes
+            .Where(node => node.MasterId == nodes.Myself!.Id || (node.Id == note?.Master && !node.IsMyself))
             .Select(node => (node.Id, Pulse: Servers.FirstOrDefault(server => server.Answers && server.Id == node.Id)))
             .ToList();
         if (rivals.Exists(rival => rival.Pulse?.Info.IsMaster ?? (rival.Id == note?.Master)))

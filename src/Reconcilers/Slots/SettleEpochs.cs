@@ -115,9 +115,9 @@ public static class SettleEpochs
         && node.Slots.Overlaps(master.Server.Slots));
 
     /// <summary>
-    /// Whether the master took over from a node that has ended and has that node's epoch, so that others still believe
-    /// the old master. TAKEOVER does not raise the highest epoch of all, and a replica may have had that since the
-    /// cluster was formed.
+    /// Whether the master took over from a silent node and has that node's epoch, so that others still believe the old
+    /// master. TAKEOVER does not raise the highest epoch of all, and a replica may have had that since the cluster was
+    /// formed. The takeover had its proof (law 4), which may be a fence or a lost half.
     /// </summary>
     static bool HasEpochOfPredecessor(ClusterView view, Member master) =>
         FailoverHistory.Of(view.StatefulSet(master.Shard)).Last is { } last
@@ -125,8 +125,7 @@ public static class SettleEpochs
         && view.Find(last.Master) is null
         && view.Members.Any(witness => witness.Server.Nodes.Find(last.Master) is { } old
             && old.ConfigEpoch == master.Server.Myself.ConfigEpoch
-            && old.Slots.Overlaps(master.Server.Slots))
-        && NodeFate.Of(view, last.Master).End == ProcessEnd.Proven;
+            && old.Slots.Overlaps(master.Server.Slots));
 
     /// <summary>
     /// What servers believe of nodes that own fewer slots by their own word. Collected once for all masters, because

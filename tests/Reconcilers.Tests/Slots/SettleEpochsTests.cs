@@ -116,8 +116,9 @@ public sealed class SettleEpochsTests
             "raise the epoch of orders-0-1"
         },
         {
-            "a new master has the epoch of the one that it replaced, whose process may still run",
-            ReplacedMaster(epoch: 1).Server("orders-0-0", old => old.Container = null)
+            "a new master has the epoch of the one that it replaced, which is only fenced or cut off",
+            ReplacedMaster(epoch: 1).Server("orders-0-0", old => old.Container = null),
+            "raise the epoch of orders-0-1"
         },
         {
             "a new master has a higher epoch than the one that it replaced: gossip tells the others",
