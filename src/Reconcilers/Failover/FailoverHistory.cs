@@ -93,6 +93,9 @@ public sealed record FailoverNote(NodeId Candidate, NodeId Master, DateTimeOffse
     /// </summary>
     public long? CandidateClock { get; init; }
 
+    /// <summary>For a handover, the candidate's current epoch before it asked for votes. Otherwise null.</summary>
+    public long? EpochBefore { get; init; }
+
     /// <summary>
     /// When it happened at the latest, by the clock of this pass. The operator's clock may have jumped since, or
     /// another operator with another clock wrote the note. So the note is only as old as the candidate's clock
@@ -110,15 +113,19 @@ public sealed record FailoverNote(NodeId Candidate, NodeId Master, DateTimeOffse
         && NodeId.TryParse(candidate, out var candidateId)
         && NodeId.TryParse(master, out var masterId)
         && DateTimeOffset.TryParse(at, CultureInfo.InvariantCulture, out var time)
-            ? new FailoverNote(candidateId, masterId, time) { CandidateClock = ParseClock(rest) }
+            ? new FailoverNote(candidateId, masterId, time)
+            {
+                CandidateClock = ParseNumber(rest, 0),
+                EpochBefore = ParseNumber(rest, 1),
+            }
             : null;
 
     /// <summary>As it is noted.</summary>
     public override string ToString() =>
-        $"{Candidate} {Master} {At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {CandidateClock}".TrimEnd();
+        $"{Candidate} {Master} {At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {CandidateClock} {EpochBefore}".TrimEnd();
 
-    static long? ParseClock(string[] words) =>
-        long.TryParse(words.FirstOrDefault(), NumberStyles.None, CultureInfo.InvariantCulture, out var clock)
-            ? clock
+    static long? ParseNumber(string[] words, int index) =>
+        long.TryParse(words.ElementAtOrDefault(index), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
             : null;
 }

@@ -80,7 +80,10 @@ public static class Handovers
     static Handover HandOver(
         ClusterView view, V1StatefulSet set, Member master, Member candidate, FailoverHistory history)
     {
-        var note = new FailoverNote(candidate.Id, master.Id, view.Observation.At);
+        var note = new FailoverNote(candidate.Id, master.Id, view.Observation.At)
+        {
+            EpochBefore = candidate.Server.Cluster.CurrentEpoch,
+        };
         var applied = candidate.Server.Info.ReplicaOffset;
         return new Handover(candidate.Node, master.Node, applied, ObjectReference.Of(set), history.With(note));
     }

@@ -29,6 +29,9 @@ public sealed record LostHalf(
 
     static readonly RedisCommand<RedisInfo> Clock = ServerCommands.Info("server");
 
+    /// <summary>The newest that a survivor knows. A handover needs a survivor's vote, under a new epoch.</summary>
+    long Epoch { get; init; }
+
     /// <summary>Whether the operator replaces so many masters that are lost at once, and which are half.</summary>
     public static bool Covers(RedisClusterSpec spec, int lost, int masters) =>
         lost * 2 == masters && masters >= LeastMasters && spec.Recovery.QuorumLoss == QuorumLossPolicy.Auto;
@@ -95,7 +98,10 @@ public sealed record LostHalf(
             [.. silent.Select(one => one.Node.Id).Except(masters)],
             silence,
             view.Observation.At - silent.Where(one => one.Node.IsMaster).Max(one => one.For),
-            [.. SetsOf(view, survivors).Select(set => ObjectReference.Of(set))]);
+            [.. SetsOf(view, survivors).Select(set => ObjectReference.Of(set))])
+        {
+            Epoch = survivors.Max(survivor => survivor.Server.Cluster.CurrentEpoch),
+        };
         return SetsOf(view, survivors).Any(half.MayHaveRival) ? null : half;
     }
 
@@ -132,6 +138,6 @@ public sealed record LostHalf(
     /// handover may have ended there. This side records such a failover later as its own master's return.
     /// </summary>
     bool MayHaveRival(V1StatefulSet? set) => FailoverHistory.Of(set).Notes.Any(note =>
-        (Rivals.Contains(note.Candidate) && note.At > Since - Silence)
+        (Rivals.Contains(note.Candidate) && note.At > Since - Silence && !(Epoch <= note.EpochBefore))
         || (Rivals.Contains(note.Master) && note.At > Since + (Silence / 2)));
 }

@@ -1,4 +1,7 @@
 using Slotwise.Entities;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Steps;
 using Slotwise.Redis;
 using Slotwise.Simulation.Laws;
 using Slotwise.Simulation.Redis.Server;
@@ -91,6 +94,30 @@ public sealed class ZoneLossTests
 
         Assert.Equal(2, lost.Count(server => server.View.IsMaster));
         Assert.True(ServeAll(left));
+    });
+
+    [Fact]
+    public void A_handover_into_the_zone_that_its_loss_interrupts_holds_up_no_promotion() => _run.Run(4, 1, async () =>
+    {
+        var zone = _run.FullestZone;
+        var replica = _run.World.Redis.Running.First(one => !one.View.IsMaster && zone.Contains(_run.HostOf(one)));
+        var isLost = false;
+        _run.World.Kubernetes.Caches.StatefulSets.AddHandler((_, set) =>
+        {
+            if (!isLost && FailoverHistory.Of(set).Last?.Candidate == replica.View.Id)
+            {
+                isLost = true;
+                zone.ForEach(host => host.TurnOff());
+            }
+        });
+
+        var user = _run.World.Kubernetes.User;
+        await ObjectReference.Of(await user.GetAsync<V1Pod>("default", replica.Name, default))
+            .NoteAsync<V1Pod>(user, HandoverRequest.Annotation.To(_run.World.Simulator.Time.GetUtcNow()), default);
+
+        _run.Expect(await _run.WatchAsync(90, () => isLost), "no handover begins");
+        Assert.Equal(2, _run.Masters.Count);
+        _run.Expect(await _run.WatchAsync(45, () => _run.AreAllSlotsWritable), "some slots take no writes");
     });
 
     [Fact]
