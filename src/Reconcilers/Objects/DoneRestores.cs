@@ -17,11 +17,22 @@ public sealed record DoneRestores(string Hashes)
 
     string[] Entries => Hashes.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
-    public bool Contains(RedisRestore restore) =>
-        Entries.Contains(HashOf(restore.Metadata.Name!, RestoreRun.OrderOf(restore)));
+    public bool Contains(RedisRestore restore)
+    {
+        var hash = HashOf(restore.Metadata.Name!, RestoreRun.OrderOf(restore));
+        return Entries.Count(word => word == hash) > Entries.Count(word => word == $"-{hash}");
+    }
 
-    public DoneRestores Add(RestoreRun run) =>
-        new(string.Join(' ', Entries.Append(HashOf(run.Name, run.Order)).TakeLast(Most)));
+    /// <summary>
+    /// Release 4 gets a word of its own, so that a rollback does not repeat the restore without sparing its keys. The
+    /// same word with a minus, which release 4 ignores, takes that back for later releases.
+    /// </summary>
+    public DoneRestores Add(RestoreRun run)
+    {
+        string[] released =
+            run.ReleasedOrder is { } order ? [HashOf(run.Name, order), $"-{HashOf(run.Name, order)}"] : [];
+        return new(string.Join(' ', Entries.Concat(released).Append(HashOf(run.Name, run.Order)).TakeLast(Most)));
+    }
 
     static string HashOf(string name, string order) => ContentHash.Of($"{name} {order}");
 }

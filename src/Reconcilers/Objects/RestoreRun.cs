@@ -20,6 +20,9 @@ public sealed record RestoreRun(string Name, string Uid, string Order, string Id
         Lasts.WithObject,
         new(Parse, run => JsonSerializer.Serialize(run, JobJson.Default.RestoreRun)));
 
+    /// <summary>The order as release 4 computes it, if the spec has fields that release 4 ignores.</summary>
+    public string? ReleasedOrder { get; init; }
+
     public RestoreStage Stage { get; init; }
 
     public bool IsExact { get; init; }
@@ -64,8 +67,11 @@ public sealed record RestoreRun(string Name, string Uid, string Order, string Id
     public static RestoreRun Begin(RedisRestore restore, RedisCluster cluster, DateTimeOffset now)
     {
         var id = ContentHash.Of($"{cluster.Metadata.Uid} {restore.Metadata.Uid} {OrderOf(restore)} {now:O}");
+        var spec = restore.Spec with { Except = null, From = restore.Spec.From with { EncryptionSecret = null } };
+        var released = OrderOf(restore with { Spec = spec });
         return new(restore.Metadata.Name!, restore.Metadata.Uid!, OrderOf(restore), id, now)
         {
+            ReleasedOrder = released == OrderOf(restore) ? null : released,
             IsExact = restore.Spec.Mode == RestoreMode.Exact,
             HasLoader = restore.Spec.From.Time is not null,
         };

@@ -42,6 +42,19 @@ public sealed class InPlaceObjectTests
         Assert.Equal("a12767b47b57128a", RestoreRun.OrderOf(full));
     }
 
+    [Fact]
+    public void Release_4_finds_a_restore_done_whose_exceptions_it_cannot_read_and_goes_on_with_none()
+    {
+        var sparing = Restore with { Spec = Restore.Spec with { Except = ["session:*"] } };
+        var run = RestoreRun.Begin(sparing, Cluster, Now);
+
+        var done = DoneRestores.None.Add(run);
+
+        Assert.False(run.IsOf(Restore));
+        Assert.Contains(DoneRestores.None.Add(RestoreRun.Begin(Restore, Cluster, Now)).Hashes, done.Hashes.Split(' '));
+        Assert.Equal((true, false), (done.Contains(sparing), done.Contains(Restore)));
+    }
+
     [Theory]
     [InlineData("backups", "/store")]
     [InlineData("other", "/store /undo-store")]
