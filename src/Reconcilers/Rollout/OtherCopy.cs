@@ -19,7 +19,7 @@ public sealed record OtherCopy(NodeReference Master, string? Process)
         && !view.IsShuttingDown(master.Pod)
         && master.Server is { Cluster.IsOk: true, Info.IsLoading: false }
         && !LostMaster.IsEmptied(view, master)
-        && !view.Masters.Any(one => one.Server.IsMovingSlots)
+        && !MayMoveSlots(view, pod.Shard)
             ? new(master.Node, master.Server.Info.RunId)
             : null;
 
@@ -36,4 +36,10 @@ public sealed record OtherCopy(NodeReference Master, string? Process)
             cancellationToken);
         return replies is null ? doubt : null;
     }
+
+    /// <summary>A peer that does not answer may be of this shard.</summary>
+    static bool MayMoveSlots(ClusterView view, int shard) => view.Masters.Any(master => master.Shard == shard
+        ? master.Server.IsMovingSlots
+        : master.Server.Myself.Migrating.Concat(master.Server.Myself.Importing)
+            .Any(open => (view.Find(open.Peer)?.Shard ?? shard) == shard));
 }

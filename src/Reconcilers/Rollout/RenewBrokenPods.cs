@@ -18,7 +18,8 @@ public static class RenewBrokenPods
     public static Wait WaitForCopy(ClusterView view, Renewal renewal) => new(
         "AwaitingWholeCopy",
         $"{renewal.Pod.Name} may have the last copy of some keys. It is replaced ({renewal.Reason}) when another pod "
-        + $"leads shard {renewal.Pod.Shard}, all slots are served, and none is being moved",
+        + $"leads shard {renewal.Pod.Shard}, all slots are served, and none of its slots is being moved. "
+        + "If every disk of a shard is gone for good, see AwaitingWholeCopy in docs/conditions.md",
         view.GossipInterval)
     {
         IsLocal = true,

@@ -50,6 +50,28 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
     }
 
     [Fact]
+    [Trait("Needs", "Processors")]
+    public async Task A_full_shard_gets_volumes_and_then_another_class_of_them()
+    {
+        var shard = await CreateAsync(Redis8, mebibytes: 512);
+        await shard.FillAsync("");
+        shard.Rate = 10_000;
+
+        foreach (var kind in new[] { "zonal", "local" })
+        {
+            await shard.UnderWritesAsync($"{kind} volumes", async () =>
+            {
+                var before = await shard.UidsAsync();
+                await shard.Cluster.ChangeAsync($$""" "storage": {"size": "2Gi", "storageClassName": "{{kind}}"} """);
+                await shard.WaitUntilReplacedAsync(before);
+            });
+
+            var classes = await shard.KubectlAsync("get", "pvc", "-o", "jsonpath={.items[*].spec.storageClassName}");
+            Assert.Equal($"{kind} {kind}", classes);
+        }
+    }
+
+    [Fact]
     public async Task A_replica_that_replaces_the_keys_of_its_volume_reuses_their_memory()
     {
         var shard = await CreateAsync(Redis8, mebibytes: 512, hasVolumes: true);

@@ -54,6 +54,23 @@ public sealed class StorageChangeTests(KubernetesFixture kubernetes) : CloudTest
         Assert.Equal(1000, await cluster.CountKeysAsync());
     }
 
+    [Fact]
+    public async Task A_pod_that_ends_before_its_turn_for_a_volume_comes_back()
+    {
+        Kubernetes.SkipUnlessLocal("its StorageClasses");
+        var cluster = (await CreateNamespaceAsync("storage")).Cluster("orders");
+        await cluster.ApplyAsync(1, 2);
+        await cluster.WaitUntilReadyAsync();
+        await cluster.WriteKeysAsync(100);
+
+        var moving = MoveToAsync(cluster, "1Gi", "zonal");
+        await EventuallyAsync("a PVC exists", async () => (await cluster.ClaimsAsync()).Count > 0 ? null : "none does");
+        await Kubernetes.KubectlAsync("delete", "pod", "orders-0-2", "-n", cluster.Namespace, "--wait=false");
+
+        await moving;
+        Assert.Equal(100, await cluster.CountKeysAsync());
+    }
+
     static Task ChangeAsync(TestCluster cluster, string size, string kind) =>
         cluster.ChangeAsync($$""" "storage": {"size": "{{size}}", "storageClassName": "{{kind}}"} """);
 

@@ -1,5 +1,5 @@
+using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Simulation.Passes.Volumes;
 
@@ -64,12 +64,30 @@ public sealed class LostVolumeTests
     }
 
     [Fact]
+    public void A_shard_whose_disks_are_all_gone_starts_empty_once_the_user_deletes_its_claims()
+    {
+        var volumes = new VolumeCase("1Gi local", shards: 3, replicas: 0);
+        var (world, lost) = (volumes.World, volumes.World.Master(2));
+        world.Forget(lost.View.Slots);
+        world.HostOf(lost.Name).Remove();
+        world.Run(150);
+        Assert.Empty(volumes.Deleted);
+
+        world.Delete<V1PersistentVolumeClaim>($"data-{lost.Name}");
+        world.Delete<V1Pod>(lost.Name);
+        volumes.AwaitStall("SlotsLost");
+        world.Change(spec => spec with { Recovery = new() { LostSlots = LostSlotsPolicy.Reassign } });
+
+        world.Settle();
+        world.AssertShape(3, 0);
+    }
+
+    [Fact]
     public void After_a_loss_of_keys_the_user_decides()
     {
         var volumes = new VolumeCase("1Gi local", shards: 1);
         var (world, lost) = (volumes.World, volumes.World.Replica(0).Name);
-        var note = $"\"{LossNote.Annotation}\":\"{new LossNote(world.Simulator.Time.GetUtcNow(), [])}\"";
-        world.Patch<V1Secret>("orders-credentials", $$"""{"metadata":{"annotations":{ {{note}} } } }""");
+        volumes.NoteLoss();
 
         world.HostOf(lost).Remove();
         volumes.AwaitStall("VolumeKept");

@@ -126,6 +126,47 @@ public sealed class StorageChangeTests
         Assert.Equal("2Gi", $"{claim.Status!.Capacity!["storage"]}");
     }
 
+    [Theory]
+    [InlineData("nothing", true)]
+    [InlineData("the master's volume is full", false)]
+    [InlineData("keys were lost", false)]
+    public void A_replica_that_hangs_during_a_change_keeps_a_volume_that_may_be_needed(string trouble, bool isReplaced)
+    {
+        var volumes = new VolumeCase("1Gi", shards: 1);
+        var (world, master, old) = (volumes.World, volumes.World.Master(0), volumes.World.Replica(0));
+        volumes.Change("1Gi zonal");
+        world.RunUntil(() => world.Servers.Any(server => server.Name == old.Name && server != old));
+        world.Wait(3);
+        world.Hang(world.Server(old.Name));
+        if (trouble == "keys were lost")
+        {
+            volumes.NoteLoss();
+        }
+        else if (!isReplaced)
+        {
+            world.Tell(master, "CONFIG", "SET", "proc-title-template", "{title} volume 95% full");
+        }
+
+        volumes.Change("1Gi");
+        world.Run(25);
+
+        Assert.Equal(isReplaced ? 2 : 1, volumes.Deleted.Count);
+        Assert.Equal(trouble == "keys were lost", world.Condition("Stalled").Reason == "VolumeKept");
+    }
+
+    [Fact]
+    public void A_blank_claim_is_replaced_even_after_a_loss_of_keys()
+    {
+        var volumes = new VolumeCase("1Gi", shards: 1);
+        volumes.Change("1Gi nowhere");
+        volumes.AwaitStall("Unschedulable");
+        volumes.NoteLoss();
+
+        volumes.Change("1Gi");
+
+        volumes.AssertSettles();
+    }
+
     [Fact]
     public void A_size_below_the_keys_costs_nothing()
     {

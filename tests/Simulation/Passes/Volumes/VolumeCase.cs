@@ -1,6 +1,7 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.State;
 using Slotwise.Simulation.Kubernetes.Control;
 using Slotwise.Simulation.Passes.Rolling;
 
@@ -45,6 +46,12 @@ sealed class VolumeCase
 
     public void Request(string pod) =>
         World.Patch<V1Pod>(pod, """{"metadata":{"annotations":{"slotwise.dev/replace":"true"}}}""");
+
+    public void NoteLoss()
+    {
+        var note = $"\"{LossNote.Annotation}\":\"{new LossNote(World.Simulator.Time.GetUtcNow(), [])}\"";
+        World.Patch<V1Secret>("orders-credentials", $$"""{"metadata":{"annotations":{ {{note}} } } }""");
+    }
 
     public void AwaitStall(string reason) => World.RunUntil(() => World.Condition("Stalled").Reason == reason, 200);
 
