@@ -8,6 +8,7 @@ using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Forks;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
+using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
@@ -17,9 +18,9 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers;
 
 /// <summary>
-/// One pass over one RedisCluster: observe, plan, act, report. What it remembers between passes affects no decision,
-/// only how long a pass takes, how often statuses are written and refused steps are tried, and how soon the pods of a
-/// deleted cluster end.
+/// One pass over one RedisCluster: observe, plan, act, report. What it remembers between passes affects no plan,
+/// only how long a pass takes, how often statuses are written and refused steps are tried, how soon the pods of a
+/// deleted cluster end, and whether a broken transfer of keys needs the user.
 /// </summary>
 /// <param name="plan"><see cref="Rules.Plan"/>, or in a simulation one with a fault that has to be found.</param>
 public sealed partial class RedisClusterController(
@@ -81,6 +82,9 @@ public sealed partial class RedisClusterController(
     /// <summary>Null where only single passes run.</summary>
     public Heartbeats? Heartbeats { get; init; }
 
+    /// <summary>Null where only single passes run.</summary>
+    public SuccessorWatch? Successors { get; init; }
+
     public async Task<ReconcileResult> ReconcileAsync(NamespacedName key, CancellationToken cancellationToken)
     {
         Heartbeats?.Stop(key);
@@ -95,6 +99,7 @@ public sealed partial class RedisClusterController(
             Figures?.Forget(key);
             Fences?.Forget(key);
             Forks?.Forget(key);
+            Successors?.Forget(key);
             return new ReconcileResult(await _dismissal.DismissAsync(key, cancellationToken) ? AfterFailure : null);
         }
 
@@ -116,6 +121,7 @@ public sealed partial class RedisClusterController(
             TryLiftFencesAsync = servers =>
                 Fences?.TryLiftAsync(key, servers, cancellationToken) ?? Task.FromResult(true),
         };
+        await (Successors?.FollowAsync(view, plan.Steps, context) ?? Task.CompletedTask);
         var outcomes = await StepExecutor.ExecuteAsync([.. steps], context, cancellationToken);
         AnnounceStarts(observation);
         Announce(cluster, outcomes, _refusals.Remember(cluster, refused, outcomes));

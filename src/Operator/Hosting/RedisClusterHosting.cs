@@ -28,6 +28,7 @@ static class RedisClusterHosting
             Figures = telemetry?.Clusters,
             Fences = fences,
             Forks = forks,
+            Successors = new(),
             Heartbeats = heartbeats,
         };
         var controller = new Controller<RedisCluster>(

@@ -183,6 +183,7 @@ public static class RebalanceSlots
             WithoutIndexes = ModuleMoves.ExplainMissingIndex(source, target, SlotMoveMethod.SetSlot),
             Search = MoveSearch.For(view, source, method, FindLeaving(view, source)),
             JobSize = JobSizeOf(view, source),
+            Broken = OpenSlots.BrokenOf(view, source),
             Reason = isAgainstSkew ? $"spec.rebalance.by is {view.Spec.Rebalance.Measure}"
                 : SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing ? "the slots are spread unevenly"
                 : Phrases.Shards(view),

@@ -294,8 +294,13 @@ can_hand_over() {
         doubt="not now, masters do not vote about it again so soon: this server just gave its slots away" && return 1
     }
     # A replica knows nothing of open slots, and clients would miss the keys that have moved already. The operator
-    # finishes these slots and opens no others here.
+    # finishes these slots and opens no others here. If slots that leave stay open, the server ends without a handover:
+    # only then can the operator hold the replica's writes until it has the marks (SuccessorGuard.cs).
     case $my_line in
+        *'->-'*)
+            [ $(($(elapsed) + moment)) -ge "$patience" ] || copied_at=$(elapsed)
+            doubt="slots are being moved" && return 1
+            ;;
         *' ['*) [ "$(since_copied)" -ge "$moment" ] || { doubt="slots are being moved" && return 1; } ;;
     esac
     voters_know && can_rely_on "$candidate" "$candidate_ip"

@@ -60,6 +60,8 @@ public sealed record MoveSlots(
     /// <summary>What the source's earlier jobs have taught; null for an interrupted move.</summary>
     public JobSize? JobSize { get; init; }
 
+    public BrokenTransfers Broken { get; init; } = new();
+
     public string Reason { get; init; } = "an earlier move was interrupted";
 
     public int Stage => Reshapes ? Stages.Reshaping : Stages.Redis;
@@ -176,6 +178,7 @@ public sealed record MoveSlots(
             Credentials = context.Replication,
             MaxStall = nodeTimeout / StallShare,
             AllowEviction = AllowEviction,
+            Broken = Broken,
         };
         if (Shared is not { } shared)
         {

@@ -6,7 +6,7 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Slots that an interrupted move left open. The operator remembers nothing of a move: what both sides say and where
+/// Slots that an interrupted move left open. The operator needs no memory of a move: what both sides say and where
 /// the keys are decides. If one master besides the owner holds keys, the slot moves there, because clients were sent
 /// there for new keys. If none does, the marks are removed, unless both sides agree that the slot moves.
 /// </summary>
@@ -45,9 +45,12 @@ public static class OpenSlots
         return new RuleResult(
             [
                 .. from item in redirected.Build()
-                   let redirection = item.Key
-                   select new RedirectMove(
-                       redirection.Master.Reference, item.Slots, redirection.Peer.Node, redirection.IsOwner),
+                   let master = item.Key.Master
+                   orderby !item.Key.IsOwner
+                   select new RedirectMove(master.Reference, item.Slots, item.Key.Peer.Node, item.Key.IsOwner)
+                   {
+                       Broken = BrokenOf(view, master),
+                   },
                 .. closed.Build().Select(group => new CloseSlots(group.Key.Reference, group.Slots)),
             ],
             [
@@ -79,6 +82,7 @@ public static class OpenSlots
                 {
                     NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
                     AllowEviction = view.AllowsEviction,
+                    Broken = BrokenOf(view, source),
                 });
             }
         }
@@ -89,6 +93,9 @@ public static class OpenSlots
     /// <summary>The moves to finish: between which masters, and which slots.</summary>
     public static IReadOnlyList<((Member Source, Member Target) Key, SlotSet Slots)> FindMoves(ClusterView view) =>
         view.GetOrDerive(nameof(OpenSlots), GroupMoves);
+
+    public static BrokenTransfers BrokenOf(ClusterView view, Member source) =>
+        view.Lasting.GetOrDerive($"broken transfers {source.Shard}", source: "", () => new BrokenTransfers());
 
     static IReadOnlyList<((Member Source, Member Target) Key, SlotSet Slots)> GroupMoves(ClusterView view)
     {
@@ -162,9 +169,10 @@ public static class OpenSlots
             return new Decision(owner);
         }
 
-        // The target first: it refuses the clients that the owner sends until it has its mark.
+        // The target first: it refuses the clients that the owner sends until it has a mark, whomever that names.
+        var isImporting = marks.Exists(mark => mark.Master == target && !mark.IsMigrating);
         var mended = Mend(marks, target, owner, isOwner: false).Concat(Mend(marks, owner, target, isOwner: true));
-        List<NeededMark> redirected = [.. mended.Take(1)];
+        List<NeededMark> redirected = [.. isImporting ? mended.TakeLast(1) : mended.Take(1)];
         return new Decision(owner)
         {
             Target = target,

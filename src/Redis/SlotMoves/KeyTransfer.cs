@@ -17,10 +17,11 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
     /// <summary>The target's error comes within the source's.</summary>
     static readonly string[] MissingRights = ["NOPERM ", "WRONGPASS ", "NOAUTH "];
 
+    static readonly RedisCommand<RedisInfo> History = ServerCommands.Info("replication");
+
     readonly MigratePace _pace = new();
     readonly KeyCopies _copies = new(move);
     int _breaks;
-    SlotSet _broken = SlotSet.Empty;
 
     public long Keys { get; private set; }
 
@@ -28,9 +29,6 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
 
     /// <summary>Slots of the last <see cref="SendAsync"/> that may still have keys at the source.</summary>
     public SlotSet Unfinished { get; private set; } = SlotSet.Empty;
-
-    /// <summary>Slots that were empty at the target when opened: copies there are from a broken transfer.</summary>
-    public SlotSet TargetWasEmpty { get; set; } = SlotSet.Empty;
 
     /// <summary>Sends the keys of open slots, the listed ones first, until none is left or it is late.</summary>
     public async Task SendAsync(SlotSet slots, IReadOnlyList<ListedSlot> listed, Func<bool> isLate, CancellationToken cancellationToken)
@@ -97,9 +95,8 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
     async Task MigrateAsync(List<ListedSlot> batches, CancellationToken cancellationToken)
     {
         await room.AdmitAsync(batches, cancellationToken);
-        var timeout = Timeout(batches);
         var started = time.GetTimestamp();
-        var replies = await move.Source.Session.ExecuteAsync([.. batches.Select(batch => Migrate(batch, timeout, isReplacing: false))], timeout * batches.Count * 4, cancellationToken);
+        var replies = await TransferAsync(batches, isReplacing: false, cancellationToken);
         _pace.Learn(batches.Sum(batch => batch.Keys.Sum(MigratePace.Weigh)), time.GetElapsedTime(started));
         for (var index = 0; index < batches.Count; index++)
         {
@@ -114,11 +111,11 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
         }
     }
 
-    // The target has copies, which a broken transfer left behind. Equal ones are replaced. Others only if the target
-    // was empty when this call opened the slot and a transfer broke since: then the source has the true values.
+    // The target has copies, which a broken transfer left behind. Equal ones are replaced. Others only if the source
+    // is known to have the true values.
     async Task ReplaceAsync(ListedSlot batch, CancellationToken cancellationToken)
     {
-        if (!TargetWasEmpty.Intersect(_broken).Contains(batch.Slot))
+        if (!move.Broken.Contains(batch.Slot))
         {
             var (same, different) = await _copies.CompareAsync(batch.Keys, cancellationToken);
             if (different.Count > 0)
@@ -134,8 +131,27 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
 
         if (batch.Keys.Count > 0)
         {
-            var timeout = Timeout([batch]);
-            Note(batch, (await move.Source.Session.ExecuteAsync([Migrate(batch, timeout, isReplacing: true)], timeout * 4, cancellationToken))[0]);
+            Note(batch, (await TransferAsync([batch], isReplacing: true, cancellationToken))[0]);
+        }
+    }
+
+    async Task<IReadOnlyList<RespValue>> TransferAsync(
+        List<ListedSlot> batches, bool isReplacing, CancellationToken cancellationToken)
+    {
+        var timeout = Timeout(batches);
+        try
+        {
+            var replies = await move.Source.Session.ExecuteAsync(
+                [.. batches.Select(batch => Migrate(batch, timeout, isReplacing)), History],
+                timeout * batches.Count * 4,
+                cancellationToken);
+            move.Broken.Observe(History.Read(replies[^1]));
+            return replies;
+        }
+        catch
+        {
+            move.Broken.Break(SlotSet.Of([.. batches.Select(batch => batch.Slot)]));
+            throw;
         }
     }
 
@@ -166,7 +182,7 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
         if (error.StartsWith("IOERR", StringComparison.Ordinal) || error.Contains("BUSYKEY ", StringComparison.Ordinal))
         {
             // What was not acknowledged is still at the source and is sent again.
-            _broken = _broken.Union(slots);
+            move.Broken.Break(slots);
             if (++_breaks >= MaxBreaks)
             {
                 obstacles.Stop(new SlotMoveObstacle(SlotMoveObstacleKind.Refused, slots, what));

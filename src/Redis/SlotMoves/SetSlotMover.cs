@@ -19,6 +19,7 @@ public sealed class SetSlotMover(TimeProvider time) : ISlotMover
             return SlotMoveResult.NotReady(reason);
         }
 
+        move.Broken.Observe(views.Source.Server);
         var run = new SetSlotRun(move, situation, time, started);
         await run.MoveOpenAsync(cancellationToken);
         await run.MoveClosedAsync(MaxPipeline, cancellationToken);

@@ -164,7 +164,8 @@ sealed class SetSlotRun
 
         // Closed until now and empty at the target: all that comes there is from the source or through its
         // redirections.
-        _transfer.TargetWasEmpty = without.Intersect(_situation.Closed);
+        _move.Broken.Forget(SlotSet.Of([.. group.Where(slot => !_situation.IsMigrating(slot))]));
+        _move.Broken.Open(without.Intersect(_situation.Closed));
         return group.Except(slots).Union(accepted);
     }
 
@@ -226,6 +227,7 @@ sealed class SetSlotRun
 
         var refused = await _ownership.TakeAsync(toTake, cancellationToken);
         var taken = slots.Except(Refuse(refused.Slots, _move.Target, refused.Error));
+        _move.Broken.Forget(taken);
         refused = await _ownership.GiveAsync(taken, cancellationToken);
         _moved = _moved.Union(taken.Except(Refuse(refused.Slots, _move.Source, refused.Error)));
     }

@@ -32,12 +32,15 @@ public sealed record SlotMove
 
     /// <summary>The target may evict keys to make room, which loses them.</summary>
     public bool AllowEviction { get; init; }
+
+    /// <summary>What earlier calls for the source's shard have left.</summary>
+    public BrokenTransfers Broken { get; init; } = new();
 }
 
 /// <summary>The server has proved on the session that it has this id.</summary>
 public sealed record SlotMoveEnd(IRedisSession Session, NodeId Id);
 
-/// <summary>Moves slots between masters. It keeps no state: the servers tell what earlier calls have done.</summary>
+/// <summary>Moves slots between masters. The servers tell what earlier calls have done.</summary>
 public interface ISlotMover
 {
     /// <summary>May be repeated or abandoned at any time; the next call goes on from there.</summary>

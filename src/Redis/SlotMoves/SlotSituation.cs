@@ -66,7 +66,7 @@ sealed class SlotSituation
             return false;
         }
 
-        situation = new SlotSituation(move, source.Nodes.Myself!, target.Nodes.Myself!, target.Nodes.CoveredSlots, target.IsValkey);
+        situation = new SlotSituation(move, source.Nodes.Myself!, target.Nodes.Myself!, target.Nodes.CoveredSlots, target.Server.IsValkey);
         return true;
     }
 
@@ -117,10 +117,10 @@ sealed class SlotSituation
 }
 
 /// <summary>What one side of a move says about the cluster.</summary>
-sealed record SlotMoveView(RedisEndpoint Endpoint, ClusterNodesTable Nodes, ClusterInfo Cluster, bool IsValkey)
+sealed record SlotMoveView(RedisEndpoint Endpoint, ClusterNodesTable Nodes, ClusterInfo Cluster, RedisInfo Server)
 {
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1);
-    static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server");
+    static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication");
 
     public static async Task<(SlotMoveView Source, SlotMoveView Target)> AskBothAsync(SlotMove move, CancellationToken cancellationToken)
     {
@@ -133,6 +133,6 @@ sealed record SlotMoveView(RedisEndpoint Endpoint, ClusterNodesTable Nodes, Clus
     static async Task<SlotMoveView> AskAsync(IRedisSession session, CancellationToken cancellationToken)
     {
         var replies = await session.ExecuteAsync([ClusterCommands.Nodes, ClusterCommands.Info, Info], AnswerWithin, cancellationToken);
-        return new SlotMoveView(session.Endpoint, ClusterCommands.Nodes.Read(replies[0]), ClusterCommands.Info.Read(replies[1]), Info.Read(replies[2]).IsValkey);
+        return new SlotMoveView(session.Endpoint, ClusterCommands.Nodes.Read(replies[0]), ClusterCommands.Info.Read(replies[1]), Info.Read(replies[2]));
     }
 }

@@ -97,28 +97,8 @@ sealed class Disturbances(FullCluster full, Random random)
         var master = await PickAsync(_primary, "master");
         await ChangeBallastAsync();
         await InflictAsync("kill", master);
-        var settling = full.SettleAsync();
-        while (await Task.WhenAny(settling, Task.Delay(TimeSpan.FromSeconds(5))) != settling)
-        {
-            if ((await _primary.ConditionsAsync())["Stalled"] is { Reason: "KeyConflict" } conflict)
-            {
-                await KeepSourceCopiesAsync(conflict.Message);
-            }
-        }
-
-        await settling;
     }
 
-    /// <summary>The manual's remedy: the master died before its replica learned that a key had left.</summary>
-    async Task KeepSourceCopiesAsync(string conflict)
-    {
-        TestContext.Current.TestOutputHelper!.WriteLine($"    A person decides: {conflict}");
-        var slot = conflict.Split(' ')[1];
-        var hosts = conflict.Split(" at ")[1..].Select(part => part.Split(':')[0]).ToList();
-        var keys = await _primary.AskAsync(hosts[1], "CLUSTER", "GETKEYSINSLOT", slot, "100");
-        var commands = keys.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(key => $"ASKING\nDEL {key}\n");
-        await _primary.CliAsync(["-h", hosts[0]], string.Concat(commands));
-    }
     async Task CutAsync()
     {
         var master = await PickAsync(_primary, "master");

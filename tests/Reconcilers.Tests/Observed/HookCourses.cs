@@ -42,10 +42,14 @@ static class HookCourses
         ["somebody else has a master's replica take over"] = new(
             Master, [new(Healthy()), new(TakenOver()) { At = 1 }], "1.0 stands aside, 2.2 ends")
         { MasterFor = 100 },
-        ["a master's slots are being moved"] = new(
+        ["slots that leave a master stay open"] = new(
+            Master,
+            [new(Healthy().Server(Master, master => master.Migrating = [(0, "orders-1-0")]))],
+            "64.8 stands aside, 64.8 ends"),
+        ["slots that come to a master stay open"] = new(
             Master,
             [
-                new(Healthy().Server(Master, master => master.Migrating = [(0, "orders-1-0")])),
+                new(Healthy().Server(Master, master => master.Importing = [(9000, "orders-1-0")])),
                 new(TakenOver()) { After = Asks },
             ],
             "9.8 stands aside, 9.8 asks orders-0-1, 10.8 ends"),

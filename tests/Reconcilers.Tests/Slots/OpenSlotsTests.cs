@@ -65,7 +65,7 @@ public sealed class OpenSlotsTests
         {
             "the target names a source that is not the owner",
             Importing("orders-2-0").Server("orders-1-0", HoldsKeys),
-            "have orders-1-0 import slots 5 from orders-0-0"
+            "have orders-0-0 migrate slots 5 to orders-1-0"
         },
         {
             "two masters besides the owner hold keys",

@@ -277,9 +277,10 @@ sealed class HandoverHook(
 
         _passes = true;
         var isTooSoon = tenure.StoodDownAt is { } at && SecondsSince(at) <= HandoverLimits.VoterMemory * _nodeTimeout;
-        var hasOpenSlots = _me.Myself is { Migrating.Count: > 0 } or { Importing.Count: > 0 };
+        var (isSource, isTarget) = (_me.Myself is { Migrating.Count: > 0 }, _me.Myself is { Importing.Count: > 0 });
+        _copiedAt = isSource && !isTooSoon && Elapsed + Moment < Patience ? Elapsed : _copiedAt;
         _doubt = isTooSoon ? "not now, masters do not vote about it again so soon"
-            : hasOpenSlots && Elapsed - _copiedAt < Moment ? "slots are being moved"
+            : isSource || (isTarget && Elapsed - _copiedAt < Moment) ? "slots are being moved"
             : await VotersKnowAsync(candidate) ? ""
             : $"too few masters know {candidate.Ip} as a replica of this server";
         return _doubt.Length == 0 && await CanRelyOnAsync(candidate) ? candidate : null;

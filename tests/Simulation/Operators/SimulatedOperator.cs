@@ -120,6 +120,7 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
         {
             Fences = fences,
             Forks = forks,
+            Successors = new(),
             Heartbeats = heartbeats,
         };
         using var controller = new Controller<RedisCluster>(reconciler, RedisClusterController.Options, time, log);

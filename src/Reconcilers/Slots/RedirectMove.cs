@@ -1,0 +1,86 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Redis.SlotMoves;
+
+namespace Slotwise.Reconcilers.Slots;
+
+/// <summary>
+/// Has one side of an abandoned move name the other side: one of them failed over, or the keys are elsewhere. The slots
+/// stay open meanwhile, because without a mark clients do not find the keys that have moved. For that, SETSLOT
+/// MIGRATING and IMPORTING simply replace an earlier mark.
+/// </summary>
+/// <param name="Server">The owner of the slots, or the master that imports them.</param>
+/// <param name="Slots">The slots.</param>
+/// <param name="Peer">The node that it must name.</param>
+/// <param name="IsOwner">Whether the server owns the slots, so that they move away from it.</param>
+public sealed record RedirectMove(ServerReference Server, SlotSet Slots, NodeReference Peer, bool IsOwner) : IRepair
+{
+    /// <summary>A SELECT and the shortest write in the replication stream. Fewer bytes are pings.</summary>
+    const int FirstWriteBytes = 43;
+
+    static readonly RedisCommand<RedisInfo> History = ServerCommands.Info("replication");
+
+    /// <summary>Those of the server's shard.</summary>
+    public required BrokenTransfers Broken { get; init; }
+
+    public IReadOnlyList<ServerReference> Servers => [Server];
+
+    public string Description => IsOwner
+        ? $"have {Server} migrate slots {Slots} to {Peer}"
+        : $"have {Server} import slots {Slots} from {Peer}";
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        RedisCommand[] commands =
+        [
+            .. IsOwner
+                ? Slots.Select(slot => ClusterCommands.SetSlotMigrating(slot, Peer.Id))
+                : Slots.Select(slot => ClusterCommands.SetSlotImporting(slot, Peer.Id)),
+        ];
+        return StepOutcome.Of(
+            IsOwner
+                ? await MarkOwnerAsync(commands, context, cancellationToken)
+                : await context.ExecuteAsync(Server, Precondition, commands, cancellationToken),
+            $"could not {Description}",
+            new StepOutcome(
+                StepResult.Done,
+                $"{Server} resumes an abandoned move of slots {Slots} {(IsOwner ? "to" : "from")} {Peer}"));
+    }
+
+    static bool IsUnwrittenSincePromotion(RedisInfo info) =>
+        info.Number("second_repl_offset") is > 0 and var next && info.MasterOffset + 1 - next < FirstWriteBytes;
+
+    async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> MarkOwnerAsync(
+        RedisCommand[] commands, StepContext context, CancellationToken cancellationToken)
+    {
+        // The slots in which clients may have created keys anew that had moved.
+        var exposed = SlotSet.Empty;
+        try
+        {
+            var answer = await context.ExecuteAsync(Server, Check, [.. commands, History], cancellationToken);
+            if (answer.Replies?.All(reply => !reply.IsError) == true
+                && IsUnwrittenSincePromotion(History.Read(answer.Replies[^1])))
+            {
+                exposed = SlotSet.Empty;
+            }
+
+            return answer;
+        }
+        finally
+        {
+            Broken.Forget(exposed);
+        }
+
+        string? Check(ClusterNodesTable nodes)
+        {
+            exposed = Slots.Except(SlotSet.Of([.. nodes.Myself?.Migrating.Select(open => open.Slot) ?? []]));
+            return Precondition(nodes);
+        }
+    }
+
+    string? Precondition(ClusterNodesTable nodes) =>
+        nodes.Myself is not { IsMaster: true } myself ? $"{Server} is no longer a master"
+        : (IsOwner ? !Slots.IsSubsetOf(myself.Slots) : Slots.Overlaps(myself.Slots))
+            ? $"the owner of some of the slots {Slots} has changed"
+        : null;
+}
