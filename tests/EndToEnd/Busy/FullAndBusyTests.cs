@@ -148,6 +148,26 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
 
     [Fact]
     [Trait("Needs", "Processors")]
+    public async Task Writes_wait_for_a_rewrite_that_a_small_volume_cannot_put_off()
+    {
+        var shard = await CreateAsync(Redis7, mebibytes: 512);
+        await shard.FillAsync(", auto-aof-rewrite-percentage: 0", "storage: {size: 1Gi}");
+        var master = await shard.AddressOfAsync(await shard.PodAsync("master"));
+        var before = await shard.AskMasterAsync();
+        (shard.Rate, shard.Pipeline) = (20_000, 1000);
+        await shard.Cluster.AskAsync(master, "CONFIG", "SET", "rdb-key-save-delay", "-2");
+
+        await shard.UnderWritesAsync("urgent rewrite", async () =>
+        {
+            await shard.Cluster.AskAsync(master, "BGREWRITEAOF");
+            await shard.Cluster.WaitForConditionAsync("WritesSlowed", "WritesStopped");
+            await EventuallyAsync("the file is rewritten", async () =>
+                (await shard.AskMasterAsync()).AofBaseSize > before.AofBaseSize ? null : "it is not");
+        });
+    }
+
+    [Fact]
+    [Trait("Needs", "Processors")]
     public async Task An_operator_that_dies_leaves_no_pause_and_the_pod_ends_its_fork_by_itself()
     {
         var ns = await CreateNamespaceAsync("busy", hasOperator: false);
