@@ -57,12 +57,15 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
         await shard.FillAsync("");
         shard.Rate = 10_000;
 
+        // With volumes, a smaller part of the limit is left for keys.
+        const string Limit = """ "resources": {"limits": {"memory": "704Mi"} } """;
         foreach (var kind in new[] { "zonal", "local" })
         {
             await shard.UnderWritesAsync($"{kind} volumes", async () =>
             {
                 var before = await shard.UidsAsync();
-                await shard.Cluster.ChangeAsync($$""" "storage": {"size": "2Gi", "storageClassName": "{{kind}}"} """);
+                await shard.Cluster.ChangeAsync(
+                    $$""" "storage": {"size": "3Gi", "storageClassName": "{{kind}}"}, {{Limit}} """);
                 await shard.WaitUntilReplacedAsync(before);
             });
 
