@@ -39,6 +39,9 @@ public sealed record Budget(BudgetKind Kind, ServerTrack Server, long Room, long
     /// <summary>Whether the next writes may kill the server.</summary>
     public bool IsExhausted { get; init; }
 
+    /// <summary>For a fork that cannot be given up: the work that its room probably still bears.</summary>
+    public double? WorkLeft { get; init; }
+
     /// <summary>The factor by which writes may speed up. Below 1, they have to slow down.</summary>
     /// <param name="failures">How many copies have failed in a row. Each makes the next one more frugal.</param>
     public double Leeway(int failures)

@@ -3,7 +3,7 @@ namespace Slotwise.Reconcilers.Forks;
 /// <summary>
 /// Decides about one server's forks for its append-only file or its dump, once slowed writes do not suffice. No command
 /// ends such a fork, so the guard asks the watch in start.sh. The server soon forks again, and succeeds when writes
-/// have calmed down. A fork that cannot be put off any longer must end, and writes stop for it.
+/// have calmed down. A fork that cannot be put off any longer must end, and gets <see cref="LongPauses"/>.
 /// </summary>
 public sealed class FileForks
 {
@@ -23,6 +23,11 @@ public sealed class FileForks
 
     /// <summary>False until the first rewrite after a full copy has ended, or while that is unknown.</summary>
     bool _hasAof;
+
+    /// <summary>The bytes of the server's volume; null if they are unknown.</summary>
+    public long? Volume { get; set; }
+
+    public bool PodEndsForks { get; set; }
 
     /// <summary>Whether a fork was given up, and none has written its file since.</summary>
     public bool IsBehind => _givenUp is not null;
@@ -50,19 +55,25 @@ public sealed class FileForks
         _written = written;
     }
 
-    /// <summary>Whether the server's running fork may be given up. The attempt then counts.</summary>
-    /// <param name="volume">The bytes of the server's volume; null if they are unknown.</param>
-    public bool TryPutOff(TimeSpan now, RedisInfo info, long? volume)
+    /// <summary>Whether the server's running fork may be given up.</summary>
+    public bool CanPutOff(TimeSpan now, RedisInfo info)
     {
         // The next attempt needs room for the keys, and for the writes beside it, which are fewer.
-        var lacksRoom = info.AofSize + (2 * info.KeyMemory) > volume * UsablePart;
-        var since = _givenUp?.First ?? now;
-        if (now - since >= PutOffFor || (info.IsRewritingAof && (lacksRoom || (info.IsMaster && !_hasAof))))
+        var lacksRoom = info.AofSize + (2 * info.KeyMemory) > Volume * UsablePart;
+        return PodEndsForks
+            && now - (_givenUp?.First ?? now) < PutOffFor
+            && !(info.IsRewritingAof && (lacksRoom || (info.IsMaster && !_hasAof)));
+    }
+
+    /// <summary>The same, and the attempt then counts.</summary>
+    public bool TryPutOff(TimeSpan now, RedisInfo info)
+    {
+        if (!CanPutOff(now, info))
         {
             return false;
         }
 
-        _givenUp = (since, now);
+        _givenUp = (_givenUp?.First ?? now, now);
         return true;
     }
 }

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
 using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Forks;
@@ -106,13 +107,7 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         var replies = await Node.ExecuteAsync(commands, AnswerWithin, CancellationToken.None);
         if (replies.Any(reply => reply.ErrorCode == "NOPERM"))
         {
-            // The user of release 1 cannot change itself, but can read the file again.
-            var allow = ServerCommands.AclSetUser(Credentials.OperatorUser, Credentials.GuardRules.Split(' '));
-            if ((await Node.ExecuteAsync([allow], AnswerWithin, CancellationToken.None))[0].IsError)
-            {
-                await Node.ExecuteAsync(ServerCommands.AclLoad, AnswerWithin, CancellationToken.None);
-            }
-
+            await GuardRights.GrantAsync(async command => await Node.ExecuteAsync([command], AnswerWithin, default));
             replies = await Node.ExecuteAsync(commands, AnswerWithin, CancellationToken.None);
         }
 

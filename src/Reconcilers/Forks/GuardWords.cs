@@ -34,8 +34,8 @@ static class GuardWords
     public static SlowedShard OfStopped(int shard, ServerTrack server) => new(
         shard,
         SlowCause.Stopped,
-        $"writes to shard {shard} were stopped for a fork of {server.Pod} that could not be given up, as even slowed "
-        + $"writes would have exhausted its memory: {Remedy(server)}");
+        $"writes to shard {shard} waited longer than 0.5 s for a fork of {server.Pod} that could not be given up, "
+        + $"as shorter pauses would have exhausted its memory: {Remedy(server)}");
 
     public static SlowedShard OfDelayed(int shard, ServerTrack master, TimeSpan delay) => new(
         shard,

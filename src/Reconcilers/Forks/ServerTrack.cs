@@ -31,6 +31,15 @@ public sealed class ServerTrack(string pod)
 
     public FileForks Files { get; } = new();
 
+    /// <summary>Whether its fork sends the keys to another process, so that a command can end the fork.</summary>
+    public bool IsSendingKeys =>
+        Info.IsForkingForSlots || (Info.IsSaving && Info.Replicas.Any(reader => reader.State != "online"));
+
+    /// <summary>A new replica forks while it catches up, so the estimate is at its worst.</summary>
+    public bool IsUnmeasuredReplica => Info.IsReplica && MeasuredCost is null;
+
+    public bool MustFinishFork => !IsSendingKeys && !IsUnmeasuredReplica && !Files.CanPutOff(AnsweredAt!.Value, Info);
+
     /// <summary>Its last answer.</summary>
     public RedisInfo Info { get; private set; } = RedisInfo.Parse("");
 

@@ -152,12 +152,13 @@ sealed class ShardGuard(
         var gone = _servers.Keys.Except(shard.Servers.Select(one => one.Server.PodUid)).ToList();
         gone.ForEach(uid => _servers.Remove(uid));
         _master = _master is not null && _servers.ContainsValue(_master) ? _master : null;
-        foreach (var (server, limit, _, _) in shard.Servers)
+        foreach (var (server, limit, volume, endsForks) in shard.Servers)
         {
             var watched = _servers.GetValueOrDefault(server.PodUid) ?? new Watched(server.Pod);
             _servers[server.PodUid] = watched;
             watched.Commands = new GuardCommands(redis, server, shard.Login);
             (watched.Track.Limit, watched.Track.AppendsOnly) = (limit, shard.AppendsOnly);
+            (watched.Track.Files.Volume, watched.Track.Files.PodEndsForks) = (volume, endsForks);
         }
     }
 
@@ -201,7 +202,8 @@ sealed class ShardGuard(
     async Task ActAsync(GuardedShard shard, Watched master)
     {
         var exhausted = _pace.Budgets.Where(budget => budget.IsExhausted).Select(budget => budget.Server);
-        ServerTrack? holding = null;
+        var holding = _pace.LongPauses.HeldFor;
+        _exhaustedAt = holding is null ? _exhaustedAt : Now;
         foreach (var server in exhausted)
         {
             _exhaustedAt = Now;
@@ -227,7 +229,7 @@ sealed class ShardGuard(
     /// <summary>False if writes must stop, as the fork goes on.</summary>
     async Task<bool> TryGiveUpAsync(GuardedShard shard, ServerTrack forking)
     {
-        var (uid, server) = _servers.First(one => one.Value.Track == forking);
+        var server = _servers.Values.First(one => one.Track == forking);
         var (info, commands) = (forking.Info, server.Commands);
         var fork = info.Number("total_forks");
         if (server.GivenUp is var (given, endsBy) && given == fork)
@@ -235,7 +237,7 @@ sealed class ShardGuard(
             return forking.AnsweredAt < endsBy;
         }
 
-        if (info.IsForkingForSlots || (info.IsSaving && info.Replicas.Any(reader => reader.State != "online")))
+        if (forking.IsSendingKeys)
         {
             // The delay comes first, as a replica asks again at once.
             _pace.Copies.NoteGivenUp(Now, isOfMaster: info.IsMaster);
@@ -243,13 +245,12 @@ sealed class ShardGuard(
             await (info.IsForkingForSlots ? commands.CancelMoveAsync() : commands.DropCopiesAsync(info));
             server.GivenUp = (fork, Now + ForkEndsWithin);
         }
-        else if (forking is { Info.IsReplica: true, MeasuredCost: null })
+        else if (forking.IsUnmeasuredReplica)
         {
-            // A new replica forks while it catches up, so the estimate is at its worst. The master is not in danger.
+            // The master is not in danger.
             return true;
         }
-        else if (shard.Servers.First(one => one.Server.PodUid == uid) is { EndsForks: true } pod
-            && forking.Files.TryPutOff(Now, info, pod.Volume))
+        else if (forking.Files.TryPutOff(Now, info))
         {
             // A replica that waits for its disk must not delay the next pause.
             _ = commands.EndForkAsync(fork);

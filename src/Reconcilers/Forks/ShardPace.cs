@@ -58,6 +58,8 @@ public sealed class ShardPace
 
     public CopyAttempts Copies { get; } = new();
 
+    public LongPauses LongPauses { get; } = new();
+
     /// <summary>What writes use up right now, the tightest first.</summary>
     public IReadOnlyList<Budget> Budgets { get; private set; } = [];
 
@@ -86,9 +88,11 @@ public sealed class ShardPace
                 .OfType<Budget>()
                 .OrderBy(budget => budget.Leeway(Copies.Failures)),
         ];
-        Share = Budgets is [var tightest, ..]
-            ? Math.Clamp(Share * Math.Min(tightest.Leeway(Copies.Failures), MostSpeedUp), LeastShare, 1)
-            : 1;
+        var wasHeld = LongPauses.HeldFor is not null;
+        LongPauses.Advance(master, Share <= LeastShare ? Budgets : []);
+        Share = Budgets is not [var tightest, ..] ? 1
+            : wasHeld || LongPauses.HeldFor is not null ? LeastShare
+            : Math.Clamp(Share * Math.Min(tightest.Leeway(Copies.Failures), MostSpeedUp), LeastShare, 1);
         var isAlert = awaitsReplica || servers.Exists(server => server.Info.HasFork);
         LookAgain = FindLookAgain(master, bufferLimit, cost, isAlert);
     }
@@ -125,12 +129,16 @@ public sealed class ShardPace
         // The writes that wait for the present pause will get through all at once.
         var likelyCost = server.MeasuredCost ?? Math.Min(cost, UsualCost);
         var waiting = Share <= LeastShare ? RateOf(master, likelyCost) * Cycle.TotalSeconds : 0;
-        var likely = growth + server.EstimateCopied(likelyCost) + waiting;
+        var likely = growth + server.EstimateCopied(likelyCost);
         var spent = growth + server.EstimateCopied(cost);
+
+        // A fork beside no writes endangers nothing, however small its room is.
+        var isBusy = server.ForkWork >= 1 << 20;
+        var isUrgent = isBusy && server.MustFinishFork && (server.MeasuredCost is not null || likely > room / 3);
         return new(BudgetKind.Fork, server, room, spent, RateOf(master, cost), TimeLeft(server))
         {
-            // A fork beside no writes endangers nothing, however small its room is.
-            IsExhausted = likely >= room && server.ForkWork >= 1 << 20,
+            IsExhausted = isBusy && likely + waiting >= room,
+            WorkLeft = isUrgent ? (room - likely) / Math.Max(LeastCost, likelyCost) : null,
         };
     }
 

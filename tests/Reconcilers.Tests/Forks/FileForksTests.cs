@@ -5,7 +5,7 @@ namespace Slotwise.Reconcilers.Tests.Forks;
 
 public sealed class FileForksTests
 {
-    readonly FileForks _forks = new();
+    readonly FileForks _forks = new() { Volume = 1000, PodEndsForks = true };
 
     [Theory]
     [InlineData(500, true)]
@@ -52,6 +52,6 @@ public sealed class FileForksTests
         var forking = RedisInfo.Parse($"{idle}\naof_rewrite_in_progress:1");
         _forks.Follow(TimeSpan.FromSeconds(second), RedisInfo.Parse(idle));
         _forks.Follow(TimeSpan.FromSeconds(second + 1), forking);
-        return _forks.TryPutOff(TimeSpan.FromSeconds(second + 1), forking, volume: 1000);
+        return _forks.TryPutOff(TimeSpan.FromSeconds(second + 1), forking);
     }
 }

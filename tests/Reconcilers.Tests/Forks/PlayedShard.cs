@@ -13,6 +13,8 @@ sealed class PlayedShard(long limit, long resident)
     readonly ServerTrack _master = new("master") { Limit = limit };
     readonly ServerTrack _replica = new("replica") { Limit = limit };
     TimeSpan _now;
+    TimeSpan _writtenAt;
+    bool _isDump;
     double _writes;
     double _applied;
     double? _stalledAt;
@@ -50,7 +52,11 @@ sealed class PlayedShard(long limit, long resident)
 
     public double LeastShare { get; private set; } = 1;
 
+    public double LongestWait { get; private set; }
+
     public bool WasExhausted { get; private set; }
+
+    string ReplicaState => _isDump || (_fork is null && !IsReplicaWaiting) ? "online" : "wait_bgsave";
 
     double Copied => _fork is { } fork ? Math.Min(resident, (_writes - fork.Writes) * BytesPerWrite) : 0;
 
@@ -66,6 +72,13 @@ sealed class PlayedShard(long limit, long resident)
         }
 
         _fork = null;
+    }
+
+    /// <summary>The same for a file, in a pod that cannot end the fork.</summary>
+    public void Dump(double seconds)
+    {
+        _isDump = true;
+        Copy(seconds);
     }
 
     /// <summary>The disk syncs for 2 s, and the master writes no file meanwhile.</summary>
@@ -88,7 +101,13 @@ sealed class PlayedShard(long limit, long resident)
     {
         var time = Pace.Share < 1 ? ShardPace.Cycle : new[] { Pace.LookAgain, TimeSpan.FromSeconds(1) }.Min()!.Value;
         _now += time;
-        _writes += Math.Max(Rate * time.TotalSeconds * Pace.Share, Pace.Share < 1 && Rate > 0 ? Waiting : 0);
+        LongestWait = Math.Max(LongestWait, Pace.Share < 1 ? (_now - _writtenAt).TotalSeconds : 0);
+        if (Pace.LongPauses.HeldFor is null)
+        {
+            _writtenAt = _now;
+            _writes += Math.Max(Rate * time.TotalSeconds * Pace.Share, Pace.Share < 1 && Rate > 0 ? Waiting : 0);
+        }
+
         _applied = _fork is not null ? _applied : Math.Min(_writes, _applied + (ReplicaRate * time.TotalSeconds));
         _report = _now - _report.At >= TimeSpan.FromSeconds(4) ? (_now, Copied) : _report;
         Peak = Math.Max(Peak, resident + Copied + AofBuffer);
@@ -110,7 +129,7 @@ sealed class PlayedShard(long limit, long resident)
         master_repl_offset:{(long)(_writes * ValueBytes)}
         mem_clients_slaves:{(long)((_writes - _applied) * ValueBytes)}
         connected_slaves:1
-        slave0:ip=10.0.0.2,port=6379,state={(_fork is null && !IsReplicaWaiting ? "online" : "wait_bgsave")},offset=0,lag=0
+        slave0:ip=10.0.0.2,port=6379,state={ReplicaState},offset=0,lag=0
         rdb_bgsave_in_progress:{(_fork is null ? 0 : 1)}
         rdb_current_bgsave_time_sec:{(long?)(_now - _fork?.At)?.TotalSeconds ?? -1}
         current_cow_size:{(long)_report.Copied}

@@ -82,6 +82,23 @@ public sealed class ShardPaceTests
         Assert.InRange(shard.Peak, 0, 512 * Mega);
     }
 
+    [Theory]
+    [InlineData(100, 20, 0.5)]
+    [InlineData(1000, 3, 0.5)]
+    [InlineData(2000, 20, 3)]
+    public void A_fork_that_has_to_end_gets_pauses_that_are_as_short_as_its_room_allows(
+        int waiting, int seconds, double longestWait)
+    {
+        var shard = new PlayedShard(512 * Mega, 320 * Mega) { Rate = 20_000, Waiting = waiting };
+        shard.Run(3);
+
+        shard.Dump(seconds);
+
+        Assert.False(shard.WasExhausted);
+        Assert.InRange(shard.Peak, 0, new ForkMemory(0, 512 * Mega).Ceiling);
+        Assert.InRange(shard.LongestWait, 0.1, longestWait);
+    }
+
     [Fact]
     public void Writes_wait_for_a_slow_replica_before_its_buffer_overflows()
     {
