@@ -242,7 +242,7 @@ choose() {
             passes=yes rejected="$rejected, $ip does not know the slots of this server yet" && continue
         }
         may_be_elected "$said" || { rejected="$rejected, $ip stood in an election a short time ago" && continue; }
-        [ "$has" -le "$most" ] || { candidate=$id candidate_ip=$ip most=$has; }
+        [ "$has" -le "$most" ] || { candidate=$id candidate_ip=$ip candidate_said=$said most=$has; }
     done <<EOF
 $me
 EOF
@@ -293,11 +293,12 @@ can_hand_over() {
     ! too_soon || {
         doubt="not now, masters do not vote about it again so soon: this server just gave its slots away" && return 1
     }
-    # A replica knows nothing of open slots, and clients would miss the keys that have moved already. The operator
+    # A replica of Redis knows nothing of open slots, and clients would miss the keys that have moved. The operator
     # finishes these slots and opens no others here. If slots that leave stay open, the server ends without a handover:
     # only then can the operator hold the replica's writes until it has the marks (SuccessorGuard.cs).
-    case $my_line in
-        *'->-'*)
+    case $candidate_said in *" [${my_line#* \[}"*) marks=copied ;; *) marks=missing ;; esac
+    case $marks:$my_line in
+        missing:*'->-'*)
             [ $(($(elapsed) + moment)) -ge "$patience" ] || copied_at=$(elapsed)
             doubt="slots are being moved" && return 1
             ;;

@@ -145,7 +145,7 @@ public static class OpenSlots
         }
 
         var migrating = marks.Find(mark => mark.IsMigrating && mark.Master == owner);
-        var target = others.FirstOrDefault() ?? FindAgreedTarget(migrating, marks);
+        var target = others.FirstOrDefault() ?? FindAgreedTarget(migrating, marks) ?? FindHiding(view, migrating);
 
         // Only the owner's mark leads clients to keys that a silent node may hold. Without it they would take these
         // keys for missing and write new ones.
@@ -204,6 +204,14 @@ public static class OpenSlots
     /// <summary>The node to which the owner migrates the slot, if that node imports it.</summary>
     static Member? FindAgreedTarget(Mark? migrating, List<Mark> marks) =>
         marks.Find(mark => !mark.IsMigrating && mark.Master.Id == migrating?.Peer)?.Master;
+
+    /// <summary>The owner's target or its successor, if it counts no keys of the slot until it has a mark.</summary>
+    static Member? FindHiding(ClusterView view, Mark? migrating) =>
+        migrating is { Peer: var peer } && (view.Find(peer)?.Pod.Name ?? GoneNodes.PodOf(view, peer)) is { } pod
+            ? view.Masters.FirstOrDefault(master => master.Server is { HidesForeignKeys: true, HoldsKeys: true }
+                && master != migrating.Master
+                && ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod))
+            : null;
 
     /// <summary>
     /// Whether a node that does not answer as a master may hold keys. Not if another server of its shard was elected in

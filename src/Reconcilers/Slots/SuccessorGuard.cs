@@ -15,6 +15,8 @@ sealed class SuccessorGuard
 
     static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(250);
 
+    static readonly TimeSpan MarksWithin = TimeSpan.FromSeconds(3);
+
     /// <summary>A pause also holds back what the master sends, so the replica must hear nothing from it.</summary>
     static readonly TimeSpan LeastSilence = TimeSpan.FromSeconds(2);
 
@@ -26,6 +28,7 @@ sealed class SuccessorGuard
     /// <summary>What the server needs as a master; empty while it is not held.</summary>
     volatile RedirectMove[] _marks = [];
     volatile bool _isStopped;
+    Task _refresh = Task.CompletedTask;
 
     public SuccessorGuard(Successor successor)
     {
@@ -49,11 +52,17 @@ sealed class SuccessorGuard
         {
             if (_marks is [] && await SendIfUnmarkedAsync(ServerCommands.Ping))
             {
-                _marks = [.. (await Task.WhenAll(Successor.Targets.Select(FindMarksAsync))).OfType<RedirectMove>()];
+                await FindMarksAsync();
+            }
+            else if (_marks is not [] && _refresh.IsCompleted)
+            {
+                // A master that has only lost its replica opens other slots. A silent target must not delay the pause.
+                _refresh = FindMarksAsync();
             }
 
             if (_marks is not [] && !await SendIfUnmarkedAsync(Pause))
             {
+                await _refresh;
                 _marks = [];
             }
         }
@@ -79,7 +88,6 @@ sealed class SuccessorGuard
         }
     }
 
-    /// <summary>Tries once. What is left goes to <see cref="OpenSlots"/>.</summary>
     async Task MarkIfPromotedAsync(RedirectMove[] marks)
     {
         try
@@ -88,20 +96,53 @@ sealed class SuccessorGuard
                 && (await Context.ReadNodesAsync(Successor.Server, default)).Myself is { IsMaster: true } myself)
             {
                 Stop();
-                foreach (var mark in marks)
-                {
-                    await (mark with { Slots = mark.Slots.Intersect(myself.Slots) }).ExecuteAsync(Context, default);
-                }
+                var owned = marks.Select(mark => mark with { Slots = mark.Slots.Intersect(myself.Slots) });
+                await Task.WhenAll(owned.Select(MarkAsync));
             }
         }
         catch (RedisException)
         {
-            _marks = [];
+            // The next tick asks again.
         }
     }
 
-    async Task<bool> SendIfUnmarkedAsync(RedisCommand command) =>
-        (await Context.ExecuteAsync(Successor.Server, [Info], WhyNotHold, [command], default)).Replies is not null;
+    /// <summary>A server refuses the mark until it has heard of the target's promotion.</summary>
+    async Task MarkAsync(RedirectMove mark)
+    {
+        for (var began = Context.Time.GetTimestamp(); Context.Time.GetElapsedTime(began) < MarksWithin;)
+        {
+            try
+            {
+                if ((await mark.ExecuteAsync(Context, default)).Result != StepResult.Failed)
+                {
+                    return;
+                }
+
+                await Context.ExecuteAsync(Successor.Server, _ => null, [Pause], default);
+            }
+            catch (RedisException)
+            {
+                // What is left after the last try goes to OpenSlots.
+            }
+
+            await Task.Delay(LooksEvery, Context.Time);
+        }
+    }
+
+    async Task<bool> SendIfUnmarkedAsync(RedisCommand command)
+    {
+        var replies = await SendAsync(command);
+        if (replies is [{ ErrorCode: "NOPERM" }])
+        {
+            await GuardRights.GrantAsync(SendAsync);
+            replies = await SendAsync(command);
+        }
+
+        return replies is not null;
+
+        async Task<IReadOnlyList<RespValue>?> SendAsync(RedisCommand one) =>
+            (await Context.ExecuteAsync(Successor.Server, [Info], WhyNotHold, [one], default)).Replies;
+    }
 
     string? WhyNotHold(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers)
     {
@@ -116,31 +157,22 @@ sealed class SuccessorGuard
             : null;
     }
 
-    /// <summary>Null if the target has no keys of the master's open slots, or does not say.</summary>
-    async Task<RedirectMove?> FindMarksAsync(NodeReference target)
+    async Task FindMarksAsync()
     {
-        try
-        {
-            var open = (await Context.ReadNodesAsync(target.Server, default)).Myself?.Importing ?? [];
-            var slots = SlotSet.Of([.. open.Where(one => one.Peer == Successor.Source).Select(one => one.Slot)]);
-            RedisCommand[] commands = [.. slots.Select(ClusterCommands.CountKeysInSlot)];
-            return !slots.IsEmpty
-                && await Context.ExecuteAsync(target.Server, _ => null, commands, default) is ({ } counts, _)
-                && SlotCounts.WithKeys(slots, counts) is { IsEmpty: false } moved
-                    ? new RedirectMove(Successor.Server, moved, target, IsOwner: true) { Broken = Successor.Broken }
-                    : null;
-        }
-        catch (RedisException)
-        {
-            return null;
-        }
+        var (server, _, moves, broken, context) = Successor;
+        var marks = await Task.WhenAll(moves.Select(async move =>
+            new RedirectMove(server, await move.FindBegunAsync(broken, context), move.Target, IsOwner: true)
+            {
+                Broken = broken,
+            }));
+        _marks = Array.FindAll(marks, mark => !mark.Slots.IsEmpty);
     }
 }
 
-/// <summary>A replica of the master <paramref name="Source"/>, whose slots move to the targets.</summary>
+/// <summary>A replica of the master <paramref name="Source"/>, whose slots are leaving.</summary>
 sealed record Successor(
     ServerReference Server,
     NodeId Source,
-    IReadOnlyList<NodeReference> Targets,
+    IReadOnlyList<OpenMove> Moves,
     BrokenTransfers Broken,
     StepContext Context);

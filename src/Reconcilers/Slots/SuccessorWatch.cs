@@ -10,59 +10,60 @@ namespace Slotwise.Reconcilers.Slots;
 public sealed class SuccessorWatch
 {
     readonly Lock _lock = new();
-    readonly SortedDictionary<NamespacedName, List<SuccessorGuard>> _guards = [];
+    readonly SortedDictionary<NamespacedName, Watched> _clusters = [];
 
     /// <summary>Ends once the replicas of lost masters are held, so that the pass may promote them.</summary>
     public async Task FollowAsync(ClusterView view, IEnumerable<IStep> steps, StepContext context)
     {
-        var running = Replace(view.Observation.Key, []);
-        List<SuccessorGuard> guards = [];
-        foreach (var successor in FindSuccessors(view, steps, context))
+        var (earlier, running) = Replace(view.Observation.Key, Watched.Nothing);
+        var moves = OpenMove.Find(view, steps, earlier);
+
+        // A replica that has missed one question may still be elected.
+        var guards = running.FindAll(guard => !guard.Loop.IsCompleted
+            && view.Unreachable.Contains(guard.Successor.Server.Pod)
+            && moves.Exists(move => move.Source == guard.Successor.Source));
+        List<Task> looks = [];
+        foreach (var successor in FindSuccessors(view, moves, context))
         {
             var guard = running.Find(one => one.Successor.Server == successor.Server && !one.Loop.IsCompleted)
                 ?? new SuccessorGuard(successor);
             guard.Successor = successor;
             guards.Add(guard);
+            looks.Add(view.Find(successor.Source) is null ? guard.LookAsync() : Task.CompletedTask);
         }
 
-        Replace(view.Observation.Key, guards);
+        Replace(view.Observation.Key, new(moves, guards));
         running.Except(guards).ToList().ForEach(guard => guard.Stop());
-        await Task.WhenAll(
-            guards.Where(guard => view.Find(guard.Successor.Source) is null).Select(guard => guard.LookAsync()));
 
         // A loop that has failed fails this pass.
-        await Task.WhenAll(running.Select(guard => guard.Loop).Where(loop => loop.IsFaulted));
+        await Task.WhenAll(looks.Concat(running.Select(guard => guard.Loop).Where(loop => loop.IsFaulted)));
     }
 
-    public void Forget(NamespacedName key) => Replace(key, []).ForEach(guard => guard.Stop());
+    public void Forget(NamespacedName key) => Replace(key, Watched.Nothing).Guards.ForEach(guard => guard.Stop());
 
-    static IEnumerable<Successor> FindSuccessors(ClusterView view, IEnumerable<IStep> steps, StepContext context)
-    {
-        var open = from target in view.Masters
-                   where !view.Spec.Paused
-                   from source in target.Server.Myself.Importing.Select(slot => slot.Peer).Distinct()
-                   select (Source: source, Target: target.Node);
-        var planned = steps.OfType<MoveSlots>().Select(move => (Source: move.Source.Id, move.Target));
-        return from move in open.Concat(planned).DistinctBy(move => (move.Source, move.Target.Id))
-               group move.Target by move.Source into targets
-               from replica in view.Members
-               where replica.Server.Myself.MasterId == targets.Key
-               let broken = OpenSlots.BrokenOf(view, replica)
-               select new Successor(replica.Reference, targets.Key, [.. targets], broken, context);
-    }
+    static IEnumerable<Successor> FindSuccessors(ClusterView view, List<OpenMove> moves, StepContext context) =>
+        from leaving in moves.GroupBy(move => move.Source)
+        from replica in view.Members
+        where replica.Server.Myself.MasterId == leaving.Key
+        select new Successor(replica.Reference, leaving.Key, [.. leaving], OpenSlots.BrokenOf(view, replica), context);
 
-    /// <returns>The guards that the cluster had.</returns>
-    List<SuccessorGuard> Replace(NamespacedName key, List<SuccessorGuard> guards)
+    /// <returns>What the cluster had.</returns>
+    Watched Replace(NamespacedName key, Watched watched)
     {
         lock (_lock)
         {
-            _guards.Remove(key, out var before);
-            if (guards.Count > 0)
+            _clusters.Remove(key, out var before);
+            if (watched.Moves.Count > 0)
             {
-                _guards[key] = guards;
+                _clusters[key] = watched;
             }
 
-            return before ?? [];
+            return before ?? Watched.Nothing;
         }
+    }
+
+    sealed record Watched(List<OpenMove> Moves, List<SuccessorGuard> Guards)
+    {
+        public static readonly Watched Nothing = new([], []);
     }
 }

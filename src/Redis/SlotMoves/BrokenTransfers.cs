@@ -11,17 +11,19 @@ namespace Slotwise.Redis.SlotMoves;
 public sealed class BrokenTransfers
 {
     readonly Lock _lock = new();
-    SlotSet _opened = SlotSet.Empty;
     SlotSet _broken = SlotSet.Empty;
     string? _history;
     long _offset;
+
+    /// <summary>The slots that this process has opened, and has not closed yet.</summary>
+    public SlotSet Opened { get; private set; } = SlotSet.Empty;
 
     /// <summary>For slots that are closed, or whose owner may have taken writes without its mark.</summary>
     public void Forget(SlotSet slots)
     {
         lock (_lock)
         {
-            (_opened, _broken) = (_opened.Except(slots), _broken.Except(slots));
+            (Opened, _broken) = (Opened.Except(slots), _broken.Except(slots));
         }
     }
 
@@ -32,7 +34,7 @@ public sealed class BrokenTransfers
     {
         lock (_lock)
         {
-            _opened = _opened.Union(slots);
+            Opened = Opened.Union(slots);
         }
     }
 
@@ -40,7 +42,7 @@ public sealed class BrokenTransfers
     {
         lock (_lock)
         {
-            _broken = _broken.Union(slots.Intersect(_opened));
+            _broken = _broken.Union(slots.Intersect(Opened));
         }
     }
 

@@ -132,7 +132,8 @@ sealed record SlotMoveView(RedisEndpoint Endpoint, ClusterNodesTable Nodes, Clus
 
     static async Task<SlotMoveView> AskAsync(IRedisSession session, CancellationToken cancellationToken)
     {
-        var replies = await session.ExecuteAsync([ClusterCommands.Nodes, ClusterCommands.Info, Info], AnswerWithin, cancellationToken);
-        return new SlotMoveView(session.Endpoint, ClusterCommands.Nodes.Read(replies[0]), ClusterCommands.Info.Read(replies[1]), Info.Read(replies[2]));
+        var (nodes, cluster) = (ClusterCommands.Nodes, ClusterCommands.Info);
+        var replies = await session.ExecuteAsync([nodes, cluster, Info], AnswerWithin, cancellationToken);
+        return new(session.Endpoint, nodes.Read(replies[0]), cluster.Read(replies[1]), Info.Read(replies[2]));
     }
 }

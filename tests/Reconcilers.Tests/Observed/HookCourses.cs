@@ -46,6 +46,15 @@ static class HookCourses
             Master,
             [new(Healthy().Server(Master, master => master.Migrating = [(0, "orders-1-0")]))],
             "64.8 stands aside, 64.8 ends"),
+        ["slots that leave stay open, and the replica has their marks"] = new(
+            Master,
+            [
+                new(Healthy()
+                    .Server(Master, master => master.Migrating = [(0, "orders-1-0")])
+                    .Server("orders-0-1", replica => replica.Migrating = [(0, "orders-1-0")])),
+                new(TakenOver()) { After = Asks },
+            ],
+            "9.8 stands aside, 9.8 asks orders-0-1, 10.8 ends"),
         ["slots that come to a master stay open"] = new(
             Master,
             [

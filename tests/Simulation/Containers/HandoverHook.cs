@@ -42,6 +42,7 @@ sealed class HandoverHook(
     int _nextQuestion = 3;
     bool _passes;
     bool _hasWaited;
+    bool _candidateHasMarks;
     bool _mayBeFenced;
     string _doubt = "";
 
@@ -277,10 +278,11 @@ sealed class HandoverHook(
 
         _passes = true;
         var isTooSoon = tenure.StoodDownAt is { } at && SecondsSince(at) <= HandoverLimits.VoterMemory * _nodeTimeout;
-        var (isSource, isTarget) = (_me.Myself is { Migrating.Count: > 0 }, _me.Myself is { Importing.Count: > 0 });
-        _copiedAt = isSource && !isTooSoon && Elapsed + Moment < Patience ? Elapsed : _copiedAt;
+        var hasOpenSlots = _me.Myself is { Migrating.Count: > 0 } or { Importing.Count: > 0 };
+        var hidesKeys = _me.Myself.Migrating.Count > 0 && !_candidateHasMarks;
+        _copiedAt = hidesKeys && !isTooSoon && Elapsed + Moment < Patience ? Elapsed : _copiedAt;
         _doubt = isTooSoon ? "not now, masters do not vote about it again so soon"
-            : isSource || (isTarget && Elapsed - _copiedAt < Moment) ? "slots are being moved"
+            : hidesKeys || (hasOpenSlots && Elapsed - _copiedAt < Moment) ? "slots are being moved"
             : await VotersKnowAsync(candidate) ? ""
             : $"too few masters know {candidate.Ip} as a replica of this server";
         return _doubt.Length == 0 && await CanRelyOnAsync(candidate) ? candidate : null;
@@ -369,6 +371,7 @@ sealed class HandoverHook(
             else if (MayBeElected(cluster) && said.ReplicaOffset > most)
             {
                 (best, most) = (node, said.ReplicaOffset);
+                _candidateHasMarks = known.Myself?.Migrating.SequenceEqual(_me.Myself.Migrating) == true;
             }
         }
 

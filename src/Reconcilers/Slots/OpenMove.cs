@@ -1,0 +1,73 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Redis.SlotMoves;
+
+namespace Slotwise.Reconcilers.Slots;
+
+/// <summary>
+/// Slots that may be open between two masters. Only these two know of the slots, and one node or zone can take both. So
+/// each pass hands its moves to the next.
+/// </summary>
+/// <param name="Open">The slots that the target was last seen to import.</param>
+/// <param name="Planned">The slots that a step may have opened since.</param>
+sealed record OpenMove(NodeId Source, NodeReference Target, int TargetShard, SlotSet Open, SlotSet Planned)
+{
+    /// <summary>Whether the master with the marks is lost. Its successor becomes the target.</summary>
+    public bool IsTargetLost { get; init; }
+
+    public static List<OpenMove> Find(ClusterView view, IEnumerable<IStep> steps, IEnumerable<OpenMove> earlier)
+    {
+        var planned = steps.OfType<MoveSlots>().ToList();
+        var present =
+            from target in view.Masters
+            let marks = target.Server.Myself.Importing
+            let moves = planned.FindAll(move => move.Target.Id == target.Id)
+            from source in marks.Select(mark => mark.Peer).Union(moves.Select(move => move.Source.Id))
+            select new OpenMove(
+                source,
+                target.Node,
+                target.Shard,
+                ImportedFrom(source, marks),
+                SlotSet.UnionOf(moves.Where(move => move.Source.Id == source).Select(move => move.Slots)));
+        var remembered =
+            from move in earlier
+            where move.IsTargetLost || view.Find(move.Target.Id) is not { Server.IsMaster: true }
+            where move.MayBeOpen(view)
+            select move with { IsTargetLost = true, Target = view.MasterOf(move.TargetShard)?.Node ?? move.Target };
+        return view.Spec.Paused ? [] : [.. present.Concat(remembered).DistinctBy(one => (one.Source, one.Target.Id))];
+    }
+
+    /// <summary>The slots of which keys have left. Without the target's answer, all that may be open.</summary>
+    public async Task<SlotSet> FindBegunAsync(BrokenTransfers transfers, StepContext context) =>
+        (IsTargetLost ? null : await AskTargetAsync(context)) ?? Open.Union(Planned.Intersect(transfers.Opened));
+
+    static SlotSet ImportedFrom(NodeId source, IEnumerable<OpenSlot> marks) =>
+        SlotSet.Of([.. marks.Where(mark => mark.Peer == source).Select(mark => mark.Slot)]);
+
+    bool MayBeOpen(ClusterView view) => view.Find(Source) is { } source
+        ? source.Server.IsMaster && source.Server.MarkedSlots.Overlaps(Open.Union(Planned))
+        : view.Members is [] || view.Members.Any(one => one.Server.Nodes.Find(Source) is { Slots.IsEmpty: false });
+
+    async Task<SlotSet?> AskTargetAsync(StepContext context)
+    {
+        try
+        {
+            var nodes = await context.ReadNodesAsync(Target.Server, default);
+            if (nodes.Myself is not { IsMaster: true } myself || myself.Id != Target.Id)
+            {
+                return null;
+            }
+
+            var slots = ImportedFrom(Source, myself.Importing);
+            RedisCommand[] commands = [.. slots.Select(ClusterCommands.CountKeysInSlot)];
+            return slots.IsEmpty ? slots
+                : await context.ExecuteAsync(Target.Server, _ => null, commands, default) is ({ } counts, _)
+                    ? SlotCounts.WithKeys(slots, counts)
+                : null;
+        }
+        catch (RedisException)
+        {
+            return null;
+        }
+    }
+}
