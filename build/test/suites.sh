@@ -3,7 +3,7 @@
 
 # Folders of tests/EndToEnd that make test-all runs as suites of their own, the longest first.
 areas='Mistakes Manual Capacity Availability Following Backups Monitoring Exposure Healing Networks Access Scaling'
-areas+=' Images Busy Clouds'
+areas+=' Images Busy Clouds Slow'
 
 # usage: tests PROJECT SECONDS [OPTION...]: a suite of xunit. The bound ends one that hangs.
 tests() { project=$1 bound=$2 command=(-preEnumerateTheories "${@:3}"); }

@@ -7,7 +7,7 @@ namespace Slotwise.EndToEnd;
 /// <summary>The commands in a network that has nothing but the API server.</summary>
 public sealed class LaptopTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
-    const string OnlyTheApiServer = """ip route flush dev eth0 && ip route add "$0" dev eth0 && exec "$@" """;
+    public const string OnlyTheApiServer = """ip route flush dev eth0 && ip route add "$0" dev eth0 && exec "$@" """;
 
     [Theory]
     [InlineData(false, "PodAddresses")]

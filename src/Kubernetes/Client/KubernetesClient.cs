@@ -211,10 +211,16 @@ public sealed class KubernetesClient(
 
     /// <summary>Starts a command in a container, as <c>kubectl exec</c> does.</summary>
     public Task<System.Net.WebSockets.WebSocket> OpenExecAsync(
-        NamespacedName pod, string container, string[] command, bool hasInput, CancellationToken cancellationToken)
+        NamespacedName pod,
+        string container,
+        string[] command,
+        bool hasInput,
+        bool hasTerminal,
+        CancellationToken cancellationToken)
     {
         var words = string.Concat(command.Select(word => $"&command={Uri.EscapeDataString(word)}"));
-        var query = $"container={container}&stdout=true&stderr=true{(hasInput ? "&stdin=true" : "")}{words}";
+        var errors = hasTerminal ? "tty" : "stderr";
+        var query = $"container={container}&stdout=true&{errors}=true{(hasInput ? "&stdin=true" : "")}{words}";
         var path = RequestUri.Object<V1Pod>(pod.Namespace, pod.Name, "exec");
         return _transport.OpenWebSocketAsync($"{path}?{query}", ForwardedStream.Protocol, cancellationToken);
     }

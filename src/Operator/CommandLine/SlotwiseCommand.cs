@@ -1,16 +1,19 @@
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Tools.Backups;
 using Slotwise.Tools.Check;
+using Slotwise.Tools.Cli;
 using Slotwise.Tools.CommandLine;
 using Slotwise.Tools.Doctor;
 using Slotwise.Tools.Failover;
 using Slotwise.Tools.Following;
+using Slotwise.Tools.Keys;
 using Slotwise.Tools.Load;
 using Slotwise.Tools.Plan;
 using Slotwise.Tools.PortForward;
 using Slotwise.Tools.Replace;
 using Slotwise.Tools.Restores;
 using Slotwise.Tools.Status;
+using Slotwise.Tools.Top;
 
 namespace Slotwise.Operator.CommandLine;
 
@@ -31,6 +34,9 @@ static class SlotwiseCommand
             PlanCommand.Build(),
             CheckCommand.Build(),
             DoctorCommand.Build(),
+            new CliCommand().Build(),
+            TopCommand.Build(),
+            new KeysCommand().Build(),
             LoadCommand.Build(),
             FailoverCommand.Build(),
             ReplaceCommand.Build(),

@@ -299,7 +299,7 @@ public sealed record MoveSlots(
         {
             SlotMoveObstacleKind.LargeKey => StepOutcome.Refused(
                 $"{first.Message}, more than the {SlotMove.LongestStall.TotalSeconds:0} s that are allowed: "
-                + "split the key (redis-cli --memkeys finds it)",
+                + "split the key (slotwise keys NAME --all finds it)",
                 "KeyTooLarge"),
             SlotMoveObstacleKind.KeyConflict => StepOutcome.Refused(first.Message, "KeyConflict"),
             SlotMoveObstacleKind.NoMemory => StepOutcome.Refused(

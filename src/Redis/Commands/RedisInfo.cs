@@ -209,6 +209,17 @@ public sealed class RedisInfo
 
     public long KeyCount => KeysByDatabase.Values.Sum();
 
+    /// <summary>The names in the section commandstats, such as <c>get</c> and <c>client|list</c>.</summary>
+    public IEnumerable<string> Commands =>
+        from line in Encoding.UTF8.GetString(_fields.Text).Split('\n')
+        where line.StartsWith("cmdstat_", StringComparison.Ordinal)
+        select line.Split(':')[0]["cmdstat_".Length..];
+
+    /// <summary>One number of a field such as <c>db0:keys=3,expires=0</c>.</summary>
+    public long Number(string field, string part) =>
+        this[field]?.Split('=', ',') is { } words
+        && long.TryParse(words.SkipWhile(word => word != part).ElementAtOrDefault(1), out var number) ? number : 0;
+
     public string? this[string field] => _fields.Find(field);
 
     /// <summary>A field with a whole number; 0 if the server lacks the field.</summary>

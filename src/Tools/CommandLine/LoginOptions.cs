@@ -58,6 +58,10 @@ sealed class LoginOptions
         };
     }
 
+    /// <summary>The user that was named without a password; null if none was.</summary>
+    public string? FindBareUser(ParseResult result) =>
+        result.GetValue(_passwordFile) is null && result.GetValue(_user) is { } user and not "default" ? user : null;
+
     /// <returns>Null where no password is given.</returns>
     /// <exception cref="UserErrorException">A user lacks its password.</exception>
     public async Task<RedisCredentials?> FindAsync(ParseResult result, CancellationToken cancellationToken) =>

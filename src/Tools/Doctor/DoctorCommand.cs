@@ -1,5 +1,6 @@
 using Slotwise.Tools.Doctor.Diagnosis;
 using Slotwise.Tools.Live;
+using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Doctor;
 
@@ -12,12 +13,15 @@ static class DoctorCommand
         var name = new Argument<string>("NAME") { Description = "The name of the RedisCluster" };
         var bundle = new Option<string?>("--bundle") { Description = "Also pack what a bug report needs into this .tar.gz, without secrets or keys", HelpName = "FILE" };
         var command = new Command("doctor", "Finds what is wrong with a RedisCluster or soon will be. Exit code 0: nothing, 2: something, 1: could not examine it") { name, bundle };
+        var monitor = TrafficWatch.NewMonitorOption();
+        command.Add(monitor);
         where.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
             var file = result.GetValue(bundle) is { } path ? new BundleFile(path) : null;
             await using var live = where.Open(result, result.GetRequiredValue(name));
-            var visit = await Visit.MakeAsync(live, cancellationToken);
+            var context = string.Concat(where.GivenForKubectl(result).Select(word => $" {Quote(word)}"));
+            var visit = await Visit.MakeAsync(live, context, result.GetValue(monitor), cancellationToken);
             var findings = Checks.Run(visit.Examination);
             var text = FindingsText.Write(visit, findings);
 
@@ -31,7 +35,7 @@ static class DoctorCommand
 
             if (file is not null)
             {
-                text = FindingsText.Write(visit, [.. findings.Select(finding => finding with { HashTag = null })]);
+                text = FindingsText.Write(visit, [.. findings.Select(finding => finding.WithoutKeys())]);
                 var files = await new Bundle(live.Api, visit).CollectAsync(text, cancellationToken);
                 await file.WriteAsync(visit.Examination.View.Observation, files, cancellationToken);
                 await output.WriteLineAsync($"\nWrote {file.Path} with {files.Count} files. Look through it before you share it.");
@@ -41,4 +45,8 @@ static class DoctorCommand
         });
         return command;
     }
+
+    static string Quote(string word) => word.All(one => char.IsAsciiLetterOrDigit(one) || "-_./:=@".Contains(one))
+        ? word
+        : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

@@ -9,7 +9,7 @@ static class FindingsText
     public static string Write(Visit visit, IReadOnlyList<Finding> findings)
     {
         var key = visit.Examination.View.Observation.Key;
-        var gaps = FindGaps(visit.Examination).ToList();
+        var gaps = FindGaps(visit.Examination).Concat(visit.Examination.Workload.Gaps).ToList();
         var counts = string.Join(", ", findings.CountBy(finding => finding.Urgency).Select(count => Count(count.Key, count.Value)));
         var verdict = findings.Any(finding => finding.Urgency != Urgency.Note)
             ? counts
@@ -19,7 +19,9 @@ static class FindingsText
         {
             text.Append($"\n{finding.Urgency.ToString().ToUpperInvariant(),-9}{finding.Check}: {finding.Problem.ReplaceLineEndings(" ")}\n");
             text.Append(finding.HashTag is { } tag ? $"         Hash tag: {tag}\n" : "");
+            text.Append(finding.Key is { } name ? $"         Key: {name}\n" : "");
             text.Append($"         Remedy: {finding.Remedy}\n");
+            text.Append(finding.Command is { } command ? $"           {command}\n" : "");
         }
 
         gaps.ForEach(gap => text.Append($"\nNot checked: {gap}\n"));

@@ -12,7 +12,8 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
     /// <summary>Between two readings of a server's counters.</summary>
     static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
-    public static async Task<Visit> MakeAsync(LiveCluster live, CancellationToken cancellationToken)
+    public static async Task<Visit> MakeAsync(
+        LiveCluster live, string context, int? monitor, CancellationToken cancellationToken)
     {
         var cluster = await live.ReadResourceAsync(cancellationToken);
         var view = await live.ObserveAnywayAsync(cluster, cancellationToken);
@@ -20,6 +21,7 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
         var (budgets, policies) = (ListAsync<V1PodDisruptionBudget>(), ListAsync<V1NetworkPolicy>());
         var operators = OperatorPods.FindAsync(live.Api, live.Name, cancellationToken);
         var answers = await servers.AskAllAsync(cancellationToken);
+        var workload = Workload.ReadAsync(live, view, monitor, cancellationToken);
 
         // A server that hangs has used up the time that somebody waits for the line about it.
         var obstacle = live.FindOutOfReach(view) ?? LiveCluster.FindHungServer(view);
@@ -40,8 +42,10 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
 
         var examination = new Examination(await WithAllHostsAsync(live, view, cancellationToken))
         {
+            Context = context,
             HasOperator = hasOperator,
             Operators = await operators,
+            Workload = await workload,
             Facts = answers.ToDictionary(answer => answer.Key, answer => answer.Value.Facts),
             Budgets = (await budgets).Items,
             Policies = (await policies).Items,

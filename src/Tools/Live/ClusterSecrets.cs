@@ -20,10 +20,21 @@ sealed class ClusterSecrets(KubernetesClient kubernetes, RedisCluster resource, 
         TryReadAsync<V1Secret>(ClusterNames.CredentialsSecret(_name.Name), cancellationToken);
 
     public async Task<RedisCredentials?> TryReadLoginAsync(CancellationToken cancellationToken) =>
-        Password is { } source
-        && Credentials.Read(await TryReadAsync<V1Secret>(source.Name, cancellationToken), source.Key)?.TrimEnd('\r', '\n') is { Length: > 0 } password
-            ? new RedisCredentials(AclUser.Default, password)
-            : null;
+        Password is { } source ? await TryReadLoginAsync(AclUser.Default, source, cancellationToken) : null;
+
+    /// <summary>The login of one of <c>spec.users</c>.</summary>
+    public async Task<RedisCredentials> ReadLoginAsync(string user, CancellationToken token)
+    {
+        if (resource.Spec.Users.FirstOrDefault(one => one.Name == user) is not { PasswordSecrets: [var source, ..] })
+        {
+            throw new UserErrorException(
+                $"--user {user}: spec.users of {_name.Name} has no such user: correct it, or add --password-file");
+        }
+
+        return await TryReadLoginAsync(user, source, token) ?? throw new UserErrorException(
+            $"--user {user}: key {source.Key} of Secret {source.Name} cannot be read: ask for a role that allows get "
+            + "on that Secret, or add --password-file FILE");
+    }
 
     /// <exception cref="UserErrorException">The cluster has TLS, and its roots are not to be had.</exception>
     public async Task<ServerDoors> GetDoorsAsync(CancellationToken cancellationToken) =>
@@ -60,6 +71,12 @@ sealed class ClusterSecrets(KubernetesClient kubernetes, RedisCluster resource, 
             && ServerCertificate.Read(secret, [], out _, moreRoots) is { } read
             ? new ServerDoors(_name, [new RedisTls(read.Authorities) { Certificate = new ClientCertificate(read.Certificate, read.Key) }])
             : null;
+    }
+
+    async Task<RedisCredentials?> TryReadLoginAsync(string user, SecretKeyReference source, CancellationToken token)
+    {
+        var password = Credentials.Read(await TryReadAsync<V1Secret>(source.Name, token), source.Key);
+        return password?.TrimEnd('\r', '\n') is { Length: > 0 } trimmed ? new(user, trimmed) : null;
     }
 
     /// <summary>Null for whoever may not read it.</summary>

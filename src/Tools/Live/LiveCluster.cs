@@ -20,6 +20,12 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
 
     public NamespacedName Name => name;
 
+    /// <summary>One line if the API server has refused to forward a connection; else null.</summary>
+    public string? ForwardFailure => _forwarded?.Failure is { } failure
+        ? $"the pods of {name.Name} cannot be reached from here, nor through the API server ({failure}): ask for a "
+            + "role that allows get and create on pods/portforward, or run this inside the cluster"
+        : null;
+
     /// <summary>One line about a server that should run and does not answer; null if there is none.</summary>
     public static string? FindHungServer(ClusterView view) => view.Observation.Pods.FirstOrDefault(IsSilent) switch
     {
@@ -46,9 +52,10 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
 
     /// <summary>One line if pods are ready and no server answers; else null.</summary>
     public string? FindOutOfReach(ClusterView view) => !view.Observation.IsOutOfReach || view.Observation.Pods.First(pod => pod.IsServerReady) is not { } ready ? null
-        : _forwarded?.Failure is { } failure
-            ? $"the pods of {name.Name} cannot be reached from here, nor through the API server ({failure}): ask for a role that allows get and create on pods/portforward, or run this inside the cluster"
-            : $"no server of {name.Name} answers at its address ({ready.WhyNoAnswer}) or through the API server, though pods are ready: see kubectl logs -n {name.Namespace} {ready.Name}, and try again";
+        : ForwardFailure
+            ?? $"no server of {name.Name} answers at its address ({ready.WhyNoAnswer}) or "
+            + $"through the API server, though pods are ready: see kubectl logs -n {name.Namespace} {ready.Name}, "
+            + "and try again";
 
     /// <summary>As <see cref="ObserveAsync"/>, also where no server can be reached.</summary>
     public async Task<ClusterView> ObserveAnywayAsync(RedisCluster cluster, CancellationToken cancellationToken)

@@ -62,7 +62,7 @@ static class Remarks
         if (first.Observation.Usage.Figures?.Unsearched.Intersect(moving).Count is > 0 and var unsearched)
         {
             yield return $"Not every key was sized in {unsearched} of the slots that move. Clients wait while a large "
-                + "key moves: redis-cli --memkeys finds such keys.";
+                + "key moves: slotwise keys NAME --all finds such keys.";
         }
 
         if (Demand.Of(last) is { } demand)

@@ -25,12 +25,28 @@ sealed class ClusterArgument(bool isOptional = false)
         _where.AddTo(command);
     }
 
+    public string GivenName(ParseResult result) => result.GetRequiredValue(_name);
+
     public bool IsNamed(ParseResult result) => result.GetValue(_name) is not null;
 
     public Task<string> ListAsync(ParseResult result, bool allNamespaces, CancellationToken cancellationToken)
     {
         var (configuration, any) = _where.Locate(result, name: "*");
         return ClusterList.ReadAsync(configuration, allNamespaces ? null : any.Namespace, cancellationToken);
+    }
+
+    /// <summary>As <see cref="OpenAsync"/>, but reads the password of a user of the spec from its Secret.</summary>
+    public async Task<ClusterPictures> OpenAsUserAsync(ParseResult result, CancellationToken token)
+    {
+        if (_login.FindBareUser(result) is not { } user)
+        {
+            return await OpenAsync(result, token);
+        }
+
+        var tls = await _login.FindTlsAsync(result, token);
+        var live = _where.Open(result, result.GetRequiredValue(_name));
+        var secrets = new ClusterSecrets(live.Api.Client, await live.ReadResourceAsync(token), tls);
+        return new ClusterPictures(live) { Tls = tls, Login = await secrets.ReadLoginAsync(user, token) };
     }
 
     /// <summary>Asks nobody yet.</summary>

@@ -55,6 +55,13 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
     /// <summary>Where this process reaches a node.</summary>
     public RedisEndpoint Reach(RedisEndpoint announced) => Forward?.Invoke(Resolve(announced)) ?? Resolve(announced);
 
+    /// <summary>The pod with this address, name or Service.</summary>
+    public string? FindPodAt(string host) =>
+        Pods.FirstOrDefault(pod => pod.Endpoint?.Host == host || HostOf(pod) == host)?.Name
+        ?? Pods.SelectMany(pod => pod.Table).Where(node => node.Ip == host || node.Hostname == host)
+            .Select(new NodeNames(NamespacedName.Of(Resource)).PodOf)
+            .FirstOrDefault(pod => pod is not null);
+
     /// <summary>The pod's address for a name, which only pods can look up. The certificate has that name.</summary>
     RedisEndpoint Resolve(RedisEndpoint announced) =>
         (Pods.FirstOrDefault(pod => pod.Endpoint?.Host == announced.Host)
@@ -68,6 +75,14 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
             node.Ip == host && new NodeNames(NamespacedName.Of(Resource)).PodOf(node) == pod.Name));
 
     /// <summary>The name by which a node announces itself.</summary>
+    /// <summary>By the servers, or else by the status.</summary>
+    public PodPicture? MasterOf(int shard) =>
+        Pods.Where(pod => pod.Shard == shard && pod.Node is { Myself: { IsMaster: true, Slots.IsEmpty: false } })
+            .MaxBy(pod => pod.Node!.Myself.ConfigEpoch)
+        ?? Pods.FirstOrDefault(pod => pod.Shard == shard
+            && pod.Node is not { Myself.IsReplica: true }
+            && Resource.Status?.Shards.Any(one => one.Master == pod.Name) == true);
+
     public string HostOf(PodPicture pod) => ClusterNames.StableHost(NamespacedName.Of(Resource), pod.Name);
 
     public bool IsDeleting => Resource.Metadata.DeletionTimestamp is not null;

@@ -43,6 +43,17 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
         });
     }
 
+    /// <summary>The same for a command that is of no use without servers.</summary>
+    public async Task<ClusterPicture> ReadServersAsync(CancellationToken token)
+    {
+        var picture = await ReadAsync(token);
+        return picture.Pods is []
+            ? throw new UserErrorException($"{live.Name.Name} has no pods: slotwise status {live.Name.Name} says why")
+            : !picture.IsRedisReachable && !_wasRefused && live.ForwardFailure is { } failure
+                ? throw new UserErrorException(failure)
+            : picture;
+    }
+
     /// <summary>How to log in as an application; null where it needs no password.</summary>
     /// <exception cref="UserErrorException">It needs a password or roots, and whoever runs this may not read them.</exception>
     public async Task<RedisCredentials?> FindClientLoginAsync(CancellationToken cancellationToken)

@@ -6,6 +6,7 @@ public static class Checks
     /// <summary>Among findings of the same urgency, those of an earlier check come first.</summary>
     static readonly (Func<Examination, IEnumerable<Finding>> Find, bool NeedsServers)[] All =
     [
+        (ScriptCheck.Find, false),
         (CoverageCheck.Find, true),
         (OperatorCheck.FindStandstill, false),
         (OperatorCheck.FindWork, true),
@@ -18,6 +19,9 @@ public static class Checks
         (ArchiveCheck.Find, false),
         (KeyLossCheck.Find, false),
         (MemoryUseCheck.Find, false),
+        (SlowCommandCheck.Find, false),
+        (KeyUseCheck.Find, false),
+        (ConnectionCheck.Find, false),
         (SkewCheck.Find, true),
         (CredentialCheck.Find, false),
         (ExposureCheck.Find, false),

@@ -100,5 +100,8 @@ static class ClientCheck
             isRefusing ? Urgency.Critical : Urgency.Warning,
             Name,
             $"{server.Member} has {used} of at most {most} connections" + (isRefusing ? ", and refuses more" : ""),
-            "find the client that does not close its connections (CLIENT LIST), or raise spec.config.maxclients");
+            "find the client that does not close its connections, or raise spec.config.maxclients")
+        {
+            Command = $"slotwise top {exam.Target}",
+        };
 }

@@ -60,6 +60,18 @@ static class CoverageCheck
             return $"decide, as the finding {refusal.Reason} says";
         }
 
+        var masterless = exam.View.Observation.Pods.Where(pod => exam.View.MasterOf(pod.Shard) is null).ToList();
+        if (failover.Steps is [] && masterless.Exists(ScriptCheck.IsBusy))
+        {
+            return "end the script, as the finding about it says; delete no pod";
+        }
+
+        if (failover.Steps is [] && masterless.Find(pod => pod is { IsMute: true, IsRunning: true }) is { } mute)
+        {
+            return $"{mute.Name} runs, and may be in a long command or script: run slotwise top {exam.Target}, and "
+                + "ask the doctor again; delete no pod, as it may hold the last copy of the keys";
+        }
+
         const string BringBack = "bring the shard's pods back; delete none, as it may hold the last copy of the keys";
         return failover.Steps.Concat(recovery.Steps).FirstOrDefault() is { } step
             ? exam.OperatorWill(step.Description, BringBack)

@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Status;
+using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
@@ -50,6 +51,14 @@ public sealed class Examination
     /// <summary>All network policies of the namespace.</summary>
     public IReadOnlyList<V1NetworkPolicy> Policies { get; init; } = [];
 
+    internal Workload Workload { get; init; } = Workload.None;
+
+    /// <summary>The options that chose the Kubernetes. A printed command without them would reach another.</summary>
+    internal string Context { get; init; } = "";
+
+    /// <summary>The words that name this cluster in a command.</summary>
+    internal string Target => $"{View.Observation.Key.Name} -n {Namespace}{Context}";
+
     internal string Namespace => View.Observation.Key.Namespace;
 
     /// <summary>Whether the operator is changing the cluster, so that slots are open and servers differ.</summary>
@@ -73,6 +82,16 @@ public sealed class Examination
     internal static string Ranges(SlotSet slots) => $"{(slots.Count == 1 ? "slot" : "slots")} {Names(slots.Ranges)}";
 
     internal V1Condition? Condition(string type) => Conditions.FirstOrDefault(condition => condition.Type == type);
+
+    /// <summary>Sends a command, in which <c>KEY</c> stands for the name; null for a cut name.</summary>
+    internal string? Cli(string options, string command, string key = "") => KeyName.IsCut(key)
+        ? null
+        : $"slotwise cli {$"{Target} {options}".TrimEnd()}{(key.Contains('\\') ? " --escaped" : "")} -- "
+            + command.Replace("KEY", $"'{key}'", StringComparison.Ordinal);
+
+    internal string Configure(string directive, string value) =>
+        $"kubectl patch rediscluster.{RedisClusterLabels.Group} {Target} --type merge -p "
+        + $$$$"""'{"spec":{"config":{"{{{{directive}}}}":"{{{{value}}}}"}}}'""";
 
     /// <summary>The remedy for what the operator repairs without help.</summary>
     /// <param name="repair">What it does, in words that follow "the operator will".</param>

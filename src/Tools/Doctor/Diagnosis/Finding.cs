@@ -9,6 +9,14 @@ public sealed record Finding(Urgency Urgency, string Check, string Problem, stri
 {
     /// <summary>Part of a key's name, so it stays out of bundles.</summary>
     public string? HashTag { get; init; }
+
+    /// <summary>A key's name or a pattern, escaped. It stays out of bundles too.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>The command line of the remedy, which may repeat <see cref="Key"/>.</summary>
+    public string? Command { get; init; }
+
+    public Finding WithoutKeys() => this with { HashTag = null, Key = null, Command = Key is null ? Command : null };
 }
 
 /// <summary>The most urgent comes first.</summary>

@@ -1,3 +1,4 @@
+using Slotwise.Tools.Traffic;
 using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
@@ -43,15 +44,22 @@ static class PersistenceCheck
                 ReadTheLog(growing));
         }
 
-        var slow = exam.Servers.Where(server => server.Facts.Rise("aof_delayed_fsync") > 0).ToList();
+        var slow = exam.Servers.Where(server => server.Facts.Rise("aof_delayed_fsync") > 0)
+            .Select(server => server.Member.Pod.Name)
+            .Union(exam.Workload.Traffic.Servers.Where(WaitsForDisk).Select(server => server.Pod))
+            .ToList();
         if (slow.Count > 0)
         {
             yield return new(
                 Urgency.Warning,
                 Name,
-                $"the disk takes more than 2 s to sync on {Names(slow.Select(server => server.Member))}: "
-                + "clients wait, and a crash loses more than a second of writes",
-                "use faster volumes, or add shards to spread the writes");
+                $"the disk is too slow for the writes on {Names(slow)}: clients wait, and a crash can lose more than a "
+                + "second of writes",
+                "set spec.storage.storageClassName to a faster class, or add shards. If a power cut may cost 30 s of "
+                + "writes, stop waiting for the disk meanwhile")
+            {
+                Command = exam.Configure("appendfsync", "no"),
+            };
         }
 
         List<Member> Failed(string field) => [.. view.Members.Where(member => member.Server.Info[field] == "err")];
@@ -59,6 +67,15 @@ static class PersistenceCheck
         string ReadTheLog(Member member) => $"kubectl logs {member} -n {exam.Namespace} -c redis says why; "
             + "mostly the volume (spec.storage.size) or the memory (spec.resources.limits.memory) is too small";
     }
+
+    /// <summary>Writes are kept back during a sync. With appendfsync always, the server itself waits.</summary>
+    static bool WaitsForDisk(ServerTraffic server) =>
+        server.Rate("aof_delayed_fsync") > 0
+        || (server.Earlier.Number("aof_pending_bio_fsync") > 0
+            && server.Earlier.Number("aof_buffer_length") > 0
+            && server.Info.AofSize == server.Earlier.AofSize
+            && !server.Info.IsAofBehind)
+        || server.Rate("eventloop_duration_aof_sum") > Math.Max(500_000, 10_000 * server.Rate("eventloop_cycles"));
 
     static IEnumerable<Finding> FindRisks(RedisClusterSpec spec)
     {
@@ -74,7 +91,7 @@ static class PersistenceCheck
                     Urgency.Note,
                     Name,
                     "keys are in memory only: a shard loses them if all its pods end at once",
-                    "unless this is a cache, create a cluster with spec.storage and copy the keys");
+                    "unless this is a cache, add spec.storage");
         }
         else if (!RedisConfig.IsAppendOnly(spec))
         {

@@ -38,7 +38,10 @@ static class SkewCheck
 
         foreach (var problem in WarnOfLargeKeys(view, SlotSet.Full))
         {
-            yield return new(Urgency.Note, Name, problem, "split large keys; redis-cli --memkeys finds them");
+            yield return new(Urgency.Note, Name, problem, "split large keys, which this command names")
+            {
+                Command = $"slotwise keys {exam.Target} --all",
+            };
         }
     }
 

@@ -1,0 +1,33 @@
+namespace Slotwise.Data.Keys;
+
+/// <summary>Where the prefixes of a key's name end.</summary>
+static class KeyPrefixes
+{
+    public const int Deepest = 6;
+    public const int Longest = 96;
+
+    /// <summary>After each separator, and after a word that begins a name such as <c>user17</c>.</summary>
+    public static Span<int> FindEnds(ReadOnlySpan<byte> key, Span<int> ends)
+    {
+        var (count, letters, isWord) = (0, 0, false);
+        for (var at = 0; at < Math.Min(key.Length, Longest) && count < ends.Length; at++)
+        {
+            var letter = (char)key[at];
+            if (letter is ':' or '/' or '|' or '.' or '_' or '-' or '#' or '=')
+            {
+                ends[count++] = at + 1;
+            }
+            else if (at == letters && char.IsAsciiLetter(letter))
+            {
+                letters++;
+                isWord |= !char.IsAsciiHexDigit(letter);
+            }
+            else if (at == letters && isWord && char.IsAsciiDigit(letter))
+            {
+                ends[count++] = at;
+            }
+        }
+
+        return ends[..count];
+    }
+}

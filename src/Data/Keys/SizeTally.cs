@@ -1,0 +1,130 @@
+using System.Runtime.InteropServices;
+
+namespace Slotwise.Data.Keys;
+
+/// <summary>
+/// Sums keys up by their prefixes, and keeps the largest keys. Its memory is bounded by lossy counting: a prefix is
+/// forgotten while it has got less than <see cref="KeptPart"/> of the bytes since it was first seen. So no prefix
+/// lacks more than that part of the total.
+/// </summary>
+public sealed class SizeTally
+{
+    public const int LongestName = 256;
+    const int MostKeys = 10;
+    const int MostPrefixes = 20;
+    const int LeastTable = 30_000;
+    const double KeptPart = 0.0005;
+    const double ShownPart = 0.01;
+
+    /// <summary>A character of a prefix stands for one byte.</summary>
+    readonly Dictionary<string, (KeySum Sum, double BytesBefore)> _prefixes = new(StringComparer.Ordinal);
+    readonly List<LargeKey> _largest = [];
+    int _prunesAt = LeastTable;
+
+    public KeySum Total { get; private set; }
+
+    /// <summary>The largest first.</summary>
+    public IReadOnlyList<LargeKey> Largest => _largest;
+
+    internal int TableSize => _prefixes.Count;
+
+    public void Add(ReadOnlySpan<byte> key, long bytes, bool expires, string? type = null)
+    {
+        var sum = new KeySum(1, bytes, expires ? 0 : 1, Variance: (double)bytes * bytes);
+        Span<char> name = stackalloc char[KeyPrefixes.Longest];
+        Encoding.Latin1.GetChars(key[..Math.Min(key.Length, name.Length)], name);
+        foreach (var end in KeyPrefixes.FindEnds(key, stackalloc int[KeyPrefixes.Deepest]))
+        {
+            AddTo(name[..end], sum);
+        }
+
+        AddToTotal(sum);
+        if (IsAmongLargest(bytes))
+        {
+            Offer(new(key[..Math.Min(key.Length, LongestName + 1)].ToArray(), bytes, expires, type));
+        }
+    }
+
+    /// <summary>Adds the sums of one shard, but not its largest keys.</summary>
+    /// <param name="weight">For how many keys each of a sample stands; null if all keys were counted.</param>
+    public void Add(SizeTally shard, double? weight)
+    {
+        foreach (var (prefix, (sum, _)) in shard._prefixes)
+        {
+            AddTo(prefix, sum.Scale(weight));
+        }
+
+        AddToTotal(shard.Total.Scale(weight));
+    }
+
+    /// <summary>Notes a key that may be among the largest, and changes no sum.</summary>
+    public void Offer(LargeKey key)
+    {
+        if (IsAmongLargest(key.Bytes) && !_largest.Exists(known => known.Name.AsSpan().SequenceEqual(key.Name)))
+        {
+            _largest.Insert(_largest.FindLastIndex(known => known.Bytes >= key.Bytes) + 1, key);
+            _largest.RemoveRange(Math.Min(MostKeys, _largest.Count), Math.Max(0, _largest.Count - MostKeys));
+        }
+    }
+
+    /// <summary>The largest first. A prefix is left out if a longer one has all of its keys.</summary>
+    public List<(byte[] Prefix, KeySum Sum)> FindPrefixes()
+    {
+        var large = _prefixes.Select(entry => (Name: entry.Key, entry.Value.Sum))
+            .Where(one => one.Sum.Bytes >= Total.Bytes * ShownPart)
+            .ToList();
+        var distinct =
+            from one in large
+            where !large.Exists(longer => longer.Name.Length > one.Name.Length
+                && longer.Name.StartsWith(one.Name, StringComparison.Ordinal)
+                && longer.Sum.Keys > one.Sum.Keys - 0.5)
+            orderby one.Sum.Bytes descending, one.Name.Length
+            select (Encoding.Latin1.GetBytes(one.Name), one.Sum);
+        return [.. distinct.Take(MostPrefixes)];
+    }
+
+    bool IsAmongLargest(long bytes) => _largest.Count < MostKeys || bytes > _largest[^1].Bytes;
+
+    void AddTo(ReadOnlySpan<char> prefix, KeySum sum)
+    {
+        ref var entry = ref CollectionsMarshal.GetValueRefOrAddDefault(
+            _prefixes.GetAlternateLookup<ReadOnlySpan<char>>(), prefix, out var isKnown);
+        entry = isKnown ? (entry.Sum.Plus(sum), entry.BytesBefore) : (sum, Total.Bytes);
+    }
+
+    void AddToTotal(KeySum added)
+    {
+        Total = Total.Plus(added);
+        if (_prefixes.Count < _prunesAt)
+        {
+            return;
+        }
+
+        foreach (var (prefix, (sum, before)) in _prefixes)
+        {
+            if (sum.Bytes <= (Total.Bytes - before) * KeptPart)
+            {
+                _prefixes.Remove(prefix);
+            }
+        }
+
+        _prunesAt = Math.Max(LeastTable, 2 * _prefixes.Count);
+    }
+}
+
+/// <param name="Lasting">The keys without a TTL.</param>
+/// <param name="Variance">Of the bytes, if these are estimated from a sample.</param>
+public readonly record struct KeySum(double Keys, double Bytes, double Lasting, double Variance)
+{
+    /// <summary>The true bytes lie within this distance in 19 of 20 samples.</summary>
+    public double Margin => 1.96 * Math.Sqrt(Variance);
+
+    internal KeySum Plus(KeySum other) =>
+        new(Keys + other.Keys, Bytes + other.Bytes, Lasting + other.Lasting, Variance + other.Variance);
+
+    internal KeySum Scale(double? weight) =>
+        weight is { } by ? new(Keys * by, Bytes * by, Lasting * by, Variance * by * by) : this with { Variance = 0 };
+}
+
+/// <param name="Name">Cut one byte behind <see cref="SizeTally.LongestName"/>.</param>
+public sealed record LargeKey(byte[] Name, long Bytes, bool Expires, string? Type);

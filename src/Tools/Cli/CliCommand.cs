@@ -1,0 +1,124 @@
+using System.CommandLine.Parsing;
+using System.Text;
+using Slotwise.Tools.Live;
+using Slotwise.Tools.Status;
+using Slotwise.Tools.Traffic;
+
+namespace Slotwise.Tools.Cli;
+
+/// <summary><c>slotwise cli NAME</c>: the server's own prompt, or one command for some servers.</summary>
+sealed class CliCommand
+{
+    readonly ClusterArgument _cluster = new();
+    readonly Option<bool> _masters = new("--masters") { Description = "Send the command to every master" };
+    readonly Option<bool> _all = new("--all") { Description = "Send the command to every server" };
+    readonly Option<string[]> _pods = new("--pod") { Description = "The server of this pod; may be repeated" };
+    readonly Option<bool> _yes = new("--yes") { Description = "Do not ask before changing several servers" };
+
+    readonly Option<bool> _escaped = new("--escaped")
+    {
+        Description = @"Read \xNN in the command as a byte, as top, keys and doctor print names",
+    };
+
+    readonly Argument<string[]> _words = new("COMMAND")
+    {
+        Description = "After --: one command [default: open a prompt]",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    public Command Build()
+    {
+        var command = new Command("cli", "Opens redis-cli or valkey-cli, logged in, or runs one command")
+        {
+            _masters, _all, _pods, _yes, _escaped,
+        };
+        _cluster.AddTo(command);
+        command.Add(_words);
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    async Task<int> RunAsync(ParseResult result, CancellationToken token)
+    {
+        var (words, pods) = (result.GetValue(_words) ?? [], result.GetValue(_pods) ?? []);
+        RefuseMistakes(result, words, pods);
+        await using var pictures = await _cluster.OpenAsUserAsync(result, token);
+        var login = await pictures.FindClientLoginAsync(token);
+        var picture = await (words is [] ? pictures.ReadAsync(token) : pictures.ReadServersAsync(token));
+        if (pods.Except(picture.Pods.Select(pod => pod.Name)).FirstOrDefault() is { } unknown)
+        {
+            var name = pictures.Live.Name.Name;
+            throw new UserErrorException($"--pod {unknown}: {name} has no such pod: slotwise status {name} lists them");
+        }
+
+        if (words is [])
+        {
+            return await PodPrompt.RunAsync(pictures.Live.Api, picture, pods.SingleOrDefault(), login, token);
+        }
+
+        await using var sessions = new ServerSessions(login, ServerSessions.UsualPatience);
+        var servers = sessions.Of(picture);
+        Func<string, byte[]> encode = result.GetValue(_escaped) ? KeyName.ToBytes : Encoding.UTF8.GetBytes;
+        var command = new SingleCommand([.. words.Select(encode)]);
+        if (Choose(result, picture, servers) is not { } chosen)
+        {
+            return await command.FollowAsync(picture, servers, token);
+        }
+
+        if (chosen.Count > 1 && !result.GetValue(_yes) && !await command.OnlyReadsAsync(chosen, token))
+        {
+            await ConfirmAsync($"{command.Name} can change {chosen.Count} servers of {pictures.Live.Name}", token);
+        }
+
+        return await command.SendToAsync(chosen, token);
+    }
+
+    void RefuseMistakes(ParseResult result, string[] words, string[] pods)
+    {
+        bool[] choices = [result.GetValue(_masters), result.GetValue(_all), pods.Length > 0];
+        var afterDashes = result.Tokens.SkipWhile(one => one.Type != TokenType.DoubleDash).Skip(1).Count();
+
+        // A mistyped option must not become an argument of the command.
+        var mistake = words.Length > afterDashes ? $"{words[0]}: is no option: write a command after --"
+            : choices.Count(isGiven => isGiven) > 1 ? "--masters, --all and --pod exclude each other: give one of them"
+            : words is [] && (choices[0] || choices[1] || pods.Length > 1)
+                ? "a prompt talks to one server: add a command after --, or give one --pod"
+            : words is [var first, ..] && SingleCommand.NeverEnds(first)
+                ? $"{first}: has no last reply: leave the command out, and type it at the prompt"
+            : null;
+        if (mistake is not null)
+        {
+            throw new UserErrorException(mistake);
+        }
+    }
+
+    /// <summary>Null if the command's key decides.</summary>
+    List<AskedServer>? Choose(ParseResult result, ClusterPicture picture, List<AskedServer> servers)
+    {
+        if (!result.GetValue(_masters) && !result.GetValue(_all))
+        {
+            return result.GetValue(_pods) is [_, ..] pods ? servers.FindAll(server => pods.Contains(server.Pod)) : null;
+        }
+
+        // A shard that is passed over must show as a failure.
+        var chosen = servers.FindAll(server => server.IsMaster || result.GetValue(_all));
+        var missing = Enumerable.Range(0, picture.Spec.Shards).Union(servers.Select(server => server.Shard))
+            .Except(chosen.Select(server => server.Shard))
+            .Select(shard => servers[0] with { Pod = $"shard {shard}", Endpoint = null });
+        return [.. chosen, .. missing];
+    }
+
+    static async Task ConfirmAsync(string danger, CancellationToken token)
+    {
+        if (Console.IsInputRedirected)
+        {
+            throw new UserErrorException($"{danger}, and nothing was sent: add --yes before --");
+        }
+
+        await Console.Error.WriteAsync($"{danger}. Send it? [y/N] ");
+        if ((await Task.Run(Console.ReadLine).WaitAsync(token))?.Trim().ToLowerInvariant() is not ("y" or "yes"))
+        {
+            throw new UserErrorException("nothing was sent");
+        }
+    }
+}

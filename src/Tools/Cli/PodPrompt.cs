@@ -1,0 +1,76 @@
+using System.Text;
+using Slotwise.Redis.Sizes;
+using Slotwise.Tools.Live;
+using Slotwise.Tools.Status;
+
+namespace Slotwise.Tools.Cli;
+
+/// <summary>Starts the client of a server's image in one of the cluster's pods.</summary>
+static class PodPrompt
+{
+    /// <summary>
+    /// The password comes on standard input, in octal and in short lines, which a terminal leaves as they are. The mark
+    /// is printed before and after it. The limit ends a client whose reply would take the server's memory.
+    /// </summary>
+    const string Script = """
+        client=$(command -v valkey-cli || echo redis-cli)
+        [ ! -r /etc/slotwise/config/query.sh ] || . /etc/slotwise/config/query.sh
+        stty -echo 2> /dev/null
+        printf '\036'
+        while read -r part && [ "$part" != . ]; do octal=$octal$part; done
+        stty echo 2> /dev/null
+        printf '\036'
+        [ -z "$octal" ] || export REDISCLI_AUTH="$(printf "$octal")"
+        export TERM=xterm REDISCLI_HISTFILE=/dev/null
+        ulimit -d "$0"
+        exec "$client" -c -p "${data_port:-6379}" $secure "$@"
+        """;
+
+    const long LeastMemory = 16 << 20;
+    const long MostMemory = 1 << 30;
+
+    /// <param name="named">The pod that the user has chosen; null for the first master.</param>
+    /// <returns>The exit code.</returns>
+    public static async Task<int> RunAsync(
+        LiveApi api, ClusterPicture picture, string? named, RedisCredentials? login, CancellationToken token)
+    {
+        var cluster = NamespacedName.Of(picture.Resource);
+        var pods = picture.Pods.Where(pod => pod.Endpoint is not null).OrderBy(pod => (pod.Node is null, !pod.IsReady));
+        var server = pods.ThenBy(pod => !IsMaster(pod)).FirstOrDefault(pod => pod.Name == (named ?? pod.Name))
+            ?? throw new UserErrorException(
+                $"{named ?? cluster.Name} has no running server: slotwise status {cluster.Name} says why");
+        var host = pods.ThenBy(IsMaster).ThenByDescending(RoomIn).FirstOrDefault(pod => RoomIn(pod) >= LeastMemory)
+            ?? throw new UserErrorException(
+                $"no pod of {cluster.Name} has memory to spare for a prompt: give one command after --");
+        string[] command =
+        [
+            "sh", "-c", Script, $"{RoomIn(host) >> 10}", "-h", server.Endpoint!.Value.Host,
+            .. login is null ? [] : (string[])["--user", login.User],
+        ];
+        var isTerminal = !Console.IsInputRedirected && !Console.IsOutputRedirected;
+        try
+        {
+            using var socket = await api.Client.OpenExecAsync(
+                cluster with { Name = host.Name }, ClusterNames.RedisContainer, command, true, isTerminal, token);
+            return await new RemoteTerminal(socket, isTerminal).RunAsync(Encode(login?.Password ?? ""), token);
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            throw new UserErrorException(
+                $"you may not open a prompt in pod {host.Name}: ask for a role that allows get and create on "
+                + "pods/exec, or give one command after --",
+                error);
+        }
+
+        bool IsMaster(PodPicture pod) => picture.MasterOf(pod.Shard)?.Name == pod.Name;
+    }
+
+    /// <summary>Half of what the server leaves. A server that has not told is taken to leave the least.</summary>
+    static long RoomIn(PodPicture pod) => pod.Node is { } node
+        ? Math.Min(MostMemory, ForkMemory.Of(node.Info, pod.MemoryLimit)?.Room / 2 ?? MostMemory)
+        : LeastMemory;
+
+    static string Encode(string password) => string.Concat(
+        from line in Encoding.UTF8.GetBytes(password).Chunk(64)
+        select string.Concat(line.Select(one => $@"\{Convert.ToString(one, 8)}")) + "\n") + ".\n";
+}

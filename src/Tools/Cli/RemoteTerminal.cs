@@ -1,0 +1,144 @@
+using System.Buffers;
+using System.Net.WebSockets;
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Slotwise.Tools.Cli;
+
+/// <summary>Connects this terminal to the script of <see cref="PodPrompt"/>.</summary>
+sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
+{
+    // A message's first byte names its channel.
+    const byte Input = 0;
+    const byte Output = 1;
+    const byte Status = 3;
+    const byte Size = 4;
+    const byte Mark = 30;
+
+    static readonly TimeSpan StartsWithin = TimeSpan.FromSeconds(20);
+
+    (int Width, int Height) _size;
+
+    /// <param name="secret">Is sent at the first mark. Its echo, up to the second mark, is not shown.</param>
+    public async Task<int> RunAsync(string secret, CancellationToken token)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+        limit.CancelAfter(StartsWithin);
+        await using var output = Console.OpenStandardOutput();
+        await using var errors = Console.OpenStandardError();
+        try
+        {
+            for (var marks = 0; ;)
+            {
+                var (channel, bytes) = await ReceiveAsync(limit.Token);
+                if (channel == Status)
+                {
+                    return Conclude(JsonNode.Parse(bytes.Span));
+                }
+
+                for (; channel == Output && marks < 2 && !bytes.IsEmpty; bytes = bytes[1..])
+                {
+                    marks += bytes.Span[0] == Mark ? 1 : 0;
+                    await (bytes.Span[0] == Mark ? AnswerAsync(marks) : Task.CompletedTask);
+                }
+
+                await (channel == Output ? output : errors).WriteAsync(bytes, token);
+            }
+        }
+        catch (Exception error) when (error is WebSocketException or OperationCanceledException)
+        {
+            token.ThrowIfCancellationRequested();
+            throw new UserErrorException("the connection through the API server has ended: try again", error);
+        }
+
+        async Task AnswerAsync(int mark)
+        {
+            if (mark == 1)
+            {
+                await ResizeAsync();
+                await SendAsync(Input, Encoding.ASCII.GetBytes(secret));
+                return;
+            }
+
+            // Reading the input cannot be cancelled, and ends with the process.
+            limit.CancelAfter(Timeout.Infinite);
+            _ = Task.Run(() => isTerminal ? SendKeysAsync() : SendLinesAsync(), token);
+        }
+    }
+
+    /// <summary>Ctrl-C ends the client by its signal while a command runs.</summary>
+    static int Conclude(JsonNode? status) => $"{status?["status"]}" == "Success" ? 0
+        : $"{status?["details"]?["causes"]?[0]?["message"]}" == "130" ? 130
+        : throw new UserErrorException($"the prompt has failed: {status?["message"]}");
+
+    static string SequenceOf(ConsoleKeyInfo key) => key.Key switch
+    {
+        ConsoleKey.UpArrow => "\e[A",
+        ConsoleKey.DownArrow => "\e[B",
+        ConsoleKey.RightArrow => "\e[C",
+        ConsoleKey.LeftArrow => "\e[D",
+        ConsoleKey.Home => "\e[H",
+        ConsoleKey.End => "\e[F",
+        ConsoleKey.Delete => "\e[3~",
+        ConsoleKey.Enter => "\r",
+        _ => key.KeyChar == 0 ? "" : $"{key.KeyChar}",
+    };
+
+    async Task SendKeysAsync()
+    {
+        Console.TreatControlCAsInput = true;
+        while (true)
+        {
+            var typed = SequenceOf(Console.ReadKey(intercept: true));
+            typed += typed is [var first] && char.IsHighSurrogate(first) ? Console.ReadKey(true).KeyChar : "";
+            await ResizeAsync();
+            await SendAsync(Input, Encoding.UTF8.GetBytes(typed));
+        }
+    }
+
+    /// <summary>This protocol cannot close the input.</summary>
+    async Task SendLinesAsync()
+    {
+        await using var input = Console.OpenStandardInput();
+        var buffer = new byte[16 << 10];
+        for (int count; (count = await input.ReadAsync(buffer)) > 0;)
+        {
+            await SendAsync(Input, buffer[..count]);
+        }
+
+        await SendAsync(Input, [.. "\nquit\n"u8]);
+    }
+
+    async Task ResizeAsync()
+    {
+        if (isTerminal && (TextLayout.TerminalWidth!.Value, Console.WindowHeight) is var size && size != _size)
+        {
+            _size = size;
+            await SendAsync(Size, Encoding.ASCII.GetBytes($$"""{"Width":{{_size.Width}},"Height":{{_size.Height}}}"""));
+        }
+    }
+
+    ValueTask SendAsync(byte channel, byte[] bytes) =>
+        socket.SendAsync(new ReadOnlyMemory<byte>([channel, .. bytes]), WebSocketMessageType.Binary, true, default);
+
+    /// <summary>The next message with content.</summary>
+    async Task<(byte Channel, Memory<byte> Bytes)> ReceiveAsync(CancellationToken token)
+    {
+        for (var message = new ArrayBufferWriter<byte>(); ;)
+        {
+            var part = await socket.ReceiveAsync(message.GetMemory(4096), token);
+            if (part.MessageType == WebSocketMessageType.Close)
+            {
+                throw new WebSocketException();
+            }
+
+            message.Advance(part.Count);
+            if (part.EndOfMessage && message.WrittenCount > 1)
+            {
+                return (message.WrittenSpan[0], message.WrittenSpan[1..].ToArray());
+            }
+
+            message = part.EndOfMessage ? new() : message;
+        }
+    }
+}

@@ -1,0 +1,110 @@
+using Slotwise.Tools.Live;
+using Slotwise.Tools.Status;
+using Slotwise.Tools.Traffic;
+
+namespace Slotwise.Tools.Cli;
+
+/// <summary>
+/// Sends one command from this process. In a pod, its arguments would reach the API server's audit log, and a large
+/// reply would take the server's memory. Only a redirection makes it send the command again.
+/// </summary>
+sealed class SingleCommand(byte[][] words)
+{
+    const int MostRedirections = 5;
+
+    static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(5);
+
+    /// <summary>Commands and subcommands that change nothing, though servers do not flag them as readonly.</summary>
+    static readonly string[] Questions =
+    [
+        "ping", "echo", "info", "role", "time", "lastsave", "command", "get", "getuser", "list", "len", "users",
+        "whoami", "cat", "stats", "doctor", "latest", "history", "histogram", "nodes", "shards", "slots", "myid",
+        "links", "keyslot", "countkeysinslot", "getkeysinslot", "slot-stats", "channels", "numsub", "exists", "help",
+    ];
+
+    readonly RedisCommand _command = new([.. words.Select(word => new RedisArgument(word))]);
+
+    public string Name => _command.Name;
+
+    public static bool NeverEnds(string name) =>
+        name.ToUpperInvariant() is "MONITOR" or "SUBSCRIBE" or "PSUBSCRIBE" or "SSUBSCRIBE" or "SYNC" or "PSYNC";
+
+    /// <summary>False if that is not known.</summary>
+    public async Task<bool> OnlyReadsAsync(IEnumerable<AskedServer> servers, CancellationToken token) =>
+        await DescribeAsync(servers, token) is { } call
+        && (call.Flags.Contains("readonly") || Questions.Contains(call.Name.Split('|')[^1]));
+
+    /// <returns>The exit code.</returns>
+    public async Task<int> SendToAsync(List<AskedServer> servers, CancellationToken token)
+    {
+        var hasFailed = false;
+        foreach (var some in servers.Chunk(16))
+        {
+            var replies = Array.ConvertAll(some, one => SendAsync(one, one.IsMaster ? null : "READONLY", token));
+            foreach (var (server, reply) in some.Zip(replies))
+            {
+                ReplyText.Print(await reply, $"{server.Pod}: ");
+                hasFailed |= (await reply).IsError;
+            }
+        }
+
+        return hasFailed ? 1 : 0;
+    }
+
+    /// <summary>Begins at the first master that answers.</summary>
+    public async Task<int> FollowAsync(ClusterPicture picture, List<AskedServer> servers, CancellationToken token)
+    {
+        var server = servers.MinBy(one => (one.Slots.IsEmpty, !one.IsMaster))!;
+        var reply = await SendAsync(server, before: null, token);
+        for (var left = MostRedirections; left > 0 && FindTarget() is { } target; left--)
+        {
+            reply = await SendAsync(target, reply.ErrorCode == "ASK" ? "ASKING" : null, token);
+        }
+
+        ReplyText.Print(reply, label: "");
+        if (picture.Spec.Shards > 1 && await DescribeAsync([server], token) is { Key: null } or { Name: "keys" })
+        {
+            await Console.Error.WriteLineAsync($"Only {server.Pod} got this command. --masters reaches every shard.");
+        }
+
+        return reply.IsError ? 1 : 0;
+
+        AskedServer? FindTarget() => reply.ErrorText.Split(' ') is ["MOVED" or "ASK", _, var address]
+            && address.LastIndexOf(':') is > 0 and var colon
+            && picture.FindPodAt(address[..colon]) is { } pod
+                ? servers.Find(one => one.Pod == pod)
+                : null;
+    }
+
+    /// <summary>Null if no server tells.</summary>
+    async Task<Call?> DescribeAsync(IEnumerable<AskedServer> servers, CancellationToken token)
+    {
+        foreach (var server in servers.OrderBy(one => one.Slots.IsEmpty).Take(3))
+        {
+            var table = new CommandTable(server);
+            if (await new Gaps().TryAsync(server, "flags", () => table.DescribeAsync([words], token)) is [var call])
+            {
+                return call;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>A failure becomes an error reply.</summary>
+    async Task<RespValue> SendAsync(AskedServer server, string? before, CancellationToken token)
+    {
+        try
+        {
+            await using var connection = await server.ConnectAsync(token);
+            RedisCommand[] commands = before is null ? [_command] : [new(before), _command];
+            return (await connection.ExecuteAsync(commands, AnswerWithin, token))[^1];
+        }
+        catch (RedisException error)
+        {
+            return RespValue.Error(error is RedisConnectionException { MayHaveBeenCarriedOut: true }
+                ? $"no answer, and {server.Pod} may have run the command: {error.Message}"
+                : $"not sent to {server.Pod}: {error.Message}");
+        }
+    }
+}

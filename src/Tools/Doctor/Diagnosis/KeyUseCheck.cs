@@ -1,0 +1,101 @@
+using Slotwise.Tools.Traffic;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>No key is hot or large, and no keys pile up.</summary>
+static class KeyUseCheck
+{
+    const string Name = "keys";
+    const int MostKeys = 3;
+    const double HotShare = 0.3;
+
+    /// <summary>The part of a core from which a hot key matters, and from which a server counts as saturated.</summary>
+    const double Busy = 0.1;
+    const double Saturated = 0.8;
+
+    /// <summary>Reading or freeing so much takes about as long as the slow log allows.</summary>
+    const long LargeBytes = 10 << 20;
+
+    public static IEnumerable<Finding> Find(Examination exam) =>
+        [.. FindHot(exam).Take(MostKeys), .. FindUneven(exam), .. FindLarge(exam).Take(MostKeys), .. FindGrowth(exam)];
+
+    /// <summary>A queue is a hot key by design, and does no harm while its server has time.</summary>
+    static Urgency UrgencyOf(ServerTraffic server) => server.Processor >= 0.5 ? Urgency.Warning : Urgency.Note;
+
+    static IEnumerable<Finding> FindHot(Examination exam) =>
+        from server in exam.Workload.Traffic.Servers
+        from key in server.HotKeys ?? []
+        where key.Share >= HotShare && server.Processor >= Busy
+        orderby server.Processor descending
+        select new Finding(
+            UrgencyOf(server),
+            Name,
+            $"{(key.Key is null ? $"slot {key.Slot}" : "a hot key")} has {100 * key.Share:0} % of the load of "
+            + $"{server.Pod}, which uses {100 * server.Processor:0} % of a core: more shards would not spread it",
+            "cache the key in the application, read it from replicas, or split it. This command shows the clients")
+        {
+            Key = key.Key,
+            Command = $"slotwise top {exam.Target}{(key.Key is null ? " --monitor 1" : "")}",
+        };
+
+    /// <summary>The sign of a hot key on a server that cannot tell its share.</summary>
+    static IEnumerable<Finding> FindUneven(Examination exam)
+    {
+        var masters = exam.Workload.Traffic.Servers.Where(server => server.Info.IsMaster).ToList();
+        if (masters.MaxBy(server => server.Commands) is { Processor: >= Busy, Commands: > 1000 } busiest
+            && busiest.HotKeys is null or [{ Share: null }, ..]
+            && !exam.IsChanging
+            && (masters.Count > 1
+                ? busiest.Commands > 3 * masters.Where(one => one != busiest).Average(one => one.Commands)
+                : busiest.Processor >= Saturated))
+        {
+            yield return new(
+                UrgencyOf(busiest),
+                Name,
+                $"{busiest.Pod} runs {busiest.Commands:N0} of {masters.Sum(one => one.Commands):N0} commands a second, "
+                + $"with {100 * busiest.Processor:0} % of a core, and may have a hot key",
+                "let MONITOR find the key, which slows the servers for a second at most")
+            {
+                Key = busiest.HotKeys is [{ Frequency: byte.MaxValue } hottest, ..] ? hottest.Key : null,
+                Command = $"slotwise doctor {exam.Target} --monitor 1",
+            };
+        }
+    }
+
+    /// <summary>A large key that is used in parts does no harm until it moves or goes.</summary>
+    static IEnumerable<Finding> FindLarge(Examination exam) =>
+        from key in exam.Workload.LargestKeys
+        where key.Bytes >= LargeBytes
+        let name = KeyName.Of(key.Name)
+        let isSlow = exam.Workload.Traffic.Servers.Any(server => server.SlowLog.Any(entry => entry.Key == name))
+        select new Finding(
+            isSlow ? Urgency.Warning : Urgency.Note,
+            Name,
+            $"a large {key.Type ?? "key"} takes {ByteText.Of(key.Bytes)}: all clients of its shard wait while it is "
+            + "read whole, deleted or moved",
+            "have the application split or trim the key, read it in parts, and delete it only with UNLINK")
+        {
+            Key = name,
+            Command = exam.Cli("", SlowCommandCheck.ReadPart(key.Type), name),
+        };
+
+    static IEnumerable<Finding> FindGrowth(Examination exam)
+    {
+        if (exam.Workload.Growth is { } growth && !exam.IsChanging)
+        {
+            var time = growth.FullIn.TotalHours < 2
+                ? Plural.Of((long)Math.Ceiling(growth.FullIn.TotalMinutes), "minute")
+                : Plural.Of((long)growth.FullIn.TotalHours, "hour");
+            yield return new(
+                Urgency.Warning,
+                Name,
+                $"{growth.Pod} gains {growth.KeysPerSecond:N0} keys without a TTL a second, and cannot evict them: at "
+                + $"this rate it {(growth.HasLimit ? "is full" : "doubles")} in {time}",
+                "have the application give these keys a TTL, or add shards. This command shows what they take")
+            {
+                Key = growth.Prefix is { } prefix ? $"{prefix}*" : null,
+                Command = $"slotwise keys {exam.Target}",
+            };
+        }
+    }
+}

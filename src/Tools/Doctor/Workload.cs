@@ -1,0 +1,79 @@
+using Slotwise.Data.Keys;
+using Slotwise.Tools.Keys;
+using Slotwise.Tools.Live;
+using Slotwise.Tools.Traffic;
+
+namespace Slotwise.Tools.Doctor;
+
+/// <summary>What applications do with a cluster. It has names of keys, so no part of it goes into a bundle.</summary>
+sealed record Workload(ClusterTraffic Traffic)
+{
+    public static readonly Workload None = new(ClusterTraffic.None);
+
+    /// <summary>A server that hangs has already taken as long.</summary>
+    static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    static readonly TimeSpan SamplesFor = TimeSpan.FromSeconds(1);
+
+    /// <summary>If a shard has more memory than its sampled keys explain.</summary>
+    static readonly TimeSpan SearchesFor = TimeSpan.FromSeconds(5);
+
+    public IReadOnlyList<LargeKey> LargestKeys { get; init; } = [];
+
+    /// <summary>Of the master that will be full first.</summary>
+    public KeyGrowth? Growth { get; init; }
+
+    public IReadOnlyList<DroppedClient> Dropped { get; init; } = [];
+
+    public IReadOnlyList<string> Gaps { get; init; } = [];
+
+    /// <summary>Logs in as applications do, as the operator's user may not read the slow log.</summary>
+    public static async Task<Workload> ReadAsync(
+        LiveCluster live, ClusterView view, int? monitor, CancellationToken token)
+    {
+        var secrets = new ClusterSecrets(live.Api.Client, view.Observation.Cluster, tls: null);
+        var login = await secrets.TryReadLoginAsync(token);
+        if (login is null && secrets.Password is { } source)
+        {
+            return None with { Gaps = [$"commands, keys and clients, which need get on Secret {source.Name}"] };
+        }
+
+        await using var sessions = new ServerSessions(login, Patience);
+        var (servers, gaps) = (sessions.Of(view, live).FindAll(server => server.Endpoint is not null), new Gaps());
+        var traffic = await new TrafficWatch(live.Api, live.Name.Namespace).LookAsync(servers, monitor, gaps, token);
+        servers.RemoveAll(server => traffic.Servers.All(one => one.Pod != server.Pod));
+        var growing = FindGrowthAsync(servers, traffic, gaps, token);
+        var survey = PlanSurvey(view, gaps);
+        await survey.RunAsync(servers, token);
+        return new(traffic)
+        {
+            LargestKeys = survey.Tally.Largest,
+            Growth = await growing,
+            Dropped = await DroppedClient.FindAsync(live, traffic, gaps, token),
+            Gaps = gaps.Lines,
+        };
+    }
+
+    static KeySurvey PlanSurvey(ClusterView view, Gaps gaps)
+    {
+        var figures = view.Observation.Usage.Figures;
+        var largest = (figures?.Notable ?? []).OrderByDescending(slot => slot.LargestKey).Take(10);
+        return new(gaps)
+        {
+            Budget = figures?.Unexplained.Any() == true ? SearchesFor : SamplesFor,
+            Suspects = SlotSet.Of([.. largest.Select(slot => slot.Stats.Slot)]),
+        };
+    }
+
+    static async Task<KeyGrowth?> FindGrowthAsync(
+        List<AskedServer> servers, ClusterTraffic traffic, Gaps gaps, CancellationToken token)
+    {
+        if (traffic.Servers.Select(one => KeyGrowth.Suspect(one)).MinBy(one => one?.FullIn) is not { Pod: var pod })
+        {
+            return null;
+        }
+
+        var (server, first) = (servers.First(one => one.Pod == pod), traffic.Servers.First(one => one.Pod == pod));
+        return await gaps.TryAsync(server, "new keys", () => KeyGrowth.ConfirmAsync(server, first, token));
+    }
+}

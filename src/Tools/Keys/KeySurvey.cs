@@ -1,0 +1,93 @@
+using Slotwise.Data.Keys;
+using Slotwise.Tools.Live;
+using Slotwise.Tools.Traffic;
+
+namespace Slotwise.Tools.Keys;
+
+/// <summary>Measures the keys of all shards, each on a replica that is in sync, or else on its master.</summary>
+sealed class KeySurvey(Gaps gaps)
+{
+    /// <summary>Each has a table of prefixes of some megabytes.</summary>
+    const int ShardsAtOnce = 8;
+
+    readonly Lock _lock = new();
+    long _asked;
+
+    /// <summary>For all shards together; null measures every key.</summary>
+    public TimeSpan? Budget { get; init; }
+
+    /// <summary>Slots that are known to have a large key.</summary>
+    public SlotSet Suspects { get; init; } = SlotSet.Empty;
+
+    public SizeTally Tally { get; } = new();
+
+    public List<AskedServer> Sources { get; } = [];
+
+    /// <summary>The keys that the sums rest on.</summary>
+    public long Measured { get; private set; }
+
+    /// <summary>Grows while the survey runs.</summary>
+    public long Asked => Interlocked.Read(ref _asked);
+
+    /// <summary>What the servers use for their keys and tables.</summary>
+    public long Memory { get; private set; }
+
+    public async Task RunAsync(IReadOnlyList<AskedServer> servers, CancellationToken token)
+    {
+        var shards = servers.GroupBy(server => server.Shard).ToList();
+        var budget = Budget / Math.Max(1, Math.Ceiling((double)shards.Count / ShardsAtOnce));
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ShardsAtOnce, CancellationToken = token };
+        await Parallel.ForEachAsync(shards, options, async (shard, stop) => await AddAsync([.. shard], budget, stop));
+    }
+
+    /// <summary>They are only hints, so a master that does not tell leaves no gap.</summary>
+    static async Task<List<byte[]>> FindSlowKeysAsync(AskedServer? master, CancellationToken token)
+    {
+        var log = master is { Slots.IsEmpty: false }
+            ? await new Gaps().TryAsync(master, "slow log", () => SlowEntry.ReadAsync(master, new(master), token))
+            : null;
+        var keys = (log ?? []).Select(entry => entry.Call.Key).OfType<byte[]>();
+        return [.. keys.Where(key => master!.Slots.Contains(SlotHash.Of(key)))];
+    }
+
+    async Task AddAsync(List<AskedServer> shard, TimeSpan? budget, CancellationToken token)
+    {
+        var slow = await FindSlowKeysAsync(shard.Find(server => server.IsMaster), token);
+        foreach (var server in shard.Where(one => one.IsInSync || one.IsMaster).OrderBy(one => one.IsMaster))
+        {
+            var survey = await gaps.TryAsync(server, "sizes of keys", () => new ShardSurvey(server, token)
+            {
+                SlowKeys = slow,
+            }.RunAsync(budget, Suspects.Intersect(server.Slots), keys => Interlocked.Add(ref _asked, keys)));
+            if (survey is not null)
+            {
+                Add(server, survey);
+                return;
+            }
+        }
+
+        gaps.Add(null, $"the keys of shard {shard[0].Shard}, as neither its master nor a replica in sync has told");
+    }
+
+    void Add(AskedServer server, ShardSurvey survey)
+    {
+        if (!survey.IsFair)
+        {
+            gaps.Add(server.Pod, "no random sample, as most keys have expired or soon will: the sums can be far off");
+        }
+
+        if (survey.Info.KeysByDatabase.Keys.Any(database => database != 0))
+        {
+            gaps.Add(server.Pod, "the keys outside database 0");
+        }
+
+        lock (_lock)
+        {
+            Tally.Add(survey.Tally, survey.Weight);
+            survey.Largest.ForEach(Tally.Offer);
+            Sources.Add(server);
+            Measured += (long)survey.Tally.Total.Keys;
+            Memory += survey.Info.KeyMemory;
+        }
+    }
+}

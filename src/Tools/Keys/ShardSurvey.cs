@@ -1,0 +1,127 @@
+using System.Diagnostics;
+using Slotwise.Data.Keys;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Keys;
+
+/// <summary>Measures the keys of one server: all of them if the time suffices, and else a random sample.</summary>
+sealed class ShardSurvey(AskedServer server, CancellationToken token)
+{
+    /// <summary>Keys in one question, which takes a server about two milliseconds.</summary>
+    const int AtOnce = 1000;
+    const int MostOfSlot = 10 * AtOnce;
+
+    readonly Stopwatch _time = new();
+    int _pages;
+
+    /// <summary>The keys in the slow log of the shard's master, which may be large.</summary>
+    public IEnumerable<byte[]> SlowKeys { get; init; } = [];
+
+    public SizeTally Tally { get; private set; } = new();
+
+    /// <summary>For how many keys each measured one stands; null if all were measured.</summary>
+    public double? Weight { get; private set; }
+
+    /// <summary>False if the sample is the beginning of a scan, which newer servers order by slot.</summary>
+    public bool IsFair { get; private set; } = true;
+
+    public RedisInfo Info { get; private set; } = RedisInfo.Parse("");
+
+    public List<LargeKey> Largest { get; } = [];
+
+    /// <summary>
+    /// RANDOMKEY tries until it finds a key that has not expired. That takes long where most have, and for ever on some
+    /// paused masters where all have.
+    /// </summary>
+    bool CanDraw => Tally.Total.Keys >= _pages * AtOnce / 4
+        && (Info.IsReplica || Info.KeyCount > Info.Number("db0", "expires") || Info.Number("db0", "avg_ttl") > 60_000);
+
+    /// <param name="budget">Null measures all keys, however long that takes.</param>
+    /// <param name="suspects">Slots that are known to have a large key.</param>
+    public async Task<ShardSurvey> RunAsync(TimeSpan? budget, SlotSet suspects, Action<int> onKeys)
+    {
+        Info = await server.AskAsync(ServerCommands.Info("memory", "keyspace", "replication"), token);
+        var keys = Info.Number("db0", "keys");
+        _time.Start();
+        if (!await ScanAsync(keys, budget, onKeys))
+        {
+            IsFair = CanDraw;
+            await (IsFair ? DrawAsync(budget!.Value, onKeys) : Task.CompletedTask);
+            Weight = keys / Math.Max(1, Tally.Total.Keys);
+            await OfferSuspectsAsync(suspects);
+        }
+
+        var details = await server.AskAsync(
+            Tally.Largest.SelectMany(key =>
+                (RedisCommand[])[new("TYPE", key.Name), new("MEMORY", "USAGE", key.Name, "SAMPLES", AtOnce)]),
+            token);
+        Largest.AddRange(Tally.Largest.Zip(details.Chunk(2), (key, pair) => pair[1].Number() > 0
+            ? key with { Type = pair[0].IsError ? null : pair[0].AsText(), Bytes = pair[1].Number() }
+            : key));
+        return this;
+    }
+
+    /// <summary>Leaves out the keys that have just expired or moved.</summary>
+    public async Task<List<LargeKey>> MeasureAsync(IEnumerable<byte[]> keys)
+    {
+        List<LargeKey> measured = [];
+        foreach (var some in keys.Where(key => !FollowKeys.IsOwn(key)).Chunk(AtOnce))
+        {
+            var replies = await server.AskAsync(
+                some.SelectMany(key => (RedisCommand[])[new("MEMORY", "USAGE", key), new("PTTL", key)]), token);
+            Array.Find(replies, reply => reply.IsError && reply.ErrorCode is not ("MOVED" or "ASK")).ThrowIfError();
+            measured.AddRange(some
+                .Zip(replies.Chunk(2), (key, pair) => new LargeKey(key, pair[0].Number(), pair[1].Number() != -1, null))
+                .Where(key => key.Bytes > 0));
+        }
+
+        return measured;
+    }
+
+    /// <summary>False as soon as the scan proves too slow for the budget.</summary>
+    async Task<bool> ScanAsync(long keys, TimeSpan? budget, Action<int> onKeys)
+    {
+        for (var cursor = "0"; ;)
+        {
+            var page = await server.AskAsync(new RedisCommand("SCAN", cursor, "COUNT", AtOnce), token);
+            cursor = page.Items[0].AsText() ?? "0";
+            _pages++;
+            await AddAsync(page.Items[1].Words(), onKeys);
+            var needed = _time.Elapsed.TotalSeconds * Math.Max(1, keys / Math.Max(1, Tally.Total.Keys));
+            if (cursor == "0" || (_time.Elapsed > budget / (CanDraw ? 10 : 1) && needed > 1.5 * budget?.TotalSeconds))
+            {
+                return cursor == "0";
+            }
+        }
+    }
+
+    async Task DrawAsync(TimeSpan budget, Action<int> onKeys)
+    {
+        var scanned = Tally.Largest.ToList();
+        Tally = new();
+        scanned.ForEach(Tally.Offer);
+        _time.Restart();
+        do
+        {
+            var drawn = await server.AskAsync(Enumerable.Repeat(new RedisCommand("RANDOMKEY"), AtOnce), token);
+            await AddAsync([.. drawn.Select(key => key.ThrowIfError().Bytes.ToArray())], onKeys);
+        }
+        while (_time.Elapsed < budget);
+    }
+
+    async Task AddAsync(byte[][] keys, Action<int> onKeys)
+    {
+        (await MeasureAsync(keys)).ForEach(key => Tally.Add(key.Name, key.Bytes, key.Expires));
+        onKeys(keys.Length);
+    }
+
+    /// <summary>A sample misses most rare keys. Some servers know their largest slots.</summary>
+    async Task OfferSuspectsAsync(SlotSet suspects)
+    {
+        var stats = await server.AskAsync([new("CLUSTER", "SLOT-STATS", "ORDERBY", "memory-bytes", "LIMIT", 5)], token);
+        var slots = stats[0].Items.ToArray().Select(slot => (int)slot.Items[0].Number()).Union(suspects.Take(10));
+        var lists = await server.AskAsync(slots.Select(slot => ClusterCommands.GetKeysInSlot(slot, MostOfSlot)), token);
+        var keys = lists.Where(list => !list.IsError).SelectMany(list => list.Words());
+        (await MeasureAsync(keys.Concat(SlowKeys))).ForEach(Tally.Offer);
+    }
+}

@@ -1,0 +1,53 @@
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Traffic;
+
+/// <summary>A line of CLIENT LIST.</summary>
+sealed record ClientEntry(string Line)
+{
+    public long Id => Number("id");
+
+    public string Address => Field("addr");
+
+    public string Name => Field("name");
+
+    public string LastCommand => Field("cmd");
+
+    public long Age => Number("age");
+
+    public long Idle => Number("idle");
+
+    public long Memory => Number("tot-mem");
+
+    /// <summary>Replies that the client has not taken yet. Redis 8.8 counts references to values apart.</summary>
+    public long Unread => Math.Max(Number("omem"), Number("omem-shared") + Number("omem-unshared"));
+
+    /// <summary>0 before Redis 8.2 and Valkey 8.</summary>
+    public long SentBytes => Number("tot-net-out");
+
+    /// <inheritdoc cref="SentBytes"/>
+    public long Commands => Number("tot-cmds");
+
+    /// <summary>A subscriber, or a client in a blocking command.</summary>
+    public bool IsWaiting => Field("flags").AsSpan().ContainsAny('P', 'b');
+
+    public bool IsMaster => Field("flags").Contains('M');
+
+    /// <summary>Replication, the operator, its Jobs and these commands.</summary>
+    public bool IsOwn => Field("flags").AsSpan().ContainsAny('M', 'S')
+        || Field("user").StartsWith("slotwise-", StringComparison.Ordinal)
+        || Name == AskedServer.ClientName;
+
+    public static async Task<List<ClientEntry>> ReadAsync(AskedServer server, CancellationToken token)
+    {
+        var list = (await server.AskAsync(new RedisCommand("CLIENT", "LIST"), token)).AsText() ?? "";
+        return [.. list.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(one => new ClientEntry($" {one} "))];
+    }
+
+    long Number(string name) => long.TryParse(Field(name), out var number) ? number : 0;
+
+    /// <summary>Servers allow neither spaces nor control characters in these fields.</summary>
+    string Field(string name) => Line.IndexOf($" {name}=", StringComparison.Ordinal) is >= 0 and var at
+        ? Line[(at + name.Length + 2)..Line.IndexOf(' ', at + 1)]
+        : "";
+}

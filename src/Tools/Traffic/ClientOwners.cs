@@ -1,0 +1,82 @@
+using System.Net;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Traffic;
+
+/// <summary>Names clients by their Deployments or pods, as far as the user may read pods.</summary>
+sealed class ClientOwners(LiveApi api, string ns)
+{
+    /// <summary>In one look. Each makes the API server go through all pods.</summary>
+    const int MostSearches = 8;
+
+    readonly Dictionary<string, string> _owners = new(StringComparer.Ordinal);
+    readonly HashSet<string> _listed = new(StringComparer.Ordinal);
+    string? _obstacle;
+
+    /// <summary>By IP address. An address of no pod stands for itself, or is missing.</summary>
+    public IReadOnlyDictionary<string, string> Known => _owners;
+
+    /// <summary>Port forwarding, sidecars and the prompt come from inside the server's pod.</summary>
+    public static string HostOf(string address) =>
+        IPEndPoint.TryParse(address, out var peer) && !IPAddress.IsLoopback(peer.Address)
+            ? $"{(peer.Address.IsIPv4MappedToIPv6 ? peer.Address.MapToIPv4() : peer.Address)}"
+            : "localhost";
+
+    public async Task LearnAsync(IEnumerable<string> addresses, Gaps gaps, CancellationToken token)
+    {
+        var hosts = addresses.CountBy(HostOf).OrderByDescending(host => host.Value).Select(host => host.Key).ToList();
+        var unknown = hosts.Where(host => host != "localhost" && !_owners.ContainsKey(host));
+        try
+        {
+            await (unknown.Any() ? ListAsync(ns, token) : Task.CompletedTask);
+            foreach (var host in unknown.Take(_obstacle is null ? MostSearches : 0))
+            {
+                // The other clients are likely in the same namespace.
+                var pods = await ReadAsync(null, $"status.podIP={host}", token);
+                _owners.TryAdd(host, host);
+                await (pods is [var pod, ..] ? ListAsync(pod.Metadata.NamespaceProperty!, token) : Task.CompletedTask);
+            }
+        }
+        catch (Exception error) when (ErrorText.TryDescribe(error) is { } line)
+        {
+            _obstacle = error is KubernetesApiException { IsForbidden: true }
+                ? "ask for a ClusterRole that allows list on pods"
+                : line;
+        }
+
+        if (_obstacle is not null && unknown.Any())
+        {
+            gaps.Add(null, $"the pods of clients in other namespaces: {_obstacle}");
+        }
+    }
+
+    async Task ListAsync(string name, CancellationToken token)
+    {
+        if (_listed.Add(name))
+        {
+            await ReadAsync(name, "status.phase=Running", token);
+        }
+    }
+
+    async Task<List<V1Pod>> ReadAsync(string? name, string selector, CancellationToken token)
+    {
+        var options = new ListOptions { FieldSelector = selector, Limit = null, ResourceVersion = "0" };
+        var list = await api.AskAsync((client, limit) => client.ListAsync<V1Pod>(name, options, limit), token);
+        var pods = list.Items
+            .Where(pod => pod is { Spec.HostNetwork: not true, Status: { Phase: "Running", PodIP: not null } })
+            .ToList();
+        pods.ForEach(pod => _owners[pod.Status!.PodIP!] = Describe(pod.Metadata));
+        return pods;
+    }
+
+    /// <summary>A Deployment names its ReplicaSets after itself, so no further permission is needed.</summary>
+    string Describe(V1ObjectMeta pod)
+    {
+        var hash = $"-{pod.Labels?.GetValueOrDefault("pod-template-hash")}";
+        var owner = pod.OwnerReferences is [{ Kind: "ReplicaSet", Name: var set }, ..]
+            && set.EndsWith(hash, StringComparison.Ordinal)
+                ? $"deploy/{set[..^hash.Length]}"
+                : $"pod/{pod.Name}";
+        return pod.NamespaceProperty == ns ? owner : $"{owner} in {pod.NamespaceProperty}";
+    }
+}

@@ -1,0 +1,80 @@
+using System.Text;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Traffic;
+
+/// <summary>
+/// Tells a command's key from its other arguments, by what the server says of the command. The other arguments may be
+/// values, and go no further.
+/// </summary>
+sealed class CommandTable(AskedServer server)
+{
+    readonly Dictionary<string, RespValue> _known = new(StringComparer.Ordinal);
+
+    public async Task<List<Call>> DescribeAsync(IReadOnlyList<byte[][]> commands, CancellationToken token)
+    {
+        if (commands.Select(words => WordAt(words, 0)).Except(_known.Keys).ToList() is [_, ..] names)
+        {
+            var replies = await server.AskAsync(names.Select(name => new RedisCommand("COMMAND", "INFO", name)), token);
+            foreach (var (name, reply) in names.Zip(replies))
+            {
+                _known[name] = reply.ThrowIfError().Items is [var entry] ? entry : RespValue.Null;
+            }
+        }
+
+        return [.. commands.Select(words => Describe(_known[WordAt(words, 0)], words))];
+    }
+
+    static string WordAt(byte[][] words, int at) =>
+        at < words.Length ? Encoding.UTF8.GetString(words[at]).ToLowerInvariant() : "";
+
+    static Call Describe(RespValue entry, byte[][] words)
+    {
+        if (entry.Items is not [var name, _, var flags, _, _, _, _, _, var keys, var subcommands, ..])
+        {
+            return new(KeyName.Of(words.FirstOrDefault()).ToLowerInvariant(), Key: null, Flags: []);
+        }
+
+        foreach (var subcommand in subcommands.Items)
+        {
+            if (subcommand.Items[0].AsText() == $"{name.AsText()}|{WordAt(words, 1)}")
+            {
+                return Describe(subcommand, words);
+            }
+        }
+
+        // The pattern of KEYS says who sends it, as a key would.
+        var at = name.AsText() == "keys" ? 1 : keys.Items is [var first, ..] ? FindKey(first, words) : 0;
+        return new(
+            name.AsText()!.ToLowerInvariant(),
+            at > 0 ? words.ElementAtOrDefault(at) : null,
+            [.. flags.Items.ToArray().Select(flag => flag.AsText() ?? "")]);
+    }
+
+    /// <summary>The place of the first key of a key specification; 0 for none.</summary>
+    static int FindKey(RespValue specification, byte[][] words)
+    {
+        var start = Read("begin_search", "keyword").AsText() is { } keyword
+            ? Array.FindIndex(words, word => Ascii.EqualsIgnoreCase(word, keyword)) + 1
+            : Read("begin_search", "index").TryGetInteger(out var index) ? (int)index : 0;
+        return start > 0
+            && Read("find_keys", "keynumidx").TryGetInteger(out var count)
+            && Read("find_keys", "firstkey").TryGetInteger(out var first)
+                ? int.TryParse(WordAt(words, start + (int)count), out var keys) && keys > 0 ? start + (int)first : 0
+                : start;
+
+        RespValue Read(string step, string name) => specification.Entry(step).Entry("spec").Entry(name);
+    }
+}
+
+/// <summary>A command without its values.</summary>
+/// <param name="Name">As in the server's statistics, such as <c>client|list</c>.</param>
+sealed record Call(string Name, byte[]? Key, string[] Flags)
+{
+    /// <summary>The commands of probes, replicas, the operator, its Jobs and top.</summary>
+    public static bool IsUpkeep(string name) => name.Split('|')[0]
+        is "info" or "cluster" or "config" or "acl" or "hello" or "auth" or "command" or "client" or "latency"
+        or "psync" or "replconf" or "restore" or "restore-asking" or "migrate" or "readonly" or "hotkeys" or "slowlog";
+
+    public static string TitleOf(string name) => name.Replace('|', ' ').ToUpperInvariant();
+}

@@ -1,0 +1,148 @@
+using Slotwise.Redis.Sizes;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Traffic;
+
+/// <summary>Finds one server's hot keys by the cheapest means that the server has. It changes no setting.</summary>
+sealed class HotKeySearch(AskedServer server)
+{
+    /// <summary>HOTKEYS looks at about so many commands a second.</summary>
+    const int Samples = 1000;
+
+    /// <summary>Keys in one question, which holds clients up for less than a millisecond.</summary>
+    const int AtOnce = 1000;
+    const int ScansPerLook = 4;
+
+    /// <summary>Some ten thousand accesses, with the default lfu-log-factor.</summary>
+    const int HotFrequency = 50;
+    const double HotSlotShare = 0.05;
+
+    static readonly RedisCommand Results = new("HOTKEYS", "GET");
+
+    string _cursor = "0";
+    byte[][] _frequent = [];
+
+    /// <summary>Null if the server has no means but MONITOR.</summary>
+    public async Task<List<HotKey>?> FindAsync(RedisInfo info, TimeSpan window, Gaps gaps, CancellationToken token)
+    {
+        var countsAccesses = info["maxmemory_policy"]?.EndsWith("-lfu", StringComparison.Ordinal) == true;
+        var means = await server.AskAsync(
+            [new("COMMAND", "INFO", "HOTKEYS"), new("CONFIG", "GET", SlotStats.Directive)], token);
+        return !info.IsValkey && means[0].Items is [{ IsNull: false }] ? await TrackAsync(info, window, token)
+            : means[1].Entry(SlotStats.Directive).AsText() is not (null or "no" or "" or "mem")
+                ? await CompareSlotsAsync(countsAccesses, window, token)
+            : countsAccesses ? await ScanAsync(info, gaps, token)
+            : null;
+    }
+
+    /// <summary>The tracking ends by itself. One that somebody else has started is read, and goes on.</summary>
+    async Task<List<HotKey>> TrackAsync(RedisInfo info, TimeSpan window, CancellationToken token)
+    {
+        var ratio = Math.Max(1, info.Number("instantaneous_ops_per_sec") / Samples);
+        await server.AskAsync([new("HOTKEYS", "START", "METRICS", 1, "CPU", "DURATION", 1, "SAMPLE", ratio)], token);
+        await Task.Delay(window, token);
+        var found = (await server.AskAsync(Results, token)).Items is [var first, ..] ? first : RespValue.Null;
+        var all = Math.Max(1.0, found.Entry("all-commands-all-slots-us").Number());
+        return
+        [
+            .. from pair in found.Entry("by-cpu-time-us").Items.ToArray().Chunk(2)
+               let share = pair[^1].Number() * found.Entry("sample-ratio").Number() / all
+               select new HotKey(server.Pod, KeyName.Of(pair[0].Bytes), "HOTKEYS") { Share = Math.Min(1, share) },
+        ];
+    }
+
+    async Task<List<HotKey>> CompareSlotsAsync(bool countsAccesses, TimeSpan window, CancellationToken token)
+    {
+        // The figures of all slots would cost a hundredth of the server's time. A hot slot soon joins the first ones.
+        var question = new RedisCommand("CLUSTER", "SLOT-STATS", "ORDERBY", "cpu-usec", "LIMIT", 256);
+        var statistics = ServerCommands.Info("commandstats");
+        var before = await server.AskAsync([question, statistics], token);
+        await Task.Delay(window, token);
+        var after = await server.AskAsync([statistics, question], token);
+        var all = Math.Max(1.0, Spent(after[0]) - Spent(before[1]));
+        var hot = from slot in after[1].ThrowIfError().Items.ToArray()
+                  join earlier in before[0].Items.ToArray() on slot.Items[0] equals earlier.Items[0]
+                  let share = (Time(slot) - Time(earlier)) / all
+                  where share >= HotSlotShare
+                  select (Slot: (int)slot.Items[0].Number(), Share: Math.Min(1, share));
+        List<HotKey> keys = [];
+        foreach (var (slot, share) in hot.OrderByDescending(one => one.Share).Take(3))
+        {
+            var name = await FindInSlotAsync(slot, countsAccesses, token);
+            keys.Add(new(server.Pod, name, "SLOT-STATS") { Share = share, Slot = slot });
+        }
+
+        return keys;
+
+        static long Time(RespValue slot) => slot.Items[1].Entry("cpu-usec").Number();
+
+        long Spent(RespValue reply)
+        {
+            var info = statistics.Read(reply);
+            return info.Commands.Sum(name => info.Number($"cmdstat_{name}", "usec"));
+        }
+    }
+
+    /// <summary>The one key of a hot slot that is in use; null if several are, or the slot has too many.</summary>
+    async Task<string?> FindInSlotAsync(int slot, bool countsAccesses, CancellationToken token)
+    {
+        var keys = (await server.AskAsync(new RedisCommand("CLUSTER", "GETKEYSINSLOT", slot, AtOnce), token)).Words();
+        var uses = await AskUsesAsync(keys.Length < AtOnce ? keys : [], countsAccesses ? "FREQ" : "IDLETIME", token);
+        return uses.FindAll(use => countsAccesses ? use.Number >= HotFrequency : use.Number <= 1) is [var only]
+            ? KeyName.Of(only.Key)
+            : null;
+    }
+
+    /// <summary>Each look goes on where the last one ended, and keeps the hottest keys.</summary>
+    async Task<List<HotKey>?> ScanAsync(RedisInfo info, Gaps gaps, CancellationToken token)
+    {
+        var uses = await AskUsesAsync(_frequent, "FREQ", token);
+        for (var scans = 0; scans == 0 || (scans < ScansPerLook && _cursor != "0"); scans++)
+        {
+            var page = await server.AskAsync(new RedisCommand("SCAN", _cursor, "COUNT", AtOnce), token);
+            _cursor = page.Items[0].AsText() ?? "0";
+            uses.AddRange(await AskUsesAsync(page.Items[1].Words(), "FREQ", token));
+        }
+
+        var isPartial = info.KeyCount > ScansPerLook * AtOnce;
+        if (isPartial)
+        {
+            gaps.Add(server.Pod, $"hot keys beyond {ScansPerLook * AtOnce:N0} keys a look: add --monitor 1");
+        }
+
+        var hot = uses.Where(use => use.Number >= HotFrequency)
+            .OrderByDescending(use => use.Number)
+            .DistinctBy(use => KeyName.Of(use.Key))
+            .Take(10)
+            .ToList();
+        _frequent = [.. hot.Select(use => use.Key)];
+        return hot is [] && isPartial
+            ? null
+            : hot.ConvertAll(use => new HotKey(server.Pod, KeyName.Of(use.Key), "LFU") { Frequency = use.Number });
+    }
+
+    async Task<List<(byte[] Key, long Number)>> AskUsesAsync(byte[][] keys, string kind, CancellationToken token)
+    {
+        var replies = await server.AskAsync(keys.Select(key => new RedisCommand("OBJECT", kind, key)), token);
+        Array.Find(replies, reply => reply.ErrorCode == "NOPERM").ThrowIfError();
+        return
+        [
+            .. from use in keys.Zip(replies)
+               where use.Second.Kind == RespKind.Integer
+               select (use.First, use.Second.Number()),
+        ];
+    }
+}
+
+/// <param name="Key">Null if only its slot is known.</param>
+/// <param name="Means">How it was found.</param>
+sealed record HotKey(string Pod, string? Key, string Means)
+{
+    /// <summary>Of the time of the server's commands, or with MONITOR of their number.</summary>
+    public double? Share { get; init; }
+
+    /// <summary>The server's logarithmic counter, up to 255.</summary>
+    public long? Frequency { get; init; }
+
+    public int? Slot { get; init; }
+}

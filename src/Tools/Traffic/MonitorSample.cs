@@ -1,0 +1,67 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Traffic;
+
+/// <summary>Counts the keys of the commands that MONITOR shows. MONITOR can halve a server's rate meanwhile.</summary>
+static partial class MonitorSample
+{
+    /// <summary>A busy server is left alone long before the time is up.</summary>
+    const int MostCommands = 5000;
+    const int MostBytes = 4 << 20;
+
+    /// <summary>No usual command has its first key further back.</summary>
+    const int MostWords = 12;
+
+    public static async Task<List<HotKey>> TakeAsync(
+        AskedServer server, CommandTable table, TimeSpan time, CancellationToken token)
+    {
+        var lines = (await ListenAsync(server, time, token)).Split("\r\n")[..^1];
+        if (lines is [['-', .. var error], ..])
+        {
+            throw new RedisServerException(error);
+        }
+
+        var commands = lines
+            .Select(line => Word().Matches(line).Take(MostWords).Select(word => KeyName.ToBytes(word.Value[1..^1])))
+            .Select(Enumerable.ToArray)
+            .Where(words => words.Length > 0);
+        var calls = await table.DescribeAsync([.. commands], token);
+        return
+        [
+            .. from key in calls.Where(call => call.Key is not null).CountBy(call => KeyName.Of(call.Key))
+               select new HotKey(server.Pod, key.Key, "MONITOR") { Share = (double)key.Value / calls.Count },
+        ];
+    }
+
+    static async Task<string> ListenAsync(AskedServer server, TimeSpan time, CancellationToken token)
+    {
+        await using var connection = await server.ConnectAsync(token);
+        await using var stream = connection.TakeStream();
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(token);
+        end.CancelAfter(time);
+        var (buffer, lines, text) = (new byte[16 << 10], 0, new StringBuilder());
+        try
+        {
+            await stream.WriteAsync("MONITOR\r\n"u8.ToArray(), end.Token);
+            while (lines < MostCommands
+                && text.Length < MostBytes
+                && await stream.ReadAsync(buffer, end.Token) is > 0 and var count)
+            {
+                lines += buffer.AsSpan(0, count).Count((byte)'\n');
+                text.Append(Encoding.ASCII.GetString(buffer, 0, count));
+            }
+        }
+        catch (Exception error) when (error is OperationCanceledException or IOException)
+        {
+            // The time is up, or the server has dropped a reader that was too slow. The lines so far count.
+            token.ThrowIfCancellationRequested();
+        }
+
+        return text.ToString();
+    }
+
+    [GeneratedRegex(@"""(?>[^""\\]+|\\.)*""")]
+    private static partial Regex Word();
+}

@@ -1,0 +1,53 @@
+namespace Slotwise.Tools.Traffic;
+
+/// <summary>What one server did between two readings.</summary>
+sealed record ServerTraffic(string Pod, int Shard, RedisInfo Earlier, RedisInfo Info)
+{
+    public IReadOnlyList<ClientEntry> EarlierClients { get; init; } = [];
+
+    public IReadOnlyList<ClientEntry> Clients { get; init; } = [];
+
+    public IReadOnlyList<SlowEntry> SlowLog { get; init; } = [];
+
+    /// <summary>Its place in the replication stream.</summary>
+    public long? Offset { get; init; }
+
+    /// <summary>The commands that only read, of those that a replica has run.</summary>
+    public IReadOnlyList<string> Reads { get; init; } = [];
+
+    /// <summary>Null if the server is busy, and has not told.</summary>
+    public IReadOnlyList<HotKey>? HotKeys { get; init; } = [];
+
+    /// <summary>By the server's clock, as are the times of its slow log.</summary>
+    public DateTimeOffset At => DateTimeOffset.FromUnixTimeMilliseconds(Info.ClockMilliseconds ?? 0);
+
+    public double Seconds => Math.Max(1, Info.ClockMilliseconds - Earlier.ClockMilliseconds ?? 0) / 1000.0;
+
+    public double Commands => Rate("total_commands_processed");
+
+    /// <summary>The part of a core that its main thread has used.</summary>
+    public double Processor => Math.Max(0, Info.ProcessorSeconds - Earlier.ProcessorSeconds) / Seconds;
+
+    public double Rate(string field) => Math.Max(0, Info.Number(field) - Earlier.Number(field)) / Seconds;
+
+    /// <param name="part">Of the command's statistics: <c>calls</c> or <c>usec</c>.</param>
+    public double Rate(string command, string part) =>
+        Math.Max(0, Info.Number($"cmdstat_{command}", part) - Earlier.Number($"cmdstat_{command}", part)) / Seconds;
+
+    /// <summary>The connections of applications, each with its earlier reading if it had one.</summary>
+    public IEnumerable<(ClientEntry Now, ClientEntry? Earlier)> Applications => Clients
+        .Where(client => !client.IsOwn)
+        .LeftJoin(EarlierClients, now => now.Id, earlier => earlier.Id, (now, earlier) => (now, earlier));
+}
+
+/// <param name="Owners">The Deployments or pods of clients, by IP address.</param>
+sealed record ClusterTraffic(IReadOnlyList<ServerTraffic> Servers, IReadOnlyDictionary<string, string> Owners)
+{
+    public static readonly ClusterTraffic None = new([], new Dictionary<string, string>());
+
+    public string OwnerOf(string address) =>
+        Owners.GetValueOrDefault(ClientOwners.HostOf(address)) ?? ClientOwners.HostOf(address);
+
+    public string Describe(string address, string name) =>
+        name == "" ? OwnerOf(address) : $"{OwnerOf(address)} ({name})";
+}
