@@ -17,7 +17,7 @@ SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
 	capacity bench-history bench-import bench-shards bench-resp bench-copy full-and-busy release rehearsal endurance \
-	placement
+	placement bench-top
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
 	@echo 'With KUBECONFIG set, the demo, single suites and benchmarks use that cluster instead of a local one.'
@@ -198,6 +198,11 @@ bench-footprint: setup ## the operator's memory and requests
 	@build/program.sh dist/program
 	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench footprint
 	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench footprint one
+
+bench-top: setup ## slotwise top and keys; PART=cost, shards or keys
+	@build/compile.sh bench/Bench
+	@build/program.sh dist/program
+	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench top $(PART)
 
 bench-shards: setup ## one large cluster, on replayed answers (SHARDS=250)
 	@build/compile.sh bench/Bench

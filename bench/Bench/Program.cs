@@ -17,6 +17,7 @@ using Slotwise.Bench.Outage;
 using Slotwise.Bench.Ready;
 using Slotwise.Bench.Resp;
 using Slotwise.Bench.Scale;
+using Slotwise.Bench.Top;
 
 [assembly: System.Runtime.Versioning.SupportedOSPlatform("linux")]
 
@@ -49,6 +50,13 @@ switch (args)
         return 0;
     case ["replayer", var folder, var scratch, var memory, .. var ports]:
         await ReplaySizeBenchmark.ServeAsync(folder, scratch, long.Parse(memory, null), ports, stop.Token);
+        return 0;
+    case ["top", .. var only] when only is [] or ["cost" or "shards" or "keys"]:
+        stop.CancelAfter(TimeSpan.FromMinutes(30));
+        Report.Header();
+        await (only is [] or ["cost"] ? TopBenchmark.MeasureCostAsync(stop.Token) : Task.CompletedTask);
+        await (only is [] or ["shards"] ? TopBenchmark.MeasureShardsAsync(stop.Token) : Task.CompletedTask);
+        await (only is [] or ["keys"] ? KeysBenchmark.RunAsync(stop.Token) : Task.CompletedTask);
         return 0;
     case ["form"]:
         await FormBenchmark.RunAsync(stop.Token);
@@ -124,7 +132,7 @@ switch (args)
     default:
         Console.Error.WriteLine(
             "usage: Bench backup|uploads|restore|import [once]|form|ready|scale|idle [pod]|footprint [one]|shards N"
-            + "|copy [hex|text|link|link-packed|large]"
+            + "|copy [hex|text|link|link-packed|large]|top [cost|shards|keys]"
             + "|forward|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]|size [MB]]"
             + "|moves [empty|keys|many|big|packing|jobs [PRODUCT VERSION KEYS RUNS]]"
             + "|outage [cut] [RUNS]|outage zone|addresses|local|resp");
