@@ -48,6 +48,7 @@ nav:
       - Keep a standby: standby.md
   - On call:
       - The first five minutes: on-call.md
+      - Redis is slow or full: slow.md
       - Runbooks: operations.md
       - Conditions and events: conditions.md
   - Reference:
