@@ -34,6 +34,9 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     /// <summary>Whether its server accepts connections, and does not answer in time.</summary>
     public bool IsMute { get; init; }
 
+    /// <summary>The command that ends the script for which its server answers BUSY; null for no script.</summary>
+    public string? ScriptKill { get; init; }
+
     // ---- the pod
 
     public string Name => Pod.Metadata.Name ?? "";

@@ -66,6 +66,7 @@ sealed class ServerObserver(
                 Endpoint = endpoints[0],
                 WhyNoAnswer = e.Message,
                 IsLoading = e is RedisServerException { Code: "LOADING" },
+                ScriptKill = e is RedisServerException { Code: "BUSY" } busy ? ServerCommands.KillNamedIn(busy) : null,
                 IsRefused = e is RedisConnectionException { IsRefused: true },
                 IsMute = e is RedisTimeoutException and ({ WasGreeting: true } or { MayHaveBeenCarriedOut: true }),
             };

@@ -4,6 +4,10 @@ public static class ServerCommands
 {
     public static RedisCommand<string> Ping { get; } = new(Replies.Text, "PING");
 
+    /// <summary>The command that a server's BUSY advises; null if a module keeps the server busy.</summary>
+    public static string? KillNamedIn(RedisServerException busy) =>
+        Array.Find(["SCRIPT KILL", "FUNCTION KILL"], kill => busy.Message.Contains(kill, StringComparison.Ordinal));
+
     public static RedisCommand<long> DbSize { get; } = new(Replies.Integer, "DBSIZE");
 
     /// <summary>

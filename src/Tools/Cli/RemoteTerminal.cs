@@ -66,9 +66,9 @@ sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
         }
     }
 
-    /// <summary>Ctrl-C ends the client by its signal while a command runs.</summary>
+    /// <summary>The exit code of the client, which has printed its own error.</summary>
     static int Conclude(JsonNode? status) => $"{status?["status"]}" == "Success" ? 0
-        : $"{status?["details"]?["causes"]?[0]?["message"]}" == "130" ? 130
+        : int.TryParse($"{status?["details"]?["causes"]?[0]?["message"]}", out var code) ? code
         : throw new UserErrorException($"the prompt has failed: {status?["message"]}");
 
     static string SequenceOf(ConsoleKeyInfo key) => key.Key switch

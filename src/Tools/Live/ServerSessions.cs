@@ -22,7 +22,6 @@ sealed class ServerSessions : IAsyncDisposable
 
     public TimeSpan Patience => Options.CommandTimeout;
 
-    /// <summary>The role of a server that does not answer is taken from the status.</summary>
     public List<AskedServer> Of(ClusterPicture picture) =>
     [
         .. from pod in picture.Pods

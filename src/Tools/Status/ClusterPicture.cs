@@ -75,13 +75,20 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
             node.Ip == host && new NodeNames(NamespacedName.Of(Resource)).PodOf(node) == pod.Name));
 
     /// <summary>The name by which a node announces itself.</summary>
-    /// <summary>By the servers, or else by the status.</summary>
-    public PodPicture? MasterOf(int shard) =>
-        Pods.Where(pod => pod.Shard == shard && pod.Node is { Myself: { IsMaster: true, Slots.IsEmpty: false } })
-            .MaxBy(pod => pod.Node!.Myself.ConfigEpoch)
-        ?? Pods.FirstOrDefault(pod => pod.Shard == shard
-            && pod.Node is not { Myself.IsReplica: true }
-            && Resource.Status?.Shards.Any(one => one.Master == pod.Name) == true);
+    /// <summary>A master that does not answer is known from the other servers, or as the shard's only pod.</summary>
+    public PodPicture? MasterOf(int shard)
+    {
+        var pods = Pods.Where(pod => pod.Shard == shard).ToList();
+        var names = new NodeNames(NamespacedName.Of(Resource));
+        var believed = Pods.SelectMany(pod => pod.Table).Where(node => !node.Slots.IsEmpty).Select(names.PodOf);
+        return pods.Where(pod => pod.Node is { Myself: { IsMaster: true, Slots.IsEmpty: false } })
+                .MaxBy(pod => pod.Node!.Myself.ConfigEpoch)
+            ?? pods.Find(pod => pod.Node is null && (pods.Count == 1 || believed.Contains(pod.Name)))
+            ?? pods.Find(pod => pod.Node is { Myself.IsMaster: true } && !pods.Exists(HasKeys));
+
+        // A new shard has no slots yet. Neither has a master that has restarted empty beside its replica.
+        static bool HasKeys(PodPicture pod) => pod.Node?.Info.KeyCount > 0;
+    }
 
     public string HostOf(PodPicture pod) => ClusterNames.StableHost(NamespacedName.Of(Resource), pod.Name);
 

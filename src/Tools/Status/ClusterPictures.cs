@@ -17,6 +17,9 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
     /// <summary>As whom to log in, where that is not read from the cluster's Secrets.</summary>
     public RedisCredentials? Login { get; init; }
 
+    /// <summary>A command that needs only addresses asks a few ready servers, which show the route.</summary>
+    public int MostAsked { get; set; } = int.MaxValue;
+
     /// <summary>Looks once.</summary>
     /// <exception cref="UserErrorException">There is no such cluster.</exception>
     public async Task<ClusterPicture> ReadAsync(CancellationToken cancellationToken)
@@ -33,7 +36,8 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
         var known = live.Forward;
         return await live.AskAsync(pods.Items, async () =>
         {
-            var read = await Task.WhenAll(pods.Items.Select(pod => ReadPodAsync(pod, doors, login, cancellationToken)));
+            var read = await Task.WhenAll(pods.Items.OrderByDescending(IsReady)
+                .Select((pod, place) => ReadPodAsync(pod, doors, login, place < MostAsked, cancellationToken)));
             var picture = new ClusterPicture(resource, [.. read.OrderBy(pod => (pod.Shard, pod.Ordinal))])
             {
                 Age = TimeProvider.System.GetUtcNow() - resource.Metadata.CreationTimestamp,
@@ -80,15 +84,25 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
         }
     }
 
-    async Task<PodPicture> ReadPodAsync(V1Pod pod, ServerDoors? doors, RedisCredentials? login, CancellationToken cancellationToken)
+    static bool IsReady(V1Pod pod) =>
+        pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) ?? false;
+
+    async Task<PodPicture> ReadPodAsync(
+        V1Pod pod, ServerDoors? doors, RedisCredentials? login, bool isAsked, CancellationToken cancellationToken)
     {
         var name = pod.Metadata.Name ?? "";
-        var isReady = pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) ?? false;
+        var isReady = IsReady(pod);
         var picture = new PodPicture(name, ClusterMetadata.ShardOf(pod.Metadata) ?? -1, isReady, Trouble(pod), Node: null)
         {
             MemoryLimit = (long?)RedisConfig.MemoryLimit(PodTemplates.RedisOf(new() { Spec = pod.Spec })?.Resources),
         };
         if (doors is null || pod.Status?.PodIP is not { Length: > 0 } address)
+        {
+            return picture;
+        }
+
+        picture = picture with { Endpoint = doors.Of(address, name)[0] };
+        if (!isAsked)
         {
             return picture;
         }
@@ -109,7 +123,7 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
             _wasRefused |= error is RedisServerException or RedisAuthenticationException;
 
             // Not up yet, gone already, or not reachable from this machine: all of it is shown as "no answer".
-            return picture with { Endpoint = doors.Of(address, name)[0] };
+            return picture;
         }
     }
 

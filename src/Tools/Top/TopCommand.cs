@@ -35,6 +35,7 @@ sealed class TopCommand(ClusterPictures pictures, ServerSessions sessions)
         command.SetAction(async (result, token) =>
         {
             await using var pictures = await cluster.OpenAsUserAsync(result, token);
+            pictures.MostAsked = 12;
             var login = await pictures.FindClientLoginAsync(token);
             await using var sessions = new ServerSessions(login, ServerSessions.UsualPatience);
             var top = new TopCommand(pictures, sessions);

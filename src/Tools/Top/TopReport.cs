@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Top;
 /// <summary>What <c>slotwise top</c> shows, and its JSON. Rates are a second, and shares are 0 to 1.</summary>
 sealed record TopReport(
     string Cluster,
-    IReadOnlyList<ShardFigures> Shards,
+    IReadOnlyList<ShardLoad> Shards,
     IReadOnlyList<CommandFigures> Commands,
     IReadOnlyList<HotKey> HotKeys,
     IReadOnlyList<SlowCalls> SlowLog,
@@ -20,7 +20,7 @@ sealed record TopReport(
 
     public static TopReport Of(string cluster, ClusterTraffic traffic, IReadOnlyList<string> gaps) => new(
         cluster,
-        [.. traffic.Servers.GroupBy(server => server.Shard).Select(OfShard).OfType<ShardFigures>()],
+        [.. traffic.Servers.GroupBy(server => server.Shard).Select(OfShard).OfType<ShardLoad>()],
         [.. FindCommands(traffic).Take(MostRows)],
         [.. FindHotKeys(traffic).Take(MostRows)],
         [.. FindSlowCalls(traffic).Take(MostRows)],
@@ -32,7 +32,7 @@ sealed record TopReport(
         where server.Info is { IsReplica: true, IsMasterLinkUp: false }
         select $"{server.Pod}: no lag, as the replica has no link to its master";
 
-    static ShardFigures? OfShard(IEnumerable<ServerTraffic> servers)
+    static ShardLoad? OfShard(IEnumerable<ServerTraffic> servers)
     {
         if (servers.Where(server => server.Info.IsMaster).MaxBy(server => server.Info.KeyCount) is not { } master)
         {
@@ -107,7 +107,7 @@ sealed record TopReport(
         select figures;
 }
 
-sealed record ShardFigures(
+sealed record ShardLoad(
     int Shard,
     string Master,
     double Commands,

@@ -40,7 +40,7 @@ static class TopText
         string Table(string headings, IEnumerable<string[]> body) => Columns.Write(headings.Split(','), body, width);
     }
 
-    static string[] Row(ShardFigures shard) =>
+    static string[] Row(ShardLoad shard) =>
     [
         shard.Master,
         $"{shard.Commands:N0}",

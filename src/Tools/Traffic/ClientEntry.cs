@@ -9,7 +9,8 @@ sealed record ClientEntry(string Line)
 
     public string Address => Field("addr");
 
-    public string Name => Field("name");
+    /// <summary>The log of Valkey hides it.</summary>
+    public string Name => Field("name") is var name and not "*redacted*" ? name : "";
 
     public string LastCommand => Field("cmd");
 

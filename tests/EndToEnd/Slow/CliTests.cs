@@ -13,7 +13,7 @@ public sealed class CliTests(KubernetesFixture kubernetes) : SlowTest(kubernetes
     [Theory]
     [InlineData("redis:8.8", "ServiceAddresses", Traits = ["Suite", "Cluster"])]
     [InlineData("redis:7.0", "PodAddresses")]
-    [InlineData("docker.io/valkey/valkey:9.1", "Hostnames")]
+    [InlineData("docker.io/valkey/valkey:9.1", "PodAddresses")]
     public async Task A_laptop_gets_a_prompt_and_finds_a_large_key(string image, string announce)
     {
         Kubernetes.SkipUnlessLocal("a network without a route to pods");

@@ -79,9 +79,10 @@ public sealed class PlantedFaultTests(KubernetesFixture kubernetes) : SlowTest(k
         Assert.DoesNotContain("name=stalled", await Cluster.AskAsync(_master, "CLIENT", "LIST"));
 
         // The server disconnects this one before anybody can see it.
-        var questions = Enumerable.Repeat($"HGETALL \"{LargeKey}\"", 4).Prepend("CLIENT SETNAME greedy");
+        var questions = Enumerable.Repeat($"HGETALL \"{LargeKey}\"", 4);
+        var own = ClientOwners.HostOf($"{stalled.Client.LocalEndPoint}");
         using var greedy = Open(string.Join("\r\n", questions));
-        Assert.Contains("name=greedy", await RunAsync(await FindRemedyAsync("(greedy) did not read")));
+        Assert.Contains("Evicting client", await RunAsync(await FindRemedyAsync($"client {own} ", "did not read")));
     }
 
     /// <summary>The prefix that grows is not the largest.</summary>
@@ -125,6 +126,7 @@ public sealed class PlantedFaultTests(KubernetesFixture kubernetes) : SlowTest(k
         Assert.DoesNotContain("pods back", (await TryAsync($"slotwise doctor {Orders}")).Output);
         Assert.Matches(
             $"(?s){pod}: no figures, as the server is busy.*orders-1-", await RunAsync($"slotwise top {Orders}"));
+        Assert.Contains($"{pod}: BUSY", await RunAsync($"slotwise cli {Orders} --masters -- DBSIZE", exitCode: 1));
         await RunAsync(remedy);
         Assert.Equal("PONG", (await Cluster.AskAsync(_master, "PING")).Trim());
     }

@@ -43,7 +43,7 @@ public sealed class TerminalTextTests
     public void A_hundred_shards_with_long_names_fit_a_terminal_and_the_busiest_stays()
     {
         var name = new string('n', 60);
-        var shards = Enumerable.Range(0, 100).Select(shard => new ShardFigures(
+        var shards = Enumerable.Range(0, 100).Select(shard => new ShardLoad(
             shard, $"{name}-{shard}-0", 1e6, shard == 57 ? 1 : 0.1, 1000L << 20, 1L << 30, 1, 1e5, 1000L << 20));
         var report = new TopReport(
             "shop/orders",

@@ -66,7 +66,7 @@ sealed class PlayedShard(long limit, long resident)
         (IsReplicaInSync, _applied) = (false, _writes);
         Run(0.5);
         (_fork, _report, _forks) = ((_now, _writes, TimeSpan.FromSeconds(seconds)), (_now, Mega), _forks + 1);
-        for (var end = _now + _fork.Value.Lasts; _now < end && !WasExhausted;)
+        for (var end = _now + _fork.Value.Lasts; _now < end && (_isDump || !WasExhausted);)
         {
             Step();
         }
@@ -102,7 +102,7 @@ sealed class PlayedShard(long limit, long resident)
         var time = Pace.Share < 1 ? ShardPace.Cycle : new[] { Pace.LookAgain, TimeSpan.FromSeconds(1) }.Min()!.Value;
         _now += time;
         LongestWait = Math.Max(LongestWait, Pace.Share < 1 ? (_now - _writtenAt).TotalSeconds : 0);
-        if (Pace.LongPauses.HeldFor is null)
+        if (Pace.LongPauses.HeldFor is null && !(_isDump && WasExhausted))
         {
             _writtenAt = _now;
             _writes += Math.Max(Rate * time.TotalSeconds * Pace.Share, Pace.Share < 1 && Rate > 0 ? Waiting : 0);

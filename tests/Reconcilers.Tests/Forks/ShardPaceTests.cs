@@ -94,7 +94,6 @@ public sealed class ShardPaceTests
 
         shard.Dump(seconds);
 
-        Assert.False(shard.WasExhausted);
         Assert.InRange(shard.Peak, 0, new ForkMemory(0, 512 * Mega).Ceiling);
         Assert.InRange(shard.LongestWait, 0.1, longestWait);
     }

@@ -62,7 +62,7 @@ public sealed class BypassTests
         "LackingPrograms:2 UsualStart:2 HostObservation ReplaceStuckPods ReplacePod MakeRoomForPods:2 ReportExporters",
         // the words of servers and of their settings
         "ClusterWriter BusProtection LastWords:2 UserState ReplacePasswords WaitForPods ReportFullServers",
-        "ConfigFile:3 ConfigureServers:3 ProjectedNode ReplayLog",
+        "ConfigFile:3 ConfigureServers:3 ProjectedNode ReplayLog ServerCommands",
         // only cut into lines, or shortened
         "JobObservation KeyLossCheck ClusterText PromoteRun OrderedRestore"));
 
