@@ -23,7 +23,7 @@ static class PodPrompt
         [ -z "$octal" ] || export REDISCLI_AUTH="$(printf "$octal")"
         export TERM=xterm REDISCLI_HISTFILE=/dev/null
         ulimit -d "$0"
-        exec "$client" -c -p "${data_port:-6379}" $secure "$@"
+        exec "$client" -p "${data_port:-6379}" $secure "$@"
         """;
 
     const long LeastMemory = 16 << 20;
@@ -45,6 +45,9 @@ static class PodPrompt
         string[] command =
         [
             "sh", "-c", Script, $"{RoomIn(host) >> 10}", "-h", server.Endpoint!.Value.Host,
+
+            // A redirection would move the prompt away from the chosen server.
+            .. named is null ? (string[])["-c"] : [],
             .. login is null ? [] : (string[])["--user", login.User],
         ];
         var isTerminal = !Console.IsInputRedirected && !Console.IsOutputRedirected;

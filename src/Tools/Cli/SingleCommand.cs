@@ -31,8 +31,7 @@ sealed class SingleCommand(byte[][] words)
 
     /// <summary>False if that is not known.</summary>
     public async Task<bool> OnlyReadsAsync(IEnumerable<AskedServer> servers, CancellationToken token) =>
-        await DescribeAsync(servers, token) is { } call
-        && (call.Flags.Contains("readonly") || Questions.Contains(call.Name.Split('|')[^1]));
+        await DescribeAsync(servers, token) is { } call && OnlyReads(call);
 
     /// <returns>The exit code.</returns>
     public async Task<int> SendToAsync(List<AskedServer> servers, CancellationToken token)
@@ -55,6 +54,13 @@ sealed class SingleCommand(byte[][] words)
     public async Task<int> FollowAsync(ClusterPicture picture, List<AskedServer> servers, CancellationToken token)
     {
         var server = servers.MinBy(one => (one.Slots.IsEmpty, !one.IsMaster))!;
+        var call = picture.Spec.Shards > 1 ? await DescribeAsync([server], token) : null;
+        if (call is { Key: null } && !OnlyReads(call) && call.Flags.Any(flag => flag is "write" or "admin"))
+        {
+            throw new UserErrorException(
+                $"{Name} has no key that chooses its server, and nothing was sent: add --pod, --masters or --all");
+        }
+
         var reply = await SendAsync(server, before: null, token);
         for (var left = MostRedirections; left > 0 && FindTarget() is { } target; left--)
         {
@@ -62,7 +68,7 @@ sealed class SingleCommand(byte[][] words)
         }
 
         ReplyText.Print(reply, label: "");
-        if (picture.Spec.Shards > 1 && await DescribeAsync([server], token) is { Key: null } or { Name: "keys" })
+        if (call is { Key: null } or { Name: "keys" })
         {
             await Console.Error.WriteLineAsync($"Only {server.Pod} got this command. --masters reaches every shard.");
         }
@@ -75,6 +81,8 @@ sealed class SingleCommand(byte[][] words)
                 ? servers.Find(one => one.Pod == pod)
                 : null;
     }
+
+    static bool OnlyReads(Call call) => call.Flags.Contains("readonly") || Questions.Contains(call.Name.Split('|')[^1]);
 
     /// <summary>Null if no server tells.</summary>
     async Task<Call?> DescribeAsync(IEnumerable<AskedServer> servers, CancellationToken token)

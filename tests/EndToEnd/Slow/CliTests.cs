@@ -38,6 +38,7 @@ public sealed class CliTests(KubernetesFixture kubernetes) : SlowTest(kubernetes
     {
         Assert.Equal("OK", await RunAsync($"slotwise cli {Orders} -- SET a @home"));
         Assert.StartsWith("NOPERM", await RunAsync($"slotwise cli {Orders} --user cart -- GET a", exitCode: 1));
+        Assert.Contains("add --pod", await RunAsync($"slotwise cli {Orders} -- FLUSHALL", exitCode: 1));
         Assert.Contains("add --yes", await RunAsync($"slotwise cli {Orders} --masters -- FLUSHALL", exitCode: 1));
         Assert.Contains("nothing was sent", await TypeAsync("cli --masters -- FLUSHALL", 1, ("y/N", @"n\r")));
         Assert.Matches(

@@ -50,15 +50,17 @@ static class PersistenceCheck
             .ToList();
         if (slow.Count > 0)
         {
+            var syncsAlways = exam.Facts.Values.Any(facts => facts.Config.GetValueOrDefault("appendfsync") == "always");
+            var (setting, seconds) = syncsAlways ? ("everysec", 2) : ("no", 30);
             yield return new(
                 Urgency.Warning,
                 Name,
-                $"the disk is too slow for the writes on {Names(slow)}: clients wait, and a crash can lose more than a "
-                + "second of writes",
-                "set spec.storage.storageClassName to a faster class, or add shards. If a power cut may cost 30 s of "
-                + "writes, stop waiting for the disk meanwhile")
+                $"the disk is too slow for the writes on {Names(slow)}: clients wait"
+                + (syncsAlways ? "" : ", and a crash can lose more than a second of writes"),
+                "set spec.storage.storageClassName to a faster class, or add shards. If a power cut may cost "
+                + $"{seconds} s of writes, wait less for the disk meanwhile")
             {
-                Command = exam.Configure("appendfsync", "no"),
+                Command = exam.Configure("appendfsync", setting),
             };
         }
 
