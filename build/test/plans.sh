@@ -70,10 +70,9 @@ plan_test_cluster() {
     local code=0
     unset KUBECONFIG
     build_as_root Operator.sln || return
-    run_beside_compiler || return
-    # The suites on Kubernetes leave processor time, for which make test has no room.
+    # The other suites leave processor time, for which make test has no room.
     lane Simulation.Passes &
-    IMAGES="$few_images $module_images" on_kubernetes run_features || code=1
+    run_beside_compiler && IMAGES="$few_images $module_images" on_kubernetes run_features || code=1
     wait
     return $code
 }
