@@ -60,6 +60,7 @@ static class ConnectionCheck
 
     static IEnumerable<Finding> FindDropped(Examination exam) =>
         from dropped in exam.Workload.Dropped
+        where dropped.Client.Memory >= ManyUnread
         select new Finding(
             dropped.Ago < TimeSpan.FromMinutes(5) ? Urgency.Warning : Urgency.Note,
             Name,
