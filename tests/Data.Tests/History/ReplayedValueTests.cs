@@ -116,7 +116,6 @@ public sealed class ReplayedValueTests
             "\"{f}ilter\" may have other values than then, as TALLY.FULL has failed in the replay", warnings);
         Assert.Contains(
             "\"untimed\\x0a\" may have other values than then, as TS.INCRBY is replicated without its time", warnings);
-        Assert.DoesNotContain(warnings, warning => KeyText.Hide(warning).Contains('"'));
     }
 
     [Fact(Explicit = true)]

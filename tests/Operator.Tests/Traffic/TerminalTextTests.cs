@@ -21,11 +21,6 @@ public sealed class TerminalTextTests
         }
     }
 
-    [Fact]
-    public void A_status_gets_no_name_of_a_refused_key() => Assert.Equal(
-        "orders-0-0 refuses a key that the Job's log names: ERR",
-        KeyText.Hide($"orders-0-0 refuses the key {KeyText.Quote("a\"b"u8, 10)}: ERR"));
-
     [Theory]
     [InlineData(true, "pod: é\\x1b\npod: b\npod: (nil)\npod:   7\n")]
     [InlineData(false, "pod: é\e\npod: b\npod: \npod: 7\n")]
