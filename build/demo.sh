@@ -39,7 +39,7 @@ poll() {
 until_ready() {
     local command=(slotwise status "$1" --until-ready --timeout 300)
     if [ -t 1 ]; then echo "\$ ${command[*]}" && "${command[@]}"; else run "${command[@]}"; fi || {
-        kubectl get pods,redisbackups,events
+        kubectl get pods,redisbackups.redis.slotwise.dev,events
         kubectl logs -n slotwise-system deploy/slotwise --tail=25
         fail "$1 did not become Ready"
     }
@@ -94,14 +94,14 @@ grow() {
     begin "2. It grows by a shard, under load"
     start_load
     began=$SECONDS
-    run kubectl scale "rediscluster/$cluster" --replicas=4 || fail "the scaling was refused"
+    run kubectl scale "rediscluster.redis.slotwise.dev/$cluster" --replicas=4 || fail "the scaling was refused"
     until_ready "$cluster"
     local took=$((SECONDS - began))
     judge_load
     conclude $took "$verdict"
 }
 
-first_master() { kubectl get "rediscluster/$cluster" -o 'jsonpath={.status.shards[0].master}'; }
+first_master() { kubectl get "rediscluster.redis.slotwise.dev/$cluster" -o 'jsonpath={.status.shards[0].master}'; }
 is_replaced() { [[ $(first_master) =~ .+ && ${BASH_REMATCH[0]} != "$1" ]]; }
 
 survive() {
@@ -129,7 +129,7 @@ back_up_and_restore() {
     kubectl patch -f $sample --type merge -p "$store" || fail "spec.backup was refused"
     run kubectl create -f $backup || fail "$backup was refused"
     until_ready orders-copy
-    run kubectl get redisbackups
+    run kubectl get redisbackups.redis.slotwise.dev
     answer=$(run kubectl exec orders-copy-0-0 -- redis-cli -c get hello)
     echo "$answer"
     [[ $answer == *world ]] || fail "the copy lacks the key"
@@ -190,9 +190,9 @@ cat <<HINTS
 
   export DOTNET_ROOT="$DOTNET_ROOT"
   export KUBECONFIG="$KUBECONFIG" PATH="${SLOTWISE_PROGRAM%/*}:$(dirname "$(command -v kubectl)"):\$PATH"
-  kubectl get rediscluster,pods -o wide
+  kubectl get rediscluster.redis.slotwise.dev,pods -o wide
   $password | $set_hello
-  kubectl scale rediscluster/$cluster --replicas=5
+  kubectl scale rediscluster.redis.slotwise.dev/$cluster --replicas=5
   slotwise status $cluster --watch
   slotwise doctor $cluster
   helm upgrade slotwise charts/slotwise -n slotwise-system --reuse-values --set replicas=2

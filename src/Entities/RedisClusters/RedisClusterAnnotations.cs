@@ -42,7 +42,7 @@ public static class RedisClusterAnnotations
         Lasts.UntilUserRemoves,
         new(ParseConsent, token => $"yes-{token}"));
 
-    /// <summary>Any new value has every pod replaced, one shard at a time: <c>kubectl annotate rdc orders --overwrite slotwise.dev/restart="$(date)"</c>.</summary>
+    /// <summary>Any new value has every pod replaced, one shard at a time: <c>kubectl annotate rediscluster.redis.slotwise.dev orders --overwrite slotwise.dev/restart="$(date)"</c>.</summary>
     public static readonly Annotation<string> Restart =
         new("slotwise.dev/restart", Carrier.RedisCluster | Carrier.PodTemplate, Lasts.UntilUserRemoves, Codecs.Text);
 

@@ -27,8 +27,9 @@ public sealed record HalfRestore(string Acceptance, string Choice, string? UndoB
     /// <param name="running">A RedisRestore that still tries.</param>
     public string DescribeWaysOut(NamespacedName cluster, string? running = null) =>
         $"To {(UndoBackup is null ? "restore a backup over it" : "go back to the keys from before")}, run "
-        + (running is null ? "" : $"kubectl delete redisrestore {running} -n {cluster.Namespace} && ")
+        + (running is null ? ""
+            : $"kubectl delete redisrestore.redis.slotwise.dev {running} -n {cluster.Namespace} && ")
         + $"{RestoreCommands.Exact(cluster, UndoBackup, Choice)}. To serve the keys as they are, run "
-        + $"kubectl annotate rediscluster {cluster.Name} -n {cluster.Namespace} --overwrite "
+        + $"kubectl annotate rediscluster.redis.slotwise.dev {cluster.Name} -n {cluster.Namespace} --overwrite "
         + $"{RedisClusterAnnotations.AcceptHalfRestore}={Acceptance}";
 }

@@ -16,7 +16,7 @@ public static class RestoreCommands
         From(cluster, RedisRestoreSource.BeforeLoss) + (slots is { IsEmpty: false } ? $" --slots {slots}" : "");
 
     public static string Approve(NamespacedName restore, string approval) =>
-        $"kubectl annotate redisrestore {restore.Name} -n {restore.Namespace} --overwrite "
+        $"kubectl annotate redisrestore.redis.slotwise.dev {restore.Name} -n {restore.Namespace} --overwrite "
         + $"{RedisRestore.Approve}={approval}";
 
     static string From(NamespacedName cluster, string? id) =>

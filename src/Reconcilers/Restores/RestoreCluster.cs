@@ -50,7 +50,8 @@ public static class RestoreCluster
             return jobs.Source is not null && backup is null
                 ? AwaitBackup(view, jobs.Source)
                 : Refuse("NoSuchBackup", $"RedisBackup {name} {(backup is null ? "does not exist" : "has no files")}: "
-                    + "name one that kubectl get redisbackups shows as Completed, or a store and an id");
+                    + "name one that kubectl get redisbackups.redis.slotwise.dev shows as Completed, "
+                    + "or a store and an id");
         }
 
         var key = view.Observation.Key;

@@ -67,7 +67,9 @@ public static class BackupConditions
         var age = DescribeAge(view);
         return FindDue(view, backup) is { } due
             ? new(
-                "TooOld", $"{age}, and one was due at {due:yyyy-MM-dd HH:mm} UTC", "see kubectl describe redisbackups")
+                "TooOld",
+                $"{age}, and one was due at {due:yyyy-MM-dd HH:mm} UTC",
+                "see kubectl describe redisbackups.redis.slotwise.dev")
             : new("InvalidSchedule", $"{age}, and the schedule makes none", "see Stalled");
     }
 
@@ -96,7 +98,7 @@ public static class BackupConditions
             "keys were lost or fell sharply, so spec.backup.keep spares "
             + $"{string.Join(", ", held.Select(one => $"{one.Id} ({Plural.Grouped(one.Keys, "key")})"))}. "
             + "To release them, run "
-            + $"kubectl annotate rediscluster {name} -n {ns} --overwrite "
+            + $"kubectl annotate rediscluster.redis.slotwise.dev {name} -n {ns} --overwrite "
             + $"{RedisClusterAnnotations.ReleaseBackups}={string.Join(',', all.Select(one => one.Id))}");
     }
 

@@ -64,7 +64,8 @@ public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source,
             : $" && kubectl delete pvc -l {RedisClusterLabels.Cluster}={name} -n {ns}";
         var password = view.Spec.Auth is { Enabled: true, PasswordSecret: null } ? " (its password changes)" : "";
         return $"To restore into the running cluster, {inPlace}. To delete its keys and restore instead, {check}, then "
-            + $"run kubectl delete rediscluster {name} -n {ns}{claims}, and apply the manifest again{password}";
+            + $"run kubectl delete rediscluster.redis.slotwise.dev {name} -n {ns}{claims}, "
+            + $"and apply the manifest again{password}";
     }
 
     /// <summary>The command reads the store of <c>spec.backup</c>, if there is one.</summary>

@@ -79,7 +79,8 @@ public static class ReportDamagedFiles
 
         return view.Spec.Storage is not null && HasEarlierScripts(view, pod)
             ? $"{problem}, and may be the last copy: keep its PVC. To give all pods the scripts that repair it, run: "
-                + $"kubectl annotate rdc {cluster} -n {ns} --overwrite {RedisClusterAnnotations.Restart}={pod.Uid}"
+                + $"kubectl annotate rediscluster.redis.slotwise.dev {cluster} -n {ns} --overwrite "
+                + $"{RedisClusterAnnotations.Restart}={pod.Uid}"
             : $"{problem}, and may be the last copy: delete neither its pod nor its PVC. Its log names what it cannot "
                 + "read, such as a command. To correct that below /data, run: "
                 + $"kubectl debug {pod.Name} -n {ns} -it --copy-to={pod.Name}-repair --same-node "

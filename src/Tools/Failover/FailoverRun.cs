@@ -136,7 +136,7 @@ public sealed class FailoverRun(
                 if (time.GetElapsedTime(started) > AttemptEndsWithin)
                 {
                     return (false, $"no request is left to withdraw, and for now {goal.DescribeRoles(view)}: "
-                        + $"see kubectl events --for rediscluster/{Cluster}");
+                        + $"see kubectl events --for rediscluster.redis.slotwise.dev/{Cluster}");
                 }
             }
         }

@@ -39,7 +39,7 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
 
         if (ResourcePatch.FindUnknownFields(patch, wanted).ToList() is { Count: > 0 } unknown)
         {
-            return new Forecast { Refusals = [.. unknown.Select(field => new Refusal(Invalid, $"{field}: there is no such field: correct or remove it (kubectl explain rediscluster.spec)"))] };
+            return new Forecast { Refusals = [.. unknown.Select(field => new Refusal(Invalid, $"{field}: there is no such field: correct or remove it (kubectl explain redisclusters.redis.slotwise.dev.spec)"))] };
         }
 
         var observation = WithSecrets(await ObserveAsync(wanted, cancellationToken), secrets);

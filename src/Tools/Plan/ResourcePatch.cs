@@ -50,7 +50,7 @@ static class ResourcePatch
         }
         catch (JsonException error)
         {
-            throw new UserErrorException($"{error.Path?.TrimStart('$', '.')}: a value is missing or of the wrong type: see kubectl explain rediscluster.spec", error);
+            throw new UserErrorException($"{error.Path?.TrimStart('$', '.')}: a value is missing or of the wrong type: see kubectl explain redisclusters.redis.slotwise.dev.spec", error);
         }
     }
 

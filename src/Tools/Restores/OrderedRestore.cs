@@ -57,7 +57,8 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
     }
 
     static string Leave(RedisRestore restore) =>
-        $"RedisRestore {restore.Metadata.Name} may go on: see kubectl describe redisrestore {restore.Metadata.Name} "
+        $"RedisRestore {restore.Metadata.Name} may go on: "
+        + $"see kubectl describe redisrestore.redis.slotwise.dev {restore.Metadata.Name} "
         + $"-n {restore.Metadata.NamespaceProperty}";
 
     /// <summary>Ctrl-C ends no request that writes, as its outcome would be unknown.</summary>

@@ -42,7 +42,7 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
         await TypeAsync(Find(@"run (kubectl annotate .*=yes-\w+)", waiting));
         var log = await TypeAsync($"""
             until kubectl logs -f -n {cluster.Namespace} job/orders-slotwise-inplace -c slotwise; do sleep 0.5; done
-            kubectl wait -n {cluster.Namespace} redisrestore/{Find(@"redisrestore (\S+)", waiting)} \
+            kubectl wait -n {cluster.Namespace} redisrestore/{Find(@"redisrestore\S+ (\S+)", waiting)} \
                 --for=condition=Ready --timeout=2m
             """);
 
@@ -102,7 +102,7 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
         await TypeAsync(Find(@"run (kubectl annotate .*=yes-\w+)", waiting));
         await cluster.WaitForConditionAsync("Restoring", "HalfRestored", "kubectl delete redisrestore");
         var waysOut = (await cluster.ConditionsAsync())["Restoring"].Message;
-        await TypeAsync(Find("run (kubectl delete redisrestore .*? --mode Exact)", waysOut) + " --yes");
+        await TypeAsync(Find("run (kubectl delete redisrestore.*? --mode Exact)", waysOut) + " --yes");
         Assert.Equal("11", await SendAsync(cluster, "GET", "price"));
     }
 

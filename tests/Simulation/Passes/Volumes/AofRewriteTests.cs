@@ -62,7 +62,7 @@ public sealed class AofRewriteTests
 
         var command = Regex.Match(
             world.Condition("Stalled").Message!,
-            @"run: kubectl annotate rdc orders -n default --overwrite (\S+)=(\S+)$");
+            @"run: kubectl annotate rediscluster.redis.slotwise.dev orders -n default --overwrite (\S+)=(\S+)$");
         world.Annotate(command.Groups[1].Value, command.Groups[2].Value);
 
         world.Settle();
