@@ -36,6 +36,34 @@ public sealed class FenceTests
         await Eventually.HoldsAsync("it is fenced", async () => await BarOfAsync(master) == 1 ? null : "it is not");
     }
 
+    [Theory]
+    [InlineData("busybox", "redis", "7.0")]
+    [InlineData("dash", "valkey", "9")]
+    public async Task A_closed_fence_keeps_no_link_on_which_a_late_confirmation_could_arrive(
+        string shell, string product, string version)
+    {
+        await using var cluster = await ScriptedCluster.FormAsync(
+            shell, product, version, shards: 1, replicas: 1, [.. Fast, ("repl-timeout", "600")]);
+        var (master, replica) = (cluster[0, 0], cluster[0, 1]);
+        await Eventually.HoldsAsync("the replica has confirmed a ping", async () =>
+            (await InfoAsync()).Replicas is [{ Offset: > 0 }] ? null : "it has not");
+        await master.AskAsync("CONFIG", "SET", WriteBar.Directive, 1);
+
+        await replica.SignalAsync("STOP");
+        await Eventually.HoldsAsync("the link has ended", async () =>
+        {
+            await master.RunAsync(ConfigMaps.ProbeScript, "readiness", "3");
+            return (await InfoAsync()).Replicas is [] ? null : "the master still lists it";
+        });
+        await replica.SignalAsync("CONT");
+
+        await Eventually.HoldsAsync("the replica is back", async () =>
+            (await InfoAsync()).GoodReplicas == 1 ? null : "the fence is closed");
+        Assert.Contains("sync_full:1\r", (await master.AskAsync("INFO", "stats")).AsText());
+
+        Task<RedisInfo> InfoAsync() => master.AskAsync(ServerCommands.Info("replication"));
+    }
+
     static async Task<int> BarOfAsync(ScriptedPod pod) =>
         WriteBar.Read(await pod.AskAsync(ServerCommands.ConfigGet(WriteBar.Directive)));
 }

@@ -189,15 +189,28 @@ is_ready() {
     has_joined || { awaited=slots && return 1; }
 }
 
-# Waits for ten seconds, or until the server has another role or no link to its master. One client asks all the time,
-# because starting a client costs more than a hundred questions.
+# With spec.recovery.nodeLoss Fast, a master may be replaced behind a cut. When the cut heals, TCP delivers the old
+# confirmations of its replicas, which would open the fence for a moment. No operator reaches this master, so its pod
+# ends the silent links. A replica that is only slow connects again. A link that carries a copy has the offset 0.
+drop_silent_links() {
+    links=$(printf '%s\n' 'INFO replication' 'CONFIG GET min-replicas-max-lag' | query "$POD_IP" "$data_port")
+    case $links in
+        *,offset=0,* | *,lag=[01][!0-9]*) ;;
+        *min_slaves_good_slaves:0*"min-replicas-max-lag${newline}1")
+            echo 'CLIENT KILL TYPE replica' | query "$POD_IP" "$data_port" > /dev/null
+            ;;
+    esac
+}
+
+# Waits for ten seconds, or until the server has another role, no link to its master, or a closed fence with links.
+# One client asks all the time, because starting a client costs more than a hundred questions.
 watch() {
     case "$role" in
-        master) news=role:slave ;;
-        *) news='role:master|master_link_status:down' ;;
+        master) news='/^role:slave/q;/^min_slaves_good_slaves:0/{n;/state=online/{p;q;};}' ;;
+        *) news='/^role:master/q;/^master_link_status:down/q' ;;
     esac
     talk 12 -h "$POD_IP" -p "$data_port" -r 20 -i 0.5 INFO replication 2> /dev/null < /dev/null \
-        | grep -qE "$news" > /dev/null || true
+        | { [ -z "$(sed -n "$news")" ] || drop_silent_links; } || true
 }
 
 # Waits for three seconds, or until $awaited has come. A new cluster is Ready only when all of its pods are.
