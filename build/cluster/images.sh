@@ -163,6 +163,7 @@ make_module_image() (
     compile "$modules/tally.so" -DNAME='"tally"' -DTYPE='"tally-cnt"'
     compile "$modules/search.so" -DNAME='"search"' -DTYPE='"search-ix"'
     compile /opt/timeseries.so -DNAME='"timeseries"' -DTYPE='"TSDB-TYPE"'
+    compile /opt/traps.so -DNAME='"traps"' -DTYPE='"traps-cnt"' -DTRAPS
     compile /opt/foreign.so -DNAME='"foreign"' -DTYPE='"foreign-t"' -DENTRY=OtherModule_OnLoad
     cat > "$root/usr/local/bin/$entrypoint" <<T
 #!/bin/sh

@@ -150,7 +150,7 @@ plan_secured() { GRACE=10 with_clients "$all_images" All.Secured; }
 plan_clients() { with_clients "${SERVER:-redis:7.0}" All.Clients; }
 plan_placement() { build_as_root tests/EndToEnd && run_placement; }
 plan_families() { build_as_root tests/EndToEnd && run_families; }
-plan_backups() { need_root && one_suite Stores && single "$few_images" All.Backups; }
+plan_backups() { need_root && one_suite Stores && single "$few_images $module_images" All.Backups; }
 plan_following() { need_root && one_suite Follower && single "$few_images" All.Following; }
 plan_capacity() { need_root && one_suite Simulation.Capacity && single "$few_images" All.Capacity; }
 plan_full_and_busy() { single "$few_images" All.Busy; }

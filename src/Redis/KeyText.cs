@@ -1,6 +1,8 @@
+using System.Text.RegularExpressions;
+
 namespace Slotwise.Redis;
 
-public static class KeyText
+public static partial class KeyText
 {
     /// <summary>A key's name in quotes, with escapes that redis-cli reads.</summary>
     /// <param name="longest">A longer name is cut, and ends in three dots.</param>
@@ -10,4 +12,16 @@ public static class KeyText
             .Select(one => (char)one is < ' ' or > '~' or '\\' or '"' ? $"\\x{one:x2}" : $"{(char)one}");
         return $"\"{string.Concat(name)}{(key.Length > longest ? "..." : "")}\"";
     }
+
+    /// <summary>The only form in which a message may name keys, as <see cref="Hide"/> looks for it.</summary>
+    public static string Aside(IEnumerable<string> quoted, bool isAll) =>
+        $"({(isAll ? "namely" : "such as")} {string.Join(", ", quoted)})";
+
+    public static bool NamesKeys(string message) => Asides().IsMatch(message);
+
+    /// <summary>A Job's message for a status or an event, which people may read who may not read keys.</summary>
+    public static string Hide(string message) => Asides().Replace(message, "(named in the Job's log)");
+
+    [GeneratedRegex("""\((namely|such as) "[^"]*"(, "[^"]*")*\)""")]
+    private static partial Regex Asides();
 }

@@ -84,7 +84,7 @@ public sealed class PartialInputTests : IDisposable
 
         var importing = import.RunAsync([_store.Add(TestStore.Rdb([.. good, .. setWithTwins]))], default);
 
-        await TestStore.FailsAsync(Failure.UnsupportedData, "the key \"bad\\x0a\"", importing);
+        await TestStore.FailsAsync(Failure.UnsupportedData, "a key (namely \"bad\\x0a\")", importing);
         Assert.Contains("had 0 keys, and has 20,000 now", await import.DescribeRemainsAsync());
     }
 

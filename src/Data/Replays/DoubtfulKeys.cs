@@ -29,9 +29,9 @@ sealed class DoubtfulKeys(KeyChoice choice)
         var length = 0;
         var shown = doubt.Keys.Take(MostShown)
             .TakeWhile((key, at) => (length += key.Length) < Room || at == 0).ToList();
-        var rest = doubt.Keys.Count - shown.Count;
-        var more = rest == 0 ? "" : $" and {(doubt.Keys.Count == Most ? "at least " : "")}{rest:N0} more";
-        return $"{string.Join(", ", shown)}{more} may have other values than then, as {doubt.Cause}";
+        var count = $"{(doubt.Keys.Count == Most ? "at least " : "")}{Plural.Grouped(doubt.Keys.Count, "key")}";
+        var names = KeyText.Aside(shown, isAll: shown.Count == doubt.Keys.Count);
+        return $"{count} {names} may have other values than then, as {doubt.Cause}";
     }
 
     public void AddUntimed(string command, byte[] key) => Add(DescribeUntimed(command), key);

@@ -41,6 +41,7 @@ static class InPlaceWork
             Namespace = order.IsOwnBackup ? task.Namespace : null,
             Owner = order.IsOwnBackup ? OwnerOf(task) : null,
             LostAt = order.LostAt,
+            LogAsync = warnings => LoggedKeys.WriteAsync(warnings, token),
         };
         try
         {
@@ -50,6 +51,7 @@ static class InPlaceWork
         }
         catch (TransferException error)
         {
+            await LoggedKeys.WriteAsync([error.Message], token);
             throw new TransferException(error.Reason, Reword(error, order), error);
         }
     }

@@ -34,6 +34,7 @@ static class JobCommand
                 ?? throw new UserErrorException("this runs only in the operator's Jobs: use slotwise backup or import");
             var report = await RunAsync(JsonSerializer.Deserialize(text, JobJson.Default.JobTask)!, token);
             await result.InvocationConfiguration.Output.WriteLineAsync($"{report.Reason}: {report.Message}");
+            report = report with { Message = KeyText.Hide(report.Message) };
             while (report.ToJson().Length > LongestReport && report.Message.Length > 0)
             {
                 report = report with { Message = report.Message[..(report.Message.Length / 2)] };

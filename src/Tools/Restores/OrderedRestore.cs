@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Tools.Backups;
 
 namespace Slotwise.Tools.Restores;
 
@@ -17,6 +18,8 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
 
     /// <summary>Null without a terminal.</summary>
     public TextReader? Answers { get; init; }
+
+    public LoggedKeys? Keys { get; init; }
 
     /// <returns>The status of a completed RedisRestore.</returns>
     public async Task<RedisRestoreStatus> RunAsync(RedisRestore wanted, CancellationToken token)
@@ -85,6 +88,7 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
         string? approved = null;
         for (var began = time.GetUtcNow(); ; await Task.Delay(LooksEvery, time, token))
         {
+            await (Keys?.ShowAsync(name, token) ?? Task.CompletedTask);
             var status = await ReadAsync(created, token);
             var message = status.Conditions is [var ready, ..] ? ready.Message : null;
             if (status.State is not null && !(created.Spec.Except ?? []).SequenceEqual(status.Except ?? []))

@@ -108,6 +108,7 @@ sealed class RestoreCommand
         {
             IsApproved = result.GetValue(_yes),
             Answers = Console.IsInputRedirected ? null : Console.In,
+            Keys = new(api, cluster, result.InvocationConfiguration.Error),
         };
         var status = await ordered.RunAsync(restore, token);
 

@@ -19,7 +19,9 @@ public sealed class CheckedFirstTests : IDisposable
         var file = _store.Add(TestStore.Rdb([0, 1, .. "k"u8, 1, .. "v"u8, .. stream]));
 
         await TestStore.FailsAsync(
-            Failure.UnsupportedData, "refuses the key \"s\"", new Import(cluster.ListAsync).RunAsync([file], default));
+            Failure.UnsupportedData,
+            "refuses a key (namely \"s\")",
+            new Import(cluster.ListAsync).RunAsync([file], default));
         Assert.Equal(0, await cluster.CountAsync());
     }
 

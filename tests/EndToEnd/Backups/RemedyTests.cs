@@ -216,6 +216,30 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
             $"\"{path.Replace(".", "\": {\"")}\": \"{value}\"{new string('}', path.Count('.'))}");
     }
 
+    [Fact]
+    public async Task Doubtful_keys_are_named_in_the_terminal_and_in_no_object()
+    {
+        var cluster = (await CreateNamespaceAsync("doubts")).Cluster("orders") with
+        {
+            Image = "localhost/modules/redis:8.8",
+        };
+        await CreateClaimAsync(cluster);
+        await cluster.ApplyAsync(1, 0, Archived, "modules: {load: [{path: /opt/traps.so}]}");
+        await cluster.WaitForConditionAsync("Archiving", "Archiving");
+        await AwaitSecondAsync();
+        await SendAsync(cluster, "TS.INCRBY", "private-name", "1");
+        var restore = $"slotwise restore orders -n {cluster.Namespace} --time {await AwaitSecondAsync()}";
+
+        Assert.Contains("private-name", await TypeAsync($"{restore} --dry-run"));
+        Assert.Contains("private-name", await TypeAsync(restore));
+
+        var objects = await TypeAsync($"kubectl get rdc,redisrestores,pods,events -n {cluster.Namespace} -o json");
+        Assert.DoesNotContain("private-name", objects);
+        var time = Find(@"slotwise backup verify with (--time \S+)", objects);
+        var verify = $"slotwise backup verify orders -n {cluster.Namespace} {time}";
+        Assert.Contains("private-name", await TypeAsync(verify));
+    }
+
     static async Task UseScratchAsync(TestCluster cluster, string claim, string size) =>
         await cluster.ChangeAsync($$"""
             "backup": {"job": {"scratch": {"size": "{{size}}", "claimName": "{{claim}}"} } }

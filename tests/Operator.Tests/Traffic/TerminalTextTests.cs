@@ -21,6 +21,14 @@ public sealed class TerminalTextTests
         }
     }
 
+    [Fact]
+    public void A_status_gets_no_name_of_a_key()
+    {
+        var names = KeyText.Aside([KeyText.Quote("a\") (b"u8, 10), KeyText.Quote("\n"u8, 10)], isAll: false);
+
+        Assert.Equal("9 keys (named in the Job's log) differ (ERR)", KeyText.Hide($"9 keys {names} differ (ERR)"));
+    }
+
     [Theory]
     [InlineData(true, "pod: é\\x1b\npod: b\npod: (nil)\npod:   7\n")]
     [InlineData(false, "pod: é\e\npod: b\npod: \npod: 7\n")]

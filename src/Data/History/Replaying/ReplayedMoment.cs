@@ -78,10 +78,13 @@ public sealed class ReplayedMoment : IDisposable
         }
 
         var findings = shards.ConvertAll(one => one.Replayed.Findings);
+        var doubts = DoubtfulKeys.Join(findings.SelectMany(one => one.Doubts));
         IEnumerable<string?> warnings =
         [
             .. _moment.Warnings,
-            .. DoubtfulKeys.Join(findings.SelectMany(one => one.Doubts)).Select(DoubtfulKeys.Describe),
+            .. doubts.Select(DoubtfulKeys.Describe),
+            doubts is [] ? null
+                : $"slotwise backup verify with --time {HistoryTime.Format(_moment.At)} lists those keys",
             .. findings.SelectMany(one => one.Warnings),
             .. shards.Where(one => one.Recipe.Cut.DropsSilently())
                 .Select(one => FindSurplus(one.Recipe, one.Replayed, token)),

@@ -103,6 +103,6 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
             from name in cluster.Masters.SelectMany(master => source.Functions.FindSurplus(master, token)).Distinct()
             select $"the function library {name} would be replaced or deleted");
         warnings.AddRange(_files.Warn(replaces: false));
-        return warnings is [] ? null : string.Concat(string.Join("; ", warnings).Take(LongestWarning));
+        return warnings is [] ? null : string.Concat(KeyText.Hide(string.Join("; ", warnings)).Take(LongestWarning));
     }
 }

@@ -38,6 +38,9 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
     /// <summary>The latest backup has to be older; null for any.</summary>
     public DateTimeOffset? LostAt { get; init; }
 
+    /// <summary>Gets the source's warnings with their keys' names, which the preview lacks.</summary>
+    public Func<IEnumerable<string>, Task> LogAsync { get; init; } = _ => Task.CompletedTask;
+
     public TransferProgress Progress { get; } = new();
 
     bool IsOfAll => IsExact && ChosenKeys.AreAllButSpared(Choice);
@@ -90,6 +93,7 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
         var check = new InPlaceCheck(_link, NewImport(), content, token);
         if (first == RestoreStage.Checking)
         {
+            await LogAsync(files.OfChoice);
             var preview = await RetryAsync(() => check.PreviewAsync(needsBackup: Undo is not null), token);
             var hasPredecessor =
                 !IsExact && await RetryAsync(() => Task.FromResult(search.HasPredecessor(content.Name)), token);

@@ -31,6 +31,6 @@ sealed class SentKeys(int capacity)
     {
         Span<byte> name = stackalloc byte[Width];
         _ring.AsSpan((_first * Width) + 1, Width - 1).CopyTo(name);
-        return $"the key {KeyText.Quote(name[.._ring[_first * Width]], Width - 1)}";
+        return $"a key {KeyText.Aside([KeyText.Quote(name[.._ring[_first * Width]], Width - 1)], isAll: true)}";
     }
 }

@@ -1,0 +1,52 @@
+using System.Text.Json;
+using Slotwise.Reconcilers.Objects;
+using Slotwise.Tools.CommandLine;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Backups;
+
+/// <summary>Brings the names of keys from a restore's Job to the terminal. No status may carry them.</summary>
+sealed class LoggedKeys(LiveApi api, NamespacedName cluster, TextWriter terminal)
+{
+    const string Prefix = "Warning: ";
+    const int Lines = 100;
+
+    /// <summary>The operator deletes a Job that has reported. This gives the terminal several looks.</summary>
+    static readonly TimeSpan ReadWithin = TimeSpan.FromSeconds(5);
+
+    readonly HashSet<string> _shown = [];
+
+    /// <summary>In the Job: logs the messages that name keys.</summary>
+    public static async Task WriteAsync(IEnumerable<string> messages, CancellationToken token)
+    {
+        var lines = messages.Where(KeyText.NamesKeys).Select(message => Prefix + message).ToList();
+        lines.ForEach(Console.WriteLine);
+        await Task.Delay(lines is [] ? TimeSpan.Zero : ReadWithin, token);
+    }
+
+    /// <summary>In the terminal: shows each of those messages once.</summary>
+    public async Task ShowAsync(string restore, CancellationToken token)
+    {
+        try
+        {
+            var pods = await api.ListAsync<V1Pod>(cluster, RedisClusterLabels.Job, token);
+            foreach (var pod in pods.Where(pod => RestoreOf(pod) == restore).Select(pod => NamespacedName.Of(pod)))
+            {
+                var log = await api.AskAsync(
+                    (client, limit) => client.ReadLogAsync(pod, JobObjects.Container, Lines, false, limit), token);
+                var lines = log.Split('\n').Where(line => line.StartsWith(Prefix, StringComparison.Ordinal));
+                lines.Where(_shown.Add).ToList().ForEach(terminal.WriteLine);
+            }
+        }
+        catch (Exception error) when (ErrorText.TryDescribe(error) is not null)
+        {
+            // The pod has not started, or the user may not read logs. The status still warns.
+        }
+    }
+
+    static string? RestoreOf(V1Pod pod) => (
+        from container in pod.Spec!.Containers
+        from variable in container.Env ?? []
+        where variable.Name == JobTask.Variable
+        select JsonSerializer.Deserialize(variable.Value!, JobJson.Default.JobTask)?.InPlace?.Name).FirstOrDefault();
+}
