@@ -38,6 +38,8 @@ static class SourceSurvey
             EvictionPolicy = info["maxmemory"] == "0" ? "noeviction"
                 : info["maxmemory_policy"] is { } policy ? Word(policy)
                 : null,
+            HasPassword = server.Address.Login is null ? null : true,
+            HasTls = server.Address.Endpoint.Tls is null ? null : true,
             KeyspaceEvents = events.Items is [_, var flags] ? Word($"{flags}") : null,
             Users = users.IsError ? null : [.. names.Take(MostUsers)],
             SearchIndexes = indexes.IsError && info.Modules.Contains("search") ? null : indexes.Items.Length,

@@ -65,6 +65,11 @@ public static class ClusterMetadata
         BlockOwnerDeletion = true,
     };
 
+    /// <summary>The group counts, as other operators call their kind RedisCluster too.</summary>
+    public static bool IsNamesakeOf(this V1OwnerReference owner, V1OwnerReference other) =>
+        (owner.Kind, owner.Name) == (other.Kind, other.Name)
+        && owner.ApiVersion.Split('/')[0] == other.ApiVersion.Split('/')[0];
+
     /// <summary>The index of the shard that an object belongs to; null for an object of no shard.</summary>
     public static int? ShardOf(V1ObjectMeta metadata) =>
         metadata.Labels is { } labels

@@ -41,7 +41,7 @@ public static class VolumeClaims
         || claim.Metadata.OwnerReferences?.Any(owner => IsEarlierCluster(owner, cluster)) == true;
 
     static bool IsEarlierCluster(V1OwnerReference owner, RedisCluster cluster) =>
-        owner.Kind == cluster.Kind && owner.Name == cluster.Metadata.Name && owner.Uid != cluster.Metadata.Uid;
+        owner.IsNamesakeOf(ClusterMetadata.Owner(cluster)) && owner.Uid != cluster.Metadata.Uid;
 
     /// <summary>A size as a map of resources.</summary>
     public static IReadOnlyDictionary<string, Quantity> StorageRequest(Quantity size) =>

@@ -47,6 +47,11 @@ public static class Preflight
     /// <summary>What will behave differently, and what stays behind.</summary>
     public static IEnumerable<string> FindDifferences(SourceTraits source, RedisCluster cluster)
     {
+        foreach (var (problem, remedy) in FindOpenings(source, cluster.Spec))
+        {
+            yield return $"{problem}: {remedy}";
+        }
+
         var directives = RedisConfig.Directives(cluster, memory: null);
         var policy = directives.GetValueOrDefault("maxmemory-policy", "noeviction").ToLowerInvariant();
         if (source.EvictionPolicy is { } evicts && evicts != policy)
@@ -72,6 +77,35 @@ public static class Preflight
         if (source.SearchIndexes > 0)
         {
             yield return $"search indexes are not copied (the source has {source.SearchIndexes}): run FT.CREATE here";
+        }
+    }
+
+    /// <summary>How the copy is more open than its source.</summary>
+    public static IEnumerable<(string Problem, string Remedy)> FindOpenings(SourceTraits? source, RedisClusterSpec spec)
+    {
+        if (spec.Follow is not { } follow)
+        {
+            yield break;
+        }
+
+        if ((follow.PasswordSecret is not null || source?.HasPassword == true)
+            && spec is { Auth.Enabled: false } or { Auth: null, Users: [] })
+        {
+            yield return (
+                "the source has a password, and the copy of its keys has none",
+                "set spec.auth.enabled to true, and name the clients' password in spec.auth.passwordSecret");
+        }
+
+        if ((follow.Tls is not null || source?.HasTls == true) && spec.Tls?.Mode != TlsMode.Required)
+        {
+            yield return ("the source has TLS, and the copy serves without it", "set spec.tls, with the mode Required");
+        }
+        else if (follow.Tls?.CertificateSecret is not null
+            && spec.Tls?.ClientCertificates != ClientCertificates.Required)
+        {
+            yield return (
+                "the source gets a client certificate, and the copy demands none",
+                "set spec.tls.clientCertificates to Required");
         }
     }
 

@@ -52,6 +52,8 @@ public sealed partial record ServerVersion(bool IsValkey, int Major, int Minor)
     /// <summary>The last minor version of a major one that gets no new ones any more.</summary>
     static ServerVersion? LastOf(bool isValkey, int major) => (isValkey, major) switch
     {
+        (false, 5) => new(isValkey, major, 0),
+        (false, 6) => new(isValkey, major, 2),
         (false, 7) => new(isValkey, major, 4),
         (true, 7) => new(isValkey, major, 2),
         (true, 8) => new(isValkey, major, 1),

@@ -72,7 +72,7 @@ static class LiveObjects
         var owner = ControllerOf(live.Metadata);
         var cluster = ControllerOf(desired);
         if (live.Metadata.DeletionTimestamp is not null
-            || (owner is not null && owner.Kind == cluster?.Kind && owner.Name == cluster.Name))
+            || (owner is not null && cluster is not null && owner.IsNamesakeOf(cluster)))
         {
             return StepOutcome.Failed($"{name} of an earlier cluster is still being deleted");
         }

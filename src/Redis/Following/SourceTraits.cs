@@ -13,6 +13,10 @@ public sealed record SourceTraits
 
     public int? SearchIndexes { get; init; }
 
+    /// <summary>True if the follower logs in. For another RedisCluster, the spec does not show that.</summary>
+    public bool? HasPassword { get; init; }
+
+    public bool? HasTls { get; init; }
     /// <summary>Commands of clients that may span slots, and whose keys no stream shows whole.</summary>
     public IReadOnlyList<string>? UnseenCommands { get; init; }
 }

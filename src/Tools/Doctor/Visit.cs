@@ -1,5 +1,6 @@
 using Slotwise.Tools.Doctor.Diagnosis;
 using Slotwise.Tools.Live;
+using Slotwise.Tools.Traps;
 
 namespace Slotwise.Tools.Doctor;
 
@@ -19,6 +20,7 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
         var view = await live.ObserveAnywayAsync(cluster, cancellationToken);
         var servers = new ServerQuestions(live.Redis, view);
         var (budgets, policies) = (ListAsync<V1PodDisruptionBudget>(), ListAsync<V1NetworkPolicy>());
+        var neighbours = Neighbours.ReadAsync(live.Api, cluster, cancellationToken);
         var operators = OperatorPods.FindAsync(live.Api, live.Name, cancellationToken);
         var answers = await servers.AskAllAsync(cancellationToken);
         var workload = Workload.ReadAsync(live, view, monitor, cancellationToken);
@@ -45,6 +47,7 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
             Context = context,
             HasOperator = hasOperator,
             Operators = await operators,
+            Neighbours = await neighbours,
             Workload = await workload,
             Facts = answers.ToDictionary(answer => answer.Key, answer => answer.Value.Facts),
             Budgets = (await budgets).Items,

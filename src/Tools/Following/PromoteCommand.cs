@@ -1,4 +1,5 @@
 using Slotwise.Tools.Live;
+using Slotwise.Tools.Traps;
 
 namespace Slotwise.Tools.Following;
 
@@ -39,6 +40,12 @@ static class PromoteCommand
             };
             await using var live = where.Open(result, result.GetRequiredValue(name));
             var cluster = await live.ReadResourceAsync(token);
+            foreach (var trap in TrapCheck.Warn(cluster, await Neighbours.ReadAsync(live.Api, cluster, token)))
+            {
+                await result.InvocationConfiguration.Error.WriteLineAsync(
+                    TextLayout.Wrap($"Preflight: {trap}", TextLayout.ErrorWidth));
+            }
+
             using var api = live.Api.OpenForWriting();
             var run = new PromoteRun(api, cluster, result.InvocationConfiguration.Error, TimeProvider.System)
             {

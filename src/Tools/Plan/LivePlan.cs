@@ -6,6 +6,7 @@ using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Storage;
 using Slotwise.Tools.Live;
+using Slotwise.Tools.Traps;
 
 namespace Slotwise.Tools.Plan;
 
@@ -72,6 +73,8 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
             forecast = SourceOutlook.AddPreflight(forecast, observation.Cluster, report, facts: null);
         }
 
+        var others = await Neighbours.ReadAsync(live.Api, wanted, cancellationToken);
+        _remarks.AddRange(TrapCheck.Warn(wanted, others).Select(one => $"Warning: {one}."));
         if (forecast.Actions.Any(action => action.Step is MoveSlots { Search.HasTimeSeries: true }))
         {
             _remarks.Add("Time series were not searched. The operator refuses to move any with compaction rules.");

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Slotwise.Entities.Validation;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Tools.Live;
+using Slotwise.Tools.Traps;
 
 namespace Slotwise.Tools.Plan;
 
@@ -39,7 +40,12 @@ static class NewClusterPlan
 
         var shape = $"It would be created in namespace {live.Name.Namespace}, with {Plural.Of(spec.Shards, "shard")} "
             + $"and {Plural.Of(spec.Shards * (1 + spec.ReplicasPerShard), "server")} of {spec.Image}.";
-        forecast = forecast with { Remarks = [.. forecast.Remarks, shape] };
+        var others = await Neighbours.ReadAsync(live.Api, wanted, token);
+        forecast = forecast with
+        {
+            Refusals = [.. TrapCheck.Refuse(wanted, others)],
+            Remarks = [.. forecast.Remarks, shape, .. TrapCheck.Warn(wanted, others).Select(one => $"Warning: {one}.")],
+        };
         return spec.Follow is null
             ? forecast
             : await SourceOutlook.AddAsync(forecast, live, wanted, report: null, token);

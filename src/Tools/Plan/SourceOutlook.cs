@@ -58,8 +58,8 @@ static class SourceOutlook
         var room =
             RedisConfig.MaxMemory(wanted.Spec, RedisConfig.MemoryLimit(wanted.Spec.Resources)) * wanted.Spec.Shards;
         var failure = answer.Facts?.Bytes > room
-            ? new JobReport("DoesNotFit", $"the masters have room for {ByteText.Of(room.Value)} only: "
-                + "raise spec.resources.limits.memory or spec.shards")
+            ? new JobReport("DoesNotFit", $"the masters have room for {ByteText.Of(room.Value)} only, as "
+                + "maxmemory is a part of the memory limit: raise spec.resources.limits.memory or spec.shards")
             : answer.Failure;
         string[] remarks = answer.Facts is { } facts
             ? [$"{facts.Description}.", .. facts.Warnings.Select(warning => $"About the source: {warning}.")]

@@ -1,3 +1,5 @@
+using Slotwise.Tools.Traps;
+
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
 /// <summary>The checks of <c>slotwise doctor</c>. They are pure, and no pass of the operator runs them.</summary>
@@ -34,6 +36,7 @@ public static class Checks
         (PlacementCheck.FindTogether, false),
         (PlacementCheck.FindUneven, true),
         (BudgetCheck.Find, false),
+        (TrapCheck.Find, false),
         (DriftCheck.Find, true),
         (ModuleCheck.Find, true),
         (VersionCheck.Find, true),

@@ -1,6 +1,7 @@
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Tools.Traffic;
+using Slotwise.Tools.Traps;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
@@ -50,6 +51,8 @@ public sealed class Examination
 
     /// <summary>All network policies of the namespace.</summary>
     public IReadOnlyList<V1NetworkPolicy> Policies { get; init; } = [];
+
+    public Neighbours Neighbours { get; init; } = new();
 
     internal Workload Workload { get; init; } = Workload.None;
 

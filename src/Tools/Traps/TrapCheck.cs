@@ -1,0 +1,140 @@
+using System.Text.Json.Nodes;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Tools.Doctor.Diagnosis;
+
+namespace Slotwise.Tools.Traps;
+
+/// <summary>What goes wrong between a cluster and its <see cref="Neighbours"/>. No server has to run for it.</summary>
+public static class TrapCheck
+{
+    const string Name = "neighbours";
+    const string Rename = "give the RedisCluster another name";
+
+    /// <summary>What keeps the operator from making the cluster. Of a cluster that exists, the status tells.</summary>
+    public static IEnumerable<Refusal> Refuse(RedisCluster cluster, Neighbours others)
+    {
+        var name = cluster.Metadata.Name!;
+        var shards = Enumerable.Range(0, cluster.Spec.Shards).Select(shard => ClusterNames.Shard(name, shard)).ToList();
+        IEnumerable<string> taken =
+        [
+            .. Named(others.Services, [ClusterNames.ClientService(name), ClusterNames.NodesService(name)]),
+            .. Named(others.Sets, shards),
+            .. Named(others.Budgets, shards),
+            .. Named(others.Secrets, NeededSecrets(cluster)),
+            .. Named(others.Maps, [ClusterNames.ConfigMap(name)]),
+        ];
+        foreach (var one in taken)
+        {
+            yield return new("Refused", $"metadata.name: {name}: {one} exists, and is not this cluster's: {Rename}");
+        }
+
+        if (ServerVersion.Expect(cluster.Spec.Image) is { IsSupported: false } version)
+        {
+            yield return new(
+                "UnsupportedVersion",
+                $"spec.image: {cluster.Spec.Image}: {version} is not supported: "
+                + "use Redis 7.0 to 8.x or Valkey 7.2 to 9");
+        }
+    }
+
+    /// <summary>For a plan and a promotion, as lines.</summary>
+    public static IEnumerable<string> Warn(RedisCluster cluster, Neighbours others) =>
+        Find(cluster, others).Concat(FindBudgets(cluster, others)).Select(one => $"{one.Problem}: {one.Remedy}");
+
+    /// <summary>For the doctor, whose <see cref="BudgetCheck"/> knows more of budgets.</summary>
+    public static IEnumerable<Finding> Find(Examination exam)
+    {
+        var seen = exam.View.Observation;
+        return
+        [
+            .. from refusal in exam.View.Members is [] ? Refuse(seen.Cluster, exam.Neighbours) : []
+               select new Finding(Urgency.Warning, Name, refusal.Message, "correct the manifest, and apply it again"),
+            .. from opening in Preflight.FindOpenings(seen.Follower.Report?.Traits, seen.Cluster.Spec)
+               select new Finding(Urgency.Warning, Name, opening.Problem, opening.Remedy),
+            .. Find(seen.Cluster, exam.Neighbours),
+        ];
+    }
+
+    internal static List<string> NeededSecrets(RedisCluster cluster) =>
+        cluster.Spec.Auth is { Enabled: true, PasswordSecret: null }
+            ? [ClusterNames.CredentialsSecret(cluster.Metadata.Name!), ClusterNames.AuthSecret(cluster.Metadata.Name!)]
+            : [ClusterNames.CredentialsSecret(cluster.Metadata.Name!)];
+
+    /// <summary>Those of the first shard's pods.</summary>
+    internal static Dictionary<string, string> PodLabels(RedisCluster cluster)
+    {
+        var labels = ClusterMetadata.Owned(cluster, name: "", shard: 0).Labels!.ToDictionary();
+        if (JsonNode.Parse(cluster.Spec.PodTemplate?.GetRawText() ?? "null") is JsonObject template
+            && template["metadata"] is JsonObject metadata && metadata["labels"] is JsonObject given)
+        {
+            given.ToList().ForEach(label => labels.TryAdd(label.Key, $"{label.Value}"));
+        }
+
+        return labels;
+    }
+
+    internal static bool Selects(V1Service service, IReadOnlyDictionary<string, string>? labels) =>
+        service.Spec is { Type: not "ExternalName", Selector.Count: > 0 }
+        && LabelSelectors.Selects(new() { MatchLabels = service.Spec.Selector }, labels);
+
+    static IEnumerable<Finding> Find(RedisCluster cluster, Neighbours others) =>
+    [
+        .. FindServices(cluster, others),
+        .. FindSecrets(cluster, others),
+        .. from kind in others.Unread
+           select new Finding(
+               Urgency.Note, Name, $"the namespace's {kind} were not checked", $"that needs get and list on {kind}"),
+    ];
+
+    static IEnumerable<Finding> FindServices(RedisCluster cluster, Neighbours others) =>
+        from service in others.Services
+        where Selects(service, PodLabels(cluster))
+        let pods = others.Pods.Where(pod => Selects(service, pod.Metadata.Labels)).Select(pod => pod.Metadata.Name)
+        where pods.Any()
+        select new Finding(
+            Urgency.Warning,
+            Name,
+            $"Service {service.Metadata.Name} selects this cluster's pods as well as {Examination.Names(pods)}, so its "
+            + "clients can reach the wrong servers",
+            $"narrow its selector, or {Rename} before you create it");
+
+    static IEnumerable<Finding> FindBudgets(RedisCluster cluster, Neighbours others) =>
+        from budget in others.Budgets
+        where cluster.Spec.ReplicasPerShard > 0 && LabelSelectors.Selects(budget.Spec?.Selector, PodLabels(cluster))
+        select new Finding(
+            Urgency.Warning,
+            Name,
+            $"budget {budget.Metadata.Name} selects this cluster's pods, which have their own budgets, so drains and "
+            + "rolling updates hang",
+            $"narrow its selector, or {Rename} before you create it");
+
+    static IEnumerable<Finding> FindSecrets(RedisCluster cluster, Neighbours others) =>
+        from secret in others.Secrets
+        where ClusterCaches.SecretsNamedBy(cluster).Any(named => named.Name == secret.Metadata.Name)
+        from holder in others.Sets.Where(RunsRedis).SelectMany(set => HoldersOf(set.Metadata))
+            .Intersect(HoldersOf(secret.Metadata)).Take(1)
+        select new Finding(
+            Urgency.Warning,
+            Name,
+            $"Secret {secret.Metadata.Name} belongs to {holder}, and would be deleted with that Redis",
+            "copy the Secret to another name, and give that name in the spec");
+
+    static bool RunsRedis(V1StatefulSet set) => set.Spec?.Template?.Spec?.Containers.Any(container =>
+        $"{container.Image}".Contains("redis", StringComparison.Ordinal)
+        || $"{container.Image}".Contains("valkey", StringComparison.Ordinal)) == true;
+
+    /// <summary>A chart's labels are there under Argo CD too, and tell a subchart from its parent.</summary>
+    static IEnumerable<string> HoldersOf(V1ObjectMeta metadata) =>
+    [
+        .. (metadata.OwnerReferences ?? []).Select(owner => $"{owner.Kind} {owner.Name}"),
+        .. metadata.Labels?.GetValueOrDefault("helm.sh/chart") is { } chart
+            ? [$"release {metadata.Labels.GetValueOrDefault(RedisClusterLabels.Instance)} of the chart {chart}"]
+            : Array.Empty<string>(),
+    ];
+
+    static IEnumerable<string> Named<T>(IEnumerable<T> objects, List<string> names)
+        where T : class, IKubernetesObject<T> =>
+        from one in objects
+        where names.Contains(one.Metadata.Name!)
+        select $"{KubernetesKind.Of<T>().Kind} {one.Metadata.Name}";
+}
