@@ -42,6 +42,40 @@ public sealed class PlantedFaultTests(KubernetesFixture kubernetes) : SlowTest(k
         Assert.Contains(Value, await RunAsync(await FindRemedyAsync("a large hash", LargeKey)));
     }
 
+    [Theory]
+    [InlineData("redis:7.0")]
+    [InlineData("redis:8.8")]
+    public async Task A_full_server_is_examined_and_each_type_of_large_key_has_a_remedy(string image)
+    {
+        var ns = await CreateNamespaceAsync("full");
+        Cluster = ns.Cluster("orders") with { IsSecured = false, Image = image };
+        await Cluster.ApplyAsync(1, 0, "resources: {limits: {memory: 256Mi}}", "config: {maxmemory: 100mb}");
+        await Cluster.WaitUntilReadyAsync();
+        _master = (await Cluster.AddressesAsync())[0];
+        await using var client = await RedisConnection.ConnectAsync(new(_master, 6379), null, Patient);
+        (string Type, string Write)[] types =
+        [
+            ("list", "'RPUSH', 'big'"), ("set", "'SADD', 'big'"), ("zset", "'ZADD', 'big', 1"),
+            ("stream", "'XADD', 'big', '*', 'f'"), ("string", "'APPEND', 'big'"),
+        ];
+        foreach (var (type, write) in types)
+        {
+            var fill = $"for n = 1, 30000 do redis.call({write}, '{Value}' .. n .. string.rep('x', 1000)) end";
+            await client.ExecuteAsync(new RedisCommand("EVAL", fill, 1, "big"));
+            Assert.Contains(Value, await RunAsync(await FindRemedyAsync($"a large {type}", "Key: big")));
+            await client.ExecuteAsync(new RedisCommand("DEL", "big"));
+        }
+
+        const string Overfill = "for n = 1, 110000 do redis.call('SET', 'cart:{a}' .. n, string.rep('x', 1000)) end";
+        await client.ExecuteAsync(new RedisCommand("EVAL", Overfill, 1, "a"));
+        Assert.StartsWith("OOM", await RunAsync($"slotwise cli {Orders} -- SET one more", exitCode: 1));
+
+        Assert.Contains("cart:", await RunAsync($"slotwise keys {Orders}"));
+        Assert.DoesNotContain("no figures", await RunAsync($"slotwise top {Orders}"));
+        Assert.Contains("maxmemory", await RunAsync($"slotwise doctor {Orders}", exitCode: 2));
+        Assert.Equal(110_000, await Cluster.CountKeysAsync());
+    }
+
     async Task AssertSilenceUnderLoadAsync()
     {
         var load = RunAsync($"slotwise load {Orders} --seconds 20 --rate 3000");
