@@ -15,7 +15,7 @@ public sealed record AclUser(string Name, string Login, string Rules)
 
     public const string NoPassword = "nopass";
 
-    /// <summary>What the operator gives the user <see cref="Default"/>.</summary>
+    /// <summary>What the user <see cref="Default"/> has unless commands are denied.</summary>
     public const string AllRules = "~* &* +@all";
 
     /// <summary>
@@ -71,6 +71,14 @@ public sealed record AclUser(string Name, string Login, string Rules)
 
     /// <summary>A fingerprint of the rules as they were given.</summary>
     public string RulesHash => HashOf(RuleWords);
+
+    /// <summary>The rules of the user <see cref="Default"/> outside of restores.</summary>
+    public static string RulesFor(RedisClusterAuth? auth)
+    {
+        DeniedCommand[] flushes = [DeniedCommand.FLUSHALL, DeniedCommand.FLUSHDB];
+        var denied = (auth?.DeniedCommands ?? []).SelectMany(one => flushes.Contains(one) ? flushes : [one]);
+        return AllRules + string.Concat(denied.Distinct().Order().Select(one => $" -{one}".ToLowerInvariant()));
+    }
 
     /// <summary>Null for a line that describes no user.</summary>
     public static AclUser? Parse(string line)

@@ -3,27 +3,34 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>The Secret that connects an application, in the keys of the Service Binding specification.</summary>
 public static class BindingSecret
 {
+    const string Type = "servicebinding.io/redis";
+
+    /// <summary>Whether a Secret has the type and the name of one of the cluster's.</summary>
+    public static bool IsOne(V1Secret secret, string cluster) => secret.Type == Type
+        && $"{secret.Metadata.Name}-".StartsWith($"{ClusterNames.BindingSecret(cluster)}-", StringComparison.Ordinal);
+
     /// <summary>Every key is always there, so a pod that names one starts whatever is switched off.</summary>
     /// <param name="cluster">The cluster.</param>
-    /// <param name="password">The password of the user default; empty for none.</param>
+    /// <param name="password">The password of the user; empty for none.</param>
     /// <param name="roots">The roots of the servers' certificates; null without TLS.</param>
-    public static V1Secret Build(RedisCluster cluster, byte[] password, string? roots)
+    /// <param name="user">The user as whom the application logs in.</param>
+    public static V1Secret Build(RedisCluster cluster, byte[] password, string? roots, string user = AclUser.Default)
     {
         var (ns, name) = NamespacedName.Of(cluster);
         var host = $"{ClusterNames.ClientService(name)}.{ns}.svc";
         var (scheme, port) = roots is null ? ("redis", ClusterPorts.Data) : ("rediss", ClusterPorts.Tls);
-        var login = password.Length == 0 ? "" : $"{AclUser.Default}:{Escape(password)}@";
+        var login = password.Length == 0 ? "" : $"{user}:{Escape(password)}@";
         return new V1Secret
         {
-            Metadata = ClusterMetadata.Owned(cluster, ClusterNames.BindingSecret(name)),
-            Type = "servicebinding.io/redis",
+            Metadata = ClusterMetadata.Owned(cluster, ClusterNames.BindingSecret(name, user)),
+            Type = Type,
             Data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
             {
                 ["type"] = Bytes("redis"),
                 ["provider"] = Bytes("slotwise"),
                 ["host"] = Bytes(host),
                 ["port"] = Bytes($"{port}"),
-                ["username"] = Bytes(AclUser.Default),
+                ["username"] = Bytes(user),
                 [Credentials.ClientPasswordKey] = password,
                 ["uri"] = Bytes($"{scheme}://{login}{host}:{port}"),
                 ["ssl"] = Bytes(roots is null ? "false" : "true"),

@@ -66,8 +66,12 @@ public static class ClosedWrites
                 : Close(user, clients.Writes, clients.Modules);
 
     /// <summary>What start.sh then gives that user. Under earlier scripts, the user waits for the operator.</summary>
-    public static string AfterLoading(ClientUsers clients) =>
-        Close(new(AclUser.Default, "", "on resetkeys ~*"), clients.Writes!, clients.Modules).Rules;
+    public static string AfterLoading(ClientUsers clients)
+    {
+        var denied = clients.Find(AclUser.Default)!.RuleWords.Where(word => word is ['-', ..]);
+        var rules = string.Join(' ', denied.Prepend("on resetkeys ~*"));
+        return Close(new(AclUser.Default, "", rules), clients.Writes!, clients.Modules).Rules;
+    }
 
     /// <summary>A file cannot name a module's commands, which need no category. So keys close too.</summary>
     static AclUser Close(AclUser user, WriteRecord record, ModuleStages modules)

@@ -1,3 +1,5 @@
+using Slotwise.Kubernetes.Apply;
+
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
@@ -31,6 +33,14 @@ public static class ClusterNames
 
     /// <summary>The Secret with all that an application needs to connect.</summary>
     public static string BindingSecret(string cluster) => $"{cluster}-binding";
+
+    /// <summary>The same for any user. The hash keeps Cart, cart, a_b and a-b apart.</summary>
+    public static string BindingSecret(string cluster, string user)
+    {
+        var plain = user.ToLowerInvariant().Replace('_', '-').Replace('.', '-');
+        var hash = plain == user ? "" : $"-{ContentHash.Of(user)[..6]}";
+        return user == AclUser.Default ? BindingSecret(cluster) : $"{BindingSecret(cluster)}-{plain}{hash}";
+    }
 
     /// <summary>The Certificate of cert-manager, and the Secret that it fills.</summary>
     public static string Certificate(string cluster) => $"{cluster}-tls";

@@ -43,7 +43,7 @@ static class NameCollisions
             : secret == ClusterNames.Gateway(cluster) && view.Spec.IsExposed ? "the settings of the gateway"
             : secret == ClusterNames.AuthSecret(cluster) && view.Spec.Auth is { Enabled: true, PasswordSecret: null }
                 ? "the generated password of clients"
-            : secret == ClusterNames.BindingSecret(cluster) && HasKey(view, secret, "uri")
+            : IsBinding(view, secret) && HasKey(view, secret, "uri")
                 ? "the connection settings of applications"
             : null;
     }
@@ -52,9 +52,12 @@ static class NameCollisions
     static bool IsUsable(ClusterView view, SecretKeyReference password) =>
         (password.Name == ClusterNames.AuthSecret(view.Observation.Key.Name)
             && password.Key == Credentials.ClientPasswordKey)
-        || (password.Name != ClusterNames.BindingSecret(view.Observation.Key.Name)
+        || (!IsBinding(view, password.Name)
             && !OwnLogin.IsKey(password.Key)
             && HasKey(view, password.Name, password.Key));
+
+    static bool IsBinding(ClusterView view, string name) => view.Observation.Objects.Secrets.Any(secret =>
+        secret.Metadata.Name == name && BindingSecret.IsOne(secret, view.Observation.Key.Name));
 
     /// <summary>Whether one of the cluster's own Secrets has the key.</summary>
     static bool HasKey(ClusterView view, string name, string key) => view.Observation.Objects.Secrets.Any(secret =>

@@ -9,37 +9,61 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Users;
 
 /// <summary>
-/// Keeps the <see cref="BindingSecret"/> current. The Secret follows the servers and not the spec: it gets a password
+/// Keeps each <see cref="BindingSecret"/> current. The Secret follows the servers and not the spec: it gets a password
 /// or TLS only when every server that answers has them.
 /// </summary>
 public static class PublishBinding
 {
     public static RuleResult Plan(ClusterView view)
     {
-        if (view.Members.Count == 0
-            || RestoreState.Of(view).WasClosed
-            || IsNameTaken(view)
-            || ChoosePassword(view) is not { } password)
+        if (view.Members.Count == 0 || RestoreState.Of(view).WasClosed)
         {
             return RuleResult.Nothing;
+        }
+
+        List<RedisClusterUser> users = [.. view.Spec.Users.Where(user => user.Binding == true)];
+        IStep?[] steps =
+        [
+            Publish(view, AclUser.Default, ChoosePassword(view)),
+            .. InvalidSpec.Of(view).Count > 0 ? [] : users
+                .Select(user => Publish(view, user.Name, ChoosePassword(view, user)))
+                .Concat(DeleteOthers(view, [AclUser.Default, .. users.Select(user => user.Name)])),
+        ];
+        return RuleResult.Of([.. steps.OfType<IStep>()]);
+    }
+
+    /// <summary>The Secret as it is; null where the cluster has none.</summary>
+    public static V1Secret? Find(ClusterView view, string user = AclUser.Default) => FindOwn(view, NameOf(view, user));
+
+    static string NameOf(ClusterView view, string user) => ClusterNames.BindingSecret(view.Observation.Key.Name, user);
+
+    /// <param name="accepted">The wanted password once servers accept it. Until then, the published one stays.</param>
+    static ApplyBinding? Publish(ClusterView view, string user, byte[]? accepted)
+    {
+        var live = Find(view, user);
+        if ((accepted ?? Read(live)) is not { } password || (live is null && IsNamedBySpec(view, NameOf(view, user))))
+        {
+            return null;
         }
 
         var roots = OffersTls(view)
             ? CredentialKeys.AllRoots.Read(view.Observation.CredentialsSecret) ?? ""
             : null;
-        var isApplied = Find(view) is { } live && view.Lasting.GetOrDerive(
-            nameof(PublishBinding),
+        var isApplied = live is not null && view.Lasting.GetOrDerive(
+            $"{nameof(PublishBinding)} {user}",
             (live.Metadata.Uid, live.Metadata.ResourceVersion, ClientUsers.Hash(password), roots),
             () => ObjectApplier.IsApplied(Build(), live));
-        return isApplied ? RuleResult.Nothing
-            : RuleResult.Of([new ApplyBinding(Build(), view.Observation.Cluster.Metadata.Uid!)]);
+        return isApplied ? null : new ApplyBinding(Build(), view.Observation.Cluster.Metadata.Uid!, user);
 
-        V1Secret Build() => BindingSecret.Build(view.Observation.Cluster, password, roots);
+        V1Secret Build() => BindingSecret.Build(view.Observation.Cluster, password, roots, user);
     }
 
-    /// <summary>The Secret as it is; null where the cluster has none.</summary>
-    public static V1Secret? Find(ClusterView view) =>
-        FindOwn(view, ClusterNames.BindingSecret(view.Observation.Key.Name));
+    static IEnumerable<IStep?> DeleteOthers(ClusterView view, List<string> users) =>
+        from secret in view.Observation.Objects.Secrets
+        where view.IsOurs(secret) && BindingSecret.IsOne(secret, view.Observation.Key.Name)
+        where secret.Metadata.DeletionTimestamp is null
+        where !users.Exists(user => NameOf(view, user) == secret.Metadata.Name)
+        select new DeleteObject<V1Secret>(view.Observation.Key.Namespace, secret.Metadata.Name!, secret.Metadata.Uid!);
 
     /// <summary>A client with TLS cannot verify a server to whose address it is redirected.</summary>
     static bool OffersTls(ClusterView view) => view.Spec.Tls is null
@@ -48,25 +72,30 @@ public static class PublishBinding
             && (tls.IsOnly || !ConfigState.Of(view).IsSwitchingToHostnames);
 
     /// <summary>A Secret that the spec names is the user's, also while the user has not created it.</summary>
-    static bool IsNameTaken(ClusterView view) => Find(view) is null
-        && ClusterCaches.SecretsNamedBy(view.Observation.Cluster)
-            .Any(secret => secret.Name == ClusterNames.BindingSecret(view.Observation.Key.Name));
+    static bool IsNamedBySpec(ClusterView view, string name) =>
+        ClusterCaches.SecretsNamedBy(view.Observation.Cluster).Any(secret => secret.Name == name);
 
-    /// <summary>The wanted password once servers accept it, and until then the published one.</summary>
+    static byte[]? ChoosePassword(ClusterView view, RedisClusterUser user) =>
+        user.PasswordSecrets is [var first, ..]
+        && Read(view.Observation.NamedSecrets.GetValueOrDefault(first.Name), first.Key) is { } password
+        && view.Members.All(member => member.Server.Users?.FirstOrDefault(one => one.Name == user.Name)?.LoginWords
+            .Contains(ClientUsers.Hash(password)) == true)
+            ? password
+            : null;
+
     static byte[]? ChoosePassword(ClusterView view)
     {
-        var published = Find(view)?.Data?.GetValueOrDefault(Credentials.ClientPasswordKey);
         var generated = Read(FindOwn(view, ClusterNames.AuthSecret(view.Observation.Key.Name)));
         byte[]?[] candidates = view.Spec.Auth switch
         {
             // Without the field, a cluster keeps the password that it had.
-            null => [[], published, generated],
+            null => [[], Read(Find(view)), generated],
             { Enabled: false } => [[]],
             { PasswordSecret: { } given } =>
                 [Read(view.Observation.NamedSecrets.GetValueOrDefault(given.Name), given.Key)],
             _ => [generated],
         };
-        return candidates.OfType<byte[]>().FirstOrDefault(password => IsAccepted(view, password)) ?? published;
+        return candidates.OfType<byte[]>().FirstOrDefault(password => IsAccepted(view, password));
     }
 
     /// <summary>Servers are asked for their users unless the cluster never had a password.</summary>
@@ -86,10 +115,10 @@ public static class PublishBinding
 }
 
 /// <summary>
-/// Writes the Secret. A refusal is only an event and stalls nothing: no spec asks for the Secret, and a cluster of an
-/// earlier release may stand beside a Secret of this name, or under a full quota.
+/// Writes the Secret. A refusal is only an event and stalls nothing: the servers do not need the Secret, and a cluster
+/// of an earlier release may stand beside a Secret of this name, or under a full quota.
 /// </summary>
-public sealed record ApplyBinding(V1Secret Desired, string ClusterUid) : IObjectStep
+public sealed record ApplyBinding(V1Secret Desired, string ClusterUid, string User) : IObjectStep
 {
     static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
@@ -115,5 +144,7 @@ public sealed record ApplyBinding(V1Secret Desired, string ClusterUid) : IObject
     public void Project(ProjectedCluster cluster) => cluster.Objects.Apply(Desired);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        PublishBinding.Find(view) is null ? [] : [this.Applies(view, Desired, "applications read it")];
+        User == AclUser.Default && PublishBinding.Find(view) is null
+            ? []
+            : [this.Applies(view, Desired, "applications read it")];
 }

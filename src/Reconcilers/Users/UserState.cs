@@ -41,7 +41,7 @@ public sealed class UserState
             return;
         }
 
-        var rules = restore.IsClosed ? AclUser.SwitchedOff : AclUser.AllRules;
+        var rules = restore.IsClosed ? AclUser.SwitchedOff : AclUser.RulesFor(view.Spec.Auth);
         List<AclUser> clients = [WithOldLogins(AclUser.Default, ReadDefaultLogin(), rules)];
         foreach (var user in restore.IsClosed ? [] : view.Spec.Users)
         {

@@ -1,6 +1,4 @@
 using System.Text.Json;
-using Slotwise.Reconcilers.Objects;
-using Slotwise.Tools.CommandLine;
 using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Backups;

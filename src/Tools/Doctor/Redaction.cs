@@ -25,12 +25,12 @@ sealed partial class Redaction
     {
         var written = new List<string>();
         HideFields(JsonSerializer.SerializeToNode(seen.Cluster, RedisCluster.JsonTypeInfo)!["spec"], written.Add);
-        var binding = Reconcilers.Users.PublishBinding.Find(new ClusterView(seen));
         var stored =
             from secret in SecretsOf(seen)
             from entry in secret.Data?.AsEnumerable() ?? []
             where entry.Key != "username"
-            where secret != binding || entry.Key is "password" or "uri"
+            where !BindingSecret.IsOne(secret, seen.Key.Name) || seen.NamedSecrets.ContainsKey(secret.Metadata.Name!)
+                || entry.Key is "password" or "uri"
             let text = Encoding.UTF8.GetString(entry.Value).Trim()
             from form in (string[])[text, Convert.ToBase64String(entry.Value), .. text.Split('\n').Where(line => line.Length >= 32)]
             select form;

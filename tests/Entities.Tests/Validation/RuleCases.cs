@@ -44,7 +44,7 @@ static class RuleCases
         ("directive-owned", "orders", """{"config":{"primaryauth":"x"}}""", "spec.config.primaryauth"),
         ("directive-owned", "orders", """{"config":{"requirepass":"x"}}""", "spec.config.requirepass"),
         ("directive-owned", "orders", """{"config":{"protected-mode":"yes"}}""", "spec.config.protected-mode"),
-        ("directive-owned", "orders", """{"config":{"rename-command":"x y"}}""", "spec.config.rename-command"),
+        ("directive-rename", "orders", """{"config":{"rename-command":"x y"}}""", "spec.config.rename-command"),
         ("directive-owned", "orders", """{"config":{"include":"x"}}""", "spec.config.include"),
         ("directive-owned", "orders", """{"config":{"loadmodule":"x"}}""", "spec.config.loadmodule"),
         ("directive-owned", "orders", """{"config":{"replicaof":"x 1"}}""", "spec.config.replicaof"),

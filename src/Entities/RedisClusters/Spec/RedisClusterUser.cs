@@ -22,4 +22,10 @@ public sealed record RedisClusterUser
     [StringLength(4096)]
     [RegularExpression("^[^\\x00-\\x1f]*[\\r\\n]*$")]
     public string Rules { get; init => field = value ?? field; } = "";
+
+    /// <summary>
+    /// Whether the user gets a Secret like NAME-binding, with its name and its first password: NAME-binding-USER. For a
+    /// user's name with capitals, dots or underscores, the Secret's name has small letters and hyphens, and a hash.
+    /// </summary>
+    public bool? Binding { get; init; }
 }

@@ -8,6 +8,8 @@ namespace Slotwise.Entities.Validation;
 /// </summary>
 public static class OwnedDirectives
 {
+    public const string Rename = "rename-command";
+
     static readonly string[] Prefixes = ["tls-", "cluster-announce-", "replica-announce-"];
 
     static readonly string[] Names =
@@ -36,7 +38,7 @@ public static class OwnedDirectives
         "primaryuser",
         "proc-title-template",
         "protected-mode",
-        "rename-command",
+        Rename,
         "replicaof",
 
         // It replaces the passwords of the default user, whatever the ACL file says.

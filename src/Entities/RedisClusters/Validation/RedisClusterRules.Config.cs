@@ -40,11 +40,20 @@ public static partial class RedisClusterRules
         },
         new()
         {
+            Id = "directive-rename",
+            Path = "spec.config",
+            Cel = $"!({Has([OwnedDirectives.Rename])})",
+            Message = "config must not hold rename-command, as the operator and replicas need the commands' names: "
+                + "deny commands with spec.auth.deniedCommands, such as [FLUSHALL, KEYS], or with spec.users[].rules",
+            Check = cluster => Keys(cluster, key => key == OwnedDirectives.Rename),
+        },
+        new()
+        {
             Id = "directive-owned",
             Path = "spec.config",
-            Cel = $"!({Has(OwnedDirectives.Known)})",
+            Cel = $"!({Has([.. OwnedDirectives.Known.Except([OwnedDirectives.Rename])])})",
             Message = $"config must not hold what the operator sets itself, which is {OwnedDirectives.Text}: remove it",
-            Check = cluster => Keys(cluster, OwnedDirectives.Contains),
+            Check = cluster => Keys(cluster, key => key != OwnedDirectives.Rename && OwnedDirectives.Contains(key)),
         },
         new()
         {

@@ -123,6 +123,32 @@ public sealed class BindingTests
         Assert.StartsWith("spec.auth.passwordSecret.name: orders-binding", world.Condition("Stalled").Message);
     }
 
+    [Theory]
+    [InlineData("cart", "^orders-binding-cart$")]
+    [InlineData("Cart_v1.2", "^orders-binding-cart-v1-2-[0-9a-f]{6}$")]
+    public void A_users_Secret_works_at_every_moment_and_goes_with_the_field(string name, string pattern)
+    {
+        var world = ClusterCase.Formed(1, 1);
+        var secret = ClusterNames.BindingSecret("orders", name);
+        var user = new RedisClusterUser { Name = name, PasswordSecrets = [new() { Name = "given" }], Binding = true };
+        Assert.Matches(pattern, secret);
+        world.Writing = () => Assert.All(world.Servers, server =>
+            Assert.True(Find("password") is not { } password || server.Users!.LetsIn(Find("username")!, password)));
+
+        world.Change(spec => spec with { Users = [user] });
+        foreach (var password in (string[])["first", "second"])
+        {
+            SetSecret(world, "given", password);
+            world.RunUntil(() => Find("uri") == $"redis://{name}:{password}@orders.default.svc:6379", within: 60);
+        }
+
+        world.Change(spec => spec with { Users = [user with { Binding = null }] });
+        world.RunUntil(() => Find("uri") is null, within: 60);
+        Assert.Equal("default", Read(world, "username"));
+
+        string? Find(string key) => Credentials.Read(world.Caches.Secrets.Get(new("default", secret)), key);
+    }
+
     static string Read(ClusterCase world, string key) =>
         Encoding.UTF8.GetString(world.Caches.Secrets.Get(new("default", world.Status.Binding!.Name))!.Data![key]);
 
