@@ -14,7 +14,7 @@ public sealed class ArtifactTests(KubernetesFixture kubernetes) : ReleaseTest(ku
     public async Task The_commands_of_the_manual_verify_the_release_and_nothing_else(string change, bool isVerified)
     {
         var commands =
-            Regex.Match(Repository.Read("docs/reference-install.md"), "(?s)## Verify.*?```sh\n(.*?)```").Groups[1];
+            Regex.Match(Repository.Read("docs/install.md"), "(?s)## Verify.*?```sh\n(.*?)```").Groups[1];
 
         var result = await TryShellAsync($"cp $FILES/* .; {change}; echo changed\n{commands}");
 

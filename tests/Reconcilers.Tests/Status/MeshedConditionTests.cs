@@ -103,7 +103,7 @@ public sealed partial class MeshedConditionTests
             Assert.True(mesh.IsKeptOutBy(changed, PodTemplates.Build(changed, 1).Metadata!), line.Value);
         }
 
-        Assert.All(mesh.Exclusions.Append($"{mesh.OptOut.Key}: \"{mesh.OptOut.Value}\""), words => Assert.Contains($"`{words}`", Repository.Read("docs/reference-networks.md")));
+        Assert.All(mesh.Exclusions.Append($"{mesh.OptOut.Key}: \"{mesh.OptOut.Value}\""), words => Assert.Contains($"`{words}`", Repository.Read("docs/networks.md")));
     }
 
     static Given Cluster() => Given.Cluster(3);
