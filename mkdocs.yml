@@ -23,27 +23,30 @@ nav:
       - Overview: index.md
       - Quickstart: quickstart.md
       - Concepts: concepts.md
-      - A production cluster: production.md
-      - Connect an application: clients.md
-  - Tasks:
       - Install and upgrade the operator: install.md
+      - A production cluster: production.md
       - Argo CD and Flux: gitops.md
-      - Change a cluster: using.md
-      - Change or replace volumes: storage.md
-      - Scale and autoscale: capacity.md
-      - Upgrade Redis: upgrade-redis.md
-      - Fast failover: node-loss.md
+      - EKS, GKE, AKS and OpenShift: clouds.md
+  - Connect:
+      - Will my application work?: applications.md
+      - Connect an application: clients.md
       - Passwords and users: security.md
       - TLS: tls.md
-      - Network policies: networks.md
+      - Network policies and meshes: networks.md
       - Access from outside: access.md
+  - Operate:
+      - Change a cluster: using.md
+      - Scale and autoscale: capacity.md
+      - Volumes: storage.md
+      - Upgrade Redis: upgrade-redis.md
       - Modules: modules.md
       - Monitor: monitoring.md
+      - Fast failover: node-loss.md
       - Rehearse a failover: drills.md
+  - Data:
       - Back up: backups.md
       - Restore, also to a point in time: restore.md
       - Disaster recovery: disaster-recovery.md
-      - Will my application work?: applications.md
       - Migrate: moving-in.md
       - Keep a standby: standby.md
   - On call:
@@ -57,10 +60,10 @@ nav:
       - RedisRestore: reference-redisrestores.md
       - CLI: cli.md
       - Metrics: metrics.md
+      - Objects, labels and images: objects.md
       - Guarantees and limits: availability.md
+      - How changes are applied: reference-changes.md
       - Memory and forks: reference-memory.md
-      - EKS, GKE, AKS and OpenShift: clouds.md
-      - Changes: reference-changes.md
       - Security: reference-security.md
       - Recovery: reference-backups.md
       - Files of other servers: reference-imports.md
@@ -72,13 +75,13 @@ nav:
           - clients/jedis.md
           - clients/redis-py.md
           - clients/stackexchange.md
-      - Releases: releases.md
-  - Internals:
-      - Architecture: architecture.md
-      - Pods: pods.md
-      - Fencing: fencing.md
-      - Follower: follower.md
-      - Archiver: archiver.md
-      - Formats: formats.md
       - Benchmarks: benchmarks.md
-      - Local Kubernetes: local-kubernetes.md
+      - Versions and upgrade notes: releases.md
+  - Contributors:
+      - Architecture: architecture.md
+      - The pods' scripts: contributing/pods.md
+      - Fencing: contributing/fencing.md
+      - Follower: contributing/follower.md
+      - Archiver: contributing/archiver.md
+      - Formats: contributing/formats.md
+      - Local Kubernetes: contributing/local-kubernetes.md

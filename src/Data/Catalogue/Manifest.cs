@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Slotwise.Data.Catalogue;
 
-/// <summary>What a backup consists of. It is written last. docs/formats.md describes each field.</summary>
+/// <summary>What a backup consists of. It is written last. docs/contributing/formats.md describes each field.</summary>
 public sealed record Manifest
 {
     public const string FileName = "manifest.json";

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace Slotwise.Data.Streams;
 
 /// <summary>
-/// The user's secret, from which each file gets a key of its own. docs/formats.md has the format.
+/// The user's secret, from which each file gets a key of its own. docs/contributing/formats.md has the format.
 /// </summary>
 public sealed class EncryptionKey
 {

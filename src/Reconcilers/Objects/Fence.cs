@@ -2,7 +2,7 @@ namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
 /// With <c>spec.recovery.nodeLoss: Fast</c>, a master takes writes only while it hears from a replica. So a master
-/// that is cut off stops by itself. docs/fencing.md has the reasoning.
+/// that is cut off stops by itself. docs/contributing/fencing.md has the reasoning.
 /// </summary>
 public static class Fence
 {

@@ -1,6 +1,6 @@
 namespace Slotwise.Redis;
 
-/// <summary>What a follower keeps in the cluster that it fills. docs/formats.md has the format.</summary>
+/// <summary>What a follower keeps in the cluster that it fills. docs/contributing/formats.md has the format.</summary>
 public static class FollowKeys
 {
     public const string Prefix = "slotwise-follow:";

@@ -5,7 +5,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>Archives the replication streams of a cluster. docs/archiver.md explains how.</summary>
+/// <summary>Archives the replication streams of a cluster. docs/contributing/archiver.md explains how.</summary>
 public sealed class Archiver(ServerList servers, IStore store, string ns, BackupOwner owner)
 {
     static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(20);

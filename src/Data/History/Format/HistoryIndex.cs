@@ -2,7 +2,7 @@ using Slotwise.Data.Catalogue;
 
 namespace Slotwise.Data.History.Format;
 
-/// <summary>The sum of the notes of all segments up to one. docs/formats.md has each field.</summary>
+/// <summary>The sum of the notes of all segments up to one. docs/contributing/formats.md has each field.</summary>
 /// <param name="At">Segments of this run that the index lacks have stamps from then on.</param>
 /// <param name="KeyCheck">An empty file under the run's key; null without a key.</param>
 sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last, byte[]? KeyCheck)
