@@ -1,6 +1,8 @@
 namespace Slotwise.Data.History.Format;
 
-/// <summary>The part of a segment that needs no key. Times are Unix seconds. docs/contributing/formats.md has each field.</summary>
+/// <summary>
+/// The part of a segment that needs no key. Times are Unix seconds. docs/contributing/formats.md has each field.
+/// </summary>
 /// <param name="Seconds">Those that have become restorable with this segment.</param>
 /// <param name="Chains">Where a successor goes on.</param>
 sealed record SegmentNotes(
