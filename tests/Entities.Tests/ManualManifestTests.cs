@@ -34,6 +34,7 @@ public sealed class ManualManifestTests
     public void A_mistake_is_found(string yaml, string field) => Assert.Contains(field, FindMistakes(yaml).First());
 
     [Theory]
+    [InlineData("quickstart.md", "practice.yaml")]
     [InlineData("production.md", "production.yaml")]
     [InlineData("gitops.md", "gitops-orders/orders.yaml")]
     [InlineData("gitops.md", "argocd/applications.yaml")]

@@ -24,7 +24,7 @@ public abstract class PageTest(KubernetesFixture kubernetes) : EndToEndTest(kube
         .. from path in Directory.GetFiles(Path.Combine(Repository.Root, "docs"), "*.md")
            let name = Path.GetFileName(path)
            let text = File.ReadAllText(path)
-           where name == "cli.md" || (text.Contains("\n## The way back") && name != "moving-in.md")
+           where name is "cli.md" or "production.md" || (text.Contains("\n## The way back") && name != "moving-in.md")
            where text.Contains("<!-- installs the operator -->") == installOperator
            where Environment.GetEnvironmentVariable("PAGES")?.Split(',').Contains(name) != false
            select name,

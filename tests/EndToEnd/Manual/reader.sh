@@ -22,8 +22,9 @@ eventually() {
     done
 }
 
-# A store with the bucket backups, behind the Service minio.
+# A store with the bucket backups, behind the Service minio, and its access key in s3.env.
 start_s3() {
+    printf '%s\n' AWS_ACCESS_KEY_ID=example-id AWS_SECRET_ACCESS_KEY=example-secret > s3.env
     mkdir -p "$reader_folder/s3/backups"
     rclone serve s3 "$reader_folder/s3" --addr "$READER_ADDRESS:$READER_PORT" --auth-key example-id,example-secret &
     kubectl apply -f - <<YAML
