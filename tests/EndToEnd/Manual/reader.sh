@@ -43,6 +43,17 @@ YAML
     eventually "curl --silent --max-time 2 http://minio.$READER_NAMESPACE.svc:9000"
 }
 
+# usage: run_section PAGE HEADING: runs the commands that another page has between that heading and the next
+run_section() {
+    local commands
+    commands=$(awk -v heading="$2" '
+        sub(/^#+ /, "") { inside = ($0 == heading) }
+        inside && (continued || sub(/^\$ /, "")) { print; continued = /\\$/ }
+    ' "${0%/tests/*}/docs/$1")
+    [ -n "$commands" ] || { echo "docs/$1 has no commands under: $2"; return 1; }
+    (set -e; eval "$commands")
+}
+
 reader_step=0
 for reader_wanted in "${@:2}"; do
     # shellcheck source=/dev/null
