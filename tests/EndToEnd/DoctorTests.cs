@@ -48,7 +48,7 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         await _namespace.KubectlAsync("create", "serviceaccount", "reader");
         await _namespace.KubectlAsync(
             "create", "role", "reader", "--verb=get,list",
-            "--resource=redisclusters,pods,pods/log,statefulsets,secrets,configmaps,services,persistentvolumeclaims,networkpolicies,poddisruptionbudgets,events.events.k8s.io");
+            "--resource=redisclusters.redis.slotwise.dev,pods,pods/log,statefulsets,secrets,configmaps,services,persistentvolumeclaims,networkpolicies,poddisruptionbudgets,events.events.k8s.io");
         await _namespace.KubectlAsync("create", "rolebinding", "reader", "--role=reader", $"--serviceaccount={_namespace.Name}:reader");
         var reader = await _namespace.LogInAsync("reader");
         var before = await ChangesAsync();
@@ -137,7 +137,8 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
     async Task WhatKeepsItFromExaminingIsOneLineAsync(RunningProgram running)
     {
         await _namespace.KubectlAsync("create", "serviceaccount", "stranger");
-        await _namespace.KubectlAsync("create", "role", "stranger", "--verb=get", "--resource=redisclusters");
+        await _namespace.KubectlAsync(
+            "create", "role", "stranger", "--verb=get", "--resource=redisclusters.redis.slotwise.dev");
         await _namespace.KubectlAsync("create", "rolebinding", "stranger", "--role=stranger", $"--serviceaccount={_namespace.Name}:stranger");
         var stranger = await _namespace.LogInAsync("stranger");
         await FailsAsync("may not list pods", () => DoctorAsync("--kubeconfig", stranger));

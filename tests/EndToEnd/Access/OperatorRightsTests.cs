@@ -65,7 +65,7 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
         var cluster = ns.Cluster("changed");
         await cluster.ApplyAsync(2, 1, "auth: {enabled: true}", "storage: {size: 1Gi, whenDeleted: Delete, whenScaled: Delete}");
         await cluster.WaitUntilReadyAsync();
-        await Kubernetes.KubectlAsync("annotate", "rediscluster", cluster.Name, "-n", ns.Name, $"{RedisClusterAnnotations.Restart}=now");
+        await Kubernetes.KubectlAsync("annotate", "rdc", cluster.Name, "-n", ns.Name, $"{RedisClusterAnnotations.Restart}=now");
         await cluster.ChangeAsync("\"shards\": 1, \"storage\": {\"size\": \"2Gi\"}");
     }
 
@@ -99,7 +99,7 @@ public sealed class OperatorRightsTests(KubernetesFixture kubernetes) : EndToEnd
         var cluster = ns.Cluster("resized");
         await cluster.ApplyAsync(1, 0, "resources: {limits: {memory: 128Mi}}");
         await cluster.WaitUntilReadyAsync();
-        await ns.KubectlAsync("autoscale", "rediscluster/resized", "--max=1");
+        await ns.KubectlAsync("autoscale", "rdc/resized", "--max=1");
         await cluster.ApplyAsync(
             1, 0, "resources: {limits: {memory: 160Mi}}", "autoscaling: {minShards: 1, maxShards: 2}");
         await cluster.WaitForConditionAsync("SpecWarning", "TwoAutoscalers");

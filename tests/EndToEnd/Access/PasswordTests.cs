@@ -79,7 +79,7 @@ public sealed class PasswordTests(KubernetesFixture kubernetes) : EndToEndTest(k
     /// <summary>Looks for the beginning of each password: YAML and JSON may escape the rest.</summary>
     static async Task AssertNotToldAsync(TestNamespace ns, params string[] passwords)
     {
-        var told = await ns.KubectlAsync("get", "events,configmaps,redisclusters,statefulsets,pods,services", "-o", "yaml")
+        var told = await ns.KubectlAsync("get", "events,configmaps,rdc,statefulsets,pods,services", "-o", "yaml")
             + await ns.KubectlAsync("logs", "-l", "app.kubernetes.io/name", "--tail=-1");
         Assert.All(passwords, password => Assert.DoesNotContain(password[..8], told, StringComparison.Ordinal));
     }

@@ -27,7 +27,7 @@ public sealed class SecuredClusterTests(KubernetesFixture kubernetes) : EndToEnd
         var told = await ReadProcessesAsync(ns, living);
         told += await living;
 
-        told += await ns.KubectlAsync("get", "events,configmaps,redisclusters,statefulsets,pods,services", "-o", "json");
+        told += await ns.KubectlAsync("get", "events,configmaps,rdc,statefulsets,pods,services", "-o", "json");
         told += await ns.KubectlAsync("logs", "-l", "app.kubernetes.io/name", "--tail=-1");
         Assert.All(["redis-cli", "probe.sh", "looks after", "Ready to accept connections"], word => Assert.Contains(word, told, StringComparison.Ordinal));
         var own = (await Kubernetes.ReadAsync($"/api/v1/namespaces/{ns.Name}/secrets/vault-credentials"))["data"]!;
@@ -129,7 +129,8 @@ public sealed class SecuredClusterTests(KubernetesFixture kubernetes) : EndToEnd
     /// <summary>A developer is told which files to name, or may read just the two Secrets of applications.</summary>
     async Task CheckWithoutSecretsAsync(TestNamespace ns, TestCluster cluster)
     {
-        await ns.KubectlAsync("create", "role", "look", "--verb=get,list", "--resource=pods,redisclusters");
+        await ns.KubectlAsync(
+            "create", "role", "look", "--verb=get,list", "--resource=pods,redisclusters.redis.slotwise.dev");
         await ns.KubectlAsync("create", "rolebinding", "look", "--role=look", $"--serviceaccount={ns.Name}:default");
         string[] which = [cluster.Name, "-n", ns.Name, "--kubeconfig", await ns.LogInAsync("default")];
         string[] tls = ["--ca-file", $"{cluster.TlsFolder}/ca.crt", "--cert-file", $"{cluster.TlsFolder}/tls.crt", "--key-file", $"{cluster.TlsFolder}/tls.key"];

@@ -16,7 +16,7 @@ public sealed class DeletionTests(KubernetesFixture kubernetes) : EndToEndTest(k
     {
         var cluster = await CreateWithoutOperatorAsync(retention);
 
-        await Kubernetes.KubectlAsync("delete", "rediscluster", cluster.Name, "-n", cluster.Namespace, $"--cascade={cascade}");
+        await Kubernetes.KubectlAsync("delete", "rdc", cluster.Name, "-n", cluster.Namespace, $"--cascade={cascade}");
         await cluster.WaitUntilGoneAsync();
         await EventuallyAsync($"{claims} claims are left", async () => await cluster.ClaimsAsync() is var left && left.Count == claims ? null : string.Join(' ', left));
     }
@@ -26,7 +26,7 @@ public sealed class DeletionTests(KubernetesFixture kubernetes) : EndToEndTest(k
     {
         var cluster = await CreateWithoutOperatorAsync("Delete");
 
-        await Kubernetes.KubectlAsync("delete", "rediscluster", cluster.Name, "-n", cluster.Namespace, "--cascade=orphan");
+        await Kubernetes.KubectlAsync("delete", "rdc", cluster.Name, "-n", cluster.Namespace, "--cascade=orphan");
         await EventuallyAsync("nothing belongs to it any more", async () =>
         {
             var owners = await Kubernetes.KubectlAsync("get", "statefulsets,persistentvolumeclaims,services", "-n", cluster.Namespace, "-l", cluster.Selector, "-o", "jsonpath={.items[*].metadata.ownerReferences[*].kind}");

@@ -28,7 +28,7 @@ public sealed class RollingTests(KubernetesFixture kubernetes) : EndToEndTest(ku
             await EventuallyAsync("every server has the new value", async () => await ReadAsync(cluster, "maxmemory-samples") is var values && values.All(value => value == "9") ? null : string.Join(", ", values));
             Assert.Equal(before, await UidsAsync(cluster));
 
-            await Kubernetes.KubectlAsync("annotate", "rediscluster", cluster.Name, "-n", cluster.Namespace, "--overwrite", $"{RedisClusterAnnotations.Restart}=now");
+            await Kubernetes.KubectlAsync("annotate", "rdc", cluster.Name, "-n", cluster.Namespace, "--overwrite", $"{RedisClusterAnnotations.Restart}=now");
             await WaitUntilReplacedAsync(cluster, shards, before);
             (await load.StopAsync()).AssertNothingWasNoticedByWhoFollows();
         }

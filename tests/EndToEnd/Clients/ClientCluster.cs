@@ -51,7 +51,7 @@ sealed class ClientCluster(TestNamespace ns)
     public async Task RestartAsync()
     {
         var before = await PodsAsync(Cluster.Selector);
-        await ns.KubectlAsync("annotate", "rediscluster", Cluster.Name, $"{RedisClusterAnnotations.Restart}=now");
+        await ns.KubectlAsync("annotate", "rdc", Cluster.Name, $"{RedisClusterAnnotations.Restart}=now");
         await WaitUntilGoneAsync(Cluster.Selector, before);
         await Cluster.WaitUntilShapedAsync(3, 1, OneAtATime.ScalesWithin);
     }

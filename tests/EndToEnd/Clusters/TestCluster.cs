@@ -75,7 +75,7 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
     /// <summary>Changes fields of the spec, as <c>kubectl patch</c> does.</summary>
     /// <param name="spec">JSON, such as <c>"shards": 5</c>.</param>
     public Task ChangeAsync(string spec) =>
-        Kubernetes.KubectlAsync("patch", "rediscluster", Name, "-n", Namespace, "--type", "merge", "-p", $"{{\"spec\": {{{spec}}}}}");
+        Kubernetes.KubectlAsync("patch", "rdc", Name, "-n", Namespace, "--type", "merge", "-p", $"{{\"spec\": {{{spec}}}}}");
 
     /// <summary>Waits until it is Ready in the shape that was last asked for, and has the pods of that shape and no others.</summary>
     public async Task WaitUntilShapedAsync(int shards, int replicas, TimeSpan within)
@@ -210,7 +210,7 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
     }
 
     /// <summary>Deletes the resource; what it became ends by itself.</summary>
-    public Task DeleteAsync() => Kubernetes.KubectlAsync("delete", "rediscluster", Name, "-n", Namespace);
+    public Task DeleteAsync() => Kubernetes.KubectlAsync("delete", "rdc", Name, "-n", Namespace);
 
     /// <summary>Waits until nothing is left but claims.</summary>
     public Task WaitUntilGoneAsync(int pods = 0) => Eventually.SeenAsync($"everything of {Namespace}/{Name} is gone", Patience + (ForEachPod * pods), async () =>
@@ -228,7 +228,7 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
     public async Task<string> VersionsAsync()
     {
         const string Columns = "custom-columns=KIND:.kind,NAME:.metadata.name,VERSION:.metadata.resourceVersion";
-        var resource = await Kubernetes.KubectlAsync("get", "rediscluster", Name, "-n", Namespace, "-o", Columns, "--no-headers");
+        var resource = await Kubernetes.KubectlAsync("get", "rdc", Name, "-n", Namespace, "-o", Columns, "--no-headers");
         var objects = await Kubernetes.KubectlAsync("get", $"{string.Join(',', Kinds.Keys)},persistentvolumeclaims", "-n", Namespace, "-l", Selector, "-o", Columns, "--no-headers");
         var events = await Kubernetes.KubectlAsync("get", "events", "-n", Namespace, "--field-selector", $"involvedObject.name={Name}", "-o", Columns, "--no-headers");
         return resource + objects + events;

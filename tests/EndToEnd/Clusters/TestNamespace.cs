@@ -71,7 +71,7 @@ public sealed class TestNamespace : IAsyncDisposable
     /// <summary>What there is, what happened and what the operators said last: for whoever has to find out why a test failed.</summary>
     public async Task<string> DescribeAsync()
     {
-        var objects = await _kubernetes.TryKubectlAsync("", "get", "rediscluster,pods", "--namespace", Name, "-o", "wide");
+        var objects = await _kubernetes.TryKubectlAsync("", "get", "rdc,pods", "--namespace", Name, "-o", "wide");
         var log = await _kubernetes.TryKubectlAsync("", "logs", $"deployment/{Release}", "--namespace", Name, "--tail", "80");
         var followers = await _kubernetes.TryKubectlAsync(
             "", "logs", "-l", "slotwise.dev/follower", "--namespace", Name, "--prefix", "--tail", "30");

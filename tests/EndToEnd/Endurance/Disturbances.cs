@@ -54,7 +54,7 @@ sealed class Disturbances(FullCluster full, Random random)
             _primary.ChangeAsync($"\"config\": {{\"slowlog-max-len\": {random.Next(100, 1000)}}}")),
         new("the pods are resized", () =>
             _primary.ChangeAsync($"\"resources\": {{\"limits\": {{\"memory\": \"{random.Next(252, 261)}Mi\"}}}}")),
-        new("a user comes", () => full.Namespace.KubectlAsync("patch", "rediscluster/orders", "--type=json", $$"""
+        new("a user comes", () => full.Namespace.KubectlAsync("patch", "rdc/orders", "--type=json", $$"""
             -p=[{"op": "add", "path": "/spec/users/-", "value":
                 {"name": "user{{random.Next()}}", "rules": "~* +@tally", "passwordSecrets": [{"name": "clients"}]} }]
             """)),
@@ -67,7 +67,7 @@ sealed class Disturbances(FullCluster full, Random random)
     async Task RestartUnderWritesAsync()
     {
         await full.Namespace.KubectlAsync(
-            "annotate", "rediscluster/orders", "--overwrite", $"slotwise.dev/restart={random.Next()}");
+            "annotate", "rdc/orders", "--overwrite", $"slotwise.dev/restart={random.Next()}");
         var (settling, keys) = (full.SettleAsync(), new Random(random.Next()));
         while (await Task.WhenAny(settling, Task.Delay(TimeSpan.FromSeconds(1))) != settling)
         {

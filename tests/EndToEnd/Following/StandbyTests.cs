@@ -102,7 +102,7 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
         await copy.ChangeAsync("\"follow\": {\"cluster\": \"old\"}");
         await copy.WaitForConditionAsync("Stalled", "TargetHasKeys", "has 30 keys");
         var approval = Regex.Match((await copy.ConditionsAsync())["Stalled"].Message, @"slotwise.dev/[-\w=]+").Value;
-        await ns.KubectlAsync("annotate", "rediscluster/orders", approval);
+        await ns.KubectlAsync("annotate", "rdc/orders", approval);
         await copy.WaitForConditionAsync("Following", "Streaming");
 
         // One value that is larger than the follower's memory, and writes that the append-only file has as
@@ -214,7 +214,7 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
         await copy.WriteKeysAsync(1);
 
         var reopen = Regex.Match((await source.ConditionsAsync())["ReadOnly"].Message, @"slotwise.dev/[-\w=]+").Value;
-        await ns.KubectlAsync("annotate", "rediscluster/old", reopen);
+        await ns.KubectlAsync("annotate", "rdc/old", reopen);
         await EventuallyAsync("the source takes writes", async () => await TakesWritesAsync(client) ? null : "no");
         await other.KubectlAsync("delete", "pods", "-l", "slotwise.dev/follower");
         for (var end = DateTime.UtcNow.AddSeconds(15); DateTime.UtcNow < end; await Task.Delay(20))

@@ -125,7 +125,7 @@ sealed class HurtCluster(TestCluster cluster)
     }
 
     async Task SetPausedAsync(bool paused) =>
-        await Cluster.Kubernetes.KubectlAsync("patch", "rediscluster", Cluster.Name, "-n", Cluster.Namespace, "--type=merge", "-p", $$"""{"spec": {"paused": {{(paused ? "true" : "false")}} } }""");
+        await Cluster.Kubernetes.KubectlAsync("patch", "rdc", Cluster.Name, "-n", Cluster.Namespace, "--type=merge", "-p", $$"""{"spec": {"paused": {{(paused ? "true" : "false")}} } }""");
 
     async Task AssertKeysAsync()
     {

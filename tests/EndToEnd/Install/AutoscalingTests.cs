@@ -36,7 +36,7 @@ public sealed class AutoscalingTests(KubernetesFixture kubernetes) : EndToEndTes
         await keys.AssertThereAsync();
 
         await ns.KubectlAsync("delete", "hpa", "orders");
-        await ns.KubectlAsync("autoscale", "rediscluster/orders", "--min=3", "--max=6", "--cpu-percent=1000");
+        await ns.KubectlAsync("autoscale", "rdc/orders", "--min=3", "--max=6", "--cpu-percent=1000");
 
         // By default it waits five minutes before it scales in.
         await ns.KubectlAsync("patch", "hpa", "orders", "-p", """{"spec": {"behavior": {"scaleDown": {"stabilizationWindowSeconds": 0}}}}""");
@@ -66,7 +66,7 @@ public sealed class AutoscalingTests(KubernetesFixture kubernetes) : EndToEndTes
         var cluster = ns.Cluster("orders");
         await cluster.ApplyAsync(3, 1);
 
-        var result = await Kubernetes.TryKubectlAsync("", "scale", "rediscluster/orders", "--replicas=0", "--namespace", ns.Name);
+        var result = await Kubernetes.TryKubectlAsync("", "scale", "rdc/orders", "--replicas=0", "--namespace", ns.Name);
 
         Assert.Contains("set spec.paused to true", result.Errors, StringComparison.Ordinal);
         Assert.Contains("delete the RedisCluster", result.Errors, StringComparison.Ordinal);

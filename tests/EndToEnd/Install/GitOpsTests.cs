@@ -105,7 +105,7 @@ public sealed partial class GitOpsTests(KubernetesFixture kubernetes) : EndToEnd
         Assert.Equal(["f:status"], Assert.Single(others)!["fieldsV1"]!.AsObject().Select(field => field.Key));
         foreach (var (verb, subresource) in new[] { ("patch", ""), ("update", ""), ("patch", "scale"), ("update", "scale") })
         {
-            var may = await Kubernetes.TryKubectlAsync("", "auth", "can-i", verb, "redisclusters", $"--subresource={subresource}", "--as", ns.OperatorUser, "--namespace", ns.Name);
+            var may = await Kubernetes.TryKubectlAsync("", "auth", "can-i", verb, "redisclusters.redis.slotwise.dev", $"--subresource={subresource}", "--as", ns.OperatorUser, "--namespace", ns.Name);
             Assert.Equal("no", may.Output.Trim());
         }
     }

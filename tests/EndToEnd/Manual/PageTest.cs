@@ -35,6 +35,7 @@ public abstract class PageTest(KubernetesFixture kubernetes) : EndToEndTest(kube
         var text = Repository.Read($"docs/{page}");
         var steps = Page.StepsOf(text);
         Assert.NotEmpty(steps);
+        await InstallNamesakeAsync();
         var folder = Directory.CreateDirectory(Path.Combine(Kubernetes.Directory, ns.Name)).FullName;
         foreach (var (index, step) in steps.Index())
         {
@@ -65,6 +66,21 @@ public abstract class PageTest(KubernetesFixture kubernetes) : EndToEndTest(kube
         }
 
         await File.WriteAllTextAsync(Path.Combine(Repository.Root, "docs", page), text);
+    }
+
+    /// <summary>
+    /// Another operator's kind RedisCluster, so that a command without our group fails. It is never removed, as suites
+    /// share the Kubernetes.
+    /// </summary>
+    async Task InstallNamesakeAsync()
+    {
+        var definition = $"{Repository.Root}/tests/EndToEnd/Manual/moves/ot-crd.yaml";
+        await Kubernetes.KubectlAsync("apply", "--server-side", "-f", definition);
+        await EventuallyAsync("the other kind RedisCluster is served", async () =>
+        {
+            var groups = $"{await Kubernetes.ReadAsync("/apis")}";
+            return groups.Contains("redis.redis.opstreelabs.in", StringComparison.Ordinal) ? null : groups;
+        });
     }
 
     /// <summary>A terminal shows the progress of a transfer as a bar, which leaves no line behind.</summary>

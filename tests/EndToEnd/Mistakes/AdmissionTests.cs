@@ -40,7 +40,7 @@ public sealed class AdmissionTests(KubernetesFixture kubernetes) : EndToEndTest(
         {
             await cluster.ApplyAsync(1, 1, Limit);
             await cluster.WaitForConditionAsync("Stalled", "NotStalled");
-            await ns.KubectlAsync("annotate", "rediscluster", cluster.Name, $"{RedisClusterAnnotations.Restart}=now");
+            await ns.KubectlAsync("annotate", "rdc", cluster.Name, $"{RedisClusterAnnotations.Restart}=now");
             await cluster.WaitForConditionAsync("Stalled", "PodRefused", "failed calling webhook \"pods.example.com\"");
             Assert.Equal((pods, template), (await cluster.ProcessesAsync(), await TemplateAsync(ns)));
         }

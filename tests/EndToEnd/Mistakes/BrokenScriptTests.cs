@@ -45,7 +45,7 @@ public sealed class BrokenScriptTests(KubernetesFixture kubernetes) : EndToEndTe
         // A rolling update gives the scripts to the replica alone.
         var master = await MasterAsync(space);
         var container = await ContainerAsync(space, master);
-        await space.KubectlAsync("annotate", "rediscluster", "orders", $"{RedisClusterAnnotations.Restart}=now");
+        await space.KubectlAsync("annotate", "rdc", "orders", $"{RedisClusterAnnotations.Restart}=now");
         await cluster.WaitForConditionAsync("Stalled", "CrashLoopBackOff", "the operator's new scripts");
         Assert.Equal(container, await ContainerAsync(space, master));
 

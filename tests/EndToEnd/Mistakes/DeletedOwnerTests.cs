@@ -78,7 +78,7 @@ public sealed class DeletedOwnerTests(KubernetesFixture kubernetes) : EndToEndTe
         var (ns, cluster, _) = await CreateAsync(isSecured: cascade == "background");
         var addresses = await cluster.AddressesAsync();
 
-        await ns.KubectlAsync("delete", "rediscluster", cluster.Name, $"--cascade={cascade}", "--wait=false");
+        await ns.KubectlAsync("delete", "rdc", cluster.Name, $"--cascade={cascade}", "--wait=false");
 
         await AssertServersEndAsync(cluster, addresses);
         await cluster.WaitUntilGoneAsync();

@@ -105,7 +105,7 @@ public sealed class FatalValueTests(KubernetesFixture kubernetes) : EndToEndTest
 
     /// <summary>As a script does: kubectl waits for a condition of the newest generation.</summary>
     static async Task WaitAsync(TestNamespace ns) =>
-        await ns.KubectlAsync("wait", "rediscluster/shop", "--for=condition=Ready", "--timeout=75s");
+        await ns.KubectlAsync("wait", "rdc/shop", "--for=condition=Ready", "--timeout=75s");
 
     static Task SetRulesAsync(TestCluster cluster, string rules) => cluster.ChangeAsync($$"""
         "users": [{"name": "app", "passwordSecrets": [{"name": "app"}], "rules": "{{rules}}"}]

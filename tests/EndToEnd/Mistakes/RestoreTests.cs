@@ -19,7 +19,7 @@ public sealed class RestoreTests(KubernetesFixture kubernetes) : EndToEndTest(ku
         var (ns, cluster) = await CreateAsync("restored", [.. Spec, "metrics: {enabled: true}"]);
         var passwords = await PasswordsAsync(ns);
         var backup = await SaveAsync(
-            ns, "secrets,configmaps", "pods", "services,networkpolicies,pdb", "statefulsets", "redisclusters");
+            ns, "secrets,configmaps", "pods", "services,networkpolicies,pdb", "statefulsets", "rdc");
         await cluster.DeleteAsync();
         await cluster.WaitUntilGoneAsync();
 
@@ -51,7 +51,7 @@ public sealed class RestoreTests(KubernetesFixture kubernetes) : EndToEndTest(ku
     {
         var (ns, cluster) = await CreateAsync("original", Spec[..1]);
         var processes = await cluster.ProcessesAsync();
-        await ns.KubectlAsync("delete", "rediscluster", cluster.Name, "--cascade=orphan");
+        await ns.KubectlAsync("delete", "rdc", cluster.Name, "--cascade=orphan");
         await cluster.ApplyAsync(1, 1, Spec[..1]);
         await cluster.WaitUntilReadyAsync();
         Assert.Equal(processes, await cluster.ProcessesAsync());
@@ -59,7 +59,7 @@ public sealed class RestoreTests(KubernetesFixture kubernetes) : EndToEndTest(ku
         var other = await CreateNamespaceAsync("copy", hasOperator: false);
         await other.StartOperatorAsync();
         var copy = other.Cluster(cluster.Name) with { Password = cluster.Password };
-        var backup = await SaveAsync(ns, "secrets,configmaps,services,statefulsets", "redisclusters");
+        var backup = await SaveAsync(ns, "secrets,configmaps,services,statefulsets", "rdc");
         await RestoreAsync(other, backup[0]);
         await EventuallyAsync("the copied pods refuse to start", async () =>
             await other.KubectlAsync("get", "pods", "-o", "yaml") is var pods
@@ -89,7 +89,7 @@ public sealed class RestoreTests(KubernetesFixture kubernetes) : EndToEndTest(ku
         await other.StartOperatorAsync();
         var copy = other.Cluster(cluster.Name) with { IsSecured = false };
         await copy.SetCertificateAsync(authority.Issue(cluster.Names), authority.Root);
-        await RestoreAsync(other, await SaveAsync(ns, "secrets,configmaps,services,statefulsets", "redisclusters"));
+        await RestoreAsync(other, await SaveAsync(ns, "secrets,configmaps,services,statefulsets", "rdc"));
         await copy.WaitForConditionAsync("Stalled", "BadCertificate", other.Name);
         await EventuallyAsync("the copy's servers run", async () =>
             await other.KubectlAsync("get", "pods", "-o", "jsonpath={..containerStatuses[0].started}") is var started
@@ -123,7 +123,7 @@ public sealed class RestoreTests(KubernetesFixture kubernetes) : EndToEndTest(ku
     static async Task<JsonNode[]> SaveAsync(TestNamespace ns, params string[] groups) => await Task.WhenAll(
         groups.Select(async kinds =>
         {
-            string[] selector = kinds == "redisclusters" ? [] : ["-l", "slotwise.dev/cluster=saved"];
+            string[] selector = kinds == "rdc" ? [] : ["-l", "slotwise.dev/cluster=saved"];
             var list = JsonNode.Parse(await ns.KubectlAsync(["get", kinds, .. selector, "-o", "json"]))!;
             foreach (var item in list["items"]!.AsArray().Select(item => item!.AsObject()))
             {

@@ -52,7 +52,7 @@ public sealed class TelemetryTests(KubernetesFixture kubernetes) : EndToEndTest(
         await EventuallyAsync("the replica leads", async () =>
         {
             // Nothing tells Kubernetes of this change, and a settled cluster has a pass only once a minute.
-            await ns.KubectlAsync("annotate", "--overwrite", "rediscluster", cluster.Name, $"example.org/poke={Guid.NewGuid()}");
+            await ns.KubectlAsync("annotate", "--overwrite", "rdc", cluster.Name, $"example.org/poke={Guid.NewGuid()}");
             return await MasterAsync(cluster, 0) == replica ? null : "not yet";
         });
         await ShowsAsync(cluster, $"handovers_total{{}} {handovers + 1}", "failovers_total{cause=\"process_ended\",} 0", "condition{condition=\"Ready\",} 1");

@@ -54,7 +54,7 @@ public sealed partial class FamilyTests(KubernetesFixture kubernetes) : EndToEnd
         var load = Kubernetes.StartSlotwise(["load", cluster.Name, "-n", space.Name, "--json", "--keys", "2000", "--rate", "200"]);
         await EventuallyAsync("slotwise load writes", async () => await cluster.CountKeysAsync() > 2 * Keys ? null : load.Tail);
         var before = await UidsAsync(space, cluster);
-        await space.KubectlAsync("annotate", "rediscluster", cluster.Name, $"{RedisClusterAnnotations.Restart}=now");
+        await space.KubectlAsync("annotate", "rdc", cluster.Name, $"{RedisClusterAnnotations.Restart}=now");
         await EventuallyAsync("every pod is another one", async () => before.Intersect(await UidsAsync(space, cluster)).Any() ? string.Join("; ", (await cluster.ConditionsAsync()).Values) : null);
         foreach (var shards in new[] { 2, 3, 2 })
         {

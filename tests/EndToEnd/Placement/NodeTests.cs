@@ -84,7 +84,7 @@ public sealed class NodeTests(KubernetesFixture kubernetes) : CloudTest(kubernet
 
         await Kubernetes.KubectlAsync("cordon", "c1");
         await Kubernetes.KubectlAsync(
-            "annotate", "rediscluster/orders", "-n", cluster.Namespace, "slotwise.dev/restart=1");
+            "annotate", "rdc/orders", "-n", cluster.Namespace, "slotwise.dev/restart=1");
         await EventuallyAsync("a new pod has no node", async () =>
             (await ListAsync(cluster, "pods", "{.status.conditions[0].reason}")).Contains("Unschedulable") ? null : "");
         await RemoveAsync("c1");

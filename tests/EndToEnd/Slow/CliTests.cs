@@ -76,7 +76,8 @@ public sealed class CliTests(KubernetesFixture kubernetes) : SlowTest(kubernetes
     async Task AssertMissingRightsAreNamedAsync(TestNamespace ns)
     {
         await ns.KubectlAsync("create", "serviceaccount", "reader");
-        await ns.KubectlAsync("create", "role", "reader", "--verb=get,list", "--resource=redisclusters,pods,secrets");
+        await ns.KubectlAsync(
+            "create", "role", "reader", "--verb=get,list", "--resource=redisclusters.redis.slotwise.dev,pods,secrets");
         await ns.KubectlAsync("create", "rolebinding", "reader", "--role=reader", $"--serviceaccount={ns.Name}:reader");
         var reader = $"{Orders} --kubeconfig {await ns.LogInAsync("reader")}";
 

@@ -133,7 +133,7 @@ sealed class WalkRun : IAsyncDisposable
     async Task<bool> ChangeAsync(string patch)
     {
         var at = _journal.Now;
-        var result = await _kubernetes.TryKubectlAsync("", "patch", "rediscluster", _cluster.Name, "-n", _cluster.Namespace, "--type", "merge", "-p", patch, "-o", "json");
+        var result = await _kubernetes.TryKubectlAsync("", "patch", "rdc", _cluster.Name, "-n", _cluster.Namespace, "--type", "merge", "-p", patch, "-o", "json");
         if (result.ExitCode != 0)
         {
             _journal.Tell($"{patch} is refused: {result.Errors.Trim()}");

@@ -50,7 +50,7 @@ static partial class ReferencePage
             | Scope | {spec["scope"]} |
             | `/scale` | {scale} |
 
-            `kubectl explain {spec["names"]!["singular"]}.spec` shows the same descriptions. [objects.md](objects.md#objects) lists the objects, labels and annotations of a cluster. [using.md](using.md) has examples.
+            `kubectl explain {spec["names"]!["plural"]}.{spec["group"]}.spec` shows the same descriptions. [objects.md](objects.md#objects) lists the objects, labels and annotations of a cluster. [using.md](using.md) has examples.
 
             """.ReplaceLineEndings("\n"));
         WriteRules(page, schema);

@@ -22,7 +22,7 @@ static class HandoverScenarios
         {
             var before = await run.MembersAsync();
             await HandOverAsync(run);
-            await run.Namespace.KubectlAsync("annotate", "rediscluster", run.Cluster.Name, "slotwise.dev/restart=now");
+            await run.Namespace.KubectlAsync("annotate", "rdc", run.Cluster.Name, "slotwise.dev/restart=now");
             await run.AssertAllReplacedAsync(before, TimeSpan.FromSeconds(180));
         }),
     ];

@@ -38,7 +38,7 @@ static class RollScenarios
     static async Task RestartAsync(ScenarioRun run)
     {
         var before = await run.MembersAsync();
-        await run.Namespace.KubectlAsync("annotate", "rediscluster", run.Cluster.Name, "slotwise.dev/restart=now");
+        await run.Namespace.KubectlAsync("annotate", "rdc", run.Cluster.Name, "slotwise.dev/restart=now");
         await run.AssertAllReplacedAsync(before, Rolls);
     }
 
@@ -125,7 +125,7 @@ static class RollScenarios
     static async Task BadImageInTheMiddleAsync(ScenarioRun run)
     {
         var before = await run.MembersAsync();
-        await run.Namespace.KubectlAsync("annotate", "rediscluster", run.Cluster.Name, "slotwise.dev/restart=now");
+        await run.Namespace.KubectlAsync("annotate", "rdc", run.Cluster.Name, "slotwise.dev/restart=now");
         await AwaitNewPodAsync(run, before);
         await AskForBadImageAsync(run);
         await run.Cluster.ChangeAsync($"\"image\": \"{run.Cluster.Image}\"");
@@ -136,7 +136,7 @@ static class RollScenarios
     static async Task LostHostInTheMiddleAsync(ScenarioRun run)
     {
         var before = await run.MembersAsync();
-        await run.Namespace.KubectlAsync("annotate", "rediscluster", run.Cluster.Name, "slotwise.dev/restart=now");
+        await run.Namespace.KubectlAsync("annotate", "rdc", run.Cluster.Name, "slotwise.dev/restart=now");
         await AwaitNewPodAsync(run, before);
         var lost = (await run.MasterAsync(run.Shape.Shards - 1)).Host;
         await run.Faults.PowerOffAsync(lost, (await run.MembersAsync()).Where(member => member.IsMaster && member.Host == lost));

@@ -34,7 +34,7 @@ public sealed class PlannedActTests(KubernetesFixture kubernetes) : EndToEndTest
         await ns.StartOperatorAsync();
         await AssertUnnoticedAsync("replica's pod deleted without an operator", cluster, ledger);
 
-        await ns.KubectlAsync("annotate", "rediscluster", cluster.Resource.Name, "slotwise.dev/restart=now");
+        await ns.KubectlAsync("annotate", "rdc", cluster.Resource.Name, "slotwise.dev/restart=now");
         await cluster.WaitUntilGoneAsync(cluster.Members);
         await AssertUnnoticedAsync("rolling restart", cluster, ledger);
 
