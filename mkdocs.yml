@@ -48,6 +48,8 @@ nav:
       - Restore, also to a point in time: restore.md
       - Disaster recovery: disaster-recovery.md
       - Migrate: moving-in.md
+      - From Bitnami's chart: from-bitnami.md
+      - From OT's operator: from-ot.md
       - Keep a standby: standby.md
   - On call:
       - The first five minutes: on-call.md

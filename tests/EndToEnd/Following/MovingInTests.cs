@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Slotwise.Applications;
 using Slotwise.Data.Tests.Following;
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Machine;
@@ -15,21 +14,6 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
         + "--requirepass secret --masterauth secret --dir /tmp --repl-diskless-sync no";
 
     static readonly RedisCredentials Login = new("default", "secret");
-
-    [Fact]
-    public async Task From_Bitnami()
-    {
-        var ns = await CreateNamespaceAsync("bitnami");
-        var pods = await StartAsync(ns, "old-redis-cluster", 6, $"{Server} --cluster-enabled yes --appendonly yes");
-        await CliAsync(
-            pods[0],
-            ["--cluster", "create", .. pods.Select(pod => $"{pod}:6379"), "--cluster-replicas", "1", "--cluster-yes"]);
-        await using var client = await ApplicationClient.ConnectAsync([new(pods[0], 6379)], Login);
-        await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
-        await writer.AwaitRoundsAsync(1);
-
-        await MoveInAsync(ns, "Bitnami's chart", writer, "masters: 3", () => CliAsync(pods[5], "CLUSTER", "FAILOVER"));
-    }
 
     [Fact]
     [Trait("Suite", "Cluster")]
@@ -75,7 +59,7 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
         {
             var refused = await Kubernetes.SlotwiseAsync("promote", "orders", "-n", ns.Name);
             Assert.Contains("WritersStopped", refused.Errors);
-            await ns.Cluster("orders").WaitForConditionAsync("Following", "Scanning", "different moments");
+            await Orders(ns).WaitForConditionAsync("Following", "Scanning", "different moments");
             await writer.DisposeAsync();
         });
     }
@@ -85,7 +69,7 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
     {
         var ns = await CreateNamespaceAsync("shared");
         var old = (await StartAsync(ns, "old-redis", 1, Server))[0];
-        var cluster = ns.Cluster("orders");
+        var cluster = Orders(ns);
         await using var server = await RedisConnection.ConnectAsync(new(old, 6379), Login);
         await using var neighbour = new CountingWriter(command => server.ExecuteAsync(command));
         await CliAsync(old, "-n", "1", "MSET", "cart:1", "full", "session:1", "mine", "other", "stays");
@@ -151,6 +135,9 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
         }
     }
 
+    /// <summary>The cluster of the page's manifest, which has the source's password.</summary>
+    static TestCluster Orders(TestNamespace ns) => ns.Cluster("orders") with { Password = Login.Password };
+
     static Task<string> CliAsync(string address, params string[] arguments) =>
         TestCluster.RedisCliAsync(address, ["-a", Login.Password, .. arguments]);
 
@@ -175,16 +162,16 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
 
         Assert.Contains(planned, await RunAsync(ns, commands[0]));
         await RunAsync(ns, commands[1]);
-        await ns.Cluster("orders").WaitUntilReadyAsync();
+        await Orders(ns).WaitUntilReadyAsync();
         await meanwhile();
         foreach (var line in commands[2..])
         {
             await (line.Contains("promote")
-                ? SwitchOverAsync(ns.Cluster("orders"), writer, () => RunAsync(ns, line))
+                ? SwitchOverAsync(Orders(ns), writer, () => RunAsync(ns, line))
                 : RunAsync(ns, line));
         }
 
-        Assert.Contains("the same keys", await SlotwiseAsync(ns.Cluster("orders"), "compare"));
+        Assert.Contains("the same keys", await SlotwiseAsync(Orders(ns), "compare"));
     }
 
     async Task<string> RunAsync(TestNamespace ns, string line)
@@ -200,7 +187,7 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
         return result.Output;
     }
 
-    /// <summary>One StatefulSet with two Services and a Secret, as Bitnami's charts have it.</summary>
+    /// <summary>One StatefulSet with two Services and a Secret.</summary>
     async Task<string[]> StartAsync(TestNamespace ns, string name, int count, string command, int port = 6379)
     {
         await Kubernetes.ApplyAsync($$"""
@@ -210,7 +197,7 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
             - apiVersion: v1
               kind: Secret
               metadata: {name: {{name}}, namespace: {{ns.Name}} }
-              stringData: {redis-password: secret, password: "secret\n"}
+              stringData: {password: "secret\n"}
             - apiVersion: v1
               kind: Service
               metadata: {name: {{name}}, namespace: {{ns.Name}} }

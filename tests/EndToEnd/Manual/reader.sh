@@ -54,6 +54,24 @@ run_section() {
     (set -e; eval "$commands")
 }
 
+# Runs earlier steps again, from the first that begins with one text to the next that begins with the other.
+# usage: repeat_steps FIRST LAST
+repeat_steps() {
+    local step command has_begun=
+    for ((step = 0; step < reader_step; step++)); do
+        command=$(< "$reader_folder/$step.sh")
+        [[ -n $has_begun || $command == "$1"* ]] || continue
+        has_begun=yes
+        echo "again: $command"
+        eval "$command" || return
+        [[ $command != "$2"* ]] || return 0
+    done
+    return 1
+}
+
+# shellcheck source=/dev/null
+. "${0%/*}/moves/steps.sh"
+
 reader_step=0
 for reader_wanted in "${@:2}"; do
     # shellcheck source=/dev/null
