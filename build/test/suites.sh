@@ -135,7 +135,7 @@ describe_single() {
         All.Backups) tests EndToEnd 1800 -namespace '*.Backups' ;;
         All.Following | All.Capacity) tests EndToEnd 3000 "${serial[@]}" -showLiveOutput -namespace "*.${1#*.}" ;;
         All.Busy) tests EndToEnd 5400 "${serial[@]}" -showLiveOutput -explicit on -namespace '*.Busy' ;;
-        All.Clients) tests EndToEnd 2400 -explicit only && each -class '*.'{ClientEvent,DefaultClient}Tests ;;
+        All.Clients) tests EndToEnd 2700 -explicit only && each -class '*.'{ClientEvent,DefaultClient,Recipe}Tests ;;
         All.Secured)
             export SECURED=1
             tests EndToEnd 7200 "${serial[@]}" -explicit on

@@ -8,6 +8,7 @@ namespace Slotwise.EndToEnd.Clients;
 /// <summary>
 /// A process that uses one client library with the settings of its page. It reads a request a line, and answers <c>= RESULT</c> or <c>! ERROR</c>:
 /// <c>set KEY VALUE</c>, <c>get KEY</c>, <c>replica KEY</c>, <c>mset KEY KEY VALUE</c>, <c>mget KEY KEY</c>, <c>script KEY KEY</c> (once.lua),
+/// <c>incr KEY</c>, <c>transaction KEY</c> (reads and increments a counter that exists),
 /// <c>publish CHANNEL MESSAGE</c> and <c>subscribe CHANNEL</c>. For a message that it receives it says <c>&gt; CHANNEL MESSAGE</c>.
 /// </summary>
 sealed class Application : IDisposable
@@ -24,7 +25,14 @@ sealed class Application : IDisposable
 
     /// <param name="address">HOST:PORT, the only one that it is given.</param>
     /// <param name="outsideNames">A hosts file if it runs outside of Kubernetes; else null.</param>
-    public Application(ClientLibrary library, TestCluster cluster, string user, string address, string? outsideNames = null)
+    /// <param name="script">Lua to run in place of once.lua.</param>
+    public Application(
+        ClientLibrary library,
+        TestCluster cluster,
+        string user,
+        string address,
+        string? outsideNames = null,
+        string? script = null)
     {
         var start = new ProcessStartInfo(Path.Combine(Repository.Root, outsideNames is null ? "build/inside.sh" : "build/outside.sh"), library.Command)
         {
@@ -39,7 +47,7 @@ sealed class Application : IDisposable
                 ["REDIS_USER"] = user,
                 ["REDIS_PASSWORD"] = cluster.Password,
                 ["STORE_PASSWORD"] = StorePassword,
-                ["SCRIPT"] = File.ReadAllText($"{ClientLibrary.Sources}/once.lua"),
+                ["SCRIPT"] = script ?? File.ReadAllText($"{ClientLibrary.Sources}/once.lua"),
                 ["HOSTS_FILE"] = outsideNames,
             },
         };

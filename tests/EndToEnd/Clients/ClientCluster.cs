@@ -3,6 +3,7 @@ using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Machine;
 using Slotwise.EndToEnd.Scaling;
 using Slotwise.Entities;
+using Slotwise.Entities.Tests;
 using Slotwise.Testing;
 
 namespace Slotwise.EndToEnd.Clients;
@@ -30,10 +31,7 @@ sealed class ClientCluster(TestNamespace ns)
         await WriteJavaStoresAsync();
 
         await Cluster.ApplyAsync(3, 1, Resources, $"access: {{type: NodePort{(Hostname is null ? "" : $", hostname: {Hostname}")}}}");
-        var users = (await Cluster.GetAsync())["spec"]!["users"]!;
-        users[0]!["rules"] = await RulesAsync("rules.txt");
-        users[1]!["rules"] = await RulesAsync("stackexchange/rules.txt");
-        await Cluster.ChangeAsync($"\"users\": {users.ToJsonString()}");
+        await SetRulesAsync("*");
         await Cluster.WaitUntilShapedAsync(3, 1, OneAtATime.ScalesWithin);
 
         // A slot with few keys moves too fast for a client to meet it halfway.
@@ -46,6 +44,15 @@ sealed class ClientCluster(TestNamespace ns)
         // Only clients outside know the name. The operator says so once the addresses are published.
         await Cluster.WaitForConditionAsync("Exposed", Hostname is null ? "Exposed" : "HostnameNotResolved");
         return (await Cluster.GetAsync())["status"]!["externalAddress"]!.GetValue<string>();
+    }
+
+    /// <summary>One shard with nodeLoss: Fast, whose users have the keys and channels of docs/security.md.</summary>
+    public async Task CreateFastAsync()
+    {
+        await Cluster.ApplyAsync(1, 1, Resources, "recovery: {nodeLoss: Fast}");
+        await SetRulesAsync("cart:*");
+        await WriteJavaStoresAsync();
+        await Cluster.WaitUntilShapedAsync(1, 1, OneAtATime.ScalesWithin);
     }
 
     public async Task RestartAsync()
@@ -108,8 +115,18 @@ sealed class ClientCluster(TestNamespace ns)
     public async Task<(string Address, bool IsMaster, string[] Commands)[]> WatchAsync() => await Task.WhenAll((await Cluster.AddressesAsync()).Select(async address =>
         (address, await IsMasterAsync(address), (await Cluster.CliAsync(["-h", address, "MONITOR"], seconds: 5)).Output.Split('\n'))));
 
-    /// <summary>All that a user may do, as the pages show it.</summary>
-    static async Task<string> RulesAsync(string file) => (await File.ReadAllTextAsync($"{ClientLibrary.Sources}/{file}")).Trim();
+    /// <summary>Gives both users the rules that the manual recommends.</summary>
+    /// <param name="pattern">Of their keys and channels.</param>
+    async Task SetRulesAsync(string pattern)
+    {
+        var page = await File.ReadAllLinesAsync(Path.Combine(Repository.Root, "docs/reference-clients.md"));
+        var rules = page.Single(line => line.StartsWith("~* ", StringComparison.Ordinal))
+            .Replace("*", pattern, StringComparison.Ordinal);
+        var users = (await Cluster.GetAsync())["spec"]!["users"]!;
+        users[0]!["rules"] = rules;
+        users[1]!["rules"] = $"{rules} -cluster|slots"; // as docs/clients/stackexchange.md says
+        await Cluster.ChangeAsync($"\"users\": {users.ToJsonString()}");
+    }
 
     async Task<bool> IsMasterAsync(string address) => (await Cluster.AskAsync(address, "ROLE")).StartsWith("master", StringComparison.Ordinal);
 

@@ -5,16 +5,24 @@ namespace Slotwise.Reconcilers.Tests.Manual;
 /// <summary>The pages about clients show the very code that <c>make clients</c> runs.</summary>
 public sealed class ClientPagesTests
 {
+    [Fact]
+    public void The_user_of_the_security_page_has_the_recommended_rules()
+    {
+        var rules = Repository.Read("docs/reference-clients.md").Split('\n')
+            .Single(line => line.StartsWith("~* ", StringComparison.Ordinal))
+            .Replace("*", "cart:*", StringComparison.Ordinal);
+        var lines = Repository.Read("docs/security.md").Split('\n', StringSplitOptions.TrimEntries);
+        Assert.Contains($"rules: >- {rules} ```", string.Join(' ', lines), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("reference-clients.md", "once.lua")]
-    [InlineData("reference-clients.md", "rules.txt")]
     [InlineData("clients/redis-py.md", "redis-py/connection.py")]
     [InlineData("clients/ioredis.md", "ioredis/connection.js")]
     [InlineData("clients/go-redis.md", "go-redis/connection.go")]
     [InlineData("clients/jedis.md", "jedis/src/main/java/Cluster.java")]
     [InlineData("clients/jedis.md", "jedis/stores.sh")]
     [InlineData("clients/stackexchange.md", "stackexchange/Connection.cs")]
-    [InlineData("clients/stackexchange.md", "stackexchange/rules.txt")]
     public void A_page_shows_the_whole_file(string page, string file)
     {
         var code = Repository.Read($"tests/EndToEnd/Clients/{file}");

@@ -9,6 +9,8 @@ import (
 	"io"
 	"net"
 	"os"
+	"regexp"
+	"slices"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -51,6 +53,31 @@ func connect(ctx context.Context, fromReplicas bool) (*redis.ClusterClient, erro
 		}
 	}()
 	return cluster, nil
+}
+
+var refusal = regexp.MustCompile(`^(EXECABORT .*: )?NOREPLICAS `)
+
+func isRefused(command redis.Cmder) bool {
+	return command.Err() != nil && refusal.MatchString(command.Err().Error())
+}
+
+// Every write goes through this. Give it one command or script.
+func patiently[C redis.Cmder](write func() C) C {
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		if command := write(); !isRefused(command) || time.Now().After(deadline) {
+			return command
+		}
+	}
+}
+
+// Calls fill for every try.
+func transact(ctx context.Context, cluster *redis.ClusterClient, fill func(redis.Pipeliner) error) error {
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		commands, err := cluster.TxPipelined(ctx, fill)
+		if !slices.ContainsFunc(commands, isRefused) || time.Now().After(deadline) {
+			return err
+		}
+	}
 }
 
 // Returns only after ctx has ended, so give it a goroutine.

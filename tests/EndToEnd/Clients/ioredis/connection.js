@@ -1,4 +1,5 @@
 const { readFileSync } = require('fs');
+const { setTimeout: sleep } = require('timers/promises');
 const { Cluster } = require('ioredis');
 
 function connect(options) {
@@ -24,4 +25,20 @@ const masters = connect({ shardedSubscribers: true });
 const replicas = connect({ scaleReads: 'slave', maxRedirections: 1 });
 const getFromReplica = key => replicas.get(key).catch(() => masters.get(key));
 
-module.exports = { masters, getFromReplica };
+// Every write goes through this: patiently(() => masters.incr(key)). Give it one command, script or transaction.
+async function patiently(write) {
+    const deadline = Date.now() + 60_000;
+    while (true) {
+        try {
+            return await write();
+        } catch (error) {
+            const cause = error.previousErrors?.[0] ?? error; // why a transaction was discarded
+            if (!/^(EXECABORT .*: )?NOREPLICAS /.test(cause.message) || Date.now() > deadline) {
+                throw error;
+            }
+            await sleep(100);
+        }
+    }
+}
+
+module.exports = { masters, getFromReplica, patiently };

@@ -3,7 +3,7 @@ import os
 import sys
 import threading
 
-from connection import get_from_replica, listen, masters, run_script
+from connection import get_from_replica, listen, masters, run_script, transact
 
 
 def say(line):
@@ -14,6 +14,16 @@ def subscribe(channel):
     threading.Thread(target=listen, args=(channel, lambda message: say(f"> {channel} {message}")), daemon=True).start()
 
 
+def count_watched(key):
+    def fill(transaction):
+        transaction.watch(key)
+        transaction.multi()
+        transaction.get(key)
+        transaction.incr(key)
+
+    return transact(fill)[1]
+
+
 requests = {
     "set": masters.set,
     "get": masters.get,
@@ -21,6 +31,8 @@ requests = {
     "mset": lambda first, second, value: masters.mset({first: value, second: value}),
     "mget": lambda *keys: " ".join(value or "" for value in masters.mget(keys)),
     "script": lambda *keys: run_script(os.environ["SCRIPT"], *keys),
+    "incr": masters.incr,
+    "transaction": count_watched,
     "publish": masters.spublish,
     "subscribe": subscribe,
 }

@@ -16,6 +16,12 @@ PASSING = (
 )
 
 
+def is_refused(error):
+    """Whether a master without a replica has refused a command, a script or a whole transaction."""
+    refusal = "NOREPLICAS Not enough good replicas to write."
+    return str(error).startswith(refusal) or str(error).endswith(refusal)
+
+
 class Cluster(RedisCluster):
     def __init__(self, patience, **options):
         self.patience = patience  # seconds
@@ -36,7 +42,10 @@ class Cluster(RedisCluster):
             except PASSING as error:
                 if isinstance(error, exceptions.AuthenticationError) or time.monotonic() > deadline:
                     raise
-                time.sleep(0.1)
+            except exceptions.ResponseError as error:
+                if not is_refused(error) or time.monotonic() > deadline:
+                    raise
+            time.sleep(0.1)
 
     def keep_refreshing(self):
         while True:
@@ -66,6 +75,20 @@ def run_script(script, *keys):
         return masters.evalsha(hashlib.sha1(script.encode()).hexdigest(), len(keys), *keys)
     except exceptions.NoScriptError:
         return masters.eval(script, len(keys), *keys)
+
+
+def transact(fill):
+    """Calls fill(transaction) for every try, and returns the replies."""
+    deadline = time.monotonic() + masters.patience
+    while True:
+        try:
+            with masters.pipeline(transaction=True) as transaction:
+                fill(transaction)
+                return transaction.execute()
+        except exceptions.ResponseError as error:
+            if not is_refused(error) or time.monotonic() > deadline:
+                raise
+        time.sleep(0.1)
 
 
 def listen(channel, handle):

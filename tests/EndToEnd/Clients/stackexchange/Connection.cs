@@ -29,12 +29,21 @@ static class Connection
             ReconnectRetryPolicy = new LinearRetry(1000),
             BacklogPolicy = BacklogPolicy.FailFast, // retry at the new master, rather than wait for the old one
             TopologyRefreshSeconds = 5,
-            RetryPolicy = new RetryPolicy.Builder
+            RetryPolicy = new RetryRefusals(new RetryPolicy.Builder
             {
                 MaxAttempts = 300,
                 RetryDelay = TimeSpan.FromMilliseconds(150),
                 JitterMax = TimeSpan.FromMilliseconds(100),
-            },
+            }),
         });
+    }
+
+    /// <summary>After these two errors, the server has changed no key.</summary>
+    sealed class RetryRefusals(RetryPolicy.Builder settings) : RetryPolicy(settings)
+    {
+        public override RetryResult CanRetry(in FaultContext fault) =>
+            fault.ErrorKind is RedisErrorKind.NoReplicas or RedisErrorKind.ExecAbort
+                ? RetryResult.SameServer
+                : base.CanRetry(fault);
     }
 }

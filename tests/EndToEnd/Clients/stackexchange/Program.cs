@@ -33,10 +33,20 @@ async Task<object?> CarryOutAsync(string[] words) => words switch
     ["mset", var first, var second, var value] => await database.StringSetAsync([new(first, value), new(second, value)]),
     ["mget", var first, var second] => string.Join(' ', await database.StringGetAsync([first, second])),
     ["script", var first, var second] => await database.ScriptEvaluateAsync(script, [first, second], flags: Repeatable),
+    ["incr", var key] => await database.StringIncrementAsync(key),
+    ["transaction", var key] => await CountWatchedAsync(key),
     ["publish", var channel, var message] => await database.PublishAsync(RedisChannel.Sharded(channel), message, Repeatable),
     ["subscribe", var channel] => await SubscribeAsync(channel),
     _ => throw new ArgumentException($"{words[0]} is no request"),
 };
+
+async Task<object?> CountWatchedAsync(string key)
+{
+    var transaction = database.CreateTransaction();
+    transaction.AddCondition(Condition.KeyExists(key));
+    var count = transaction.StringIncrementAsync(key);
+    return await transaction.ExecuteAsync() ? await count : null;
+}
 
 async Task<object?> SubscribeAsync(string channel)
 {

@@ -29,6 +29,11 @@ public final class Application {
             case "mset" -> Cluster.patiently(() -> client.mset(words[1], words[3], words[2], words[3]));
             case "mget" -> String.join(" ", Cluster.patiently(() -> client.mget(words[1], words[2])));
             case "script" -> Cluster.runScript(script, sha1, List.of(words[1], words[2]));
+            case "incr" -> Cluster.patiently(() -> client.incr(words[1]));
+            case "transaction" -> Cluster.transact(words[1], transaction -> {
+                transaction.get(words[1]);
+                transaction.incr(words[1]);
+            }).get(1);
             case "publish" -> Cluster.patiently(() -> client.spublish(words[1], words[2]));
             case "subscribe" -> {
                 new Thread(() -> Cluster.listen(words[1], message -> System.out.println("> " + words[1] + " " + message))).start();

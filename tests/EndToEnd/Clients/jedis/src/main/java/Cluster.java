@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import redis.clients.jedis.*;
 import redis.clients.jedis.exceptions.*;
+import redis.clients.jedis.util.JedisClusterCRC16;
 
 final class Cluster {
     static {
@@ -17,6 +18,7 @@ final class Cluster {
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
+    static final String PASSING = "(EXECABORT .*: )?(TRYAGAIN|CLUSTERDOWN|LOADING|MASTERDOWN|NOREPLICAS|MOVED) .*";
     static final char[] STORE_PASSWORD = System.getenv("STORE_PASSWORD").toCharArray();
     static final ClusterCommandObjects COMMANDS = new ClusterCommandObjects(RedisProtocol.RESP2);
     static final RedisClusterClient CLIENT = RedisClusterClient.builder()
@@ -50,8 +52,9 @@ final class Cluster {
             try {
                 return command.get();
             } catch (JedisException error) {
+                var causes = error.getSuppressed(); // why a transaction was discarded
                 var passes = !(error instanceof JedisDataException)
-                    || error.getMessage().matches("(TRYAGAIN|CLUSTERDOWN|LOADING|MASTERDOWN) .*");
+                    || (causes.length > 0 ? causes[0] : error).getMessage().matches(PASSING);
                 if (!passes || Instant.now().isAfter(deadline)) {
                     throw error;
                 }
@@ -74,6 +77,19 @@ final class Cluster {
         } catch (JedisNoScriptException unknown) {
             return patiently(() -> CLIENT.eval(script, keys, List.of()));
         }
+    }
+
+    /** Calls fill for every try, and returns the replies. All keys must be in the slot of this key. */
+    static List<Object> transact(String key, Consumer<Transaction> fill) {
+        return patiently(() -> {
+            var connection = CLIENT.getConnectionFromSlot(JedisClusterCRC16.getSlot(key));
+            try (connection; var transaction = new Transaction(connection)) {
+                fill.accept(transaction);
+                return transaction.exec();
+            } catch (JedisConnectionException error) {
+                throw new IllegalStateException("the transaction may have been applied", error);
+            }
+        });
     }
 
     /** Never returns, so give it a thread. */
