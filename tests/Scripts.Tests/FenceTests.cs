@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
 
 namespace Slotwise.Scripts.Tests;

@@ -19,7 +19,7 @@ static class TopBenchmark
         var benchmark = InspectedCluster.Redis.Client[0].Replace("-cli", "-benchmark", StringComparison.Ordinal);
         using var load = InspectedCluster.Start(
             $"{benchmark} -h {master} -P 64 -r 100000 -n 2000000000 -t set > /dev/null");
-        List<(double Rate, double Others)> watched = [], alone = [];
+        List<(double Rate, double Writing, double Others)> watched = [], alone = [];
         try
         {
             await MeasureAsync();
@@ -42,21 +42,22 @@ static class TopBenchmark
             load.Kill();
         }
 
-        var losses = watched.Zip(alone, (with, without) => 100 * (1 - (with.Rate / without.Rate))).ToList();
-        var error = Math.Sqrt(losses.Sum(loss => Math.Pow(loss - losses.Average(), 2)) / (Rounds - 1) / Rounds);
         var (ours, peer) = (watched.Average(one => one.Rate), alone.Average(one => one.Rate));
         Report.Line("a saturated master with top, and without", Math.Round(ours), Math.Round(peer), "writes/s");
-        Report.Alone($"its rate is lower by (standard error {error:0.0} %)", losses.Average(), "%");
+        ReportLoss("its rate", watched.Zip(alone, (with, without) => with.Rate / without.Rate));
+
+        // Unlike the rate, this share does not follow the machine's varying speed.
+        ReportLoss("its time for writes", watched.Zip(alone, (with, without) => with.Writing / without.Writing));
         Report.Alone("its time in the commands of top", 100 * watched.Average(one => one.Others), "%");
 
-        async Task<(double, double)> MeasureAsync()
+        async Task<(double, double, double)> MeasureAsync()
         {
             var before = await cluster.ReadInfoAsync(master);
             await Task.Delay(Round, token);
             var after = await cluster.ReadInfoAsync(master);
             var seconds = (after.ClockMilliseconds - before.ClockMilliseconds)!.Value / 1e3;
             var others = after.Commands.Where(name => name != "set").Sum(name => Rise(name, "usec"));
-            return (Rise("set", "calls") / seconds, others / 1e6 / seconds);
+            return (Rise("set", "calls") / seconds, Rise("set", "usec") / seconds, others / 1e6 / seconds);
 
             long Rise(string name, string part) =>
                 after.Number($"cmdstat_{name}", part) - before.Number($"cmdstat_{name}", part);
@@ -78,5 +79,12 @@ static class TopBenchmark
         }
 
         Report.Alone($"top shows {Shards} shards with a replica each", Report.Median(times).TotalSeconds, "s");
+    }
+
+    static void ReportLoss(string what, IEnumerable<double> ratios)
+    {
+        var losses = ratios.Select(ratio => 100 * (1 - ratio)).ToList();
+        var error = Math.Sqrt(losses.Sum(loss => Math.Pow(loss - losses.Average(), 2)) / (Rounds - 1) / Rounds);
+        Report.Alone($"{what} is lower by (standard error {error:0.0} %)", losses.Average(), "%");
     }
 }

@@ -124,7 +124,7 @@ find_master() {
     [ "$is_found" = yes ]
 }
 
-# --- damaged files (docs/pods.md): set aside where the shard has a master, repaired where they are the last copy ---
+# --- damaged files (docs/storage.md): set aside where the shard has a master, repaired where they are the last copy ---
 
 is_text() {
     [ "$(tr -cd '\000-\011\013-\037' < "$1" | wc -c)" -eq 0 ]

@@ -83,7 +83,7 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
 
     async Task<RedisRestoreStatus> FollowAsync(RedisRestore created, CancellationToken token)
     {
-        var name = created.Metadata.Name;
+        var name = created.Metadata.Name!;
         string? shown = null;
         string? approved = null;
         for (var began = time.GetUtcNow(); ; await Task.Delay(LooksEvery, time, token))
