@@ -243,7 +243,9 @@ spec:
                 description: "Settings of redis.conf, such as maxmemory-policy: allkeys-lru. What the server can change while it runs is changed live on every server and read back, the rest by replacing pods. Settings that the operator owns are refused: addresses and ports, the cluster's own files, users, TLS, replication, modules. Values are written as in redis.conf; true is yes and false is no, and quotes within the quotes of YAML do not belong to a value."
                 type: object
                 x-kubernetes-validations:
-                - rule: '!(has(self.aclfile) || has(self.appenddirname) || has(self.appendfilename) || has(self.bind) || has(self.cluster__dash__allow__dash__replica__dash__migration) || has(self.cluster__dash__config__dash__file) || has(self.cluster__dash__databases) || has(self.cluster__dash__enabled) || has(self.cluster__dash__port) || has(self.cluster__dash__replica__dash__no__dash__failover) || has(self.daemonize) || has(self.dbfilename) || has(self.dir) || has(self.include) || has(self.loadmodule) || has(self.logfile) || has(self.masterauth) || has(self.masteruser) || has(self.pidfile) || has(self.port) || has(self.primaryauth) || has(self.primaryuser) || has(self.proc__dash__title__dash__template) || has(self.protected__dash__mode) || has(self.rename__dash__command) || has(self.replicaof) || has(self.requirepass) || has(self.supervised) || has(self.unixsocket) || has(self.unixsocketperm) || has(self.user) || has(self.cluster__dash__announce__dash__bus__dash__port) || has(self.cluster__dash__announce__dash__client__dash__ipv4) || has(self.cluster__dash__announce__dash__client__dash__ipv6) || has(self.cluster__dash__announce__dash__client__dash__port) || has(self.cluster__dash__announce__dash__client__dash__tls__dash__port) || has(self.cluster__dash__announce__dash__hostname) || has(self.cluster__dash__announce__dash__human__dash__nodename) || has(self.cluster__dash__announce__dash__ip) || has(self.cluster__dash__announce__dash__port) || has(self.cluster__dash__announce__dash__tls__dash__port) || has(self.replica__dash__announce__dash__ip) || has(self.replica__dash__announce__dash__port) || has(self.tls__dash__auth__dash__clients) || has(self.tls__dash__auth__dash__clients__dash__user) || has(self.tls__dash__auto__dash__reload__dash__interval) || has(self.tls__dash__ca__dash__cert__dash__dir) || has(self.tls__dash__ca__dash__cert__dash__file) || has(self.tls__dash__cert__dash__file) || has(self.tls__dash__ciphers) || has(self.tls__dash__ciphersuites) || has(self.tls__dash__client__dash__cert__dash__file) || has(self.tls__dash__client__dash__key__dash__file) || has(self.tls__dash__client__dash__key__dash__file__dash__pass) || has(self.tls__dash__cluster) || has(self.tls__dash__dh__dash__params__dash__file) || has(self.tls__dash__key__dash__file) || has(self.tls__dash__key__dash__file__dash__pass) || has(self.tls__dash__port) || has(self.tls__dash__prefer__dash__server__dash__ciphers) || has(self.tls__dash__protocols) || has(self.tls__dash__replication) || has(self.tls__dash__session__dash__cache__dash__size) || has(self.tls__dash__session__dash__cache__dash__timeout) || has(self.tls__dash__session__dash__caching))'
+                - rule: '!(has(self.rename__dash__command))'
+                  message: "config must not hold rename-command, as the operator and replicas need the commands' names: deny commands with spec.deniedCommands, such as [FLUSHALL, KEYS], or with spec.users[].rules"
+                - rule: '!(has(self.aclfile) || has(self.appenddirname) || has(self.appendfilename) || has(self.bind) || has(self.cluster__dash__allow__dash__replica__dash__migration) || has(self.cluster__dash__config__dash__file) || has(self.cluster__dash__databases) || has(self.cluster__dash__enabled) || has(self.cluster__dash__port) || has(self.cluster__dash__replica__dash__no__dash__failover) || has(self.daemonize) || has(self.dbfilename) || has(self.dir) || has(self.include) || has(self.loadmodule) || has(self.logfile) || has(self.masterauth) || has(self.masteruser) || has(self.pidfile) || has(self.port) || has(self.primaryauth) || has(self.primaryuser) || has(self.proc__dash__title__dash__template) || has(self.protected__dash__mode) || has(self.replicaof) || has(self.requirepass) || has(self.supervised) || has(self.unixsocket) || has(self.unixsocketperm) || has(self.user) || has(self.cluster__dash__announce__dash__bus__dash__port) || has(self.cluster__dash__announce__dash__client__dash__ipv4) || has(self.cluster__dash__announce__dash__client__dash__ipv6) || has(self.cluster__dash__announce__dash__client__dash__port) || has(self.cluster__dash__announce__dash__client__dash__tls__dash__port) || has(self.cluster__dash__announce__dash__hostname) || has(self.cluster__dash__announce__dash__human__dash__nodename) || has(self.cluster__dash__announce__dash__ip) || has(self.cluster__dash__announce__dash__port) || has(self.cluster__dash__announce__dash__tls__dash__port) || has(self.replica__dash__announce__dash__ip) || has(self.replica__dash__announce__dash__port) || has(self.tls__dash__auth__dash__clients) || has(self.tls__dash__auth__dash__clients__dash__user) || has(self.tls__dash__auto__dash__reload__dash__interval) || has(self.tls__dash__ca__dash__cert__dash__dir) || has(self.tls__dash__ca__dash__cert__dash__file) || has(self.tls__dash__cert__dash__file) || has(self.tls__dash__ciphers) || has(self.tls__dash__ciphersuites) || has(self.tls__dash__client__dash__cert__dash__file) || has(self.tls__dash__client__dash__key__dash__file) || has(self.tls__dash__client__dash__key__dash__file__dash__pass) || has(self.tls__dash__cluster) || has(self.tls__dash__dh__dash__params__dash__file) || has(self.tls__dash__key__dash__file) || has(self.tls__dash__key__dash__file__dash__pass) || has(self.tls__dash__port) || has(self.tls__dash__prefer__dash__server__dash__ciphers) || has(self.tls__dash__protocols) || has(self.tls__dash__replication) || has(self.tls__dash__session__dash__cache__dash__size) || has(self.tls__dash__session__dash__cache__dash__timeout) || has(self.tls__dash__session__dash__caching))'
                   message: 'config must not hold what the operator sets itself, which is aclfile, appenddirname, appendfilename, bind, cluster-allow-replica-migration, cluster-config-file, cluster-databases, cluster-enabled, cluster-port, cluster-replica-no-failover, daemonize, dbfilename, dir, include, loadmodule, logfile, masterauth, masteruser, pidfile, port, primaryauth, primaryuser, proc-title-template, protected-mode, rename-command, replicaof, requirepass, supervised, unixsocket, unixsocketperm, user, tls-*, cluster-announce-*, replica-announce-*: remove it'
                 - rule: '!(has(self.cluster__dash__slave__dash__no__dash__failover) || has(self.cluster__dash__slave__dash__validity__dash__factor) || has(self.lua__dash__time__dash__limit) || has(self.min__dash__slaves__dash__max__dash__lag) || has(self.min__dash__slaves__dash__to__dash__write) || has(self.repl__dash__ping__dash__slave__dash__period) || has(self.slave__dash__announce__dash__ip) || has(self.slave__dash__announce__dash__port) || has(self.slave__dash__ignore__dash__maxmemory) || has(self.slave__dash__lazy__dash__flush) || has(self.slave__dash__priority) || has(self.slave__dash__read__dash__only) || has(self.slave__dash__serve__dash__stale__dash__data) || has(self.slaveof))'
                   message: 'config takes one name for each setting, so that none is set twice: write replica where the old name says slave, and busy-reply-threshold for lua-time-limit'
@@ -1720,12 +1722,37 @@ spec:
                       maxLength: 4096
                       pattern: ^[^\x00-\x1f]*[\r\n]*$
                       default: ""
+                    binding:
+                      description: "Whether the user gets a Secret like NAME-binding, with its name and its first password: NAME-binding-USER. For a user's name with capitals, dots or underscores, the Secret's name has small letters and hyphens, and a hash."
+                      type: boolean
                   required:
                   - name
                 maxItems: 64
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
                 - name
+              deniedCommands:
+                description: Commands that the user default may not call, such as [FLUSHALL, KEYS], in place of rename-command. A cluster has one database, so FLUSHALL and FLUSHDB are denied together. The users of spec.users have their own rules.
+                type: array
+                items:
+                  description: A command that applications can do without.
+                  type: string
+                  enum:
+                  - BGREWRITEAOF
+                  - BGSAVE
+                  - DEBUG
+                  - FLUSHALL
+                  - FLUSHDB
+                  - KEYS
+                  - MIGRATE
+                  - MODULE
+                  - MONITOR
+                  - REPLICAOF
+                  - SAVE
+                  - SHUTDOWN
+                  - SLAVEOF
+                maxItems: 32
+                x-kubernetes-list-type: atomic
               tls:
                 description: Encryption between servers and with clients. It can be switched on and off while the cluster is in use. Clients use port 6381 for it, and reach every server by a name that the certificate has.
                 type: object

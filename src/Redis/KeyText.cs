@@ -19,8 +19,16 @@ public static partial class KeyText
 
     public static bool NamesKeys(string message) => Asides().IsMatch(message);
 
-    /// <summary>A Job's message for a status or an event, which people may read who may not read keys.</summary>
-    public static string Hide(string message) => Asides().Replace(message, "(named in the Job's log)");
+    /// <summary>A pod's message for a status or an event, which people may read who may not read keys.</summary>
+    /// <param name="place">Where the user finds the names.</param>
+    public static string Hide(string message, string place = "the Job's log and by slotwise restore") =>
+        HideQuoted(Asides().Replace(message, $"(named in {place})"));
+
+    /// <summary>The same for the keys and arguments that a server quotes in its errors and its log.</summary>
+    public static string HideQuoted(string text) => ServersQuotes().Replace(text, "'...'");
+
+    [GeneratedRegex(@"(?<=\bkey |args beginning with: |argv\[\d+\]: )'.*'(?!\w)|(?<=access the )'.*'(?= key)")]
+    private static partial Regex ServersQuotes();
 
     [GeneratedRegex("""\((namely|such as) "[^"]*"(, "[^"]*")*\)""")]
     private static partial Regex Asides();

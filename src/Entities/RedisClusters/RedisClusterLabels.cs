@@ -24,6 +24,8 @@ public static class RedisClusterLabels
     /// <summary>Beside <see cref="Job"/>, on a pod that lends a store to <c>slotwise backup</c>.</summary>
     public const string Relay = "slotwise.dev/relay";
 
+    /// <summary>On the binding Secret of a user of <c>spec.users</c>: that user's name.</summary>
+    public const string User = "slotwise.dev/user";
     /// <summary>Beside <see cref="Job"/>, on the pods of spec.backup.continuous: the cluster's name.</summary>
     public const string Archiver = "slotwise.dev/archiver";
 

@@ -31,6 +31,7 @@ public sealed record AclUser(string Name, string Login, string Rules)
 
     public string[] RuleWords => Split(Rules);
 
+    public string[] Denials => Array.FindAll(RuleWords, word => word is ['-', ..]);
     /// <summary>
     /// For ACL SETUSER. The rules begin anew, as a server adds those in brackets to what the user has already. The
     /// operator's own users keep the passwords that they have, as they have several while one is replaced.
@@ -73,10 +74,10 @@ public sealed record AclUser(string Name, string Login, string Rules)
     public string RulesHash => HashOf(RuleWords);
 
     /// <summary>The rules of the user <see cref="Default"/> outside of restores.</summary>
-    public static string RulesFor(RedisClusterAuth? auth)
+    public static string RulesFor(RedisClusterSpec spec)
     {
         DeniedCommand[] flushes = [DeniedCommand.FLUSHALL, DeniedCommand.FLUSHDB];
-        var denied = (auth?.DeniedCommands ?? []).SelectMany(one => flushes.Contains(one) ? flushes : [one]);
+        var denied = (spec.DeniedCommands ?? []).SelectMany(one => flushes.Contains(one) ? flushes : [one]);
         return AllRules + string.Concat(denied.Distinct().Order().Select(one => $" -{one}".ToLowerInvariant()));
     }
 

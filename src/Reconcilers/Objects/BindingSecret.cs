@@ -3,11 +3,9 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>The Secret that connects an application, in the keys of the Service Binding specification.</summary>
 public static class BindingSecret
 {
-    const string Type = "servicebinding.io/redis";
-
-    /// <summary>Whether a Secret has the type and the name of one of the cluster's.</summary>
-    public static bool IsOne(V1Secret secret, string cluster) => secret.Type == Type
-        && $"{secret.Metadata.Name}-".StartsWith($"{ClusterNames.BindingSecret(cluster)}-", StringComparison.Ordinal);
+    /// <summary>Whether a Secret is one of the cluster's. A copy under another name is not.</summary>
+    public static bool IsOne(V1ObjectMeta secret, string cluster) => secret.Name == ClusterNames.BindingSecret(
+        cluster, secret.Labels?.GetValueOrDefault(RedisClusterLabels.User) ?? AclUser.Default);
 
     /// <summary>Every key is always there, so a pod that names one starts whatever is switched off.</summary>
     /// <param name="cluster">The cluster.</param>
@@ -20,10 +18,15 @@ public static class BindingSecret
         var host = $"{ClusterNames.ClientService(name)}.{ns}.svc";
         var (scheme, port) = roots is null ? ("redis", ClusterPorts.Data) : ("rediss", ClusterPorts.Tls);
         var login = password.Length == 0 ? "" : $"{user}:{Escape(password)}@";
+        var metadata = ClusterMetadata.Owned(cluster, ClusterNames.BindingSecret(name, user));
+        var labels = new SortedDictionary<string, string>(metadata.Labels!.ToDictionary(), StringComparer.Ordinal)
+        {
+            [RedisClusterLabels.User] = user,
+        };
         return new V1Secret
         {
-            Metadata = ClusterMetadata.Owned(cluster, ClusterNames.BindingSecret(name, user)),
-            Type = Type,
+            Metadata = user == AclUser.Default ? metadata : metadata with { Labels = labels },
+            Type = "servicebinding.io/redis",
             Data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
             {
                 ["type"] = Bytes("redis"),

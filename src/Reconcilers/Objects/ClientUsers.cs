@@ -56,6 +56,7 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     public static bool AreManaged(RedisClusterSpec spec, ClientUsers? before) =>
         spec.Auth is not null
         || spec.Users.Count > 0
+        || spec.DeniedCommands is not null
         || before is { Modules.Text.Length: > 0 } or { RestoreResult: not null }
             or { Writes.WasAlwaysOpen: false }
         || (before is not null && (before.OldLogins.Count > 0 || !before.Users.SequenceEqual(Open.Users)));

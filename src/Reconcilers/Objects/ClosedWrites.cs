@@ -68,8 +68,7 @@ public static class ClosedWrites
     /// <summary>What start.sh then gives that user. Under earlier scripts, the user waits for the operator.</summary>
     public static string AfterLoading(ClientUsers clients)
     {
-        var denied = clients.Find(AclUser.Default)!.RuleWords.Where(word => word is ['-', ..]);
-        var rules = string.Join(' ', denied.Prepend("on resetkeys ~*"));
+        var rules = string.Join(' ', ["on resetkeys ~*", .. clients.Find(AclUser.Default)!.Denials]);
         return Close(new(AclUser.Default, "", rules), clients.Writes!, clients.Modules).Rules;
     }
 

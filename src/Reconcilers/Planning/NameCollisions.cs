@@ -57,7 +57,7 @@ static class NameCollisions
             && HasKey(view, password.Name, password.Key));
 
     static bool IsBinding(ClusterView view, string name) => view.Observation.Objects.Secrets.Any(secret =>
-        secret.Metadata.Name == name && BindingSecret.IsOne(secret, view.Observation.Key.Name));
+        secret.Metadata.Name == name && BindingSecret.IsOne(secret.Metadata, view.Observation.Key.Name));
 
     /// <summary>Whether one of the cluster's own Secrets has the key.</summary>
     static bool HasKey(ClusterView view, string name, string key) => view.Observation.Objects.Secrets.Any(secret =>

@@ -35,7 +35,7 @@ public static class TakeOverOrphans
         ];
         IEnumerable<IStep> others =
         [
-            .. TakeOver(view, [.. objects.Secrets.Where(secret => BindingSecret.IsOne(secret, name))], _ => true),
+            .. TakeOver(view, objects.Secrets, secret => BindingSecret.IsOne(secret, name)),
             .. TakeOver(view, objects.Services, service => IsService(name, service.Name!)),
             .. TakeOver(view, objects.NetworkPolicies, policy => policy.Name == ClusterNames.NetworkPolicy(name)),
             .. TakeOver(view, objects.DisruptionBudgets, budget => budget.Name == gateway || IsOfShard(name, budget)),

@@ -193,10 +193,11 @@ is_ready() {
 # confirmations of its replicas, which would open the fence for a moment. No operator reaches this master, so its pod
 # ends the silent links. A replica that is only slow connects again. A link that carries a copy has the offset 0.
 drop_silent_links() {
-    links=$(printf '%s\n' 'INFO replication' 'CONFIG GET min-replicas-max-lag' | query "$POD_IP" "$data_port")
+    links=$(printf '%s\n' 'INFO replication' 'CONFIG GET min-replicas-max-lag' 'CONFIG GET repl-ping-replica-period' \
+        | query "$POD_IP" "$data_port")
     case $links in
         *,offset=0,* | *,lag=[01][!0-9]*) ;;
-        *min_slaves_good_slaves:0*"min-replicas-max-lag${newline}1")
+        *min_slaves_good_slaves:0*max-lag?1?repl-ping-replica-period?1)
             echo 'CLIENT KILL TYPE replica' | query "$POD_IP" "$data_port" > /dev/null
             ;;
     esac

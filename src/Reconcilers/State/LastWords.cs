@@ -27,7 +27,7 @@ public static class LastWords
         var message = end?.Message ?? "";
         var reportEnd = message.LastIndexOf(ReportEnd, StringComparison.Ordinal);
         var lines = (reportEnd < 0 ? message : message[..(reportEnd + ReportEnd.Length)]).Split('\n')
-            .Select(line => line.Trim())
+            .Select(line => KeyText.HideQuoted(line.Trim()))
             .Where(line => line.Length > 0);
         var words = string.Join(", ", lines.Select(line =>
             line.StartsWith(">>> '", StringComparison.Ordinal) ? line[5..].Split(' ', '\'')[0] : line));

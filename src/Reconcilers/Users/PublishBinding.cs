@@ -60,7 +60,7 @@ public static class PublishBinding
 
     static IEnumerable<IStep?> DeleteOthers(ClusterView view, List<string> users) =>
         from secret in view.Observation.Objects.Secrets
-        where view.IsOurs(secret) && BindingSecret.IsOne(secret, view.Observation.Key.Name)
+        where view.IsOurs(secret) && BindingSecret.IsOne(secret.Metadata, view.Observation.Key.Name)
         where secret.Metadata.DeletionTimestamp is null
         where !users.Exists(user => NameOf(view, user) == secret.Metadata.Name)
         select new DeleteObject<V1Secret>(view.Observation.Key.Namespace, secret.Metadata.Name!, secret.Metadata.Uid!);

@@ -41,7 +41,7 @@ public sealed class UserState
             return;
         }
 
-        var rules = restore.IsClosed ? AclUser.SwitchedOff : AclUser.RulesFor(view.Spec.Auth);
+        var rules = restore.IsClosed ? AclUser.SwitchedOff : AclUser.RulesFor(view.Spec);
         List<AclUser> clients = [WithOldLogins(AclUser.Default, ReadDefaultLogin(), rules)];
         foreach (var user in restore.IsClosed ? [] : view.Spec.Users)
         {
@@ -139,9 +139,21 @@ public sealed class UserState
     /// share the file, and during an upgrade the older servers may not know a rule.
     /// </summary>
     AclUser? InFile(AclUser user) =>
-        FindNewRules(user) is not { } rules || AreTakenEverywhere(rules) ? user
+        FindLeavingDenials(user) is { } denying ? user with { Rules = denying }
+        : FindNewRules(user) is not { } rules || AreTakenEverywhere(rules) ? user
         : _before?.Find(user.Name) is { } before && !MayStopStarts(before) ? user with { Rules = before.Rules }
         : null;
+
+    /// <summary>
+    /// The last denials stay in the file until no server has them. Without them, the operator may no longer look after
+    /// the users.
+    /// </summary>
+    string? FindLeavingDenials(AclUser user) =>
+        user is { Name: AclUser.Default, Rules: AclUser.AllRules }
+        && _before?.Find(user.Name) is { Denials: [_, ..] } before
+        && (_view.Unreachable.Count > 0 || Lacking(user).Count > 0)
+            ? before.Rules
+            : null;
 
     /// <summary>
     /// Whether servers fail to start, and rules that the user has replaced may be why. Such a user leaves the file, so

@@ -18,6 +18,8 @@ namespace Slotwise.Tools.Backups;
 /// <summary>What runs in the pod of a Job. A pod that is killed reports nothing, and Kubernetes replaces it.</summary>
 static class JobCommand
 {
+    public const string ReportFile = "/dev/termination-log";
+
     /// <summary>Kubernetes cuts a longer report, which could not be parsed then.</summary>
     const int LongestReport = 4000;
 
@@ -40,7 +42,7 @@ static class JobCommand
                 report = report with { Message = report.Message[..(report.Message.Length / 2)] };
             }
 
-            await File.WriteAllTextAsync("/dev/termination-log", report.ToJson(), CancellationToken.None);
+            await File.WriteAllTextAsync(ReportFile, report.ToJson(), CancellationToken.None);
             return report.Reason is JobReport.Completed or JobReport.Restored or JobReport.StartedEmpty ? 0 : 1;
         });
         return command;

@@ -17,9 +17,13 @@ sealed class LoggedKeys(LiveApi api, NamespacedName cluster, TextWriter terminal
     /// <summary>In the Job: logs the messages that name keys.</summary>
     public static async Task WriteAsync(IEnumerable<string> messages, CancellationToken token)
     {
-        var lines = messages.Where(KeyText.NamesKeys).Select(message => Prefix + message).ToList();
-        lines.ForEach(Console.WriteLine);
-        await Task.Delay(lines is [] ? TimeSpan.Zero : ReadWithin, token);
+        if (messages.Where(KeyText.NamesKeys).ToList() is [_, ..] naming)
+        {
+            // Without this file, Kubernetes copies the log of a killed pod into the pod's status.
+            await File.WriteAllTextAsync(JobCommand.ReportFile, "before its report", token);
+            naming.ForEach(message => Console.WriteLine(Prefix + message));
+            await Task.Delay(ReadWithin, token);
+        }
     }
 
     /// <summary>In the terminal: shows each of those messages once.</summary>

@@ -29,7 +29,8 @@ sealed partial class Redaction
             from secret in SecretsOf(seen)
             from entry in secret.Data?.AsEnumerable() ?? []
             where entry.Key != "username"
-            where !BindingSecret.IsOne(secret, seen.Key.Name) || seen.NamedSecrets.ContainsKey(secret.Metadata.Name!)
+            where !BindingSecret.IsOne(secret.Metadata, seen.Key.Name)
+                || seen.NamedSecrets.ContainsKey(secret.Metadata.Name!)
                 || entry.Key is "password" or "uri"
             let text = Encoding.UTF8.GetString(entry.Value).Trim()
             from form in (string[])[text, Convert.ToBase64String(entry.Value), .. text.Split('\n').Where(line => line.Length >= 32)]

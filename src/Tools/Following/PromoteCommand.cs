@@ -40,7 +40,8 @@ static class PromoteCommand
             };
             await using var live = where.Open(result, result.GetRequiredValue(name));
             var cluster = await live.ReadResourceAsync(token);
-            foreach (var trap in TrapCheck.Warn(cluster, await Neighbours.ReadAsync(live.Api, cluster, token)))
+            var others = way == Promotion.Force ? new() : await Neighbours.ReadAsync(live.Api, cluster, token);
+            foreach (var trap in TrapCheck.Warn(cluster, others))
             {
                 await result.InvocationConfiguration.Error.WriteLineAsync(
                     TextLayout.Wrap($"Preflight: {trap}", TextLayout.ErrorWidth));

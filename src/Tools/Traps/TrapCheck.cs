@@ -45,12 +45,15 @@ public static class TrapCheck
     public static IEnumerable<Finding> Find(Examination exam)
     {
         var seen = exam.View.Observation;
+
+        // Whoever has switched over has read of the openings.
+        var ofOpening = seen.Cluster.Spec.Follow?.Promote is null ? Urgency.Warning : Urgency.Note;
         return
         [
             .. from refusal in exam.View.Members is [] ? Refuse(seen.Cluster, exam.Neighbours) : []
                select new Finding(Urgency.Warning, Name, refusal.Message, "correct the manifest, and apply it again"),
             .. from opening in Preflight.FindOpenings(seen.Follower.Report?.Traits, seen.Cluster.Spec)
-               select new Finding(Urgency.Warning, Name, opening.Problem, opening.Remedy),
+               select new Finding(ofOpening, Name, opening.Problem, opening.Remedy),
             .. Find(seen.Cluster, exam.Neighbours),
         ];
     }
@@ -81,14 +84,18 @@ public static class TrapCheck
     [
         .. FindServices(cluster, others),
         .. FindSecrets(cluster, others),
-        .. from kind in others.Unread
-           select new Finding(
-               Urgency.Note, Name, $"the namespace's {kind} were not checked", $"that needs get and list on {kind}"),
+        .. others.Unread is [] ? [] : new[] { DescribeUnread(others) },
     ];
 
+    static Finding DescribeUnread(Neighbours others) => new(
+        Urgency.Note,
+        Name,
+        $"the namespace's {string.Join(", ", others.Unread)} could not be read, and may collide with this cluster",
+        "check that you may get and list them, and try again");
     static IEnumerable<Finding> FindServices(RedisCluster cluster, Neighbours others) =>
         from service in others.Services
         where Selects(service, PodLabels(cluster))
+        where service.Spec!.Ports is not [var only] || only.Port != (cluster.Spec.Metrics ?? new()).Port
         let pods = others.Pods.Where(pod => Selects(service, pod.Metadata.Labels)).Select(pod => pod.Metadata.Name)
         where pods.Any()
         select new Finding(
@@ -120,8 +127,7 @@ public static class TrapCheck
             "copy the Secret to another name, and give that name in the spec");
 
     static bool RunsRedis(V1StatefulSet set) => set.Spec?.Template?.Spec?.Containers.Any(container =>
-        $"{container.Image}".Contains("redis", StringComparison.Ordinal)
-        || $"{container.Image}".Contains("valkey", StringComparison.Ordinal)) == true;
+        $"{container.Image}".Split('/')[^1].Split(':', '@', '-')[0] is "redis" or "valkey") == true;
 
     /// <summary>A chart's labels are there under Argo CD too, and tell a subchart from its parent.</summary>
     static IEnumerable<string> HoldersOf(V1ObjectMeta metadata) =>

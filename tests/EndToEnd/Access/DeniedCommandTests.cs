@@ -15,7 +15,7 @@ public sealed class DeniedCommandTests(KubernetesFixture kubernetes) : EndToEndT
         var ns = await CreateNamespaceAsync("denied");
         var cluster = ns.Cluster("orders") with { Image = image, IsSecured = false };
         var denied = string.Join(", ", Enum.GetNames<DeniedCommand>());
-        await cluster.ApplyAsync(1, 0, "storage: {size: 1Gi}", $"auth: {{deniedCommands: [{denied}]}}");
+        await cluster.ApplyAsync(1, 0, "storage: {size: 1Gi}", $"deniedCommands: [{denied}]");
         await cluster.WaitUntilReadyAsync();
         await RecoveryTest.SendAsync(cluster, "EVAL", "redis.call('INCR', 'a') redis.call('INCR', 'a')", "1", "a");
 
@@ -29,7 +29,7 @@ public sealed class DeniedCommandTests(KubernetesFixture kubernetes) : EndToEndT
         await RecoveryTest.SendAsync(cluster, "EVAL", "redis.call('FLUSHDB')", "0");
         Assert.Equal("2", await RecoveryTest.SendAsync(cluster, "GET", "a"));
 
-        await cluster.ChangeAsync("\"paused\": false, \"auth\": {\"deniedCommands\": null}");
+        await cluster.ChangeAsync("\"paused\": false, \"deniedCommands\": null");
         await EventuallyAsync("KEYS is allowed", async () =>
             await RecoveryTest.SendAsync(cluster, "KEYS", "*") is not "a" and var answer ? answer : null);
     }

@@ -26,9 +26,18 @@ public sealed class TerminalTextTests
     {
         var names = KeyText.Aside([KeyText.Quote("a\") (b"u8, 10), KeyText.Quote("\n"u8, 10)], isAll: false);
 
-        Assert.Equal("9 keys (named in the Job's log) differ (ERR)", KeyText.Hide($"9 keys {names} differ (ERR)"));
+        Assert.Equal("9 keys (named in a log) differ (ERR)", KeyText.Hide($"9 keys {names} differ (ERR)", "a log"));
     }
 
+    [Theory]
+    [InlineData("(NOPERM no permissions to access the 'private' key): see that server's log")]
+    [InlineData("(ERR unknown command 'X', with args beginning with: 'private' 'private' ): see that server's log")]
+    [InlineData("RDB has duplicated key 'it's private' in DB 0: see that server's log")]
+    public void Nor_does_a_status_get_what_a_server_quotes(string message)
+    {
+        Assert.DoesNotContain("private", KeyText.Hide(message));
+        Assert.EndsWith("see that server's log", KeyText.Hide(message));
+    }
     [Theory]
     [InlineData(true, "pod: é\\x1b\npod: b\npod: (nil)\npod:   7\n")]
     [InlineData(false, "pod: é\e\npod: b\npod: \npod: 7\n")]

@@ -54,12 +54,15 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
 
     void Write(FollowReport report, string? lineup)
     {
-        if (!key.TryWrite(report, replaced: null, lineup))
+        var shown = report with { Problem = Hide(report.Problem), LastRecopy = Hide(report.LastRecopy) };
+        if (!key.TryWrite(shown, replaced: null, lineup))
         {
             IsReplaced = true;
             stop();
             throw new OperationCanceledException();
         }
+
+        static string? Hide(string? text) => text is null ? null : KeyText.Hide(text, "the follower's log");
     }
 
     /// <summary>The end of a copy is reported at once.</summary>

@@ -26,14 +26,6 @@ public sealed record RedisClusterAuth
     [RegularExpression("^([0-9]{1,3}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$")]
     public string GracePeriod { get; init => field = value ?? field; } = "1h";
 
-    /// <summary>
-    /// Commands that the user default may not call, such as [FLUSHALL, KEYS], in place of rename-command. A cluster has
-    /// one database, so FLUSHALL and FLUSHDB are denied together. The users of spec.users have their own rules.
-    /// </summary>
-    [MaxEntries(32)]
-    [AtomicList]
-    public IReadOnlyList<DeniedCommand>? DeniedCommands { get; init; }
-
     /// <summary><see cref="GracePeriod"/> as a time; zero for a text that the schema refuses.</summary>
     [JsonIgnore]
     public TimeSpan EffectiveGracePeriod

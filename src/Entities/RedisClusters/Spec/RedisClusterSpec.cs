@@ -136,6 +136,13 @@ public sealed record RedisClusterSpec
     public IReadOnlyList<RedisClusterUser> Users { get; init => field = value ?? []; } = [];
 
     /// <summary>
+    /// Commands that the user default may not call, such as [FLUSHALL, KEYS], in place of rename-command. A cluster has
+    /// one database, so FLUSHALL and FLUSHDB are denied together. The users of spec.users have their own rules.
+    /// </summary>
+    [MaxEntries(32)]
+    [AtomicList]
+    public IReadOnlyList<DeniedCommand>? DeniedCommands { get; init; }
+    /// <summary>
     /// Encryption between servers and with clients. It can be switched on and off while the cluster is in use. Clients use port 6381 for it, and reach every
     /// server by a name that the certificate has.
     /// </summary>

@@ -44,7 +44,7 @@ public static partial class RedisClusterRules
             Path = "spec.config",
             Cel = $"!({Has([OwnedDirectives.Rename])})",
             Message = "config must not hold rename-command, as the operator and replicas need the commands' names: "
-                + "deny commands with spec.auth.deniedCommands, such as [FLUSHALL, KEYS], or with spec.users[].rules",
+                + "deny commands with spec.deniedCommands, such as [FLUSHALL, KEYS], or with spec.users[].rules",
             Check = cluster => Keys(cluster, key => key == OwnedDirectives.Rename),
         },
         new()

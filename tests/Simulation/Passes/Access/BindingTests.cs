@@ -149,6 +149,21 @@ public sealed class BindingTests
         string? Find(string key) => Credentials.Read(world.Caches.Secrets.Get(new("default", secret)), key);
     }
 
+    [Fact]
+    public void A_copy_that_somebody_has_made_for_a_user_stays()
+    {
+        var world = ClusterCase.Formed(1, 0);
+        var own = world.Caches.Secrets.Get(new("default", "orders-binding"))!;
+
+        world.Create(own with
+        {
+            Metadata = own.Metadata with { Name = "orders-binding-worker", Uid = null, ResourceVersion = null },
+        });
+        world.Run(90);
+
+        Assert.NotNull(world.Caches.Secrets.Get(new("default", "orders-binding-worker")));
+    }
+
     static string Read(ClusterCase world, string key) =>
         Encoding.UTF8.GetString(world.Caches.Secrets.Get(new("default", world.Status.Binding!.Name))!.Data![key]);
 
