@@ -51,10 +51,16 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
             "--resource=redisclusters.redis.slotwise.dev,pods,pods/log,statefulsets,secrets,configmaps,services,persistentvolumeclaims,networkpolicies,poddisruptionbudgets,events.events.k8s.io");
         await _namespace.KubectlAsync("create", "rolebinding", "reader", "--role=reader", $"--serviceaccount={_namespace.Name}:reader");
         var reader = await _namespace.LogInAsync("reader");
-        var before = await ChangesAsync();
-        await EventuallyAsync("the doctor finds nothing with a reader's rights", async () => await DoctorAsync("--kubeconfig", reader, "--bundle", bundle) is { ExitCode: not 0 } result ? $"{result}" : null);
 
-        Assert.Equal(before, await ChangesAsync());
+        // A young pod's probe reports its volume by CONFIG SET. A doctor that changed something would do so every time.
+        await EventuallyAsync("the doctor finds and changes nothing with a reader's rights", async () =>
+        {
+            var before = await ChangesAsync();
+            var result = await DoctorAsync("--kubeconfig", reader, "--bundle", bundle);
+            var after = await ChangesAsync();
+            return result.ExitCode == 0 && after == before ? null : $"{result}\n{before}\n{after}";
+        });
+
         var files = PackedBundle.Unpack(bundle);
         Assert.Contains("nothing is wrong", files["findings.txt"]);
         Assert.Contains("shards: 2", files["rediscluster.yaml"]);
