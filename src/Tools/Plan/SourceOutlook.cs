@@ -55,11 +55,12 @@ static class SourceOutlook
         }
 
         var answer = await SourcePod.RunAsync(api, wanted, image, ["check"], token);
-        var room =
-            RedisConfig.MaxMemory(wanted.Spec, RedisConfig.MemoryLimit(wanted.Spec.Resources)) * wanted.Spec.Shards;
+        var limit = RedisConfig.MemoryLimit(wanted.Spec.Resources);
+        var maxMemory = DirectiveText.Amount(RedisConfig.Directives(wanted, limit)["maxmemory"]);
+        var room = (long?)(maxMemory > 0 ? maxMemory : limit) * wanted.Spec.Shards;
         var failure = answer.Facts?.Bytes > room
-            ? new JobReport("DoesNotFit", $"the masters have room for {ByteText.Of(room.Value)} only, as "
-                + "maxmemory is a part of the memory limit: raise spec.resources.limits.memory or spec.shards")
+            ? new JobReport("DoesNotFit", $"the masters' maxmemory has room for {ByteText.Of(room.Value)} only: "
+                + "raise spec.shards, spec.resources.limits.memory, or the maxmemory in spec.config")
             : answer.Failure;
         string[] remarks = answer.Facts is { } facts
             ? [$"{facts.Description}.", .. facts.Warnings.Select(warning => $"About the source: {warning}.")]
