@@ -75,7 +75,8 @@ sealed class TrialJudge(ClusterView view, NewValue value)
 
         if (pod.IsLoading)
         {
-            return Age > Patience ? Interrupt($"{Run.Pod} is loading its data") : GoOn();
+            // After a silence, this may be the next process, of which the kubelet has not told yet.
+            return Age > Patience && !Run.IsUnanswered ? Interrupt($"{Run.Pod} is loading its data") : GoOn();
         }
 
         // Where no server answers, the operator may be cut off. The liveness probe ends a server that hangs.

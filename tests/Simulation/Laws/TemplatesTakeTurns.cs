@@ -46,6 +46,12 @@ sealed class TemplatesTakeTurns() : Law("3", "templates are edited in turns")
             return;
         }
 
+        // Pods that were resized in place have proven the template already.
+        if (World.IsMadeFrom(shard, stamp))
+        {
+            return;
+        }
+
         // Shards that were not ready may be in hand together. When the spec changes again, one of them has to go first.
         var others = _inHand.Where(other => other != shard)
             .Where(other => !_inHand.Contains(shard) || _templates[other].Stamp == stamp)

@@ -86,5 +86,5 @@ sealed class ValuesProveThemselves() : Law("14", "a change proves itself on one 
     bool WasTakenAway((ServerProcess Server, string? PodUid) first) =>
         World.PodOf(first.Server.Name)?.Metadata is not { DeletionTimestamp: null } pod
         || pod.Uid != first.PodUid
-        || World.Scenario.Incidents.Any(incident => incident.What is HostOff or HostCut);
+        || World.Scenario.Incidents.Any(incident => incident.What is HostOff or HostCut or HostShutdown);
 }
