@@ -16,6 +16,10 @@ static class TopBenchmark
         await using var cluster = new InspectedCluster();
         await cluster.FormAsync(network: 120, shards: 1, replicas: 0, token);
         var master = cluster.Masters[0];
+
+        // The CLI runs on another machine than the server, so it must not take the server's processor here.
+        await InspectedCluster.RunAsync($"taskset -apc 0 {(await cluster.ReadInfoAsync(master))["process_id"]}");
+        await InspectedCluster.RunAsync($"taskset -apc 1-{Environment.ProcessorCount - 1} {Environment.ProcessId}");
         var benchmark = InspectedCluster.Redis.Client[0].Replace("-cli", "-benchmark", StringComparison.Ordinal);
         using var load = InspectedCluster.Start(
             $"{benchmark} -h {master} -P 64 -r 100000 -n 2000000000 -t set > /dev/null");
@@ -40,6 +44,7 @@ static class TopBenchmark
         finally
         {
             load.Kill();
+            await InspectedCluster.RunAsync($"taskset -apc 0-{Environment.ProcessorCount - 1} {Environment.ProcessId}");
         }
 
         var (ours, peer) = (watched.Average(one => one.Rate), alone.Average(one => one.Rate));
