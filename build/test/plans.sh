@@ -69,6 +69,7 @@ run_without_root() {
 plan_test_cluster() {
     local code=0
     unset KUBECONFIG
+    choose_seeds
     build_as_root Operator.sln || return
     # The other suites leave processor time, for which make test has no room.
     lane Simulation.Passes &

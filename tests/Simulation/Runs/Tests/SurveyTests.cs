@@ -13,6 +13,7 @@ public sealed class SurveyTests
     [InlineData(TlsWalk.FirstSeed, 2)]
     [InlineData(ExposureWalk.FirstSeed, 4)]
     [InlineData(AddressWalk.FirstSeed + 60, 4)]
+    [InlineData(FeatureWalk.FirstSeed, FeatureWalk.Round)]
     [InlineData(FeatureWalk.FirstSeed + 80, 4 * FeatureWalk.Round, Traits = ["Suite", "Long"])]
     [InlineData(CloudWalk.FirstSeed, 14, Traits = ["Suite", "Long"])]
     [InlineData(20UL, 40, Traits = ["Suite", "Long"])]
@@ -20,15 +21,9 @@ public sealed class SurveyTests
     [InlineData(ExposureWalk.FirstSeed + 4, 11, Traits = ["Suite", "Long"])]
     [InlineData(AddressWalk.FirstSeed + 64, 11, Traits = ["Suite", "Long"])]
     [InlineData(FenceWalk.FirstSeed, 20, Traits = ["Suite", "Long"])]
-    public void No_law_is_broken(ulong first, int seeds) => AssertLawful(first + Offset, seeds);
-
-    /// <summary>Fresh worlds with features still find old faults, so the long suite draws those.</summary>
-    [Fact]
-    public void No_law_is_broken_with_features() => AssertLawful(FeatureWalk.FirstSeed, FeatureWalk.Round);
-
-    static void AssertLawful(ulong first, int seeds)
+    public void No_law_is_broken(ulong first, int seeds)
     {
-        var survey = Survey.Of(first, seeds, enumeratesCrashes: false);
+        var survey = Survey.Of(first + Offset, seeds, enumeratesCrashes: false);
 
         Assert.True(survey.Failures.Count == 0, string.Join('\n', survey.Failures.OrderBy(failure => failure.Scenario.Seed).Take(3).Select(failure => FailureText.Write(failure, Shrinker.Shrink(failure)))));
         Assert.Equal(seeds, survey.Runs);
