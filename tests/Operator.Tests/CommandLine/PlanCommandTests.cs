@@ -43,7 +43,11 @@ public sealed class PlanCommandTests
     public async Task The_manifest_of_a_new_cluster_is_checked(string field, int exitCode, string words)
     {
         await using var api = await StartAsync();
-        api.Creations[ClusterPath[..ClusterPath.LastIndexOf('/')]] = sent => sent.ToJsonString();
+        api.Creations[ClusterPath[..ClusterPath.LastIndexOf('/')]] = sent =>
+        {
+            sent["metadata"]!["namespace"] = "default";
+            return sent.ToJsonString();
+        };
         var file = Path.Combine(Path.GetDirectoryName(api.Kubeconfig)!, "new.yaml");
         await File.WriteAllTextAsync(file, $"""
             apiVersion: redis.slotwise.dev/v1beta1

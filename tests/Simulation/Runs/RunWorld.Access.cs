@@ -52,7 +52,8 @@ public sealed partial class RunWorld
         }
 
         var mayBeClosed = ConditionOf("ReadOnly") is { Status: "True" } || (HasFeatures && Outcome.IsRefused);
-        List<(string Name, string? Password, string Rules)> wanted = [(AclUser.Default, auth.Enabled ? PasswordOf(auth) : "", AclUser.AllRules)];
+        List<(string Name, string? Password, string Rules)> wanted =
+            [(AclUser.Default, auth.Enabled ? PasswordOf(auth) : "", AclUser.RulesFor(spec))];
         wanted.AddRange(spec.Users.Select(user => (user.Name, PasswordIn(AccessWalk.Secret), user.Rules)));
         var wrong = from server in Servers
                     from user in wanted

@@ -47,7 +47,8 @@ public sealed class ServerUsers
     public bool Has(string name, string password, string rules, bool mayBeClosed = false) =>
         _users.GetValueOrDefault(name) is { IsOn: true, Login: [var login] } user
         && login == (password.Length == 0 ? NoPassword : Hash(password))
-        && string.Join(' ', user.Rules.TakeWhile(rule => !mayBeClosed || rule[0] != '-')) == rules;
+        && string.Join(' ', user.Rules) is var actual
+        && (actual == rules || (mayBeClosed && actual.StartsWith($"{rules} -", StringComparison.Ordinal)));
 
     /// <summary>Whether a user may send an ACL command, such as <c>ACL LIST</c>.</summary>
     public bool AllowsAcl(string name, string command) =>
