@@ -30,7 +30,7 @@ nav:
   - Connect:
       - Will my application work?: applications.md
       - Connect an application: clients.md
-      - Passwords and users: security.md
+      - Passwords, users and security: security.md
       - TLS: tls.md
       - Network policies and meshes: networks.md
       - Access from outside: access.md
@@ -66,11 +66,9 @@ nav:
       - Guarantees and limits: availability.md
       - How changes are applied: reference-changes.md
       - Memory and forks: reference-memory.md
-      - Security: reference-security.md
       - Recovery: reference-backups.md
       - Files of other servers: reference-imports.md
       - Following: following.md
-      - Clients: reference-clients.md
       - Client libraries:
           - clients/go-redis.md
           - clients/ioredis.md

@@ -119,7 +119,7 @@ sealed class ClientCluster(TestNamespace ns)
     /// <param name="pattern">Of their keys and channels.</param>
     async Task SetRulesAsync(string pattern)
     {
-        var page = await File.ReadAllLinesAsync(Path.Combine(Repository.Root, "docs/reference-clients.md"));
+        var page = await File.ReadAllLinesAsync(Path.Combine(Repository.Root, "docs/clients.md"));
         var rules = page.Single(line => line.StartsWith("~* ", StringComparison.Ordinal))
             .Replace("*", pattern, StringComparison.Ordinal);
         var users = (await Cluster.GetAsync())["spec"]!["users"]!;

@@ -2,7 +2,7 @@ using Slotwise.EndToEnd.Scaling;
 
 namespace Slotwise.EndToEnd.Clients;
 
-/// <summary>What docs/reference-clients.md promises. <c>make clients</c> runs it, and leaves the figures in dist/clients.md.</summary>
+/// <summary>What docs/clients.md promises. <c>make clients</c> runs it, and leaves the figures in dist/clients.md.</summary>
 [Collection(OneAtATime.Name)]
 public sealed class ClientEventTests(ClientRun run) : IClassFixture<ClientRun>
 {

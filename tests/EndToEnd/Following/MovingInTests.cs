@@ -151,7 +151,7 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
         var (section, folder) = (page.Split($"## From {heading}")[1], Path.Combine(Kubernetes.Directory, ns.Name));
         var follow = Block(section, "yaml").Replace("cache.example.com", "old-redis").Replace("tls: {}", "");
         Directory.CreateDirectory(folder);
-        await File.WriteAllTextAsync($"{folder}/orders.yaml", Block(page, "yaml") + follow);
+        await File.WriteAllTextAsync($"{folder}/example-move.yaml", Block(page, "yaml") + follow);
         return Block(section, "sh").Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 

@@ -8,7 +8,7 @@ public sealed class ClientPagesTests
     [Fact]
     public void The_user_of_the_security_page_has_the_recommended_rules()
     {
-        var rules = Repository.Read("docs/reference-clients.md").Split('\n')
+        var rules = Repository.Read("docs/clients.md").Split('\n')
             .Single(line => line.StartsWith("~* ", StringComparison.Ordinal))
             .Replace("*", "cart:*", StringComparison.Ordinal);
         var lines = Repository.Read("docs/security.md").Split('\n', StringSplitOptions.TrimEntries);
@@ -16,7 +16,7 @@ public sealed class ClientPagesTests
     }
 
     [Theory]
-    [InlineData("reference-clients.md", "once.lua")]
+    [InlineData("clients.md", "once.lua")]
     [InlineData("clients/redis-py.md", "redis-py/connection.py")]
     [InlineData("clients/ioredis.md", "ioredis/connection.js")]
     [InlineData("clients/go-redis.md", "go-redis/connection.go")]
