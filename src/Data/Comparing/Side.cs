@@ -27,7 +27,7 @@ sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find
             using var server = SystemPorts.Instance.Connect(address, token);
             var share = (long?)sample * slots.Count / SlotSet.SlotCount;
             var all = server.Info.KeysByDatabase.GetValueOrDefault(address.Choice.SourceDatabase);
-            var portions = share < all ? Draw(server, (int)share + 1) : server.ScanKeys(500, token);
+            var portions = share < all ? Draw(server, (int)share + 1, all) : server.ScanKeys(500, token);
             foreach (var keys in portions)
             {
                 yield return [.. keys.Select(Encoding.Latin1.GetString).Distinct()];
@@ -111,13 +111,18 @@ sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find
         _masters.Clear();
     }
 
-    /// <summary>Most keys of a small cluster are the follower's notes, so more are drawn where needed.</summary>
-    IEnumerable<byte[][]> Draw(Server server, int count) =>
+    /// <summary>Most keys of a small server are the follower's notes, so RANDOMKEY would seldom find another.</summary>
+    IEnumerable<byte[][]> Draw(Server server, int count, long all) =>
+        (all < 4 * SlotSet.SlotCount
+            ? server.ScanKeys(500, token).SelectMany(keys => keys).Shuffle()
+            : DrawOneByOne(server, count))
+        .Take(count)
+        .Chunk(500);
+
+    IEnumerable<byte[]> DrawOneByOne(Server server, int count) =>
         Enumerable.Repeat(new RedisCommand("RANDOMKEY"), 100 * count)
         .Chunk(500)
         .SelectMany(some => server.Send(some, token))
         .Where(key => !server.Check("RANDOMKEY", key).IsNull && !FollowKeys.IsOwn(key.Bytes))
-        .Select(key => key.Bytes.ToArray())
-        .Take(count)
-        .Chunk(500);
+        .Select(key => key.Bytes.ToArray());
 }
