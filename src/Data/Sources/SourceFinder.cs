@@ -38,6 +38,9 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
     /// <summary>The RedisCluster of the server that has just answered; null for any other source.</summary>
     public string? Uid => _asked is { } server ? SourceGate.UidOf(server.Info) : null;
 
+    /// <summary>Whether a known cluster that still runs wins over another one at the user's address.</summary>
+    public bool KeepsToKnownCluster { get; init; }
+
     public bool IsSentinel => Mode == "sentinel";
 
     public IReadOnlyList<SourceShard> Find()
@@ -45,7 +48,16 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
         try
         {
             var source = read();
-            _asked ??= Connect(source);
+            if (_asked is null)
+            {
+                _asked = Connect(source);
+                if (KeepsToKnownCluster && IsOfAnotherCluster(_asked) && TryKnownNode() is { } known)
+                {
+                    _asked.Dispose();
+                    _asked = known;
+                }
+            }
+
             Mode = _asked.Info["redis_mode"] ?? _asked.Info["server_mode"];
             return Mode switch
             {
@@ -92,19 +104,23 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
             // A Sentinel often needs no login where its servers do.
             var other = error.Reason == Failure.SourceRefused
                 ? TryConnect(named with { Login = null }, server => server.Info["sentinel_masters"] is not null)
-                : _known.Shuffle().Take(2).Select(TryNode).FirstOrDefault(server => server is not null);
+                : TryKnownNode();
             if (other is null)
             {
                 throw;
             }
 
             return other;
-        }
+        }    }
 
-        Server? TryNode(SourceShard shard) =>
-            TryConnect(shard.Master, server => $"{server.Ask(ClusterCommands.Nodes, token).Myself?.Id}" == shard.Id);
-    }
+    bool IsOfAnotherCluster(Server server) => _known is not []
+        && $"{server.Send([ClusterCommands.Nodes], token)[0]}" is var nodes
+        && !_known.Any(shard => nodes.Contains(shard.Id, StringComparison.Ordinal));
 
+    Server? TryKnownNode() => _known.Shuffle().Take(2).Select(TryNode).FirstOrDefault(server => server is not null);
+
+    Server? TryNode(SourceShard shard) =>
+        TryConnect(shard.Master, server => $"{server.Ask(ClusterCommands.Nodes, token).Myself?.Id}" == shard.Id);
     Server? TryConnect(ServerAddress address, Func<Server, bool> isRight)
     {
         Server? server = null;

@@ -77,6 +77,28 @@ public sealed class RestartedSourceTests
     }
 
     [Fact]
+    public async Task A_master_that_restarts_takes_no_write_after_its_Service_leads_to_another_cluster()
+    {
+        await using var source = await LocalCluster.StartAsync("redis 7.0", 3);
+        await using var other = await LocalCluster.StartAsync("redis 7.0");
+        var old = source.Nodes[source.ShardOf(SlotHash.Of("a"))].Server;
+        await using var service = new SlowLink(old.Endpoint);
+        await using var standby = await Standby.MakeAsync(service.Endpoint, shards: 1);
+        standby.Orders = new() { IsOver = true, KeepsClosed = (await standby.Start().PromoteAsync()).Token };
+        await AwaitBarInFileAsync(old);
+        await Task.Delay(TimeSpan.FromSeconds(1));
+
+        service.Server = other.Endpoint;
+        await old.KillAsync();
+        await using var restarted = await LocalCluster.StartServerAsync("redis 7.0", "--dir", old.Folder);
+
+        var answer = "";
+        await LocalCluster.UntilAsync(async () => !(answer = await WriteAsync(restarted)).Contains("CLUSTERDOWN"));
+        Assert.StartsWith("NOREPLICAS", answer);
+        Assert.Equal("OK", await WriteAsync(other.Nodes[0].Server));
+    }
+
+    [Fact]
     public async Task A_stranger_at_the_address_of_a_former_node_stays_open()
     {
         await using var source = await LocalCluster.StartAsync("redis 7.0", 2);

@@ -127,7 +127,8 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
 
     void WatchAll(int bar)
     {
-        using var finder = new SourceFinder(source, ports, token);
+        // Users point the source's Service at the promoted cluster, while clients still know the source's servers.
+        using var finder = new SourceFinder(source, ports, token) { KeepsToKnownCluster = true };
         var watchers = new Dictionary<string, Task>();
         Repeat(() =>
         {
