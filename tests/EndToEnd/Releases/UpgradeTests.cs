@@ -107,6 +107,54 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
     }
 
     [Fact]
+    public async Task A_restore_and_an_archive_of_7130f71f_go_on_through_the_upgrade()
+    {
+        const string Fill = "for n = 1, 200000 do redis.call('SET', '{a}' .. n, ARGV[1]) end";
+        const string CountGood = "local good = 0 for n = 1, 200000 do "
+            + "if redis.call('GET', '{a}' .. n) == 'good' then good = good + 1 end end return good";
+        var release = await StartEmptyAsync("midway");
+        var (ns, chart) = (release.Namespace, $"{Variable("REHEARSAL")}/7130f71f/charts/slotwise");
+        var (orders, visits, copy) = (ns.Cluster("orders"), ns.Cluster("visits"), ns.Cluster("copy"));
+        await release.RunAsync("install", chart, "--set-string=image.tag=7130f71f");
+        await CreateClaimAsync(orders);
+        foreach (var cluster in new[] { orders, visits })
+        {
+            await cluster.ApplyAsync(1, 0, $"backup: {{store: {Claim}, continuous: {{enabled: true}} }}");
+            await cluster.WaitForConditionAsync("Archiving", "Archiving");
+        }
+
+        await SendAsync(orders, "EVAL", Fill, "1", "a", "good");
+        await BackUpAsync(orders, "good");
+        await SendAsync(orders, "EVAL", Fill, "1", "a", "bad");
+        await using var client = await FollowTest.ConnectAsync(visits);
+        await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
+        var processes = await orders.ProcessesAsync() + await visits.ProcessesAsync();
+        var job = await FreezeExactRestoreAsync(ns, orders);
+
+        var published = $"--set=image.repository={Registry}/slotwise,image.tag=";
+        await release.RunAsync("upgrade", [.. ChartOf(Registry), "--reset-then-reuse-values", published]);
+        await EventuallyAsync("the new operator has replaced the archivers", async () =>
+            await ns.KubectlAsync("get", "deployments", "-o=jsonpath={..image}") is var images
+            && images.Contains("7130f71f") ? images : null);
+        await ns.KubectlAsync("rollout", "status", "deployment");
+        Assert.Contains("NOPERM", await SendAsync(orders, "GET", "{a}1"));
+        await Kubernetes.LocalkubeAsync("resume", job, "-n", ns.Name);
+
+        await ns.KubectlAsync("wait", "redisrestore/undo", "--for=condition=Ready", "--timeout=2m");
+        Assert.Equal("200000", await SendAsync(orders, "EVAL", CountGood, "1", "a"));
+        await orders.WaitForConditionAsync("Archiving", "Archiving");
+        await visits.WaitForConditionAsync("Archiving", "Archiving");
+        await writer.DisposeAsync();
+        var second = await AwaitSecondAsync();
+        await copy.ApplyAsync(1, 0, $"restoreFrom: {{store: {Claim}, cluster: visits, time: '{second}'}}");
+        await copy.WaitUntilReadyAsync();
+        await using var restored = await FollowTest.ConnectAsync(copy);
+        await writer.AssertArrivedAsync(command => restored.ExecuteAsync(command));
+        Assert.Equal(0, writer.Refused);
+        Assert.Equal(processes, await orders.ProcessesAsync() + await visits.ProcessesAsync());
+    }
+
+    [Fact]
     public async Task A_standby_and_a_schedule_of_f3a98a99_go_on()
     {
         var release = await StartEmptyAsync("data");
@@ -145,5 +193,31 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
             return EventuallyAsync("the schedule has made a backup", async () =>
                 (DateTimeOffset?)(await primary.GetAsync())["status"]!["lastBackupTime"] > since ? null : "not yet");
         }
+    }
+
+    /// <returns>The pod of the restore, which stands still while clients are locked out.</returns>
+    async Task<string> FreezeExactRestoreAsync(TestNamespace ns, TestCluster cluster)
+    {
+        await Kubernetes.ApplyAsync($$"""
+            apiVersion: redis.slotwise.dev/v1beta1
+            kind: RedisRestore
+            metadata: {name: undo, namespace: {{ns.Name}} }
+            spec: {cluster: {{cluster.Name}}, from: {backup: good}, mode: Exact}
+            """);
+        await ns.KubectlAsync(
+            "wait", "redisrestore/undo", "--for=jsonpath={.status.state}=AwaitingApproval", "--timeout=2m");
+        var pod = await ns.KubectlAsync(
+            "get", "pods", "-l=job-name", "--field-selector=status.phase=Running", "-o=jsonpath={..metadata.name}");
+        var approval = await ns.KubectlAsync("get", "redisrestore/undo", "-o=jsonpath={.status.approval}");
+        await using var client = await FollowTest.ConnectAsync(cluster);
+        await ns.KubectlAsync("annotate", "redisrestore/undo", $"slotwise.dev/approve-restore={approval}");
+        using var bound = new CancellationTokenSource(Patience);
+        while (!(await client.ExecuteAsync([new Redis.RedisCommand("GET", "{a}1")]))[0].IsError)
+        {
+            await Task.Delay(10, bound.Token);
+        }
+
+        await Kubernetes.LocalkubeAsync("pause", pod, "-n", ns.Name);
+        return pod;
     }
 }
