@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2034
 
 # Folders of tests/EndToEnd that make test-all runs as suites of their own, the longest first.
-areas='Mistakes Manual Capacity Availability Following Backups Monitoring Exposure Healing Networks Access Scaling'
+areas='Manual Mistakes Backups Capacity Availability Following Monitoring Exposure Healing Networks Access Scaling'
 areas+=' Images Busy Clouds Slow'
 
 # usage: tests PROJECT SECONDS [OPTION...]: a suite of xunit. The bound ends one that hangs.
@@ -117,7 +117,10 @@ describe_shared() {
         Faults.Alone) tests Scenarios 3600 -trait alone=True ;;
         NodeLoss) tests Scenarios 3600 -namespace '*.NodeLoss' -maxThreads 2 && shown='^(Fast|Standard): ' ;;
         # With PAGES, the other class may have no case, and xunit fails a theory without one.
-        Manual) tests "${rest[@]}" -namespace '*.Manual' -trait- Runs=Alone -class- '*.InstallPageTests' ;;
+        Manual)
+            tests "${rest[@]}" -namespace '*.Manual' -trait- Runs=Alone -class- '*.InstallPageTests'
+            bound=7200
+            ;;
         *) [[ " $areas " == *" $1 "* ]] && tests "${rest[@]}" -trait- Runs=Alone -namespace "Slotwise.EndToEnd.$1" ;;
     esac
 }
