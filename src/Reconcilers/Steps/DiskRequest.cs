@@ -100,7 +100,8 @@ public sealed record DiskRequest(string Container, long Bytes)
             return !quotas.Items.SelectMany(quota => quota.Status?.Hard?.Keys ?? [])
                 .Any(name => name.EndsWith(Resource, StringComparison.Ordinal));
         }
-        catch (KubernetesApiException error) when (error.Code != HttpStatusCode.TooManyRequests)
+        catch (KubernetesApiException error)
+            when (error.Code is < HttpStatusCode.InternalServerError and not HttpStatusCode.TooManyRequests)
         {
             return false;
         }
