@@ -111,7 +111,8 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
             }
 
             return other;
-        }    }
+        }
+    }
 
     bool IsOfAnotherCluster(Server server) => _known is not []
         && $"{server.Send([ClusterCommands.Nodes], token)[0]}" is var nodes
@@ -121,6 +122,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
 
     Server? TryNode(SourceShard shard) =>
         TryConnect(shard.Master, server => $"{server.Ask(ClusterCommands.Nodes, token).Myself?.Id}" == shard.Id);
+
     Server? TryConnect(ServerAddress address, Func<Server, bool> isRight)
     {
         Server? server = null;

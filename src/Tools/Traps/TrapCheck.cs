@@ -92,6 +92,7 @@ public static class TrapCheck
         Name,
         $"the namespace's {string.Join(", ", others.Unread)} could not be read, and may collide with this cluster",
         "check that you may get and list them, and try again");
+
     static IEnumerable<Finding> FindServices(RedisCluster cluster, Neighbours others) =>
         from service in others.Services
         where Selects(service, PodLabels(cluster))
