@@ -136,12 +136,15 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
         await EventuallyAsync("the new operator has replaced the archivers", async () =>
             await ns.KubectlAsync("get", "deployments", "-o=jsonpath={..image}") is var images
             && images.Contains("7130f71f") ? images : null);
-        await ns.KubectlAsync("rollout", "status", "deployment");
+        await ns.KubectlAsync("rollout", "status", "deployment/visits-slotwise-archiver");
         Assert.Contains("NOPERM", await SendAsync(orders, "GET", "{a}1"));
         await Kubernetes.LocalkubeAsync("resume", job, "-n", ns.Name);
 
         await ns.KubectlAsync("wait", "redisrestore/undo", "--for=condition=Ready", "--timeout=2m");
         Assert.Equal("200000", await SendAsync(orders, "EVAL", CountGood, "1", "a"));
+
+        // A new archiver takes over with its first restorable second, and half a restore has none.
+        await ns.KubectlAsync("rollout", "status", "deployment/orders-slotwise-archiver");
         await orders.WaitForConditionAsync("Archiving", "Archiving");
         await visits.WaitForConditionAsync("Archiving", "Archiving");
         await writer.DisposeAsync();
