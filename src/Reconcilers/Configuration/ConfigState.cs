@@ -149,7 +149,9 @@ public sealed class ConfigState
     /// </summary>
     public string? DefaultOf(string name) => name == BusProtection.Directive ? BusProtection.Off
         : Fence.Periods.Contains(name) ? Fence.DefaultPeriod
-        : Notes.Defaults.GetValueOrDefault(name) ?? (name == RedisConfig.EndpointType ? "ip" : null);
+        : MemoryDefaults.ServerDefaultOf(name)
+            ?? Notes.Defaults.GetValueOrDefault(name)
+            ?? (name == RedisConfig.EndpointType ? "ip" : null);
 
     /// <summary>The servers that answer and have another value.</summary>
     public List<Member> Lacking(string name, string value) => _view.GetOrDerive<List<Member>>(

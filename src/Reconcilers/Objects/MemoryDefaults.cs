@@ -43,13 +43,28 @@ public static class MemoryDefaults
         yield return (OutputBufferLimits.Directive, limits);
 
         // Packing takes two thirds of a fork's time. But a volume may have been sized for packed files.
-        var hasRoom = spec.Storage is null || spec.Storage.Size.Amount >= maxMemory * CopiesOnVolume;
-        yield return (Compression, hasRoom ? "no" : "yes");
+        if (spec.Storage is null || spec.Storage.Size.Amount >= maxMemory * CopiesOnVolume)
+        {
+            yield return (Compression, "no");
+        }
 
         // An empty replica loads its copy as that arrives. Without an append-only file, a volume needs the copy itself.
-        var needsDump = spec.Storage is not null && !RedisConfig.IsAppendOnly(spec);
-        yield return (DisklessLoad, needsDump ? "disabled" : "on-empty-db");
+        if (spec.Storage is null || RedisConfig.IsAppendOnly(spec))
+        {
+            yield return (DisklessLoad, "on-empty-db");
+        }
     }
+
+    /// <summary>
+    /// The servers' own value of a directive that <see cref="Of"/> may leave out. That value stays out of redis.conf:
+    /// after a rollback, an earlier operator would find no default recorded for the line, and replace every pod.
+    /// </summary>
+    public static string? ServerDefaultOf(string name) => name switch
+    {
+        Compression => "yes",
+        DisklessLoad => "disabled",
+        _ => null,
+    };
 
     /// <summary>
     /// The writes that a master keeps for a replica lie outside maxmemory. They get two thirds of what the memory limit

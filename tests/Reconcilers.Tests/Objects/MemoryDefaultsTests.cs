@@ -27,17 +27,19 @@ public sealed class MemoryDefaultsTests
     [InlineData(512, """ "config": {"client-output-buffer-limit": "pubsub 1mb"} """, Buffers, "pubsub 1mb")]
     [InlineData(0, "", "rdbcompression", "no")]
     [InlineData(1024, """ "storage": {"size": "3Gi"} """, "rdbcompression", "no")]
-    [InlineData(1024, """ "storage": {"size": "2Gi"} """, "rdbcompression", "yes")]
-    [InlineData(0, """ "storage": {"size": "2Gi"} """, "rdbcompression", "yes")]
+    [InlineData(1024, """ "storage": {"size": "2Gi"} """, "rdbcompression", null)]
+    [InlineData(0, """ "storage": {"size": "2Gi"} """, "rdbcompression", null)]
     [InlineData(0, """ "storage": {"size": "2Gi"} """, "repl-diskless-load", "on-empty-db")]
     [InlineData(0, """ "storage": {"size": "2Gi"}, "config": {"appendonly": "no"} """,
-        "repl-diskless-load", "disabled")]
-    public void A_setting_follows_from_the_memory_and_the_spec(int mebibytes, string spec, string name, string value)
+        "repl-diskless-load", null)]
+    public void A_setting_follows_from_the_memory_and_the_spec(int mebibytes, string spec, string name, string? value)
     {
         var more = spec == "" ? "" : $", {spec}";
         var json = $$"""{"metadata": {"name": "orders"}, "spec": {"shards": 1, "image": "redis:8.8"{{more}} } }""";
         var cluster = JsonSerializer.Deserialize(json, RedisClusterJson.Default.RedisCluster)!;
 
-        Assert.Equal(value, RedisConfig.Directives(cluster, mebibytes == 0 ? null : (long)mebibytes << 20)[name]);
+        var directives = RedisConfig.Directives(cluster, mebibytes == 0 ? null : (long)mebibytes << 20);
+
+        Assert.Equal(value, directives.GetValueOrDefault(name));
     }
 }
