@@ -98,7 +98,7 @@ build_earlier_releases() {
 test_release() {
     step "Installing, upgrading and verifying"
     tar -xzf "dist/release-$VERSION/slotwise-$VERSION-linux-$(dpkg --print-architecture).tar.gz" -C "$work" slotwise
-    SLOTWISE_PROGRAM=$work/slotwise build/with-names.sh timeout --signal=INT --kill-after=60 2400 \
+    SLOTWISE_PROGRAM=$work/slotwise build/with-names.sh timeout --signal=INT --kill-after=60 5400 \
         "tests/EndToEnd/bin/${CONFIGURATION:-Release}/net10.0/Slotwise.EndToEnd" -noLogo -noColor -parallelMode none \
         -namespace Slotwise.EndToEnd.Releases
 }

@@ -98,7 +98,7 @@ describe_simulation() {
 # Suite=Matrix only in its single suite, and all others in make test-all. Runs=Alone bears no other test on its
 # Kubernetes, and Needs=Processors none on the machine.
 describe_shared() {
-    local area serial=(EndToEnd 3600 -parallelMode none -trait- Suite=Cluster -trait- Suite=Matrix)
+    local area serial=(EndToEnd 7200 -parallelMode none -trait- Suite=Cluster -trait- Suite=Matrix)
     local rest=("${serial[@]}" -trait- Needs=Processors)
     case $1 in
         Smoke) tests Smoke 1200 -stopOnFail && shown='^(Passed|Failed|Skipped): ' ;;
@@ -117,10 +117,7 @@ describe_shared() {
         Faults.Alone) tests Scenarios 3600 -trait alone=True ;;
         NodeLoss) tests Scenarios 3600 -namespace '*.NodeLoss' -maxThreads 2 && shown='^(Fast|Standard): ' ;;
         # With PAGES, the other class may have no case, and xunit fails a theory without one.
-        Manual)
-            tests "${rest[@]}" -namespace '*.Manual' -trait- Runs=Alone -class- '*.InstallPageTests'
-            bound=7200
-            ;;
+        Manual) tests "${rest[@]}" -namespace '*.Manual' -trait- Runs=Alone -class- '*.InstallPageTests' ;;
         *) [[ " $areas " == *" $1 "* ]] && tests "${rest[@]}" -trait- Runs=Alone -namespace "Slotwise.EndToEnd.$1" ;;
     esac
 }

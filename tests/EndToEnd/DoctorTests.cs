@@ -19,6 +19,7 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
     TestCluster _cluster = null!;
 
     [Fact]
+    [Trait("Needs", "Processors")]
     public async Task It_names_what_is_wrong_and_nothing_else()
     {
         _namespace = await CreateNamespaceAsync("doctor", hasOperator: false);

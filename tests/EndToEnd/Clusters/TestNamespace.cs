@@ -50,6 +50,10 @@ public sealed class TestNamespace : IAsyncDisposable
             $$"""{"apiVersion": "v1", "kind": "Namespace", "metadata": {"generateName": "{{name}}-"} }""",
             "create", "-f", "-", "-o", "jsonpath={.metadata.name}");
         Assert.True(made.ExitCode == 0, made.ToString());
+
+        // The API server refuses pods until a controller has made their service account.
+        await kubernetes.KubectlAsync(
+            "wait", "--for=create", "serviceaccount/default", "--namespace", made.Output, "--timeout=80s");
         return new TestNamespace(kubernetes, made.Output);
     }
 
@@ -75,7 +79,10 @@ public sealed class TestNamespace : IAsyncDisposable
         var log = await _kubernetes.TryKubectlAsync("", "logs", $"deployment/{Release}", "--namespace", Name, "--tail", "80");
         var followers = await _kubernetes.TryKubectlAsync(
             "", "logs", "-l", "slotwise.dev/follower", "--namespace", Name, "--prefix", "--tail", "30");
-        return $"--- namespace {Name}\n{objects.Output}{objects.Errors}{followers.Output}\n--- its operator\n{log.Output}{log.Errors}\n{string.Concat(_operators.TakeLast(2).Select(program => program.Tail))}";
+        var warnings = await _kubernetes.TryKubectlAsync("", "events", "--types=Warning", "--namespace", Name);
+        return $"--- namespace {Name}\n{objects.Output}{objects.Errors}{warnings.Output}{followers.Output}\n"
+            + $"--- its operator\n{log.Output}{log.Errors}\n"
+            + string.Concat(_operators.TakeLast(2).Select(program => program.Tail));
     }
 
     public async ValueTask DisposeAsync()
