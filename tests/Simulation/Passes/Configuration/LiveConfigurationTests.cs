@@ -25,6 +25,21 @@ public sealed class LiveConfigurationTests
         Assert.Single(roll.World.Events, line => line.StartsWith("Normal Configured: set hz, maxmemory-policy on 5 running servers", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_setting_of_the_operator_goes_back_to_the_servers_default_and_no_pod_is_replaced()
+    {
+        var world = ClusterCase.Formed(1, 1, ClusterCase.WithVolumes);
+        var servers = world.Servers;
+        AssertAll(world, ("repl-diskless-load", "on-empty-db"));
+
+        Set(world, ("appendonly", "no"), ("save", "60 1"));
+        world.Settle();
+
+        AssertAll(world, ("repl-diskless-load", "disabled"));
+        Assert.DoesNotContain("repl-diskless-load", File(world));
+        Assert.Equal(servers, world.Servers);
+    }
+
     /// <summary>A container that is restarted in place reads the file.</summary>
     [Theory]
     [InlineData("maxmemory-samples", "many", "argument couldn't be parsed into an integer")]
