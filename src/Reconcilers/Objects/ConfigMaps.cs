@@ -100,11 +100,13 @@ public static class ConfigMaps
     }
 
     /// <summary>
-    /// The names of the directives that servers are asked about: those of the spec and of earlier ConfigMaps.
+    /// The names of the directives that servers are asked about: those of the spec, whatever the pods' memory limits
+    /// are, and those of earlier ConfigMaps.
     /// </summary>
     public static string[] DirectiveNames(RedisCluster cluster, IReadOnlyList<V1ConfigMap> maps)
     {
         var names = new SortedSet<string>(RedisConfig.Directives(cluster, memory: null).Keys, StringComparer.Ordinal);
+        names.UnionWith(MemoryDefaults.Names);
         var files = maps.Select(map => map.Data?.GetValueOrDefault(RedisConfKey) ?? "");
         names.UnionWith(files.SelectMany(file => RedisConfig.Parse(file).Keys));
         return [.. names];

@@ -231,7 +231,7 @@ public sealed class ProjectedCluster
         if (twin is null)
         {
             // Another image may know other directives.
-            foreach (var name in RedisConfig.Directives(Seen.Cluster, memory: null).Keys)
+            foreach (var name in ConfigMaps.DirectiveNames(Seen.Cluster, maps: []))
             {
                 config.TryAdd(name, "");
             }

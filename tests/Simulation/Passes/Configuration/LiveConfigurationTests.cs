@@ -40,6 +40,18 @@ public sealed class LiveConfigurationTests
         Assert.Equal(servers, world.Servers);
     }
 
+    [Fact]
+    public void A_setting_that_comes_with_a_memory_limit_reaches_the_servers_and_the_file()
+    {
+        var world = ClusterCase.Formed(1, 1, ClusterCase.WithVolumes);
+
+        world.Change(spec => spec with { Resources = Memory("256Mi") });
+        world.Settle();
+
+        AssertAll(world, ("rdbcompression", "no"));
+        Assert.Contains("rdbcompression", File(world));
+    }
+
     /// <summary>A container that is restarted in place reads the file.</summary>
     [Theory]
     [InlineData("maxmemory-samples", "many", "argument couldn't be parsed into an integer")]
