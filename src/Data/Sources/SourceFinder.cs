@@ -51,7 +51,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
             if (_asked is null)
             {
                 _asked = Connect(source);
-                if (KeepsToKnownCluster && IsOfAnotherCluster(_asked) && TryKnownNode() is { } known)
+                if (KeepsToKnownCluster && IsOfAnotherCluster(_asked) && ReturnToKnownCluster() is { } known)
                 {
                     _asked.Dispose();
                     _asked = known;
@@ -104,7 +104,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
             // A Sentinel often needs no login where its servers do.
             var other = error.Reason == Failure.SourceRefused
                 ? TryConnect(named with { Login = null }, server => server.Info["sentinel_masters"] is not null)
-                : TryKnownNode();
+                : TryNodes(_known.Shuffle().Take(2));
             if (other is null)
             {
                 throw;
@@ -118,7 +118,18 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
         && $"{server.Send([ClusterCommands.Nodes], token)[0]}" is var nodes
         && !_known.Any(shard => nodes.Contains(shard.Id, StringComparison.Ordinal));
 
-    Server? TryKnownNode() => _known.Shuffle().Take(2).Select(TryNode).FirstOrDefault(server => server is not null);
+    /// <summary>A source can be made anew, but never becomes a RedisCluster: that is the promoted cluster.</summary>
+    /// <returns>Null if the cluster at the user's address has replaced the known one.</returns>
+    Server? ReturnToKnownCluster()
+    {
+        var known = TryNodes(_known.Shuffle());
+        return known is not null || Uid is null
+            ? known
+            : throw new TransferException(Failure.SourceUnreachable, "no master of the former source answers");
+    }
+
+    Server? TryNodes(IEnumerable<SourceShard> shards) =>
+        shards.Select(TryNode).FirstOrDefault(server => server is not null);
 
     Server? TryNode(SourceShard shard) =>
         TryConnect(shard.Master, server => $"{server.Ask(ClusterCommands.Nodes, token).Myself?.Id}" == shard.Id);

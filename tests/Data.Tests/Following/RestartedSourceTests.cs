@@ -98,6 +98,39 @@ public sealed class RestartedSourceTests
         Assert.Equal("OK", await WriteAsync(other.Nodes[0].Server));
     }
 
+    [Fact(Explicit = true)]
+    [Trait("Needs", "Root")]
+    public async Task A_source_that_is_down_when_its_Service_leads_to_a_RedisCluster_takes_no_write_on_its_return()
+    {
+        var file = $"{Directory.CreateDirectory("/run/slotwise").FullName}/{Guid.NewGuid()}.conf";
+        await File.WriteAllTextAsync(file, "");
+        await using var promoted = await RedisServer.StartAsync([ServerPrograms.Default, file], []);
+        File.Delete(file);
+        await using var client = await promoted.ConnectAsync();
+        await client.ExecuteAsync(new RedisCommand("CLUSTER", "ADDSLOTSRANGE", 0, SlotSet.SlotCount - 1));
+        await using var source = await LocalCluster.StartAsync("redis 7.0", 1, 0, "--cluster-announce-ip", "127.0.0.1");
+        var old = source.Nodes[0].Server;
+        await using SlowLink service = new(old.Endpoint), pod = new(old.Endpoint);
+        await source.RunOnAsync(0, "CONFIG", "SET", "cluster-announce-port", pod.Endpoint.Port);
+        await using var standby = await Standby.MakeAsync(service.Endpoint, shards: 1);
+        standby.Orders = new() { IsOver = true, KeepsClosed = (await standby.Start().PromoteAsync()).Token };
+        await AwaitBarInFileAsync(old);
+        await Task.Delay(TimeSpan.FromSeconds(1));
+
+        service.Server = promoted.Endpoint;
+        await old.KillAsync();
+        await LocalCluster.UntilAsync(async () =>
+            $"{await client.ExecuteAsync(new RedisCommand("INFO", "commandstats"))}".Contains("cluster|nodes"));
+        await Task.Delay(TimeSpan.FromSeconds(1));
+        await using var restarted = await LocalCluster.StartServerAsync("redis 7.0", "--dir", old.Folder);
+        pod.Server = restarted.Endpoint;
+
+        var answer = "";
+        await LocalCluster.UntilAsync(async () => !(answer = await WriteAsync(restarted)).Contains("CLUSTERDOWN"));
+        Assert.StartsWith("NOREPLICAS", answer);
+        Assert.Equal("OK", await WriteAsync(promoted));
+    }
+
     [Fact]
     public async Task A_stranger_at_the_address_of_a_former_node_stays_open()
     {
