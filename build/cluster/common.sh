@@ -37,6 +37,8 @@ await() {
 # usage: keep NAME COMMAND...: a daemon, started again when it ends, with a log of its own
 keep() {
     local name=$1 code
+    # Go's idle threads spin, and its collector runs often on small heaps. The pods need that processor time.
+    local -x GOMAXPROCS=1 GOGC=300
     shift
     while :; do
         "$@" < /dev/null && code=0 || code=$?   # whoever calls this may end at the first error
