@@ -65,7 +65,7 @@ describe_servers() {
         Data.Root) describe_servers Data.Explicit && each -trait Needs=Root ;;
         Operator.Native)
             export SLOTWISE_NATIVE=$PWD/dist/program/slotwise
-            tests Operator.Tests 600 -class '*.ChangedRuntimeTests' -class '*.CloudLoginTests'
+            tests Operator.Tests 600 -class '*.ChangedRuntimeTests' -class '*.CloudLoginTests' -class '*.TimeZoneTests'
             ;;
         Follower) describe_servers Data.Tests && each -explicit on && each -namespace '*.Following' ;;
         Stores) describe_servers Data.Tests && each -explicit on && each -class '*.StoreTests' ;;

@@ -1,3 +1,5 @@
 using Slotwise.Operator.CommandLine;
+using Slotwise.Operator.Hosting;
 
+NativeTimeZone.AgreeWithRuntime();
 return await SlotwiseCommand.RunAsync(args);

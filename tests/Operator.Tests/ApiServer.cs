@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -48,10 +49,16 @@ sealed class ApiServer : IAsyncDisposable
     /// <summary>A kubeconfig that leads here.</summary>
     public string Kubeconfig => Path.Combine(_directory, "kubeconfig");
 
-    public static async Task<ApiServer> StartAsync()
+    public static async Task<ApiServer> StartAsync(X509Certificate2? certificate = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        if (certificate is not null)
+        {
+            builder.WebHost.UseKestrelHttpsConfiguration().UseUrls("https://127.0.0.1:0").ConfigureKestrel(kestrel =>
+                kestrel.ConfigureHttpsDefaults(https => https.ServerCertificate = certificate));
+        }
+
         var server = new ApiServer(builder.Build());
         server._app.UseWebSockets();
         server._app.Run(server.AnswerAsync);
