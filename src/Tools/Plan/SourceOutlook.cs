@@ -9,6 +9,9 @@ namespace Slotwise.Tools.Plan;
 /// <summary>Checks the source of a new <c>spec.follow</c>, from a pod that is deleted afterwards.</summary>
 static class SourceOutlook
 {
+    const int NearlyFullPercent = 80;
+    const string MakeRoom = "raise spec.shards, spec.resources.limits.memory, or the maxmemory in spec.config";
+
     /// <summary>The preflight of a switch-over, from what the follower and the check have found.</summary>
     public static Forecast AddPreflight(
         Forecast forecast, RedisCluster wanted, FollowReport? report, SourceFacts? facts)
@@ -60,11 +63,16 @@ static class SourceOutlook
         var room = (long?)(maxMemory > 0 ? maxMemory : limit) * wanted.Spec.Shards;
         var failure = answer.Facts?.Bytes > room
             ? new JobReport("DoesNotFit", $"the masters' maxmemory has room for {ByteText.Of(room.Value)} only: "
-                + "raise spec.shards, spec.resources.limits.memory, or the maxmemory in spec.config")
+                + MakeRoom)
             : answer.Failure;
         string[] remarks = answer.Facts is { } facts
             ? [$"{facts.Description}.", .. facts.Warnings.Select(warning => $"About the source: {warning}.")]
             : [];
+        if (failure is null && room > 0 && answer.Facts?.Bytes * 100 / room is >= NearlyFullPercent and var percent)
+        {
+            remarks = [.. remarks, $"Warning: the keys will fill {percent} % of the masters' maxmemory: {MakeRoom}."];
+        }
+
         forecast = forecast with
         {
             Remarks = [.. forecast.Remarks, .. remarks],

@@ -30,7 +30,9 @@ public sealed class TrapTests(KubernetesFixture kubernetes) : FollowTest(kuberne
         AssertNames(
             await PlanAsync(namesake.Manifest(1, 1, Follow, "config: {maxmemory: 20mb}"), exitCode: 1),
             "Service old-redis-cluster exists", "Redis 6.2 is not supported", "room for 20.0 MiB only");
-        var careful = (ns.Cluster("new") with { IsSecured = false }).Manifest(1, 1, Follow, "auth: {enabled: true}");
+        var apart = ns.Cluster("new") with { IsSecured = false };
+        AssertNames(await PlanAsync(apart.Manifest(1, 1, Follow, "config: {maxmemory: 35mb}"), 2), "keys will fill");
+        var careful = apart.Manifest(1, 1, Follow, "auth: {enabled: true}");
         Assert.DoesNotMatch("Warning|password", await PlanAsync(careful, exitCode: 2));
         AssertNames(await PlanAsync(cluster.Manifest(1, 1, careless), exitCode: 2), Traps);
 

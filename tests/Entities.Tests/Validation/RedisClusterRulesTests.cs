@@ -29,6 +29,15 @@ public sealed class RedisClusterRulesTests
         Assert.Equal(RedisClusterRules.All.Single(known => known.Id == rule).Message, error.Remedy);
     }
 
+    [Fact]
+    public void The_refusal_of_rename_command_names_the_way()
+    {
+        var cluster = RuleCases.Resource("orders", """{"config":{"rename-command":"FLUSHALL x"}}""");
+
+        Assert.False(RedisClusterValidation.TryValidate(cluster, out var errors));
+        Assert.Contains("spec.deniedCommands, such as [FLUSHALL, KEYS]", Assert.Single(errors).Remedy);
+    }
+
     [Theory]
     [MemberData(nameof(Sound))]
     public void A_resource_at_the_edge_of_the_rules_is_taken(string name, string spec)
