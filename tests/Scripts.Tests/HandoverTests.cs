@@ -28,6 +28,22 @@ public sealed class HandoverTests(ITestOutputHelper output)
         await AssertHandsOverAsync(cluster, cluster[0, 0], cluster[0, 1]);
     }
 
+    [Theory]
+    [InlineData("dash", 2)]
+    [InlineData("busybox", 3)]
+    public async Task Masters_that_stop_together_all_hand_over(string shell, int shards)
+    {
+        await using var cluster = await ScriptedCluster.FormAsync(
+            shell, "redis", "7.0", shards, replicas: 1, ("cluster-node-timeout", "15000"));
+
+        var hooks = await Task.WhenAll(Enumerable.Range(0, shards).Select(shard => cluster[shard, 0].HandOverAsync()));
+
+        foreach (var (shard, hook) in hooks.Index())
+        {
+            Assert.True((await cluster[shard, 1].MyselfAsync()).IsMaster, hook.Said);
+        }
+    }
+
     /// <summary>As in a rolling restart: each time the candidate is a process that was started since the last handover.</summary>
     [Theory]
     [InlineData("dash", "redis", "7.0")]

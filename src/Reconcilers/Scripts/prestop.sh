@@ -257,7 +257,7 @@ voters_know() {
     [ "$needed" -le 21 ] || needed=21
     rm -rf "$answers"
     mkdir -p "$answers"
-    asked=
+    asked='' voters=''
     while read -r voter address flags _ _ _ _ _ slot _; do
         case "$voter,$flags," in
             "$my_id",* | *,fail,* | *,fail\?,*) continue ;;
@@ -267,7 +267,7 @@ voters_know() {
         [ "$(echo "$asked" | wc -w)" -lt 20 ] || break
         address=${address%%@*}
         printf 'CLUSTER NODES\n' | query "${address%:*}" "$data_port" | sed -n "/^$candidate /p" > "$answers/$voter" &
-        asked="$asked $!"
+        asked="$asked $!" voters="$voters 0${slot%%[!0-9]*}/$voter@${address%:*}"
     done <<EOF
 $me
 EOF
@@ -280,6 +280,29 @@ EOF
     done
     passes=yes doubt="only $knowing of $needed masters know $candidate_ip as a replica of this server"
     [ $((knowing * 2)) -gt "$needed" ]
+}
+
+# Prints the voters that have answered voters_know, stand aside too, and have a slot below this one.
+# usage: find_rivals SLOT
+find_rivals() {
+    for voter in $voters; do
+        slot=${voter%/*} voter=${voter#*/}
+        [ "$slot" -lt "$1" ] && [ -s "$answers/${voter%@*}" ] || continue
+        { [ "$(flags_of "${voter%@*}" "${voter#*@}")" != master,nofailover ] || echo "$voter"; } &
+    done
+    wait
+}
+
+# Masters vote once in an epoch, and of two simultaneous handovers one would fail. So masters that stop together
+# hand over in the order of their slots. A later one may have begun before this server stood aside, and gets 1 s.
+await_turn() {
+    turn_by=$(($(elapsed) + moment))
+    [ "$turn_by" -le "$patience" ] || turn_by=$patience
+    [ "$(elapsed)" -lt "$turn_by" ] && [ -n "$(find_rivals 16384)" ] || return 0
+    sleep 1
+    while [ "$(elapsed)" -lt "$turn_by" ] && [ -n "$(find_rivals "0${my_slots%%[!0-9]*}")" ]; do
+        pause
+    done
 }
 
 # Whether a handover would succeed now. If not, $doubt, $passes and $copy are set as by choose.
@@ -445,6 +468,7 @@ until can_hand_over; do
     sleep 1
     look_again
 done
+await_turn
 [ "$(elapsed)" -lt $((grace - reserved_seconds + 5)) ] || leave "not now, the servers answered too slowly"
 lift_fence "$POD_IP"
 touch "$stood_down" || true

@@ -68,6 +68,20 @@ static class HookCourses
             "4.3 stands aside, 4.3 asks orders-0-1, 5.3 ends")
         { StoodDown = 27 },
 
+        // ---- masters take turns
+        ["a master with later slots stops too"] = new(
+            Master,
+            [new(Aside(Healthy(), "orders-1-0")), new(TakenOver()) { After = Asks }],
+            "1.0 stands aside, 2.0 asks orders-0-1, 3.0 ends"),
+        ["a master with earlier slots stops too"] = new(
+            "orders-1-0",
+            [new(Aside(Healthy(), Master)), new(Aside(TakenOver(), Master)) { At = 4 }],
+            "1.0 stands aside, 4.0 asks orders-1-1")
+        { Until = 5 },
+        ["a master with earlier slots never hands over"] = new(
+            "orders-1-0", [new(Aside(Healthy(), Master))], "1.0 stands aside, 9.0 asks orders-1-1")
+        { Until = 10 },
+
         // ---- a master cannot hand over
         ["the voters remember a master's last handover"] = new(Master, [new(Healthy())], "9.8 stands aside, 9.8 ends")
         { StoodDown = 1 },

@@ -36,6 +36,7 @@ sealed class HandoverHook(
     readonly Process _process = new(simulator, $"{start.Pod.Metadata.Name} handover");
     readonly TimeSpan _began = simulator.Now;
     Look _me = null!;
+    List<ClusterNode> _voters = [];
     ClusterNode? _copy;
     int? _copiedAt;
     int? _deniedAt;
@@ -119,9 +120,31 @@ sealed class HandoverHook(
             await LookAgainAsync();
         }
 
+        await AwaitTurnAsync();
         throw new LeaveException(Elapsed < Grace - HandoverLimits.ReservedSeconds + 5
             ? await AskToTakeOverAsync(heir)
             : "not now, the servers answered too slowly");
+    }
+
+    async Task AwaitTurnAsync()
+    {
+        var turnBy = Math.Min(Elapsed + Moment, Patience);
+        if (Elapsed < turnBy && await HasRivalsAsync(SlotSet.SlotCount))
+        {
+            await SleepAsync(Second);
+            while (Elapsed < turnBy && await HasRivalsAsync(_me.Myself.Slots.First()))
+            {
+                await SleepAsync(Pause);
+            }
+        }
+    }
+
+    /// <summary>find_rivals</summary>
+    async Task<bool> HasRivalsAsync(int belowSlot)
+    {
+        var earlier = _voters.Where(voter => voter.Slots.First() < belowSlot);
+        var found = await Task.WhenAll(earlier.Select(voter => FindAsync(voter.Id, voter.Ip)));
+        return found.Any(voter => voter is { IsMaster: true } && IsAside(voter));
     }
 
     async Task<string> AskToTakeOverAsync(ClusterNode heir)
@@ -383,11 +406,14 @@ sealed class HandoverHook(
 
     async Task<bool> VotersKnowAsync(ClusterNode candidate)
     {
-        var answers = await Task.WhenAll(_me.Nodes.Nodes
+        var asked = _me.Nodes.Nodes
             .Where(node => node is { IsMaster: true, IsMyself: false, HasFailed: false, IsPossiblyFailing: false })
             .Where(node => !node.Slots.IsEmpty)
             .Take(MostVoters)
-            .Select(node => AskAsync(node.Ip, new RedisCommand("CLUSTER", "NODES"))));
+            .ToList();
+        var answers = await Task.WhenAll(asked.Select(node => AskAsync(node.Ip, new RedisCommand("CLUSTER", "NODES"))));
+        _voters = [.. asked.Where((_, index) => answers[index] is [{ IsError: false } table]
+            && ClusterCommands.Nodes.Read(table).Find(candidate.Id) is not null)];
         await SleepAsync(VotersTake);
         var knowing = 1 + answers.Count(answer => answer is [{ IsError: false } table]
             && ClusterCommands.Nodes.Read(table).Find(candidate.Id) is { IsReplica: true } listed
