@@ -49,12 +49,22 @@ form_old() {
 }
 
 # Restarted servers have new addresses, which Bitnami's start script or OT's operator would tell them.
-reunite_old() { eventually 'find_old && meet_old && sleep 3 && is_old_whole'; }
+reunite_old() { eventually 'find_old && meet_old && sleep 3 && relink_old && is_old_whole'; }
 
 meet_old() {
     local server
     for server in "${old_servers[@]}"; do
         printf 'cluster meet %s 6379\n' "${old_servers[@]}" | grep -vF " $server " | old_cli -h "$server" > /dev/null
+    done
+}
+
+# A replica that learns its master's address from a third server goes on dialling the former address.
+relink_old() {
+    local server master
+    for server in "${old_servers[@]}"; do
+        printf '%s\n' "${old_servers[@]}" | grep -qxF "$(old_cli -h "$server" role | sed -n 2p)" && continue
+        master=$(old_cli -h "$server" cluster nodes | awk '/myself,slave/ { print $4 }')
+        [ -z "$master" ] || old_cli -h "$server" cluster replicate "$master"
     done
 }
 
