@@ -167,7 +167,7 @@ describe_single() {
 
 describe_check() {
     case $1 in
-        Lint) check 7200 make --assume-old=analyzed lint && is_idle=yes ;;
+        Lint) check 7200 make --assume-old=analyzed lint docs && is_idle=yes ;;
         Demo) check 900 make demo ONCE=1 ;;
         *) return 1 ;;
     esac
