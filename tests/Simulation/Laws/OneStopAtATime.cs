@@ -7,6 +7,14 @@ sealed class OneStopAtATime() : Law("3", "at most one pod per shard is stopped b
 {
     readonly SortedDictionary<string, (int Shard, string Uid)> _stopped = new(StringComparer.Ordinal);
 
+    /// <summary>The uids of stopped pods whose successors have been ready.</summary>
+    readonly SortedSet<string> _succeeded = new(StringComparer.Ordinal);
+
+    public override void Tick() => _succeeded.UnionWith(
+        from stopped in _stopped
+        where World.IsBackInService(stopped.Key, stopped.Value.Uid)
+        select stopped.Value.Uid);
+
     public override void Stopped(ObjectWrite write, IReadOnlyList<StoppedPod> pods)
     {
         foreach (var (pod, uid) in pods.Where(pod => pod.Worked).Select(pod => (pod.Name, pod.Uid)))
@@ -16,7 +24,7 @@ sealed class OneStopAtATime() : Law("3", "at most one pod per shard is stopped b
                 continue;
             }
 
-            foreach (var name in _stopped.Where(stopped => World.IsBackInService(stopped.Key, stopped.Value.Uid) || !World.IsWanted(RunWorld.PlaceOf(stopped.Key)!.Value)).Select(stopped => stopped.Key).ToList())
+            foreach (var name in _stopped.Keys.Where(IsOver).ToList())
             {
                 _stopped.Remove(name);
             }
@@ -32,4 +40,9 @@ sealed class OneStopAtATime() : Law("3", "at most one pod per shard is stopped b
             }
         }
     }
+
+    /// <summary>A successor that was ready and has crashed since need only work again, as its probe may lag.</summary>
+    bool IsOver(string pod) => !World.IsWanted(RunWorld.PlaceOf(pod)!.Value)
+        || World.IsBackInService(pod, _stopped[pod].Uid)
+        || (_succeeded.Contains(_stopped[pod].Uid) && World.Works(pod));
 }

@@ -13,6 +13,10 @@ public sealed partial class RunWorld
     /// <summary>Whether a pod that was stopped has a successor that serves.</summary>
     public bool IsBackInService(string pod, string uid) => PodOf(pod) is { } present && present.Metadata.Uid != uid && IsReady(present);
 
+    /// <summary>Whether the pod stays, and its server takes writes or is in sync.</summary>
+    public bool Works(string pod) => PodOf(pod) is { Metadata.DeletionTimestamp: null } present
+        && Servers.Any(server => IsIn(server, present) && (server.View.AcceptsWrites || server.View.IsInSync));
+
     /// <summary>Whether the pod that a server was started in is there.</summary>
     public bool HasPod(ServerProcess server)
     {
