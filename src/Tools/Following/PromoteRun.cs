@@ -8,8 +8,8 @@ namespace Slotwise.Tools.Following;
 /// Orders a switch-over and waits. A run that gives up or is interrupted takes the order back, and then finds out
 /// whether that came in time.
 /// </summary>
-/// <param name="before">The resource as the command has found it.</param>
-public sealed class PromoteRun(IKubernetesApi api, RedisCluster before, TextWriter log, TimeProvider time)
+/// <param name="resource">As the command has found it.</param>
+public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWriter log, TimeProvider time)
 {
     static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(30);
     static readonly TimeSpan IsSeenWithin = TimeSpan.FromMinutes(1);
@@ -19,7 +19,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster before, TextWrit
     /// <summary>The program ends 28 s after Ctrl-C.</summary>
     static readonly TimeSpan FindsOutWithin = TimeSpan.FromSeconds(24);
 
-    readonly NamespacedName _key = NamespacedName.Of(before);
+    readonly NamespacedName _key = NamespacedName.Of(resource);
     readonly HashSet<string> _said = [];
 
     string SeeStatus => $"see slotwise status {_key.Name} -n {_key.Namespace}";
@@ -27,12 +27,13 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster before, TextWrit
     /// <returns>The condition Following of the promoted cluster.</returns>
     public async Task<V1Condition> RunAsync(Promotion way, string[] accepted, CancellationToken token)
     {
+        var before = await AwaitCurrentStatusAsync(token);
         if (FindEnd(before) is { } done)
         {
             return done;
         }
 
-        AssertFollows(way);
+        AssertFollows(before, way);
         await TellPreflightAsync(before);
 
         // The findings of another way need not hold for this one.
@@ -55,7 +56,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster before, TextWrit
         catch (Exception error) when (error is UserErrorException or OperationCanceledException
             or KubernetesUnreachableException || (isOrdered && error is KubernetesApiException))
         {
-            var (end, outcome) = await TakeBackAsync(order);
+            var (end, outcome) = await TakeBackAsync(before, order);
             if (end is null && token.IsCancellationRequested)
             {
                 await SayAsync($"Interrupted: {outcome}.");
@@ -88,12 +89,38 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster before, TextWrit
     static TimeSpan PatienceFor(V1Condition? state) =>
         state is null ? IsSeenWithin : state.Status == "True" ? EndsWithin : FailurePassesWithin;
 
-    void AssertFollows(Promotion way)
+    /// <summary>A script may promote right after a change of the spec, of which the status says nothing yet.</summary>
+    async Task<RedisCluster> AwaitCurrentStatusAsync(CancellationToken token)
     {
-        var state = Find(before, Conditions.Following);
-        if (before.Spec.Follow is null || before.Spec.Paused || state is null or { Reason: "NotFollowing" })
+        var cluster = resource;
+        var since = time.GetTimestamp();
+        while (cluster.Status?.ObservedGeneration != cluster.Metadata.Generation)
         {
-            throw new UserErrorException($"{_key.Name} follows nothing yet, or is paused: {SeeStatus}");
+            if (time.GetElapsedTime(since) > IsSeenWithin)
+            {
+                throw new UserErrorException(
+                    $"{_key.Name} is not promoted, as no operator has seen the last change of its spec: {SeeStatus}");
+            }
+
+            await SayAsync($"Waiting up to {IsSeenWithin.TotalSeconds} s for the operator to see the changed spec.");
+            await Task.Delay(Interval, time, token);
+            cluster = await api.GetAsync<RedisCluster>(_key.Namespace, _key.Name, token);
+        }
+
+        return cluster;
+    }
+
+    void AssertFollows(RedisCluster before, Promotion way)
+    {
+        if (before.Spec.Paused)
+        {
+            throw new UserErrorException($"{_key.Name} is paused: set spec.paused to false, and promote again");
+        }
+
+        var state = Find(before, Conditions.Following);
+        if (before.Spec.Follow is null || state is null or { Reason: "NotFollowing" })
+        {
+            throw new UserErrorException($"{_key.Name} follows nothing yet: {SeeStatus}");
         }
 
         if (way != Promotion.Force && state.Status != "True"
@@ -129,7 +156,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster before, TextWrit
     }
 
     /// <summary>Otherwise the source would be closed at some later time, when nobody expects it.</summary>
-    async Task<(V1Condition? End, string Outcome)> TakeBackAsync(JsonObject order)
+    async Task<(V1Condition? End, string Outcome)> TakeBackAsync(RedisCluster before, JsonObject order)
     {
         await SayAsync($"Taking the order back, and waiting up to {FindsOutWithin.TotalSeconds} s for the outcome.");
         using var limit = new CancellationTokenSource(FindsOutWithin, time);

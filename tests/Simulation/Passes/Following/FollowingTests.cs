@@ -3,6 +3,7 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
+using Slotwise.Simulation.Passes.Switching;
 using Slotwise.Simulation.Redis.Data;
 using Slotwise.Simulation.Redis.Server;
 using Slotwise.Simulation.World;
@@ -266,6 +267,25 @@ public sealed class FollowingTests
         _world.RunUntil(() => running!.IsCompleted);
         Assert.Contains(words, $"{said}");
         Assert.Equal((left is not null, left), (running!.IsCompletedSuccessfully, _world.Cluster.Spec.Follow!.Promote));
+    }
+
+    [Fact]
+    public void A_promote_right_after_a_change_waits_for_the_operator_and_without_one_changes_nothing()
+    {
+        Create(Source);
+        Report(FollowPhase.Streaming);
+        Await("Promotable", "NoFindings");
+        _world.Change(spec => spec with { ReadOnly = true });
+
+        using var unanswered = new SimulatedCommand(_world, Promotion.Force, []);
+        _world.WaitUntil(() => unanswered.HasEnded, within: 70);
+        Assert.Contains("no operator has seen the last change", unanswered.Said);
+        Assert.Equal((null, true), (_world.Cluster.Spec.Follow!.Promote, _world.Cluster.Spec.ReadOnly));
+
+        using var answered = new SimulatedCommand(_world, Promotion.Force, []);
+        _world.RunUntil(() => answered.HasEnded, within: 200);
+        Assert.True(answered.SaysPromoted, answered.Said);
+        AssertRests(takesWrites: true);
     }
 
     [Theory]
