@@ -129,6 +129,7 @@ public sealed class GrowthTests(KubernetesFixture kubernetes) : CapacityTest(kub
     [Theory]
     [InlineData("many-redis", Redis, Traits = ["Suite", "Matrix"])]
     [InlineData("many-valkey", Valkey)]
+    [Trait("Needs", "Processors")]
     public async Task Two_million_keys_go_from_three_shards_to_five(string name, string image)
     {
         const int Keys = 2_000_000;
