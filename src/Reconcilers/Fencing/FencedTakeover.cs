@@ -51,8 +51,8 @@ sealed class FencedTakeover(
     /// <returns>False as soon as the master is back, or the shard has another.</returns>
     async Task<bool> AwaitFenceAsync()
     {
-        var closing = Task.Delay(_master.FenceClosesWithin, Time, cancellationToken);
-        while (await Task.WhenAny(closing, Task.Delay(FenceWatch.Tick, Time, cancellationToken)) != closing)
+        var closing = Delays.WaitAsync(_master.FenceClosesWithin, Time, cancellationToken);
+        while (await Task.WhenAny(closing, Task.Delay(FenceWatch.Tick, Time)) != closing)
         {
             if (now().Shard.Servers.Any(server => server.Answers
                 && (server.Server == _master.Server || server.Info.IsMaster)))

@@ -39,7 +39,7 @@ public sealed class ArchiverObserver(ClusterCaches caches, IRedisNodes redis, Ti
                 _askings[key] = asking;
             }
 
-            await Task.WhenAny(asking.Answer, Task.Delay(Patience, time, cancellationToken));
+            await Task.WhenAny(asking.Answer, Delays.WaitAsync(Patience, time, cancellationToken));
         }
 
         return seen with { Answer = asking.Answer.IsCompleted ? await asking.Answer : asking.Earlier };

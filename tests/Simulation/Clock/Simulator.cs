@@ -96,7 +96,7 @@ public sealed class Simulator : SynchronizationContext
     {
         if (Environment.CurrentManagedThreadId != _thread)
         {
-            throw new InvalidOperationException("something left the simulated thread");
+            throw new InvalidOperationException($"something left the simulated thread of seed {Seed} at {Now}");
         }
 
         _ready.Enqueue((d, state));

@@ -208,6 +208,23 @@ public sealed class NodeLossTests
         _run.Expect(Writes(replica), "the replica takes no writes");
     });
 
+    [Fact]
+    public void An_operator_that_stops_before_the_fence_has_closed_promotes_nobody() => _run.Run(1, 1, async () =>
+    {
+        var (master, replica) = _run.Shard(0);
+        _run.Cut([master.Address]);
+        await _run.WatchAsync(2.5);
+
+        _run.World.Operator.Stop();
+        await _run.WatchAsync(10);
+        _run.Expect(!Writes(replica), "the replica was promoted without an operator");
+
+        // The replica has counted the cluster as down by then, and so waits 5 s after its promotion.
+        _run.World.Operator.Start();
+        await _run.WatchAsync(15);
+        _run.Expect(Writes(replica), "the next operator has not promoted the replica");
+    });
+
     [Theory]
     [InlineData("killed", 1)]
     [InlineData("frozen", 0)]
