@@ -12,7 +12,7 @@ public sealed class PromoteCommandTests
             {
               "metadata": {"name": "orders", "namespace": "shop", "generation": 2},
               "spec": {"shards": 1, "image": "redis"},
-              "status": {"conditions": [{
+              "status": {"observedGeneration": 2, "conditions": [{
                 "type": "Following", "status": "False", "reason": "{{reason}}", "message": "promoted by force",
                 "observedGeneration": 2, "lastTransitionTime": "2027-01-12T09:41:07Z"
               }]}
