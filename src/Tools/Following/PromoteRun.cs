@@ -99,7 +99,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
             if (time.GetElapsedTime(since) > IsSeenWithin)
             {
                 throw new UserErrorException(
-                    $"{_key.Name} is not promoted, as no operator has seen the last change of its spec: {SeeStatus}");
+                    $"no operator has seen the last change of {_key.Name}, so this command did nothing: {SeeStatus}");
             }
 
             await SayAsync($"Waiting up to {IsSeenWithin.TotalSeconds} s for the operator to see the changed spec.");
