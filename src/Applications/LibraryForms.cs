@@ -47,7 +47,7 @@ static class LibraryForms
 
     public static RedisException FailureOf(Exception error, RedisCommand command, RedisEndpoint server) => error switch
     {
-        Library.RedisServerException when IsRedirection(error) => new RedisServerException($"MOVED away from {server}"),
+        Library.RedisServerException when IsRedirection(error) => MovedAwayFrom(server),
         Library.RedisServerException => new RedisServerException(error.Message),
         _ when WasNotCarriedOut(error) =>
             new RedisConnectionException(server, $"{command} could not be sent: {error.GetBaseException().Message}"),
@@ -58,6 +58,9 @@ static class LibraryForms
             MayHaveBeenCarriedOut = true,
         },
     };
+
+    public static RedisException MovedAwayFrom(RedisEndpoint server) =>
+        new RedisServerException($"MOVED away from {server}");
 
     static bool WasNotCarriedOut(Exception error)
     {

@@ -135,7 +135,12 @@ sealed class Multiplexer
             ?? Membership.At(hops.Find(hop => hop.RetransmissionOf is null)?.EndPoint)
             ?? Membership.MasterOf(SlotHash.Of(command.Arguments[1].Span))
             ?? Membership.Members[0];
-        var failure = error is null ? null : LibraryForms.FailureOf(error, command, server.Endpoint);
+
+        // The tunnel connects only to members, so a command that was redirected to another name was never sent there.
+        var isStranded = redirected is not null && Membership.At(redirected.EndPoint) is null;
+        var failure = error is null ? null
+            : isStranded ? LibraryForms.MovedAwayFrom(server.Endpoint)
+            : LibraryForms.FailureOf(error, command, server.Endpoint);
         var attempt = new Attempt(server, reply, failure)
         {
             Redirects = (redirected is null ? 0 : 1) + (LibraryForms.IsRedirection(error) ? 1 : 0),

@@ -72,6 +72,32 @@ public sealed class AddressTests
         Assert.Equal(cluster[0].Endpoint with { Host = "::1" }, (await client.AskAsync(Count, new())).Server);
     }
 
+    /// <summary>A new pod is listed before its hostname is, and may become a master seconds later.</summary>
+    [Fact]
+    public async Task Writes_that_are_redirected_to_an_unknown_hostname_are_carried_out_once()
+    {
+        const int Writers = 64, Writes = 20;
+        await using var cluster = await FormedCluster.StartAsync(1, replicas: 1);
+        await using var client = await ApplicationClient.ConnectAsync([cluster[0].Endpoint]);
+        await cluster.RunAsync(0, "CONFIG", "SET", "cluster-preferred-endpoint-type", "hostname");
+        await cluster.RunAsync(1, "CONFIG", "SET", "cluster-announce-hostname", "new.localhost");
+        await FormedCluster.UntilAsync(
+            "it is known", async () => $"{await cluster.RunAsync(0, "CLUSTER", "NODES")}".Contains("new.localhost"));
+
+        // Only after five seconds does a redirection make the library read the slots again, and drop that hostname.
+        await Task.Delay(TimeSpan.FromSeconds(5.5));
+        await cluster.HandOverAsync(1);
+        await Task.WhenAll(Enumerable.Range(0, Writers).Select(async _ =>
+        {
+            for (var write = 0; write < Writes; write++)
+            {
+                await client.ExecuteAsync(Count);
+            }
+        }));
+
+        Assert.Equal(RespValue.Text($"{Writers * Writes}"), await cluster.RunAsync(1, "GET", "a"));
+    }
+
     [Theory]
     [InlineData("+@all")]
     [InlineData("+get +incr +readonly")]
