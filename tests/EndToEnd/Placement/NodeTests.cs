@@ -68,9 +68,7 @@ public sealed class NodeTests(KubernetesFixture kubernetes) : CloudTest(kubernet
 
         Assert.Equal("False", (await cluster.ConditionsAsync())["QuorumSafe"].Status);
 
-        // One master hands over every five minutes.
-        await Eventually.SeenAsync("the cluster is safe", TimeSpan.FromMinutes(20), async () =>
-            (await cluster.ConditionsAsync())["QuorumSafe"] is { Status: not "True" } risk ? $"{risk}" : null);
+        await WaitUntilSafeAsync(cluster);
         await SettleAsync(cluster);
         (await load.StopAsync()).AssertNothingWasNoticedByWhoFollows();
         Assert.NotEmpty((await ReadPodsAsync(cluster))["c1"]);
@@ -171,8 +169,16 @@ public sealed class NodeTests(KubernetesFixture kubernetes) : CloudTest(kubernet
         var cluster = ns.Cluster("orders");
         await cluster.ApplyAsync(shards, 1, [$"storage: {{size: 1Gi, storageClassName: {kind}}}", .. more]);
         await cluster.WaitUntilReadyAsync();
+
+        // If the best pod for a first master starts late, another pod gets the slots.
+        await WaitUntilSafeAsync(cluster);
         await cluster.WaitForConditionAsync("QuorumSafe", "Spread");
         await cluster.WriteKeysAsync(Keys);
         return cluster;
     }
+
+    /// <summary>One master hands over every five minutes.</summary>
+    static Task WaitUntilSafeAsync(TestCluster cluster) =>
+        Eventually.SeenAsync("the cluster is safe", TimeSpan.FromMinutes(20), async () =>
+            (await cluster.ConditionsAsync())["QuorumSafe"] is { Status: not "True" } risk ? $"{risk}" : null);
 }
