@@ -25,10 +25,10 @@ sealed class RunningProgram : IDisposable
     public bool HasEnded => _process.HasExited;
 
     /// <summary>The peak of its resident memory.</summary>
-    public double MostMebibytes => double.Parse(
-        File.ReadLines($"/proc/{_process.Id}/status").Single(line =>
-            line.StartsWith("VmHWM:", StringComparison.Ordinal))[6..^2],
-        CultureInfo.InvariantCulture) / 1024;
+    public double MostMebibytes => ReadMebibytes("VmHWM:");
+
+    /// <summary>The part of its resident memory that maps files.</summary>
+    public double MappedMebibytes => ReadMebibytes("RssFile:");
 
     /// <summary>The last lines that it wrote.</summary>
     public string Tail
@@ -129,6 +129,11 @@ sealed class RunningProgram : IDisposable
             _process.Dispose();
         }
     }
+
+    double ReadMebibytes(string field) => double.Parse(
+        File.ReadLines($"/proc/{_process.Id}/status").Single(line =>
+            line.StartsWith(field, StringComparison.Ordinal))[field.Length..^2],
+        CultureInfo.InvariantCulture) / 1024;
 
     void Keep(string? line, params ReadOnlySpan<Queue<string>> queues)
     {

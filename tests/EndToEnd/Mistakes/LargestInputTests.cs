@@ -13,13 +13,15 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
 {
     const int Users = 64;
     const int Secrets = 4 * Users;
-    const int MostMebibytes = 128 + RelocatedMebibytes;
 
-    /// <summary>What address randomisation costs the native program, whatever its input.</summary>
-    const int RelocatedMebibytes = 15;
+    /// <summary>
+    /// Without mapped files. Kernels differ in how much of the program's file they map, and reclaim those pages before
+    /// a container meets its limit.
+    /// </summary>
+    const int MostMebibytes = 105;
 
-    /// <summary>What the native program needs for one small cluster.</summary>
-    const int IdleMebibytes = 46 + RelocatedMebibytes;
+    /// <summary>What the program may need on .NET beyond one small cluster.</summary>
+    const int MostGrowthMebibytes = 82;
 
     /// <summary>What the runtime takes of the chart's 256 MiB, in hex.</summary>
     static readonly Dictionary<string, string> HeapLimit = new() { ["DOTNET_GCHeapHardLimit"] = "C000000" };
@@ -34,7 +36,7 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
         await small.ApplyAsync(1, 0);
         await small.WaitUntilReadyAsync();
         var isNative = Environment.GetEnvironmentVariable("SLOTWISE_PROGRAM") is not null;
-        var most = isNative ? MostMebibytes : program.MostMebibytes + MostMebibytes - IdleMebibytes;
+        var most = isNative ? MostMebibytes : ReadPeak() + MostGrowthMebibytes;
         var peaks = new List<double>();
         Measure("one small cluster");
 
@@ -95,10 +97,13 @@ public sealed class LargestInputTests(KubernetesFixture kubernetes) : EndToEndTe
         Measure("another cluster, with as many large shards as are admitted");
         Assert.InRange(peaks.Max(), 1, most);
 
+        double ReadPeak() => program.MostMebibytes - program.MappedMebibytes;
+
         void Measure(string when)
         {
-            peaks.Add(program.MostMebibytes);
-            TestContext.Current.TestOutputHelper!.WriteLine($"{peaks[^1]:F0} MiB at most: {when}");
+            peaks.Add(ReadPeak());
+            TestContext.Current.TestOutputHelper!.WriteLine(
+                $"{program.MostMebibytes:F0} MiB at most, {peaks[^1]:F0} MiB without mapped files: {when}");
         }
     }
 
