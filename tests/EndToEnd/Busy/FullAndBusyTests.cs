@@ -180,6 +180,10 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
         var (master, replica) = (await shard.PodAsync("master"), await shard.PodAsync("replica"));
         shard.Rate = 10_000;
 
+        // The filling may have been slowed for the replica's buffer, and the condition keeps its first reason.
+        await EventuallyAsync("writes are not slowed", async () =>
+            (await shard.Cluster.ConditionsAsync()).GetValueOrDefault("WritesSlowed") is { Status: "True" } slowed
+                ? $"{slowed}" : null);
         await shard.UnderWritesAsync("without an operator", async () =>
         {
             await shard.KubectlAsync("delete", "pod", replica);
