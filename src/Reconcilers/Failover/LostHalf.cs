@@ -70,6 +70,10 @@ public sealed record LostHalf(
         return answers.Where(answer => answer.Replies is null).Select(answer => answer.Reason).FirstOrDefault();
     }
 
+    /// <summary>Whether a server has heard from one of the silent masters since, as when the cut has healed.</summary>
+    public bool IsHeardAgain(ClusterNodesTable nodes, RedisInfo observer) =>
+        Masters.Any(id => nodes.Find(id) is { } master && SilenceOf(master, observer) < Silence);
+
     static LostHalf? Find(ClusterView view)
     {
         var survivors = view.Masters.Where(master => !master.Server.Slots.IsEmpty).ToList();

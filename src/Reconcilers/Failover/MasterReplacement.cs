@@ -235,6 +235,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             Returned = lost.Returned?.Node,
             MayReturn = lost.IsStarting,
             Trace = lost.Trace,
+            IsConnected = ReplicaFitness.IsConnected(lost, replica),
             EndsBefore = NodeFate.EndsBefore(view),
             Addresses = lost.Returned is null ? lost.Addresses(view) : [],
             BusPort = replica.Server.Nodes.Find(lost.Id)?.BusPort,

@@ -21,6 +21,12 @@ public sealed record NodeFate(ProcessEnd End, string Description)
     /// <summary>Whether its kubelet reports that the kernel killed it for memory.</summary>
     public bool RanOutOfMemory { get; init; }
 
+    /// <summary>Whether its container has started anew, so that another process may serve under its id.</summary>
+    public bool MayRunAgain { get; init; }
+
+    /// <summary>Whether a connection that a replica still has to the node can only be a dead one.</summary>
+    public bool RulesOutConnection => End == ProcessEnd.Proven && !MayRunAgain;
+
     /// <summary>The fate of a node that does not answer, from what was observed.</summary>
     public static NodeFate Of(ClusterView view, NodeId id)
     {
@@ -90,6 +96,7 @@ public sealed record NodeFate(ProcessEnd End, string Description)
             (true, true) => new NodeFate(ProcessEnd.Proven, $"node {pod.Host} reports that its process ended")
             {
                 RanOutOfMemory = pod.RanOutOfMemory,
+                MayRunAgain = pod.IsRunning && !trace.IsAnother(pod),
             },
             (true, false) => new NodeFate(
                 ProcessEnd.Likely, $"its process ended, and its node {pod.Host} does not report any more"),

@@ -22,7 +22,7 @@ public sealed record PromoteReplica(
     FailoverHistory History,
     FailoverMode Mode) : IRepair
 {
-    static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("replication", "keyspace");
+    static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication", "keyspace");
     static readonly RedisCommand<RedisInfo> Keys = ServerCommands.Info("keyspace");
 
     /// <summary>The master if it answers, without its keys. It is asked then whether it has some again.</summary>
@@ -30,6 +30,9 @@ public sealed record PromoteReplica(
 
     /// <summary>Where the master ran, to prove once more that it ended.</summary>
     public NodeTrace? Trace { get; init; }
+
+    /// <summary>See <see cref="ReplicaFitness.IsConnected"/>. Then even an election needs that proof.</summary>
+    public bool IsConnected { get; init; }
 
     /// <summary>The proof for a master that may still run; null where its end is the proof.</summary>
     public LostHalf? Half { get; init; }
@@ -128,7 +131,7 @@ public sealed record PromoteReplica(
 
     async Task<string?> FindObstacleAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (Mode == FailoverMode.Takeover
+        if ((Mode == FailoverMode.Takeover || IsConnected)
             && Half is null
             && Trace is not null
             && await DoubtProofAsync(context.Kubernetes, Trace, cancellationToken) is { } unproven)
@@ -161,9 +164,10 @@ public sealed record PromoteReplica(
                 LiveObjects.FindAsync<V1Node>(kubernetes, new V1ObjectMeta { Name = name }, cancellationToken)));
             var hosts = nodes.OfType<V1Node>().Select(HostObservation.Of).ToList();
             var fate = NodeFate.Judge(trace, pod, name => hosts.Find(host => host.Name == name), EndsBefore);
-            return fate.End == ProcessEnd.Proven
-                ? null
-                : $"it is not proven any more that {MasterName} ended: {fate.Description}";
+            return fate.End != ProcessEnd.Proven
+                ? $"it is not proven any more that {MasterName} ended: {fate.Description}"
+                : IsConnected && fate.MayRunAgain ? $"{MasterName} runs again, and {Candidate} is connected to it"
+                : null;
         }
         catch (KubernetesApiException e)
         {
@@ -205,6 +209,11 @@ public sealed record PromoteReplica(
         }
 
         var info = Info.Read(answers[0]);
+        if (Half is not null && Half.IsHeardAgain(nodes, info))
+        {
+            return $"{Candidate} hears from a silent master again";
+        }
+
         var hasCopied = info is { IsMasterLinkUp: true, IsMasterSyncInProgress: false };
         return Returned is null ? FindReturn(nodes, info)
             : info.KeysByDatabase.Count == 0 ? $"{Candidate} holds no keys any more"

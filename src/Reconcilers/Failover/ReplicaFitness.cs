@@ -8,7 +8,17 @@ static class ReplicaFitness
     /// <summary>What keeps the replica from being promoted now; null where nothing does.</summary>
     public static string? FindObstacle(ClusterView view, LostMaster lost, Member replica) =>
         FindOwnObstacle(view, lost, replica)
-        ?? (HearsFromMaster(lost, replica) ? $"{replica} still hears from it" : null);
+        ?? (IsConnected(lost, replica) && !lost.Fate.RulesOutConnection ? $"{replica} still hears from it" : null);
+
+    /// <summary>
+    /// Whether the replica has a connection to a master that is silent, and has not failed for the others. A process
+    /// that is being ended may still serve, and so may its successor. Proof counts for more than the connection: the
+    /// replica does not notice when a host loses its power.
+    /// </summary>
+    public static bool IsConnected(LostMaster lost, Member replica) =>
+        replica.Server.Info.IsMasterLinkUp
+        && lost.Returned is null
+        && replica.Server.Nodes.Find(lost.Id) is not { HasFailed: true };
 
     /// <summary>The same for a master that is known to take no writes.</summary>
     public static string? FindOwnObstacle(ClusterView view, LostMaster lost, Member replica)
@@ -74,15 +84,6 @@ static class ReplicaFitness
         && replica.Server.Nodes.Find(lost.Id) is { Slots: var slots }
             ? view.Masters.FirstOrDefault(other => other.Id != lost.Id && other.Server.Slots.Overlaps(slots))
             : null;
-
-    /// <summary>
-    /// A process that is being ended may still serve. Proof counts for more than the connection: the replica does not
-    /// notice when a host loses its power.
-    /// </summary>
-    static bool HearsFromMaster(LostMaster lost, Member replica) =>
-        replica.Server.Info.IsMasterLinkUp
-        && lost is { Returned: null, Fate.End: not ProcessEnd.Proven }
-        && replica.Server.Nodes.Find(lost.Id) is not { HasFailed: true };
 
     /// <summary>
     /// Whether the replica was connected when the master last answered or ended, or lost it so recently that Redis

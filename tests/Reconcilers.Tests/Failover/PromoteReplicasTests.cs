@@ -147,6 +147,8 @@ public sealed class PromoteReplicasTests
             Promoting
         },
         { "a replica has not noticed yet that its master ended", StillHeard(Lost()), ByVotes, Promoting },
+        { "the master's container has started anew", StartedAnew(), ByVotes, Promoting },
+        { "the master's container has started anew, and its replica hears it", StillHeard(StartedAnew()), Promoting },
 
         // how much of the data the replica has
         {
@@ -367,6 +369,14 @@ public sealed class PromoteReplicasTests
     /// <summary>The process of orders-0-0 has ended.</summary>
     static Given Lost(int shards = 3, int replicas = 1, string? storage = null) =>
         Given.Cluster(shards, replicas, storage).Ended("orders-0-0");
+
+    static Given StartedAnew() => Lost().Server("orders-0-0", master => master.Container = new V1ContainerStatus
+    {
+        Name = ClusterNames.RedisContainer,
+        RestartCount = 1,
+        Started = false,
+        State = new V1ContainerState { Running = new V1ContainerStateRunning() },
+    });
 
     static Given Candidate(Action<GivenServer> change) => Lost().Server("orders-0-1", change);
 
