@@ -144,8 +144,15 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
     /// <param name="role">master or replica.</param>
     public async Task<string> PodAsync(string role)
     {
-        var shard = (await cluster.GetAsync())["status"]!["shards"]![0]!;
-        return $"{(role == "master" ? shard["master"] : shard["replicas"]![0])}";
+        // The status names no server that is too busy to answer the operator.
+        JsonNode? pod = null;
+        await Eventually.SeenAsync($"the status names a {role}", Within, async () =>
+        {
+            var shard = (await cluster.GetAsync())["status"]!["shards"]![0]!;
+            pod = role == "master" ? shard["master"] : shard["replicas"]?.AsArray().FirstOrDefault();
+            return pod is null ? shard.ToJsonString() : null;
+        });
+        return $"{pod}";
     }
 
     public Task<string> AddressOfAsync(string pod) => KubectlAsync("get", "pod", pod, "-o", "jsonpath={.status.podIP}");
