@@ -16,6 +16,9 @@ public static class Autoscale
     /// <summary>Long enough for a new host.</summary>
     static readonly TimeSpan RunsWithin = TimeSpan.FromMinutes(10);
 
+    /// <summary>Until more shards are added although the last ones still lack slots, as a move may be stuck.</summary>
+    static readonly TimeSpan FillsWithin = TimeSpan.FromMinutes(15);
+
     /// <param name="isSettled">Whether no other rule has anything to do.</param>
     public static RuleResult Plan(ClusterView view, bool isSettled) =>
         view.ConfigMap is not null && Decide(view, isSettled) is { } step ? RuleResult.Of([step]) : RuleResult.Nothing;
@@ -54,7 +57,9 @@ public static class Autoscale
 
         if (Math.Min(demand.Needed, demand.Range.MaxShards) is var needed && needed > shards && !demand.WouldEvict)
         {
-            return note.RetryAfter is not { } seconds ? To(needed, demand.Figures)
+            // No slot moves while pods start, so further shards would keep those that were just added empty.
+            return demand.IsScalingOut && seen.At - note.At < FillsWithin ? null
+                : note.RetryAfter is not { } seconds ? To(needed, demand.Figures)
                 : demand.IsAtRest && seen.At > note.At.AddSeconds(seconds)
                     ? To(shards + 1, demand.Figures, needed > shards + 1 ? 0 : null)
                 : null;

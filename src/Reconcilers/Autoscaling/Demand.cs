@@ -76,6 +76,8 @@ public sealed class Demand
 
     public bool IsAtRest => _plan is { Kind: null, Operation: null };
 
+    public bool IsScalingOut => _plan.Kind == OperationKind.ScalingOut;
+
     double ExpectedBytes => _masters.Sum(info => info.KeyMemory * (1 - info.EvictablePart))
         * (1 + Math.Min(1, GrowthPerSecond * Lead.TotalSeconds / Math.Max(1, Bytes)));
 

@@ -55,6 +55,24 @@ public sealed class AutoscalingTests
     }
 
     [Fact]
+    public void A_new_shard_gets_its_slots_before_more_shards_are_added()
+    {
+        var tenants = Scaled(spec => spec with { Autoscaling = Range with { TargetMemoryPercent = 30 } });
+        var world = tenants.World;
+        tenants.Draw(1, 85, 85);
+        world.RunUntil(() => world.Servers.Count == 3);
+        world.Cordon();
+
+        tenants.Draw(2, 50, 50);
+        world.Run(100);
+
+        Assert.Equal(3, tenants.Layout.Count(slots => !slots.IsEmpty));
+        world.Cordon(false);
+        world.Run(100);
+        world.AssertShape(4, 0);
+    }
+
+    [Fact]
     public void Load_adds_all_needed_shards_at_once_and_they_outlast_autoscaling_and_its_note()
     {
         var tenants = Scaled();
