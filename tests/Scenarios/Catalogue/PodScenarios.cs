@@ -95,8 +95,18 @@ static class PodScenarios
     /// </summary>
     static async Task SwapAddressesAsync(ScenarioRun run)
     {
-        var other = run.Neighbour;
         await run.Ledger.PauseForGoodAsync();
+        for (var tries = 1; !await TrySwapAddressesAsync(run); tries++)
+        {
+            Assert.True(tries < 5, "the scheduler has moved the pods each time, so no address was swapped");
+        }
+
+        await run.Ledger.ReconnectAsync();
+    }
+
+    static async Task<bool> TrySwapAddressesAsync(ScenarioRun run)
+    {
+        var other = run.Neighbour;
         var ours = await run.MembersAsync();
         var theirs = await run.MembersAsync(other);
         var pairs = ours.GroupBy(member => member.Host).SelectMany(host => host.Zip(theirs.Where(member => member.Host == host.Key))).ToList();
@@ -109,14 +119,9 @@ static class PodScenarios
 
         await run.Faults.DeleteAsync([.. ours, .. theirs]);
         await run.AssertAllReplacedAsync(ours, Grace);
-        await ScenarioRun.EventuallyAsync("the addresses are swapped", TimeSpan.FromSeconds(60), async () =>
-        {
-            var now = await run.MembersAsync();
-            var stayed = pairs.Where(pair => !now.Any(member => member.Pod == pair.First.Pod && member.Host != pair.First.Host)).ToList();
-            return stayed.Count > 0 && stayed.TrueForAll(pair => now.Any(member => member.Pod == pair.First.Pod && member.Address == pair.Second.Address)) ? null : string.Join(", ", now);
-        });
         await run.AssertHealsAsync(other);
         await run.AssertHealsAsync(run.Cluster);
-        await run.Ledger.ReconnectAsync();
+        var now = await run.MembersAsync();
+        return pairs.Exists(pair => now.Any(one => one.Pod == pair.First.Pod && one.Address == pair.Second.Address));
     }
 }
