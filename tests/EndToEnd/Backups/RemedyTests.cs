@@ -46,7 +46,7 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
                 --for=condition=Ready --timeout=2m
             """);
 
-        Assert.Contains("Restored: restored 1 key", log);
+        Assert.True(log.Contains("Restored: restored 1 key"), log);
         Assert.DoesNotContain("replaying", log);
         Assert.Equal("10", await SendAsync(cluster, "GET", "price"));
         Assert.Equal("new", await SendAsync(cluster, "GET", "session:1"));
@@ -73,6 +73,12 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
         Assert.Equal("10", await SendAsync(cluster, "GET", "price"));
 
         await ns.KubectlAsync("rollout", "status", "deployment/orders-slotwise-archiver", "--timeout=2m");
+
+        // The former archiver lingers, and would replace the deleted bases under the former key.
+        await EventuallyAsync("the former archiver has gone", async () =>
+            await ns.KubectlAsync("get", "pods", "-o", "name") is var pods && pods.Split("-archiver-").Length == 2
+                ? null
+                : pods);
         await ns.KubectlAsync(
             "annotate", "rdc/orders", $"slotwise.dev/bases-after={HistoryTime.Format(DateTimeOffset.UtcNow)}");
         await cluster.WaitForConditionAsync("Archiving", "Archiving", "the ordered bases are stored");
