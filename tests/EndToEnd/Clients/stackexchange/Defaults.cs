@@ -29,7 +29,7 @@ static class Defaults
             {
                 return await database.StringSetAsync($"k{key}", key);
             }
-            catch (Exception error) when (error is RedisException or TimeoutException)
+            catch (Exception error) when (error is RedisException or TimeoutException or ObjectDisposedException)
             {
                 await Console.Error.WriteLineAsync(error.Message);
                 return false;
