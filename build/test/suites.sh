@@ -5,6 +5,9 @@
 areas='Manual Mistakes Backups Capacity Availability Following Monitoring Exposure Healing Networks Access Scaling'
 areas+=' Images Busy Clouds Slow'
 
+# In make test-all, a suite that takes only idle processor time may get none for hours.
+idle_bound=18000
+
 # usage: tests PROJECT SECONDS [OPTION...]: a suite of xunit. The bound ends one that hangs.
 tests() { project=$1 bound=$2 command=(-preEnumerateTheories "${@:3}"); }
 
@@ -81,14 +84,14 @@ describe_simulation() {
     case $1 in
         Simulation) tests Simulation 1800 -namespace- '*.Differential' -namespace- '*.Passes.*' -trait- Suite=Long ;;
         Simulation.Passes)
-            tests Simulation 7200 -namespace '*.Passes.*' -trait- Suite=Long
+            tests Simulation "$idle_bound" -namespace '*.Passes.*' -trait- Suite=Long
             each -namespace- "${later[@]}"
             ;;
-        Simulation.Features) tests Simulation 7200 -trait- Suite=Long && each -namespace "${later[@]}" ;;
-        Simulation.Long) tests Simulation 7200 -trait Suite=Long ;;
+        Simulation.Features) tests Simulation "$idle_bound" -trait- Suite=Long && each -namespace "${later[@]}" ;;
+        Simulation.Long) tests Simulation "$idle_bound" -trait Suite=Long ;;
         Simulation.Capacity) tests Simulation 3600 -explicit on -namespace '*.Passes.Capacity' ;;
-        Mutants) check 7200 "$(program_of Simulation)" mutants ;;
-        Crashes) check 7200 "$(program_of Simulation)" simulate --seeds 60 ;;
+        Mutants) check "$idle_bound" "$(program_of Simulation)" mutants ;;
+        Crashes) check "$idle_bound" "$(program_of Simulation)" simulate --seeds 60 ;;
         *) return 1 ;;
     esac
     simulated
@@ -167,7 +170,7 @@ describe_single() {
 
 describe_check() {
     case $1 in
-        Lint) check 7200 make --assume-old=analyzed lint docs && is_idle=yes ;;
+        Lint) check "$idle_bound" make --assume-old=analyzed lint docs && is_idle=yes ;;
         Demo) check 900 make demo ONCE=1 ;;
         *) return 1 ;;
     esac
