@@ -73,6 +73,23 @@ public sealed class AutoscalingTests
     }
 
     [Fact]
+    public void More_shards_are_added_after_a_quarter_of_an_hour_if_the_last_one_gets_no_slots()
+    {
+        var tenants = Scaled(spec => spec with { Autoscaling = Range with { TargetMemoryPercent = 30 } });
+        var world = tenants.World;
+        tenants.Draw(1, 85, 85);
+        world.RunUntil(() => world.Servers.Count == 3);
+        world.Isolate(world.Servers[2]);
+
+        tenants.Draw(2, 50, 50);
+        world.Run(14 * 60);
+        Assert.Equal(3, world.Servers.Count);
+        world.Run(2 * 60);
+
+        Assert.Equal(4, world.Servers.Count);
+    }
+
+    [Fact]
     public void Load_adds_all_needed_shards_at_once_and_they_outlast_autoscaling_and_its_note()
     {
         var tenants = Scaled();
