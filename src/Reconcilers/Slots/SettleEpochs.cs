@@ -1,7 +1,6 @@
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Slots;
 
@@ -32,7 +31,7 @@ public static class SettleEpochs
             || HasFallenBack(view, master));
         return master is null ? RuleResult.Nothing
             : IsDisbelieved(mistakes.FindAll(node => node.HasNoAddress), master) ? RaiseAboveAll(view, absent, master)
-            : Raise(master);
+            : Raise(view, master);
     }
 
     /// <summary>
@@ -65,11 +64,26 @@ public static class SettleEpochs
     static RuleResult RaiseAboveAll(ClusterView view, List<ClusterNode> absent, Member master)
     {
         var hasHighest = master.Server.Myself.ConfigEpoch >= master.Server.Cluster.CurrentEpoch;
-        return Raise(hasHighest ? FindOther(view, absent, master) ?? master : master);
+        return Raise(view, hasHighest ? FindOther(view, absent, master) ?? master : master);
     }
 
-    static RuleResult Raise(Member member) =>
-        RuleResult.Of([new RaiseEpoch(member.Reference, member.Server.Myself.ConfigEpoch, member.Server.Slots)]);
+    static RuleResult Raise(ClusterView view, Member member) => RuleResult.Of(
+    [
+        new RaiseEpoch(member.Reference, member.Id, member.Server.Myself.ConfigEpoch, member.Server.Slots)
+        {
+            Rivals = [.. view.Members.Where(other => IsRival(view, other, member)).Select(other => other.Reference)],
+        },
+    ]);
+
+    /// <summary>
+    /// Whether a server may have taken slots of the master since it answered. Servers do not answer in one moment, so
+    /// a witness that seems mistaken may only have answered later.
+    /// </summary>
+    static bool IsRival(ClusterView view, Member other, Member master) =>
+        other.Id != master.Id
+        && (other.Server.Myself.MasterId == master.Id
+            || view.Members.Any(witness =>
+                witness.Server.Nodes.Find(other.Id)?.Slots.Overlaps(master.Server.Slots) == true));
 
     /// <summary>
     /// A node whose epoch can be raised without losing data: a replica of another shard if there is one. A replica
@@ -87,11 +101,12 @@ public static class SettleEpochs
     /// <summary>
     /// Whether no other node would delete keys because of the master's new epoch: neither another claimant of its
     /// slots, nor a node that does not answer and may own some of them. The node that the master replaced does not
-    /// count: it returns as a replica and copies the master.
+    /// count: it returns as a replica and copies the master. Nor may a replica be about to replace the master.
     /// </summary>
     static bool CanBeRaised(ClusterView view, List<ClusterNode> absent, Member master) =>
         master.Server is { Slots.IsEmpty: false, Info.IsLoading: false }
         && !master.Server.Slots.Overlaps(view.Owners.Contested)
+        && !view.Members.Any(other => RaiseEpoch.SeeksElection(other.Server.Nodes, master.Id))
         && !absent.Exists(node => node.Slots.Overlaps(master.Server.Slots)
             && NodeTrace.Of(view, node.Id)?.Pod is { } pod
             && !ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod));
@@ -186,43 +201,4 @@ public static class SettleEpochs
             && other.Server is { Slots.IsEmpty: false }
             && other.Server.Info.Uptime > SettledWithin)
         && master.Server.Info.Uptime > SettledWithin;
-}
-
-/// <summary>
-/// Raises a node's epoch above all others, so that all nodes believe what it says about its slots. The command is not
-/// idempotent, so it is sent only while the node has the epoch that the plan was made for.
-/// </summary>
-/// <param name="Master">A master, or a replica that must exceed the highest epoch first.</param>
-/// <param name="Epoch">Its epoch when the plan was made.</param>
-/// <param name="Slots">Its slots at that time. Another claimant of any of them would delete its keys.</param>
-public sealed record RaiseEpoch(ServerReference Master, long Epoch, SlotSet Slots) : IRepair
-{
-    public IReadOnlyList<ServerReference> Servers => [Master];
-
-    public string Description => $"raise the epoch of {Master}";
-
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
-    {
-        RedisCommand[] commands = [ClusterCommands.BumpEpoch];
-        var (replies, reason) = await context.ExecuteAsync(Master, Precondition, commands, cancellationToken);
-        if (replies is null)
-        {
-            return StepOutcome.Skipped(reason);
-        }
-
-        return replies[0] switch
-        {
-            { IsError: true } error => StepOutcome.Failed($"could not {Description}: {error.ErrorText}"),
-            var reply when reply.AsText()?.StartsWith("STILL", StringComparison.Ordinal) == true =>
-                StepOutcome.Skipped($"{Master} has the highest epoch already, {Epoch}"),
-            _ => StepOutcome.Done(
-                "EpochRaised",
-                $"raised the epoch of {Master}, which was {Epoch}, so that all servers agree who owns its slots"),
-        };
-    }
-
-    string? Precondition(ClusterNodesTable nodes) =>
-        nodes.Myself is { } myself && myself.ConfigEpoch == Epoch && myself.Slots == Slots
-            ? null
-            : $"{Master} has another epoch, other slots or another role by now";
 }

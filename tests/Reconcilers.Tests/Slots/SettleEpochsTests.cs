@@ -39,6 +39,13 @@ public sealed class SettleEpochsTests
                 .Server("orders-2-1", BelievesSlot5IsOf("orders-1-0"))
         },
         {
+            "the owner's replica takes it for failed: a witness that answered later has seen the election",
+            Given.Cluster(3)
+                .Server("orders-0-1", replica => replica.Believes["orders-0-0"] =
+                    node => node with { Flags = node.Flags | ClusterNodeFlags.Failed })
+                .Server("orders-2-1", BelievesSlot5IsOf("orders-1-0"))
+        },
+        {
             "the owner is loading its data",
             Given.Cluster(3)
                 .Server("orders-0-0", owner => owner.Info["loading"] = "1")

@@ -153,18 +153,32 @@ public sealed class SlotClaimTests
     [Fact]
     public void Equal_epochs_that_Redis_did_not_settle_are_settled()
     {
-        var world = ClusterCase.Formed();
-        var (one, other, third) = (world.Master(0), world.Master(1), world.Master(2));
-        world.Wait(60);
-        world.Network.Cut(one.Address, other.Address);
-        ShareEpoch(world);
-        world.WaitUntil(() => third.View.CurrentEpoch == one.View.ConfigEpoch);
-        world.Tell(third, "CLUSTER", "BUMPEPOCH");
-        world.WaitUntil(() => one.View.CurrentEpoch == third.View.ConfigEpoch && other.View.CurrentEpoch == third.View.ConfigEpoch);
+        var world = WithUnsettledEpochs();
 
         world.Pass();
 
-        Assert.NotEqual(one.View.ConfigEpoch, other.View.ConfigEpoch);
+        Assert.NotEqual(world.Master(0).View.ConfigEpoch, world.Master(1).View.ConfigEpoch);
+    }
+
+    [Fact]
+    public void A_master_that_is_replaced_after_the_plan_gets_no_higher_epoch()
+    {
+        var world = WithUnsettledEpochs();
+        var shard = world.Master(0).View.Id < world.Master(1).View.Id ? 0 : 1;
+        var (former, heir) = (world.Master(shard), world.Replica(shard));
+        var epoch = former.View.ConfigEpoch;
+
+        world.Pass(planned: () =>
+        {
+            world.Isolate(former);
+            heir.Cluster.Execute(new("CLUSTER", "FAILOVER", "TAKEOVER"), "CLUSTER FAILOVER");
+            world.Write(heir, world.NewKey(heir.View.Slots.First()));
+        });
+
+        Assert.Equal(epoch, former.View.ConfigEpoch);
+        world.Network.MendAll();
+        world.Settle();
+        world.AssertWhole(3, 1);
     }
 
     [Fact]
@@ -291,6 +305,20 @@ public sealed class SlotClaimTests
         {
             world.Tell(server, "CLUSTER", "DELSLOTSRANGE", slots.First(), slots.First() + slots.Count - 1);
         }
+    }
+
+    /// <summary>The first two masters have one epoch, and do not hear each other.</summary>
+    static ClusterCase WithUnsettledEpochs()
+    {
+        var world = ClusterCase.Formed();
+        var (one, other, third) = (world.Master(0), world.Master(1), world.Master(2));
+        world.Wait(60);
+        world.Network.Cut(one.Address, other.Address);
+        ShareEpoch(world);
+        world.WaitUntil(() => third.View.CurrentEpoch == one.View.ConfigEpoch);
+        world.Tell(third, "CLUSTER", "BUMPEPOCH");
+        world.WaitUntil(() => one.View.CurrentEpoch == third.View.ConfigEpoch && other.View.CurrentEpoch == third.View.ConfigEpoch);
+        return world;
     }
 
     /// <summary>Two masters that do not hear each other are told to take the next epoch.</summary>

@@ -1,0 +1,69 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Slots;
+
+/// <summary>
+/// Raises a node's epoch above all others, so that all nodes believe what it says about its slots. The command is not
+/// idempotent, so it is sent only while the node has the epoch that the plan was made for.
+/// </summary>
+/// <param name="Master">A master, or a replica that must exceed the highest epoch first.</param>
+/// <param name="Id">Its node id.</param>
+/// <param name="Epoch">Its epoch when the plan was made.</param>
+/// <param name="Slots">Its slots at that time. Another claimant of any of them would delete its keys.</param>
+public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, SlotSet Slots) : IRepair
+{
+    /// <summary>The servers that may have taken any of the slots since the plan. Each is asked again first.</summary>
+    public IReadOnlyList<ServerReference> Rivals { get; init; } = [];
+
+    public IReadOnlyList<ServerReference> Servers => [Master];
+
+    public string Description => $"raise the epoch of {Master}";
+
+    /// <summary>Whether a server follows the master and takes it for failed, and so may be elected soon.</summary>
+    public static bool SeeksElection(ClusterNodesTable nodes, NodeId master) =>
+        nodes.Myself?.MasterId == master && nodes.Find(master) is { HasFailed: true };
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var objections = await Task.WhenAll(Rivals.Select(rival => AskAsync(context, rival, cancellationToken)));
+        if (objections.FirstOrDefault(objection => objection is not null) is { } first)
+        {
+            return StepOutcome.Skipped(first);
+        }
+
+        RedisCommand[] commands = [ClusterCommands.BumpEpoch];
+        var (replies, reason) = await context.ExecuteAsync(Master, Precondition, commands, cancellationToken);
+        if (replies is null)
+        {
+            return StepOutcome.Skipped(reason);
+        }
+
+        return replies[0] switch
+        {
+            { IsError: true } error => StepOutcome.Failed($"could not {Description}: {error.ErrorText}"),
+            var reply when reply.AsText()?.StartsWith("STILL", StringComparison.Ordinal) == true =>
+                StepOutcome.Skipped($"{Master} has the highest epoch already, {Epoch}"),
+            _ => StepOutcome.Done(
+                "EpochRaised",
+                $"raised the epoch of {Master}, which was {Epoch}, so that all servers agree who owns its slots"),
+        };
+    }
+
+    /// <summary>Why the rival would lose keys by the master's new epoch; null if it would not.</summary>
+    async Task<string?> AskAsync(StepContext context, ServerReference rival, CancellationToken cancellationToken)
+    {
+        var (replies, reason) = await context.ExecuteAsync(rival, WhyNot, [ServerCommands.Ping], cancellationToken);
+        return replies is null ? reason : null;
+
+        string? WhyNot(ClusterNodesTable nodes) =>
+            nodes.Myself?.Slots.Overlaps(Slots) != false ? $"{rival} claims slots of {Master} by now"
+            : SeeksElection(nodes, Id) ? $"{rival} takes {Master} for failed, and may be elected"
+            : null;
+    }
+
+    string? Precondition(ClusterNodesTable nodes) =>
+        nodes.Myself is { } myself && myself.ConfigEpoch == Epoch && myself.Slots == Slots
+            ? null
+            : $"{Master} has another epoch, other slots or another role by now";
+}
