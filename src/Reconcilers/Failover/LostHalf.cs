@@ -59,15 +59,14 @@ public sealed record LostHalf(
             return $"the API server does not say whether another replica was promoted: {e.Message}";
         }
 
-        var answers = await Task.WhenAll(Survivors.Select(survivor => context.ExecuteAsync(
+        var doubts = await Task.WhenAll(Survivors.Select(survivor => context.CheckAsync(
             survivor,
             [Clock],
             (nodes, replies) => Masters.All(id => SilenceOf(nodes.Find(id), Clock.Read(replies[0])) >= Silence)
                 ? null
                 : $"{survivor} hears from a silent master again",
-            [ServerCommands.Ping],
             cancellationToken)));
-        return answers.Where(answer => answer.Replies is null).Select(answer => answer.Reason).FirstOrDefault();
+        return doubts.FirstOrDefault(doubt => doubt is not null);
     }
 
     /// <summary>Whether a server has heard from one of the silent masters since, as when the cut has healed.</summary>

@@ -144,9 +144,7 @@ public sealed record PromoteReplica(
             return back;
         }
 
-        var (replies, reason) = await context.ExecuteAsync(
-            Candidate.Server, Questions, FindObstacle, [ServerCommands.Ping], cancellationToken);
-        return replies is null ? reason : null;
+        return await context.CheckAsync(Candidate.Server, Questions, FindObstacle, cancellationToken);
     }
 
     /// <summary>Checks the proof against what the API server says now, as the caches may be behind.</summary>

@@ -24,18 +24,14 @@ public sealed record OtherCopy(NodeReference Master, string? Process)
             : null;
 
     /// <summary>Why that master cannot be relied on any more; null if it can.</summary>
-    public async Task<string?> DoubtAsync(StepContext context, CancellationToken cancellationToken)
-    {
-        var (replies, doubt) = await context.ExecuteAsync(
+    public Task<string?> DoubtAsync(StepContext context, CancellationToken cancellationToken) =>
+        context.CheckAsync(
             Master.Server,
             [Info],
             (nodes, answers) => nodes.Myself is { IsMaster: true } && Info.Read(answers[0]).RunId == Process
                 ? null
                 : $"{Master} has restarted, or is no longer the master",
-            [ServerCommands.Ping],
             cancellationToken);
-        return replies is null ? doubt : null;
-    }
 
     /// <summary>A peer that does not answer may be of this shard.</summary>
     static bool MayMoveSlots(ClusterView view, int shard) => view.Masters.Any(master => master.Shard == shard

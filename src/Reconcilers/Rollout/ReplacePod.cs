@@ -68,14 +68,10 @@ public sealed record ReplacePod(
             return StepOutcome.FenceStands(this);
         }
 
-        if (Server is not null)
+        if (Server is not null
+            && await context.CheckAsync(Server.Server, [], (nodes, _) => WhyNot(nodes), cancellationToken) is { } doubt)
         {
-            var (replies, doubt) = await context.ExecuteAsync(
-                Server.Server, WhyNot, [ServerCommands.Ping], cancellationToken);
-            if (replies is null)
-            {
-                return StepOutcome.Skipped(doubt);
-            }
+            return StepOutcome.Skipped(doubt);
         }
 
         try

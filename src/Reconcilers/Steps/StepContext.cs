@@ -97,6 +97,18 @@ public sealed class StepContext(
         return (replies, reason ?? "");
     }
 
+    /// <summary>Checks a precondition, and changes nothing. Returns why it does not hold; null if it holds.</summary>
+    public async Task<string?> CheckAsync(
+        ServerReference server,
+        IReadOnlyList<RedisCommand> questions,
+        Func<ClusterNodesTable, IReadOnlyList<RespValue>, string?> precondition,
+        CancellationToken cancellationToken)
+    {
+        var (replies, reason) =
+            await ExecuteAsync(server, questions, precondition, [ServerCommands.Ping], cancellationToken);
+        return replies is null ? reason : null;
+    }
+
     /// <summary>Asks whoever has the server's address, without a proof: no change may rest on the answer.</summary>
     public Task<ClusterNodesTable> ReadNodesAsync(ServerReference server, CancellationToken cancellationToken) => redis
         .Get(server.Endpoint, server.PodUid, _credentials)
