@@ -13,6 +13,9 @@ namespace Slotwise.Reconcilers.Slots;
 /// <param name="Slots">Its slots at that time. Another claimant of any of them would delete its keys.</param>
 public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, SlotSet Slots) : IRepair
 {
+    /// <summary>A replica of Redis waits at least so long between its master's failure and its election.</summary>
+    static readonly TimeSpan AnswersLast = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The servers that may have taken any of the slots since the plan. Each is asked again first.</summary>
     public IReadOnlyList<ServerReference> Rivals { get; init; } = [];
 
@@ -26,14 +29,17 @@ public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, S
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var objections = await Task.WhenAll(Rivals.Select(rival => AskAsync(context, rival, cancellationToken)));
+        var began = context.Time.GetTimestamp();
+        var objections = await Task.WhenAll(Rivals.Select(
+            rival => context.CheckAsync(rival, [], (nodes, _) => FindObjection(rival, nodes), cancellationToken)));
         if (objections.FirstOrDefault(objection => objection is not null) is { } first)
         {
             return StepOutcome.Skipped(first);
         }
 
         RedisCommand[] commands = [ClusterCommands.BumpEpoch];
-        var (replies, reason) = await context.ExecuteAsync(Master, Precondition, commands, cancellationToken);
+        var (replies, reason) = await context.ExecuteAsync(
+            Master, nodes => FindObstacle(nodes, context.Time.GetElapsedTime(began)), commands, cancellationToken);
         if (replies is null)
         {
             return StepOutcome.Skipped(reason);
@@ -51,19 +57,15 @@ public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, S
     }
 
     /// <summary>Why the rival would lose keys by the master's new epoch; null if it would not.</summary>
-    async Task<string?> AskAsync(StepContext context, ServerReference rival, CancellationToken cancellationToken)
-    {
-        var (replies, reason) = await context.ExecuteAsync(rival, WhyNot, [ServerCommands.Ping], cancellationToken);
-        return replies is null ? reason : null;
+    string? FindObjection(ServerReference rival, ClusterNodesTable nodes) =>
+        nodes.Myself?.Slots.Overlaps(Slots) != false ? $"{rival} claims slots of {Master} by now"
+        : SeeksElection(nodes, Id) ? $"{rival} takes {Master} for failed, and may be elected"
+        : null;
 
-        string? WhyNot(ClusterNodesTable nodes) =>
-            nodes.Myself?.Slots.Overlaps(Slots) != false ? $"{rival} claims slots of {Master} by now"
-            : SeeksElection(nodes, Id) ? $"{rival} takes {Master} for failed, and may be elected"
-            : null;
-    }
-
-    string? Precondition(ClusterNodesTable nodes) =>
-        nodes.Myself is { } myself && myself.ConfigEpoch == Epoch && myself.Slots == Slots
-            ? null
-            : $"{Master} has another epoch, other slots or another role by now";
+    string? FindObstacle(ClusterNodesTable nodes, TimeSpan sinceRivalsWereAsked) =>
+        nodes.Myself is not { } myself || myself.ConfigEpoch != Epoch || myself.Slots != Slots
+            ? $"{Master} has another epoch, other slots or another role by now"
+        : Rivals.Count > 0 && sinceRivalsWereAsked > AnswersLast
+            ? $"the servers answered so slowly that a replica of {Master} may have been elected meanwhile"
+        : null;
 }

@@ -201,6 +201,16 @@ public sealed class SettleEpochsTests
     [MemberData(nameof(UnsettledRows))]
     public void Says_when_slots_may_leave_a_master(string situation) => Unsettled.Check(situation);
 
+    [Fact]
+    public void The_replicas_and_the_supposed_owner_are_asked_again_before_an_epoch_is_raised()
+    {
+        var view = Given.Cluster(3).Server("orders-2-1", BelievesSlot5IsOf("orders-1-0")).Build();
+
+        var raise = Assert.IsType<RaiseEpoch>(Assert.Single(SettleEpochs.Plan(view).Steps));
+
+        Assert.Equal(["orders-0-1", "orders-1-0"], raise.Rivals.Select(rival => rival.Pod).Order());
+    }
+
     static Given WithSharedEpoch() => Given.Cluster(3).Server("orders-0-0", master => master.Epoch = 2);
 
     static Given WithReplicaTakenForMaster(long epoch) => Given.Cluster(3).Server("orders-2-0", witness =>

@@ -1,4 +1,5 @@
 using Slotwise.Redis;
+using Slotwise.Simulation.Redis.Bus;
 using Slotwise.Simulation.Redis.Server;
 
 namespace Slotwise.Simulation.Passes.Healing;
@@ -164,8 +165,7 @@ public sealed class SlotClaimTests
     public void A_master_that_is_replaced_after_the_plan_gets_no_higher_epoch()
     {
         var world = WithUnsettledEpochs();
-        var shard = world.Master(0).View.Id < world.Master(1).View.Id ? 0 : 1;
-        var (former, heir) = (world.Master(shard), world.Replica(shard));
+        var (former, heir) = FindShardToRaise(world);
         var epoch = former.View.ConfigEpoch;
 
         world.Pass(planned: () =>
@@ -179,6 +179,40 @@ public sealed class SlotClaimTests
         world.Network.MendAll();
         world.Settle();
         world.AssertWhole(3, 1);
+    }
+
+    [Fact]
+    public void A_master_that_its_replica_takes_for_failed_after_the_plan_gets_no_higher_epoch()
+    {
+        var world = WithUnsettledEpochs();
+        var (master, replica) = FindShardToRaise(world);
+        var epoch = master.View.ConfigEpoch;
+
+        world.Pass(planned: () =>
+        {
+            var known = replica.Cluster.Myself.Master!;
+            (known.Flags, known.FailedAt) = (known.Flags | NodeFlags.Failed, world.Simulator.Now);
+        });
+
+        Assert.Equal(epoch, master.View.ConfigEpoch);
+    }
+
+    [Fact]
+    public void A_master_that_answers_later_than_an_election_may_begin_gets_its_epoch_in_the_next_pass()
+    {
+        var world = WithUnsettledEpochs();
+        var (master, _) = FindShardToRaise(world);
+        var epoch = master.View.ConfigEpoch;
+
+        world.Pass(planned: () =>
+        {
+            world.Hang(master);
+            world.Simulator.After(TimeSpan.FromMilliseconds(700), () => world.Hang(master, isHanging: false));
+        });
+
+        Assert.Equal(epoch, master.View.ConfigEpoch);
+        world.Pass();
+        Assert.True(master.View.ConfigEpoch > epoch);
     }
 
     [Fact]
@@ -319,6 +353,13 @@ public sealed class SlotClaimTests
         world.Tell(third, "CLUSTER", "BUMPEPOCH");
         world.WaitUntil(() => one.View.CurrentEpoch == third.View.ConfigEpoch && other.View.CurrentEpoch == third.View.ConfigEpoch);
         return world;
+    }
+
+    /// <summary>Of two masters with one epoch, that with the lower node ID gets another.</summary>
+    static (ServerProcess Master, ServerProcess Replica) FindShardToRaise(ClusterCase world)
+    {
+        var shard = world.Master(0).View.Id < world.Master(1).View.Id ? 0 : 1;
+        return (world.Master(shard), world.Replica(shard));
     }
 
     /// <summary>Two masters that do not hear each other are told to take the next epoch.</summary>
