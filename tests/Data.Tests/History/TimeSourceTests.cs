@@ -1,4 +1,5 @@
 using Slotwise.Data.Files;
+using Slotwise.Data.Stores;
 using Slotwise.Data.Tests.InPlace;
 using Slotwise.Redis;
 
@@ -96,6 +97,28 @@ public sealed class TimeSourceTests
             Assert.Equal(count, (await rig.Cluster.RunAsync("GET", "count")).AsText());
             return counted;
         }
+    }
+
+    [Fact]
+    public async Task A_Job_that_loses_its_login_while_it_waits_leaves_its_replay_for_a_late_approval()
+    {
+        await using var rig = await ArchiveRig.StartAsync(Server);
+        var archiver = rig.Start();
+        var source = rig.Source with { Time = await CountAsync(rig, archiver), RestoreId = "late" };
+        await rig.Cluster.RunAsync("INCR", "count");
+        await using var restore = new PlayedOperator(rig.Cluster, rig.Files) { Source = source };
+        await restore.CheckAsync();
+
+        await restore.DeleteUserAsync();
+
+        Assert.Equal(Failure.ServerRefused, (await Assert.ThrowsAsync<TransferException>(() => restore.Pod)).Reason);
+        Assert.Contains(rig.Files.Store.List("_history.", default), IsReplayed);
+        await restore.CheckAsync();
+        await restore.ApproveAsync();
+        Assert.Equal("1", (await rig.Cluster.RunAsync("GET", "count")).AsText());
+        Assert.DoesNotContain(rig.Files.Store.List("_history.", default), IsReplayed);
+
+        static bool IsReplayed(StoredFile file) => file.Name.Contains(".replayed/", StringComparison.Ordinal);
     }
 
     static async Task<DateTimeOffset> CountAsync(ArchiveRig rig, RunningArchiver archiver)

@@ -73,6 +73,10 @@ sealed class PlayedOperator(LocalCluster cluster, TestStore store) : IAsyncDispo
     public Task SetUserAsync(string name, string rules) => Task.WhenAll(
         cluster.Nodes.Select(node => node.Connection.ExecuteAsync(ServerCommands.AclSetUser(name, rules.Split(' ')))));
 
+    /// <summary>The operator does this when the approval takes long.</summary>
+    public Task DeleteUserAsync() => Task.WhenAll(
+        cluster.Nodes.Select(node => node.Connection.ExecuteAsync(ServerCommands.AclDeleteUsers([RestoreGrant.User]))));
+
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();

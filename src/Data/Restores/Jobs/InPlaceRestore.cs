@@ -74,10 +74,11 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
             return result;
         }
         catch (TransferException error)
-            when (error is { MayPass: false, Reason: not Failure.ClusterUnavailable }
+            when (error is { MayPass: false, Reason: not (Failure.ClusterUnavailable or Failure.ServerRefused) }
                 && !_mayWrite && grant.Stage < RestoreStage.Writing)
         {
-            // The operator ends this run. Only one that writes gets another Job.
+            // The operator ends this run, unless it writes, or rests: a late approval starts another Job, and the
+            // servers refuse this one as soon as the operator has taken its rights.
             found.Discard();
             throw;
         }
