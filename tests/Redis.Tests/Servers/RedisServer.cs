@@ -77,7 +77,24 @@ sealed class RedisServer : IAsyncDisposable
         _shell.StandardInput.Close();
         await _shell.WaitForExitAsync();
         _shell.Dispose();
-        _directory.Delete(recursive: true);
+        DeleteFolder();
+    }
+
+    /// <summary>A forked child outlives the killed server, and its last log line may create the log again.</summary>
+    void DeleteFolder()
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                _directory.Delete(recursive: true);
+                return;
+            }
+            catch (IOException) when (attempt < 5)
+            {
+                // The next attempt finds the new file.
+            }
+        }
     }
 
     static RedisServer Launch(IReadOnlyList<string> program, int port, string[] arguments)
