@@ -7,9 +7,10 @@ sealed class TargetsServe() : Law("13", "slots move only to servers that serve")
 {
     public override void BeforeCommand(CommandSeen command)
     {
+        // The start of the batch counts: Valkey may hold each SETSLOT for 2 s, and nobody can call the rest back.
         if (command.Command.Name == "CLUSTER SETSLOT"
             && command.Command.ArgumentText(3).Equals("IMPORTING", StringComparison.OrdinalIgnoreCase)
-            && !command.Process.Cluster.IsOk)
+            && !command.WasServing)
         {
             Violated(command.Process.Name, $"is to import slot {command.Command.ArgumentText(2)} before its cluster_state is ok", "clients find the slot nowhere until it serves");
         }

@@ -70,9 +70,14 @@ public sealed partial class RunWorld
             server is not null && Servers.Any(other => other.Replication.Master == server && other.View.IsInSync))
         {
             Worked = server is not null && (server.View.IsMaster || server.View.IsInSync)
-                && !HasJustBegun(server, pod),
+                && !HasJustBegun(server, pod)
+                && !HangsAsFormerMaster(server),
         };
     }
+
+    /// <summary>Such a server still calls itself a master, and is neither a master nor a copy of one.</summary>
+    bool HangsAsFormerMaster(ServerProcess server) =>
+        server is { IsPaused: true, View.IsMaster: true } && IsReplaced(server);
 
     /// <summary>A pod that seems stuck may start right before its end. A master serves only after 2 s.</summary>
     bool HasJustBegun(ServerProcess server, V1Pod pod) =>

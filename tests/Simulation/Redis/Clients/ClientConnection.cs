@@ -111,6 +111,7 @@ sealed class ClientConnection
         }
 
         _inWork = batch;
+        batch.WasServing = Process.Cluster.IsOk;
         Continue(batch);
     }
 
@@ -128,7 +129,11 @@ sealed class ClientConnection
                 continue;
             }
 
-            var seen = new CommandSeen(_from, Process, batch.Commands[batch.Next], CommandKinds.IsWrite(batch.Commands[batch.Next])) { Purpose = batch.Purpose };
+            var seen = new CommandSeen(_from, Process, batch.Commands[batch.Next], CommandKinds.IsWrite(batch.Commands[batch.Next]))
+            {
+                Purpose = batch.Purpose,
+                WasServing = batch.WasServing,
+            };
             var interruption = _world.Judge?.Invoke(seen) ?? Interruption.None;
             if (interruption == Interruption.BeforeEffect)
             {
@@ -207,6 +212,8 @@ sealed class ClientConnection
         public RespValue[] Replies { get; } = new RespValue[commands.Count];
 
         public int Next { get; set; }
+
+        public bool WasServing { get; set; }
 
         public Action<RespValue[]?> Done => done;
 

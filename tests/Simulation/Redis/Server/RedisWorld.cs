@@ -220,6 +220,9 @@ public readonly record struct CommandSeen(string From, ServerProcess Process, Sl
     /// <summary>What it was sent for, as <see cref="RedisWorld.Purpose"/> said.</summary>
     public string Purpose { get; init; } = "";
 
+    /// <summary>Whether cluster_state was ok when the server began the command's batch.</summary>
+    public bool WasServing { get; init; }
+
     /// <summary>Whether it was answered with an error.</summary>
     public bool IsRefused { get; init; }
 
