@@ -71,9 +71,14 @@ public sealed partial class RunWorld
         {
             Worked = server is not null && (server.View.IsMaster || server.View.IsInSync)
                 && !HasJustBegun(server, pod)
-                && !HangsAsFormerMaster(server),
+                && !HangsAsFormerMaster(server)
+                && !HasStartedUnseen(server, pod),
         };
     }
+
+    /// <summary>On a host that is cut off, a new server runs without slots while its pod seems stuck.</summary>
+    static bool HasStartedUnseen(ServerProcess server, V1Pod pod) =>
+        server.View is { IsMaster: true, Slots.IsEmpty: true } && pod.Status?.Phase == "Pending";
 
     /// <summary>Such a server still calls itself a master, and is neither a master nor a copy of one.</summary>
     bool HangsAsFormerMaster(ServerProcess server) =>
