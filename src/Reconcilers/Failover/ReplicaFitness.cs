@@ -66,13 +66,14 @@ static class ReplicaFitness
         && replica.Server.Info.ReplicaOffset < sibling.Server.Info.ReplicaOffset;
 
     /// <summary>
-    /// Whether the keys would end with this replica. The hook of its deleted pod then keeps it running, so that it can
-    /// become the master and hand over to the next pod.
+    /// Whether the keys, or the newest writes, would end with this replica. The hook of its deleted pod then keeps it
+    /// running, so that it can become the master and hand over to the next pod.
     /// </summary>
     static bool HasLastCopy(ClusterView view, LostMaster lost, Member replica) =>
         replica.Server.HoldsKeys
         && (!view.HasVolume(replica.Pod) || !RedisConfig.IsAppendOnly(view.Spec))
-        && lost.Replicas.All(other => other.Pod.IsTerminating || FindMissingData(view, lost, other) is not null);
+        && lost.Replicas.All(other =>
+            other.Pod.IsTerminating || HasLess(other, replica) || FindMissingData(view, lost, other) is not null);
 
     /// <summary>
     /// A replica claims the slots that it takes for its master's. Some may have moved to another master while the

@@ -99,6 +99,13 @@ public sealed class PromoteReplicasTests
             "promote orders-0-2 in place of orders-0-0 by votes",
             Promoting
         },
+        {
+            "the replica with more of the data is being deleted",
+            Lost(replicas: 2).Server(
+                "orders-0-1", replica => (replica.IsTerminating, replica.Info["slave_repl_offset"]) = (true, "2000")),
+            ByVotes,
+            Promoting
+        },
         { "the last copy is being deleted", Candidate(replica => replica.IsTerminating = true), ByVotes, Promoting },
         {
             "the only replica is being deleted, and has a volume",
