@@ -4,7 +4,7 @@ using Slotwise.Redis;
 
 namespace Slotwise.Scripts.Tests;
 
-/// <summary>The preStop hook with real servers, when all pods of a shard without volumes are deleted.</summary>
+/// <summary>The preStop hook with real servers, when keys would end with the deleted pod.</summary>
 public sealed class HandoverLastCopyTests
 {
     [Theory]
@@ -30,6 +30,32 @@ public sealed class HandoverLastCopyTests
         await replica.AskAsync(ClusterCommands.Failover(FailoverMode.Takeover));
         await WaitsAsync(replica, "a replica has everything");
         await AssertNextPodGetsKeysAsync(cluster, replica, master, hook, keys);
+    }
+
+    [Theory]
+    [InlineData("busybox", "redis", "7.0")]
+    [InlineData("dash", "valkey", "9")]
+    public async Task A_deleted_replica_with_a_volume_passes_on_the_writes_that_its_sibling_missed(
+        string shell, string product, string version)
+    {
+        await using var cluster = await ScriptedCluster.FormAsync(
+            shell, product, version, shards: 1, replicas: 2, ("cluster-node-timeout", "15000"), ("appendonly", "yes"));
+        var (master, replica, sibling) = (cluster[0, 0], cluster[0, 1], cluster[0, 2]);
+        cluster.Ask(replica, "volume", "yes");
+        await sibling.SignalAsync("STOP");
+        await master.AskAsync("CLIENT", "KILL", "TYPE", "replica");
+        var keys = await cluster.WriteAsync(master, 100, copies: 1);
+        await master.KillAsync();
+        await sibling.SignalAsync("CONT");
+        Assert.Equal((keys, 0), (await replica.KeysAsync(), await sibling.KeysAsync()));
+
+        var hook = replica.HandOverAsync();
+        await WaitsAsync(replica, "this replica is the master");
+        await replica.AskAsync(ClusterCommands.Failover(FailoverMode.Takeover));
+
+        Assert.EndsWith("has the slots\n", (await hook).Said, StringComparison.Ordinal);
+        Assert.True((await sibling.MyselfAsync()) is { IsMaster: true, Slots.IsEmpty: false });
+        Assert.Equal(keys, await sibling.KeysAsync());
     }
 
     [Theory]

@@ -71,7 +71,6 @@ static class ReplicaFitness
     /// </summary>
     static bool HasLastCopy(ClusterView view, LostMaster lost, Member replica) =>
         replica.Server.HoldsKeys
-        && (!view.HasVolume(replica.Pod) || !RedisConfig.IsAppendOnly(view.Spec))
         && lost.Replicas.All(other =>
             other.Pod.IsTerminating || HasLess(other, replica) || FindMissingData(view, lost, other) is not null);
 

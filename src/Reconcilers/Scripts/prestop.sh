@@ -343,11 +343,6 @@ tell() {
     told=$1
 }
 
-# Whether this server has keys that would end with it.
-has_keys_in_memory() {
-    [ -z "$is_durable" ] && [ -n "$(field db0 "$me")" ]
-}
-
 # Ends the hook of a replica as soon as no key depends on it. Returns if the server has become the master instead.
 # usage: end_as_replica LAST_WORDS
 end_as_replica() {
@@ -370,9 +365,10 @@ end_as_replica() {
                 pause
                 ;;
             *)
-                # This may be the last copy. The operator promotes it, or the masters elect it.
+                # This may be the last copy, or the newest. The operator promotes it, or the masters elect it. A volume
+                # does not help: nobody elects a replica that has restarted, and it copies whoever is elected.
                 doubt="its master $master_ip does not answer as a master" master_aside_at=''
-                has_keys_in_memory || break
+                [ -n "$(field db0 "$me")" ] || break
                 is_pod_coming || leave "$doubt"
                 tell "this replica is the master or has another one"
                 [ -z "$is_aside" ] || [ -n "$is_excluded" ] || { step_back && is_aside=''; }

@@ -110,6 +110,7 @@ public sealed class PromoteReplicasTests
         {
             "the only replica is being deleted, and has a volume",
             Lost(storage: "1Gi").Server("orders-0-1", replica => replica.IsTerminating = true),
+            ByVotes,
             Promoting
         },
         {

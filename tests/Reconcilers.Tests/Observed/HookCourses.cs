@@ -210,7 +210,7 @@ static class HookCourses
         ["a replica without a master has no keys"] = new(
             Replica, [new(Orphaned().Server(Replica, replica => replica.Keys = 0))], "0.0 stands aside, 0.2 ends"),
         ["a replica without a master has a volume"] = new(
-            Replica, [new(OnVolumes().Silent(Master))], "0.0 stands aside, 0.2 ends"),
+            Replica, [new(OnVolumes().Silent(Master))], "0.0 stands aside, 0.0 steps back, 30.0 ends"),
         ["a server has not joined"] = new(Replica, [new(Given.NewServers(3))], "0.0 stands aside, 0.2 ends"),
     });
 

@@ -226,7 +226,7 @@ sealed class HandoverHook(
             if (master is not { IsMaster: true })
             {
                 (_doubt, masterAsideAt) = ($"its master {address} does not answer as a master", null);
-                if (IsDurable || _me.Info["db0"] is null)
+                if (_me.Info["db0"] is null)
                 {
                     break;
                 }
