@@ -16,7 +16,7 @@ cd "$(dirname "$0")/.." || exit
 
 export TESTINGPLATFORM_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 AWS_EC2_METADATA_DISABLED=true
 export GOGC=400    # saves a quarter of the processor time of kubectl and helm
-trap 'kill $(jobs -p) 2> /dev/null; exit 130' INT TERM
+trap 'kill $(jobs -rp) 2> /dev/null; exit 130' INT TERM
 
 # on_kubernetes comes back here.
 if [ "${1:-}" = --continue ]; then

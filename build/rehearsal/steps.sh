@@ -15,7 +15,7 @@ export REHEARSAL=$work COSIGN_KEY=$work/cosign.key COSIGN_PASSWORD=rehearsal
 export CONTAINERS_REGISTRIES_CONF=$work/registries.conf REGISTRY_AUTH_FILE=$work/login.json
 unset GH_REPO REGISTRY_USER
 
-trap 'jobs -p | xargs -r kill; build/cluster.sh down > /dev/null' EXIT
+trap 'jobs -rp | xargs -r kill; build/cluster.sh down > /dev/null' EXIT
 trap 'exit 130' INT TERM
 
 step() { printf '\n==> %s\n' "$*"; }

@@ -26,7 +26,7 @@ files=$PWD/dist/release-$version
 export COSIGN_PASSWORD=${COSIGN_PASSWORD:-} SYFT_CHECK_FOR_APP_UPDATE=false
 
 work=$(mktemp -d)
-trap 'jobs -p | xargs -r kill; rm -rf "$work"' EXIT
+trap 'jobs -rp | xargs -r kill; rm -rf "$work"' EXIT
 
 # usage: quietly PROBLEM REMEDY COMMAND...: a failure is one line, with the command's last words
 quietly() {

@@ -71,7 +71,7 @@ program_of() { echo "tests/$1/bin/${CONFIGURATION:-Release}/net10.0/Slotwise.$1"
 # usage: lane SUITE...: one after the other. Lanes that run side by side may name the same suites, and so share them.
 lane() {
     local name
-    trap 'kill $(jobs -p) 2> /dev/null; wait; exit 130' INT TERM
+    trap 'kill $(jobs -rp) 2> /dev/null; wait; exit 130' INT TERM
     for name; do
         run "$name" &
         wait $!

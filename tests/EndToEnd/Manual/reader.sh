@@ -9,7 +9,7 @@ kubectl config view --raw --flatten > "$reader_folder/kubeconfig"
 export KUBECONFIG=$reader_folder/kubeconfig HOME=$reader_folder
 chmod 600 "$KUBECONFIG"
 kubectl config set-context --current --namespace "$READER_NAMESPACE" > /dev/null
-trap 'jobs -p | xargs -r kill 2> /dev/null' EXIT
+trap 'jobs -rp | xargs -r kill 2> /dev/null' EXIT
 
 # ---- for what a page takes for granted
 
