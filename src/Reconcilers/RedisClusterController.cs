@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Autoscaling;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Fencing;
 using Slotwise.Reconcilers.Following;
-using Slotwise.Reconcilers.Forks;
+using Slotwise.Reconcilers.Memory;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
 using Slotwise.Reconcilers.Slots;
@@ -77,7 +77,7 @@ public sealed partial class RedisClusterController(
     public FenceWatch? Fences { get; init; }
 
     /// <summary>Null where only single passes run.</summary>
-    public ForkGuard? Forks { get; init; }
+    public MemoryGuard? Memory { get; init; }
 
     /// <summary>Null where only single passes run.</summary>
     public Heartbeats? Heartbeats { get; init; }
@@ -98,7 +98,7 @@ public sealed partial class RedisClusterController(
             observer.Forget(key);
             Figures?.Forget(key);
             Fences?.Forget(key);
-            Forks?.Forget(key);
+            Memory?.Forget(key);
             Successors?.Forget(key);
             return new ReconcileResult(await _dismissal.DismissAsync(key, cancellationToken) ? AfterFailure : null);
         }
@@ -112,7 +112,7 @@ public sealed partial class RedisClusterController(
         observation = await VolumePlaces.AddToAsync(observation, lasting, kubernetes, time);
         var view = new ClusterView(await OtherAutoscalers.AddToAsync(observation, lasting, kubernetes, time), lasting);
         Fences?.Follow(view);
-        Forks?.Follow(view);
+        Memory?.Follow(view);
         var plan = _plan(view);
         var refused = _refusals.StillRefused(cluster, plan.Steps);
         var steps = plan.Steps.Where(step => !refused.Any(refusal => refusal.Step == step));
@@ -158,7 +158,7 @@ public sealed partial class RedisClusterController(
         var observation = await observer.ObserveAsync(cluster, cancellationToken);
 
         // Afterwards, as the guard reports a delay of copies before it sets one.
-        return Forks is null ? observation : observation with { Forks = Forks.ReportOn(observation.Key) };
+        return Memory is null ? observation : observation with { Memory = Memory.ReportOn(observation.Key) };
     }
 
     static TimeSpan LookAgain(

@@ -13,7 +13,7 @@ public sealed partial class SourceTests
     /// <summary>Each may use those before it, so that it can be read without those after it.</summary>
     static readonly string[] Order =
     [
-        "Objects", "State", "Writes", "Masters", "Projection", "Steps", "Planning", "Failover", "Fencing", "Forks",
+        "Objects", "State", "Writes", "Masters", "Projection", "Steps", "Planning", "Failover", "Fencing", "Memory",
         "Slots", "Forming", "Trials", "Configuration", "Addresses", "Encryption", "Users", "Modules", "Access",
         "Rollout", "Balancing", "Scaling", "Autoscaling", "Storage", "Restores", "Backups", "Following",
         "Provisioning", "Status", "Telemetry",

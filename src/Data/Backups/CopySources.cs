@@ -60,7 +60,7 @@ static class CopySources
     static Version? VersionOf(RedisInfo info) =>
         Version.TryParse(info.ValkeyVersion ?? info.RedisVersion, out var full) ? new(full.Major, full.Minor) : null;
 
-    static ForkMemory? MemoryOf(Server server) => ForkMemory.Of(server.Info, server.Address.MemoryLimit);
+    static ContainerMemory? MemoryOf(Server server) => ContainerMemory.Of(server.Info, server.Address.MemoryLimit);
 
     static async Task<bool> HasForkAsync(Server server, CancellationToken token) =>
         (await server.AskAsync(ServerCommands.Info("persistence"), token)).HasFork;

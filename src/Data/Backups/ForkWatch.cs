@@ -50,7 +50,7 @@ static class ForkWatch
             return null;
         }
 
-        var memory = ForkMemory.Of(info, source.Address.MemoryLimit);
+        var memory = ContainerMemory.Of(info, source.Address.MemoryLimit);
         return info["shutdown_in_milliseconds"] is not null
                 ? new(Failure.Interrupted, $"{source} is ending: try again when the cluster is Ready")
             : info.Replicas.Any(replica => replica is { Port: not 0, State: "wait_bgsave" })

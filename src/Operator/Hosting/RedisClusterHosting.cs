@@ -4,7 +4,7 @@ using Slotwise.Kubernetes.Controllers;
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Fencing;
-using Slotwise.Reconcilers.Forks;
+using Slotwise.Reconcilers.Memory;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
 
@@ -21,20 +21,20 @@ static class RedisClusterHosting
         var observer = new ClusterObserver(caches, redis, time) { Gateways = gateways, Jobs = jobs, Place = place };
         var passwords = new RandomPasswordSource();
         var fences = new FenceWatch(new(caches, api, redis, passwords, events, time, log));
-        var forks = new ForkGuard(redis, time);
+        var memory = new MemoryGuard(redis, time);
         var heartbeats = new Heartbeats(redis, time);
         var passes = new RedisClusterController(caches, observer, api, redis, passwords, events, time, log)
         {
             Figures = telemetry?.Clusters,
             Fences = fences,
-            Forks = forks,
+            Memory = memory,
             Successors = new(),
             Heartbeats = heartbeats,
         };
         var controller = new Controller<RedisCluster>(
             passes, RedisClusterController.Options, time, loggers.CreateLogger<Controller<RedisCluster>>());
         informers.Attach(controller);
-        heartbeats.Missed = forks.Changed = routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
+        heartbeats.Missed = memory.Changed = routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
         jobs.Changed += cluster => controller.Queue.Add(cluster);
 
         // A kubelet tells a second later that a process ended, and clients wait for a new master.
@@ -48,7 +48,7 @@ static class RedisClusterHosting
         return new HostedKind(nameof(RedisCluster), informers.All, controller.Queue, fences.Beside(controller.RunAsync))
         {
             EndAsync = () => Task.WhenAll(
-                passes.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None), forks.FinishAsync()),
+                passes.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None), memory.FinishAsync()),
         };
     }
 }

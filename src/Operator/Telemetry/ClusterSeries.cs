@@ -50,8 +50,8 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         },
         Counter("handovers", "Masters that handed over to a replica.", cluster => cluster.MasterChanges[(int)MasterChange.Handover]),
         Counter("writes_paused", "Time for which masters paused writes to keep forks within their memory.", cluster =>
-            (long)Math.Ceiling(cluster.Forks.Paused.TotalSeconds)) with { Unit = "s" },
-        Counter("copies_given_up", "Forks that were ended to save their server.", cluster => cluster.Forks.GivenUp),
+            (long)Math.Ceiling(cluster.Memory.Paused.TotalSeconds)) with { Unit = "s" },
+        Counter("copies_given_up", "Forks that were ended to save their server.", cluster => cluster.Memory.GivenUp),
         ByShard("replication_lag", "What the slowest replica of a shard lacks.", shard => shard.Lag),
         ByShard("memory_used", "Memory that the master of a shard uses.", shard => shard.UsedMemory),
         ByShard("memory_limit", "Memory that the master of a shard may use.", shard => shard.MemoryLimit),

@@ -167,7 +167,7 @@ public sealed class ConfigState
     {
         if (CopyHold.Needs(member.Server, name)
             || (ComesWithVolumes(name) && member.Pod.LacksVolume)
-            || (name == CopyHold.Delay && _view.Observation.Forks.Of(member.Shard)?.Cause == SlowCause.CopiesDelayed)
+            || (name == CopyHold.Delay && _view.Observation.Memory.Of(member.Shard)?.Cause == SlowCause.CopiesDelayed)
             || (name == WriteBar.Directive && KeepsBar(member, value))
             || ((name == WriteBar.Directive || Fence.Periods.Contains(name)) && IsReplacedBehindFence(member)))
         {

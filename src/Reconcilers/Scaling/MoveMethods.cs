@@ -28,7 +28,7 @@ public static class MoveMethods
     /// <summary>A job forks its source, and MIGRATE does not. Redis cancels its job when either side pauses.</summary>
     static bool LacksRoomForJob(ClusterView view, Member source, Member target, SlotMoveMethod job)
     {
-        var forks = view.Observation.Forks;
+        var forks = view.Observation.Memory;
         return ForkRoom.Of(source) is { CanFork: false }
             || forks.Of(source.Shard)?.Cause >= SlowCause.CopyGivenUp
             || (job == SlotMoveMethod.RedisTask && (forks.Of(source.Shard) ?? forks.Of(target.Shard)) is not null);

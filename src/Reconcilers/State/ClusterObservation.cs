@@ -21,7 +21,7 @@ public sealed record ClusterObservation
 
     public UsageObservation Usage { get; init; } = new();
 
-    public ForkReport Forks { get; init; } = ForkReport.None;
+    public MemoryReport Memory { get; init; } = MemoryReport.None;
 
     /// <summary>Whether there is more than one zone to spread over, even if all pods are in one.</summary>
     public bool HasZones

@@ -13,7 +13,7 @@ public static class ForkRoom
         new[] { PodTemplates.RedisOf(new() { Spec = pod.Pod.Spec })?.Resources, pod.Container?.Resources }
             .Min(RedisConfig.MemoryLimit);
 
-    public static ForkMemory? Of(Member member) => ForkMemory.Of(member.Server.Info, LimitOf(member.Pod));
+    public static ContainerMemory? Of(Member member) => ContainerMemory.Of(member.Server.Info, LimitOf(member.Pod));
 
     /// <summary>Why a server cannot copy its keys to another, with the remedy; null if it can.</summary>
     public static string? FindLack(Member member) =>

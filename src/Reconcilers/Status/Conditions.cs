@@ -68,7 +68,7 @@ public static class Conditions
             .. MeshedCondition.Judge(view),
             .. SpecWarnings.Judge(view),
             .. JudgeVolumes(view),
-            .. JudgeForks(view.Observation.Forks),
+            .. JudgeForks(view.Observation.Memory),
             .. SecurityConditions.Judge(view),
             .. ArchiveStatus.Judge(view),
             .. BackupConditions.Judge(view),
@@ -216,7 +216,7 @@ public static class Conditions
             : new(VolumeNearlyFull, false, "HasRoom", "every volume has room");
     }
 
-    static IEnumerable<Condition> JudgeForks(ForkReport report)
+    static IEnumerable<Condition> JudgeForks(MemoryReport report)
     {
         var shards = report.Shards.OrderByDescending(shard => shard.Cause).ToList();
         var message = Join(shards.Select(shard => shard.Message));

@@ -56,7 +56,7 @@ public sealed record ClusterFigures
 
     public required IReadOnlyList<ShardFigures> Shards { get; init; }
 
-    public ForkReport Forks { get; init; } = ForkReport.None;
+    public MemoryReport Memory { get; init; } = MemoryReport.None;
 
     public required MoveCounts Moved { get; init; }
 
@@ -105,7 +105,7 @@ public sealed record ClusterFigures
                 : writes?.Lag,
             Follower = writes is null ? null : writes.Report ?? before?.Follower,
             Shards = ShardFigures.After(earlier, view),
-            Forks = view.Observation.Forks,
+            Memory = view.Observation.Memory,
             Moved = (before?.Moved ?? MoveCounts.None).After(earlier, view, outcomes),
             MasterChanges =
             [

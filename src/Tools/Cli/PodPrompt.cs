@@ -70,7 +70,7 @@ static class PodPrompt
 
     /// <summary>Half of what the server leaves. A server that has not told is taken to leave the least.</summary>
     static long RoomIn(PodPicture pod) => pod.Node is { } node
-        ? Math.Min(MostMemory, ForkMemory.Of(node.Info, pod.MemoryLimit)?.Room / 2 ?? MostMemory)
+        ? Math.Min(MostMemory, ContainerMemory.Of(node.Info, pod.MemoryLimit)?.Room / 2 ?? MostMemory)
         : LeastMemory;
 
     static string Encode(string password) => string.Concat(

@@ -30,7 +30,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         Shards = [new(0) { Lag = 7, UsedMemory = 8, MemoryLimit = 9 }, new(1)],
         Moved = new MoveCounts(10, 11, 12),
         MasterChanges = [13, 14, 15, 16],
-        Forks = new([], TimeSpan.FromSeconds(23.2), 25),
+        Memory = new([], TimeSpan.FromSeconds(23.2), 25),
     };
 
     static readonly ClusterFigures Following = Figures with

@@ -48,9 +48,9 @@ public sealed class MoveMethodsTests
     public void A_shard_whose_writes_are_slowed_starts_no_job_that_would_fail(
         SlotMoveMethod best, int shard, SlowCause cause, SlotMoveMethod method)
     {
-        var report = ForkReport.None with { Shards = [new(shard, cause, "")] };
+        var report = MemoryReport.None with { Shards = [new(shard, cause, "")] };
 
-        Assert.Equal([(method, Half)], MovesOf(ScalingOutBy(best).Observed(seen => seen with { Forks = report })));
+        Assert.Equal([(method, Half)], MovesOf(ScalingOutBy(best).Observed(seen => seen with { Memory = report })));
     }
 
     [Fact]

@@ -9,7 +9,7 @@ using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Fencing;
-using Slotwise.Reconcilers.Forks;
+using Slotwise.Reconcilers.Memory;
 using Slotwise.Reconcilers.State;
 using Slotwise.Simulation.Containers;
 using Slotwise.Simulation.Kubernetes;
@@ -112,20 +112,20 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
         };
         var passwords = new SeededPasswords(random);
         var fences = new FenceWatch(new(informers.Caches, api, redis, passwords, events, time, log));
-        var forks = new ForkGuard(redis, time);
+        var memory = new MemoryGuard(redis, time);
         var heartbeats = new Heartbeats(redis, time);
         var reconciler = new RedisClusterController(
             informers.Caches, observer, api, redis, passwords, events, time, new TraceLog<RedisClusterController>(log),
             world.Plan)
         {
             Fences = fences,
-            Forks = forks,
+            Memory = memory,
             Successors = new(),
             Heartbeats = heartbeats,
         };
         using var controller = new Controller<RedisCluster>(reconciler, RedisClusterController.Options, time, log);
         informers.Attach(controller);
-        heartbeats.Missed = forks.Changed = routes.Changed = cluster => controller.Queue.Add(cluster);
+        heartbeats.Missed = memory.Changed = routes.Changed = cluster => controller.Queue.Add(cluster);
         using var recording = new CancellationTokenSource();
         var recorder = world.WritesEvents ? events.RunAsync(recording.Token) : Task.CompletedTask;
         var work = fences.Beside(controller.RunAsync);

@@ -24,7 +24,7 @@ static class MemoryUseCheck
                 yield return finding;
             }
 
-            if (ForkMemory.Of(facts.Info, ForkRoom.LimitOf(member.Pod)) is { } memory
+            if (ContainerMemory.Of(facts.Info, ForkRoom.LimitOf(member.Pod)) is { } memory
                 && JudgeProcess(member, memory) is { } lack)
             {
                 yield return lack;
@@ -41,7 +41,7 @@ static class MemoryUseCheck
         }
     }
 
-    static Finding? JudgeProcess(Member member, ForkMemory memory)
+    static Finding? JudgeProcess(Member member, ContainerMemory memory)
     {
         var use = $"the process of {member} takes {ByteText.Of(memory.Resident)}, and the kernel kills it at "
             + ByteText.Of(memory.Limit);

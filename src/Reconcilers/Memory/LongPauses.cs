@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
 /// The last resort for a fork that cannot be given up. Each end of a pause lets all waiting writes through, and the

@@ -1,7 +1,7 @@
 using Slotwise.Reconcilers.State;
 using Slotwise.Redis.Sizes;
 
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>What the guard of forks tells people: what it does, and how they can spare themselves that.</summary>
 static class GuardWords
@@ -48,7 +48,7 @@ static class GuardWords
     {
         var info = server.Info;
         var full = info.ResidentMemory + Math.Max(0, info.MaxMemory - info.UsedMemory);
-        if (server.Limit is not { } present || new ForkMemory(full, present) is not { IsTight: true } memory)
+        if (server.Limit is not { } present || new ContainerMemory(full, present) is not { IsTight: true } memory)
         {
             return "raise client-output-buffer-limit for replicas in spec.config";
         }

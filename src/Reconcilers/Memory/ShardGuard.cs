@@ -1,7 +1,7 @@
 using Slotwise.Reconcilers.State;
 using Slotwise.Redis.Sizes;
 
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>The loop that looks at the servers of one shard, and does what <see cref="ShardPace"/> decides.</summary>
 /// <param name="index">The shard.</param>
@@ -116,7 +116,7 @@ sealed class ShardGuard(
 
         // A replica holds what its master holds, so it needs no look while the master has room.
         var others = _servers.Values.Where(server => server != master).ToList();
-        var isTight = _servers.Values.Any(one => ForkMemory.Of(info, one.Track.Limit) is { IsTight: true });
+        var isTight = _servers.Values.Any(one => ContainerMemory.Of(info, one.Track.Limit) is { IsTight: true });
         if (isTight || shard.AwaitsReplica || info.Number("mem_clients_slaves") > 0)
         {
             await AskReplicasAsync(others, info);

@@ -1,6 +1,6 @@
 using Slotwise.Redis.Sizes;
 
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
 /// Decides how fast the master of one shard may take writes, from the answers of the shard's servers alone. Only
@@ -119,7 +119,7 @@ public sealed class ShardPace
         }
 
         // A fork copies each page once at most. The server itself may grow for another second.
-        var room = new ForkMemory(resident, limit).Room;
+        var room = new ContainerMemory(resident, limit).Room;
         var growth = Math.Max(0, server.Info.ResidentMemory - resident);
         if (resident + growth + master.ByteRate <= room)
         {
@@ -144,7 +144,7 @@ public sealed class ShardPace
 
     /// <summary>At full speed, writes can use a small room up before the first look sees the fork.</summary>
     Budget? OfRetry(ServerTrack master, double cost) =>
-        Copies.IsRetryDue(master) && ForkMemory.Of(master.Info, master.Limit) is { IsTight: true } memory
+        Copies.IsRetryDue(master) && ContainerMemory.Of(master.Info, master.Limit) is { IsTight: true } memory
             ? new(BudgetKind.Fork, master, memory.Room, Spent: 0, RateOf(master, cost), CopyTimeLeft(master)
                 + UsualTime(memory.Resident))
             : null;
@@ -154,7 +154,7 @@ public sealed class ShardPace
     {
         if (Copies.Running is not { } copy
             || replica is not { Info.IsMasterLinkUp: false, AppendsOnly: true, Limit: { } limit }
-            || new ForkMemory(copy.Resident, limit) is not { IsTight: true } memory)
+            || new ContainerMemory(copy.Resident, limit) is not { IsTight: true } memory)
         {
             return null;
         }
@@ -173,7 +173,7 @@ public sealed class ShardPace
             return null;
         }
 
-        var room = new ForkMemory(server.Info.ResidentMemory - spent, limit).Room;
+        var room = new ContainerMemory(server.Info.ResidentMemory - spent, limit).Room;
         return new(BudgetKind.AofBuffer, server, room, spent, master.ByteRate, LongestAofDelay);
     }
 
@@ -197,7 +197,7 @@ public sealed class ShardPace
 
     TimeSpan? FindLookAgain(ServerTrack master, long? bufferLimit, double cost, bool isAlert)
     {
-        var memory = ForkMemory.Of(master.Info, master.Limit);
+        var memory = ContainerMemory.Of(master.Info, master.Limit);
         var isTight = memory is { IsTight: true };
         double?[] seconds =
         [

@@ -1,7 +1,7 @@
-using Slotwise.Reconcilers.Forks;
+using Slotwise.Reconcilers.Memory;
 using Slotwise.Redis;
 
-namespace Slotwise.Reconcilers.Tests.Forks;
+namespace Slotwise.Reconcilers.Tests.Memory;
 
 /// <summary>A master and its replica as INFO shows them, under clients that write as much as they may.</summary>
 sealed class PlayedShard(long limit, long resident)

@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 public enum BudgetKind
 {

@@ -1,6 +1,6 @@
 using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>What the guard keeps of one pod from the last pass.</summary>
 /// <param name="Server">Where its server answers.</param>

@@ -1,7 +1,7 @@
-using Slotwise.Reconcilers.Forks;
+using Slotwise.Reconcilers.Memory;
 using Slotwise.Redis;
 
-namespace Slotwise.Reconcilers.Tests.Forks;
+namespace Slotwise.Reconcilers.Tests.Memory;
 
 public sealed class ServerTrackTests
 {

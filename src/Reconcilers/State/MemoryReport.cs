@@ -4,9 +4,9 @@ namespace Slotwise.Reconcilers.State;
 /// <param name="Shards">The shards whose writes were slowed lately, or whose copy was given up.</param>
 /// <param name="Paused">For how long writes were paused, summed over all shards.</param>
 /// <param name="GivenUp">How many copies were given up.</param>
-public sealed record ForkReport(IReadOnlyList<SlowedShard> Shards, TimeSpan Paused, int GivenUp)
+public sealed record MemoryReport(IReadOnlyList<SlowedShard> Shards, TimeSpan Paused, int GivenUp)
 {
-    public static readonly ForkReport None = new([], TimeSpan.Zero, 0);
+    public static readonly MemoryReport None = new([], TimeSpan.Zero, 0);
 
     public SlowedShard? Of(int shard) => Shards.FirstOrDefault(one => one.Shard == shard);
 }

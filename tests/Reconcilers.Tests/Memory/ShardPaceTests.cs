@@ -1,7 +1,7 @@
 using Slotwise.Redis.Sizes;
-using static Slotwise.Reconcilers.Tests.Forks.PlayedShard;
+using static Slotwise.Reconcilers.Tests.Memory.PlayedShard;
 
-namespace Slotwise.Reconcilers.Tests.Forks;
+namespace Slotwise.Reconcilers.Tests.Memory;
 
 public sealed class ShardPaceTests
 {
@@ -54,7 +54,7 @@ public sealed class ShardPaceTests
 
         shard.StallDisk();
 
-        Assert.InRange(shard.Peak, 0, new ForkMemory(0, limit * Mega).Ceiling);
+        Assert.InRange(shard.Peak, 0, new ContainerMemory(0, limit * Mega).Ceiling);
         Assert.Equal(isSlowed, shard.LeastShare < 1);
     }
 
@@ -94,7 +94,7 @@ public sealed class ShardPaceTests
 
         shard.Dump(seconds);
 
-        Assert.InRange(shard.Peak, 0, new ForkMemory(0, 512 * Mega).Ceiling);
+        Assert.InRange(shard.Peak, 0, new ContainerMemory(0, 512 * Mega).Ceiling);
         Assert.InRange(shard.LongestWait, 0.1, longestWait);
     }
 
@@ -157,7 +157,7 @@ public sealed class ShardPaceTests
     {
         foreach (var resident in Enumerable.Range(1, 400).Select(step => step * step * Mega / 3))
         {
-            var memory = new ForkMemory(resident, Limit: resident);
+            var memory = new ContainerMemory(resident, Limit: resident);
 
             Assert.False(memory.CanFork);
             Assert.True((memory with { Limit = memory.LimitToFork }).CanFork);

@@ -1,12 +1,12 @@
 using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
 /// Keeps every fork within its server's memory limit, whoever has started it (law 22): it slows writes, and gives up a
 /// copy where that does not suffice. It runs beside the passes, as writes can exhaust the room in less than a second.
 /// </summary>
-public sealed class ForkGuard(IRedisNodes redis, TimeProvider time)
+public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time)
 {
     /// <summary>Calm shards share this many looks, so that a large fleet costs little processor time.</summary>
     const double CalmLooksPerSecond = 100;
@@ -42,11 +42,11 @@ public sealed class ForkGuard(IRedisNodes redis, TimeProvider time)
         }
     }
 
-    public ForkReport ReportOn(NamespacedName key)
+    public MemoryReport ReportOn(NamespacedName key)
     {
         lock (_lock)
         {
-            return _clusters.GetValueOrDefault($"{key}")?.Report() ?? ForkReport.None;
+            return _clusters.GetValueOrDefault($"{key}")?.Report() ?? MemoryReport.None;
         }
     }
 
@@ -130,10 +130,10 @@ public sealed class ForkGuard(IRedisNodes redis, TimeProvider time)
 
         public int GivenUp { get; set; }
 
-        public ForkReport Report()
+        public MemoryReport Report()
         {
             var guards = Shards.Values.Select(shard => shard.Guard).ToList();
-            return new ForkReport(
+            return new MemoryReport(
                 [.. guards.Select(guard => guard.Trouble).OfType<SlowedShard>()],
                 guards.Aggregate(Paused, (sum, guard) => sum + guard.Paused),
                 GivenUp + guards.Sum(guard => guard.GivenUp));

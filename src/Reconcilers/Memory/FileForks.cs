@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
 /// Decides about one server's forks for its append-only file or its dump, once slowed writes do not suffice. No command

@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
 /// After a pause, Valkey 9.0 and 9.1 leave a pipeline unanswered whose rest arrived during that pause, until its client

@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
 /// Counts the full copies of a shard that fail in a row. A replica asks again at once, so a copy that cannot end would

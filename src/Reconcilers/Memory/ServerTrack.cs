@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
 /// Follows one server process through its answers to INFO, and estimates what its fork has taken. The fork tells that

@@ -1,7 +1,7 @@
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>The little that the guard keeps of a shard from the last pass.</summary>
 /// <param name="AppendsOnly">Whether servers keep an append-only file.</param>

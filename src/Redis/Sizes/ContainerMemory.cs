@@ -7,7 +7,7 @@ namespace Slotwise.Redis.Sizes;
 /// </summary>
 /// <param name="Resident">What the server takes without a fork, in bytes.</param>
 /// <param name="Limit">The memory limit of its container, in bytes.</param>
-public readonly record struct ForkMemory(long Resident, long Limit)
+public readonly record struct ContainerMemory(long Resident, long Limit)
 {
     /// <summary>For the probes and the sockets. start.sh keeps the same reserve.</summary>
     const long FixedReserve = 8 << 20;
@@ -40,8 +40,8 @@ public readonly record struct ForkMemory(long Resident, long Limit)
     public long LimitForFullSpeed => LimitFor(2 * (Resident + (Resident / LeastCopiedPart)));
 
     /// <summary>Null for a server without a limit.</summary>
-    public static ForkMemory? Of(RedisInfo info, long? limit) =>
-        limit > 0 ? new ForkMemory(info.ResidentMemory, limit.Value) : null;
+    public static ContainerMemory? Of(RedisInfo info, long? limit) =>
+        limit > 0 ? new ContainerMemory(info.ResidentMemory, limit.Value) : null;
 
     static long LimitFor(long ceiling) =>
         (((ceiling + FixedReserve) * ReservedPart / (ReservedPart - 1) / Step) + 1) * Step;

@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Redis.SlotMoves;
 
-namespace Slotwise.Reconcilers.Forks;
+namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>What the guard of forks sends to one server, on a connection that no pass can hold up.</summary>
 /// <remarks>
