@@ -11,7 +11,7 @@ public sealed class UsageWatch(TimeProvider time)
     SlotSurvey? _survey;
     DateTimeOffset _surveyedAt;
     int _surveyedShards;
-    (string Processes, double Seconds, long Evicted) _counters;
+    (string Processes, List<RedisInfo> Infos, long Evicted) _counters;
     Quantity? _fullVolume;
 
     /// <summary>How soon the figures need the next pass; null for the usual time.</summary>
@@ -111,13 +111,16 @@ public sealed class UsageWatch(TimeProvider time)
         var (infos, before) = (masters.ConvertAll(master => master.Server.Info), _counters);
         _counters = (
             isChanging ? "" : string.Concat(infos.Select(info => info.RunId)),
-            infos.Sum(info => info.ProcessorSeconds),
+            infos,
             infos.Sum(info => info.EvictedKeys));
         var isComparable = !isChanging && _counters.Processes == before.Processes && _usage.Samples.Count > 0;
+        var seconds = isComparable
+            ? infos.Zip(before.Infos, (info, earlier) => info.ProcessorSecondsSince(earlier)).Sum()
+            : (double?)null;
         var sample = new UsageSample(
             now,
             infos.Sum(info => info.KeyMemory),
-            isComparable ? (_counters.Seconds - before.Seconds) / gap.TotalSeconds : null,
+            seconds / gap.TotalSeconds,
             _counters.Evicted != before.Evicted);
         var oldest = now - TimeSpan.FromSeconds(autoscaling.ShrinkAfterSeconds) - TimeSpan.FromMinutes(5);
         return [.. _usage.Samples.Where(one => one.At > oldest && one.At < now), sample];

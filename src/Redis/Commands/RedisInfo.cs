@@ -116,9 +116,20 @@ public sealed class RedisInfo
     /// <summary>From the section stats.</summary>
     public long EvictedKeys => Number("evicted_keys");
 
-    /// <summary>Of the thread that runs the commands, from the section cpu.</summary>
-    public double ProcessorSeconds =>
-        Fraction(this["used_cpu_sys_main_thread"]) + Fraction(this["used_cpu_user_main_thread"]);
+    /// <summary>How long the main thread has worked since an earlier sample of the same process.</summary>
+    /// <remarks>
+    /// With io-threads, Valkey's CPU time includes the time in which that thread spins. Valkey 9.1 also reports its
+    /// active time, which excludes spinning, but includes waiting for a CPU. Both are upper bounds, so the smaller one
+    /// counts. CONFIG RESETSTAT resets only the active time.
+    /// </remarks>
+    public double ProcessorSecondsSince(RedisInfo earlier)
+    {
+        var cpu = Math.Max(0, Increase("used_cpu_sys_main_thread") + Increase("used_cpu_user_main_thread"));
+        var active = Increase("used_active_time_main_thread");
+        return active > 0 ? Math.Min(cpu, active) : cpu;
+
+        double Increase(string name) => Fraction(this[name]) - Fraction(earlier[name]);
+    }
 
     /// <summary>Since Redis 7.0.</summary>
     public int FunctionLibraries => (int)Number("number_of_libraries");

@@ -26,7 +26,7 @@ sealed record ServerTraffic(string Pod, int Shard, RedisInfo Earlier, RedisInfo 
     public double Commands => Rate("total_commands_processed");
 
     /// <summary>The part of a core that its main thread has used.</summary>
-    public double Processor => Math.Max(0, Info.ProcessorSeconds - Earlier.ProcessorSeconds) / Seconds;
+    public double Processor => Info.ProcessorSecondsSince(Earlier) / Seconds;
 
     public double Rate(string field) => Math.Max(0, Info.Number(field) - Earlier.Number(field)) / Seconds;
 

@@ -23,6 +23,20 @@ public sealed class RedisInfoTests
         Assert.Empty(info.KeysByDatabase);
     }
 
+    [Theory]
+    [InlineData(null, null, 3.0)] // The server does not report its active time.
+    [InlineData("10", "11.5", 1.5)] // The main thread spins while it waits for I/O threads.
+    [InlineData("10", "14", 3.0)] // The container is throttled.
+    [InlineData("10", "0.5", 3.0)] // CONFIG RESETSTAT ran between the samples.
+    public void Processor_time_excludes_spinning(string? activeBefore, string? activeAfter, double expected)
+    {
+        Assert.Equal(expected, Sample(21, 32, activeAfter).ProcessorSecondsSince(Sample(20, 30, activeBefore)));
+
+        static RedisInfo Sample(int system, int user, string? active) => RedisInfo.Parse(
+            $"used_cpu_sys_main_thread:{system}\r\nused_cpu_user_main_thread:{user}\r\n"
+            + (active is null ? "" : $"used_active_time_main_thread:{active}\r\n"));
+    }
+
     [Fact]
     public void A_master_lists_its_replicas()
     {
