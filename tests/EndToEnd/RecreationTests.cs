@@ -45,4 +45,75 @@ public sealed class RecreationTests(KubernetesFixture kubernetes) : EndToEndTest
         await cluster.WaitUntilGoneAsync();
         Assert.Equal(claims, await cluster.ClaimsAsync());
     }
+
+    [Fact]
+    public async Task A_full_cache_keeps_its_keys_when_it_is_recreated_with_less_memory()
+    {
+        var cluster = (await CreateNamespaceAsync("cache")).Cluster("cache");
+        await cluster.ApplyAsync(1, 1, Cache(256));
+        await cluster.WaitUntilReadyAsync();
+        await FillAsync();
+
+        // With the same limit, the cache is accepted although it is full.
+        await RecreateAsync(256);
+        await WaitForMaxMemoryAsync(256);
+        var keysWhenFull = await cluster.CountKeysAsync();
+
+        await RecreateAsync(200);
+        await cluster.WaitForConditionAsync("Stalled", "InsufficientMemory", "allow-eviction=true");
+        Assert.All(await cluster.AskAllAsync("INFO", "stats"), stats => Assert.Contains("\nevicted_keys:0", stats));
+
+        // The full cache may have evicted a few more keys before it was deleted.
+        var keys = await cluster.CountKeysAsync();
+        Assert.InRange(keys, keysWhenFull * 99 / 100, keysWhenFull);
+
+        await cluster.ApplyAsync(1, 1, Cache(320));
+        await WaitForMaxMemoryAsync(320);
+        Assert.Equal(keys, await cluster.CountKeysAsync());
+
+        // The keys do not even fit the container.
+        await RecreateAsync(128);
+        await cluster.WaitForConditionAsync("Stalled", "InsufficientMemory", "OOMKilled");
+        await cluster.ApplyAsync(1, 1, Cache(320));
+        await WaitForMaxMemoryAsync(320);
+        Assert.Equal(keys, await cluster.CountKeysAsync());
+
+        async Task FillAsync()
+        {
+            var roles = (await cluster.AddressesAsync()).Zip(await cluster.AskAllAsync("ROLE"));
+            var master = roles.Single(one => one.Second.StartsWith("master", StringComparison.Ordinal)).First;
+            var value = new string('x', 4000);
+            for (var batch = 0; batch < 60; batch++)
+            {
+                var script = $"for i = 1, 1000 do redis.call('SET', KEYS[1] .. i, '{value}') end";
+                await cluster.AskAsync(master, "EVAL", script, "1", $"{{{batch}}}");
+            }
+
+            Assert.DoesNotContain("\nevicted_keys:0", await cluster.AskAsync(master, "INFO", "stats"));
+        }
+
+        async Task RecreateAsync(int mebibytes)
+        {
+            await cluster.DeleteAsync();
+            await cluster.WaitUntilGoneAsync();
+            await cluster.ApplyAsync(1, 1, Cache(mebibytes));
+        }
+
+        async Task WaitForMaxMemoryAsync(long mebibytes)
+        {
+            await cluster.WaitUntilShapedAsync(1, 1, Patience);
+            var wanted = $"{(mebibytes << 20) * 60 / 100}";
+            await Eventually.SeenAsync($"all servers have maxmemory {wanted}", Patience, async () =>
+                (await cluster.AskAllAsync("CONFIG", "GET", "maxmemory"))
+                    .FirstOrDefault(answer => !answer.Contains(wanted, StringComparison.Ordinal)));
+            Assert.Equal("False", (await cluster.ConditionsAsync())["Stalled"].Status);
+        }
+
+        static string[] Cache(int mebibytes) =>
+        [
+            "storage: {size: 1Gi}",
+            "config: {maxmemory-policy: allkeys-lru}",
+            $"resources: {{limits: {{memory: {mebibytes}Mi}}}}",
+        ];
+    }
 }

@@ -46,6 +46,11 @@ public static class ConfigFile
         var config = ConfigState.Of(view);
         foreach (var (name, value) in config.LiveValues)
         {
+            if (name == MemoryLimit.Directive && KeptVolumes.KeepFileUnlimited(view))
+            {
+                continue;
+            }
+
             var isHidden = config.IsRaised(name) && config.File is not null;
             if (!isHidden && config.Lacking(name, value).Count == 0 && NewDirectives.Of(view).IsProven(name))
             {

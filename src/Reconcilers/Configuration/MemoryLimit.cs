@@ -14,7 +14,7 @@ public static class MemoryLimit
 
     /// <summary>The directives that running servers must not get now.</summary>
     public static IReadOnlyList<string> Postponed(ClusterView view) =>
-        RefuseMaxMemory(view) is null && !MaySqueezeSilentShard(view) ? []
+        RefuseMaxMemory(view) is null && !MaySqueezeSilentShard(view) && !KeptVolumes.AwaitMaster(view) ? []
         : HasUsersBacklog(view.Spec) ? [Directive, Backlog]
         : [Directive];
 
@@ -29,18 +29,26 @@ public static class MemoryLimit
         consequence: "maxmemory stays as it is");
 
     /// <summary>
-    /// The directives for the servers of a new cluster. They start with the <c>maxmemory</c> that follows from their
-    /// limit if that of the user is above it. Not on the volumes of an earlier cluster, whose keys might be evicted.
+    /// The directives for the servers of a new cluster. On <see cref="KeptVolumes"/> they start with
+    /// <c>maxmemory 0</c>. If the user's <c>maxmemory</c> is above their limit, they start with the value that follows
+    /// from the limit, except on kept volumes, where that might evict keys.
     /// </summary>
     public static SortedDictionary<string, string> ForNewServers(
         ClusterView view, SortedDictionary<string, string> directives)
     {
-        var born = view.Observation.Cluster.Metadata.CreationTimestamp;
-        if (!view.Observation.WasFormed
-            && !view.Observation.Objects.Claims.Any(claim => claim.Metadata.CreationTimestamp < born)
-            && FindExceededLimit(view) is { } limit)
+        if (view.Observation.WasFormed)
         {
-            directives[Directive] = $"{RedisConfig.MaxMemory(view.Spec, limit)}";
+            return directives;
+        }
+
+        var exceededLimit = FindExceededLimit(view);
+        if (exceededLimit is null && KeptVolumes.Exist(view) && !view.AllowsEviction)
+        {
+            directives[Directive] = "0";
+        }
+        else if (exceededLimit is not null && !KeptVolumes.Exist(view))
+        {
+            directives[Directive] = $"{RedisConfig.MaxMemory(view.Spec, exceededLimit)}";
         }
 
         return directives;
@@ -115,9 +123,8 @@ public static class MemoryLimit
         string consequence)
     {
         var value = directives.GetValueOrDefault(Directive) ?? "";
-        if (!view.Observation.WasFormed
-            || view.AllowsEviction
-            || DirectiveText.Amount(value) is not (> 0 and var wanted))
+        var mayHaveKeys = view.Observation.WasFormed || KeptVolumes.Exist(view);
+        if (!mayHaveKeys || view.AllowsEviction || DirectiveText.Amount(value) is not (> 0 and var wanted))
         {
             return null;
         }
@@ -126,7 +133,9 @@ public static class MemoryLimit
             from master in view.Masters
             let info = master.Server.Info
             let needed = info.UsedMemory + Math.Max(0, BacklogOf(view, directives) - info.BacklogMemory)
-            where master.Server.HoldsKeys && needed > wanted && LeavesLessRoom(view, master, directives)
+            let isTooFull =
+                KeptVolumes.IsUnlimited(view, master) ? KeptVolumes.KeysExceed(master, wanted) : needed > wanted
+            where master.Server.HoldsKeys && isTooFull && LeavesLessRoom(view, master, directives)
             select master;
         if (losers.MaxBy(master => master.Server.Info.UsedMemory) is not { } fullest)
         {

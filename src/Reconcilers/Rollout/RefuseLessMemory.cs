@@ -13,14 +13,14 @@ namespace Slotwise.Reconcilers.Rollout;
 public static class RefuseLessMemory
 {
     public static RuleResult Plan(ClusterView view) =>
-        (RefusePods(view) ?? MemoryLimit.RefuseMaxMemory(view)) is { } refusal
+        (KeptVolumes.RefuseOutOfMemory(view) ?? RefusePods(view) ?? RefuseMaxMemory(view)) is { } refusal
             ? RuleResult.Of([refusal])
             : RuleResult.Nothing;
 
     /// <summary>Why no pod may be replaced; null where pods may.</summary>
     public static Refusal? RefusePods(ClusterView view)
     {
-        if (!RollState.Of(view).Shards.Any(shard => shard.IsDue))
+        if (!IsUpdateDue(view))
         {
             return null;
         }
@@ -32,4 +32,19 @@ public static class RefuseLessMemory
             source: "spec.resources.limits.memory or spec.config",
             consequence: "maxmemory stays as it is, and no pod is replaced");
     }
+
+    /// <summary>
+    /// Pods that are too small for their kept volumes are not refused while an update gives them enough memory, which
+    /// <see cref="RefusePods"/> has checked. A refusal would block their resize.
+    /// </summary>
+    static Refusal? RefuseMaxMemory(ClusterView view)
+    {
+        var refusal = MemoryLimit.RefuseMaxMemory(view);
+        var isBeingResolved = refusal?.Reason == "InsufficientMemory"
+            && IsUpdateDue(view)
+            && view.Masters.Any(master => KeptVolumes.IsUnlimited(view, master));
+        return isBeingResolved ? null : refusal;
+    }
+
+    static bool IsUpdateDue(ClusterView view) => RollState.Of(view).Shards.Any(shard => shard.IsDue);
 }

@@ -73,6 +73,21 @@ public sealed class RestoreJobTests
         AssertWhole("Restored");
     }
 
+    [Fact]
+    public void A_restore_onto_existing_empty_volumes_begins_with_the_usual_maxmemory()
+    {
+        _world.RunUntil(() => _world.Caches.Claims.List().Count == 4);
+        _world.Wait(5);
+        Recreate(Source);
+        _world.WaitUntil(() => _world.Caches.Clusters.Get(ClusterCase.Key) is not null);
+        _world.Change(spec => spec with { Resources = Capacity.Tenants.Limit("100Mi") });
+
+        _world.RunUntil(() => _jobs.HasBegun, within: 200);
+
+        Assert.All(_world.Servers, server => Assert.Equal(60 << 20, server.Config.MaxMemory));
+        AssertWhole("Restored");
+    }
+
     static bool IsOpen(Redis.Server.ServerProcess server) => server.Users!.LetsInWithoutPassword("default");
 
     void Create(RedisClusterRestore? source) => _world.Create(
