@@ -170,6 +170,23 @@ sealed class ScriptedCluster : IAsyncDisposable
     public void Hide(string[] programs, string by = "/dev/null") => Filesystem =
         [.. Filesystem, .. programs.SelectMany(name => (string[])["--ro-bind", by, $"/usr/bin/{name}"])];
 
+    /// <summary>Mounts an empty folder into the containers that start from now on.</summary>
+    /// <returns>The path of the folder outside the containers.</returns>
+    public string Mount(string path)
+    {
+        var folder = _directory.CreateSubdirectory(Path.GetFileName(path)).FullName;
+        Filesystem = [.. Filesystem, "--ro-bind", folder, path];
+        return folder;
+    }
+
+    /// <summary>Runs shell commands in a pod's container, with the functions of query.sh and volume.sh.</summary>
+    public async Task<string> RunShellAsync(ScriptedPod pod, string commands)
+    {
+        var script = $"set -eu\n. {RedisConfig.ConfigDirectory}/query.sh\n. $config/volume.sh\n{commands}\n";
+        Write($"{pod.Name}/config", [("test.sh", script)]);
+        return (await pod.RunAsync("test.sh")).Output;
+    }
+
     /// <summary>A hash tag in the slots of that master.</summary>
     public static async Task<string> TagOfAsync(ScriptedPod master)
     {

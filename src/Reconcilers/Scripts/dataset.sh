@@ -2,11 +2,13 @@
 # and whether a server could start from it at all. The second part heals damaged files, and the third chooses the
 # modules with which a server can start.
 
+uses_aof() { [ "$(directive appendonly)" = yes ]; }
+
 # Whether the server will read everything that it knew from its append-only file. Two files do not count: one that is
 # older than the mark of a life in memory, from before appendonly was switched off; and one beside an unfinished new
 # file, as after a full copy from a master, when the old file stays until all of the copy is written.
 loads_aof() {
-    [ "$(directive appendonly)" = yes ] && aof_is_whole && [ ! -e "$unfinished" ] && ! has_damage || return 1
+    uses_aof && aof_is_whole && [ ! -e "$unfinished" ] && ! has_damage || return 1
     [ ! -e "$data/memory-only" ] || [ "$manifest" -nt "$data/memory-only" ]
 }
 
@@ -30,7 +32,7 @@ aof_is_whole() {
 has_dump() {
     dump=$(directive dbfilename)
     dump=$data/${dump:-dump.rdb}
-    if [ "$(directive appendonly)" = yes ]; then
+    if uses_aof; then
         ! aof_is_whole || return 0
         # An append-only file that lacks parts had more than any dump, so the dump does not replace it.
         [ ! -e "$manifest" ] || return 1
@@ -39,7 +41,7 @@ has_dump() {
 }
 
 prepare_dataset() {
-    if [ "$(directive appendonly)" = yes ]; then
+    if uses_aof; then
         heal_aof
         rm -f "$data/memory-only" "$unfinished"
         # A server does not start with an append-only file that lacks parts.
@@ -68,7 +70,7 @@ adopt_dump() {
 # server's own checker knows. It gets only the head of the file.
 is_too_new() {
     has_dump || return 1
-    if [ "$(directive appendonly)" = yes ]; then
+    if uses_aof; then
         aof_is_whole || return 1
         written=$folder file=$folder/$(sed -n 's/^file \([^ ]*\) .*type b.*/\1/p' "$manifest")
     else
@@ -85,9 +87,9 @@ is_too_new() {
 # Replaces nodes.conf by nodes.conf.new, if that is complete. On a full volume some programs write only a part and
 # report success (busybox).
 replace_table() {
-    [ "$(grep '^vars ' "$data/nodes.conf.new")" = "$(grep '^vars ' "$data/nodes.conf")" ] \
-        && mv "$data/nodes.conf.new" "$data/nodes.conf" && return 0
-    rm -f "$data/nodes.conf.new"
+    [ "$(grep '^vars ' "$own_table.new")" = "$(grep '^vars ' "$own_table")" ] \
+        && mv "$own_table.new" "$own_table" && return 0
+    rm -f "$own_table.new"
     return 1
 }
 
@@ -95,7 +97,7 @@ replace_table() {
 # back. If no server confirms that it is the master, this server fails with its own message and is started again later.
 # usage: leave_it_to_the_master REASON [CHECK OF THE MASTER]
 leave_it_to_the_master() {
-    grep -q ' myself,slave' "$data/nodes.conf" 2> /dev/null || return 1
+    grep -qs ' myself,slave' "$own_table" || return 1
     find_master "${2:-true}" || return 1
     if [ "$has_keys" = yes ]; then
         echo "gate: $1; this one copies the master ${host%%.*}"
@@ -111,9 +113,7 @@ leave_it_to_the_master() {
 find_master() {
     is_found=no
     find_siblings
-    rm -rf "$answers"
-    mkdir -p "$answers"
-    ask_these $siblings
+    (others= && ask_all)
     for host in $siblings; do
         read_answer "$host"
         [ "$answer $is_loading $is_replica" = 'server no no' ] && is_in_service && "${1:-true}" "$host" || continue
@@ -175,22 +175,22 @@ has_room() {
 # Without its nodes.conf a server cannot tell whether it was the master, so the gate could not protect its replicas.
 # It starts as a new node once another server has the slots, or if it has no keys, like one that has lost its volume.
 heal_table() {
-    [ -e "$data/nodes.conf" ] && ! is_table "$data/nodes.conf" || return 0
-    echo "gate: $data/nodes.conf is damaged, and will be kept as $data/nodes.conf-set-aside-TIME"
+    [ -e "$own_table" ] && ! is_table "$own_table" || return 0
+    echo "gate: $own_table is damaged, and will be kept as $own_table-set-aside-TIME"
     my_id=$(printf '%028d' 0)$id_end my_ranges= successors= service_ip=
     if has_dump || has_aof_parts; then
-        find_master || wait_at_damage "$data/nodes.conf" may_replace_table
+        find_master || wait_at_damage "$own_table" may_replace_table
         if [ "$is_found" = yes ]; then
             has_aof_parts && written=$folder || written=$dump
             set_aside "$written"
         else
-            ln "$data/nodes.conf" "$data/nodes.conf-set-aside-$(date +%s)" || true
-            mv "$data/nodes.conf.new" "$data/nodes.conf"
-            echo "gate: $data/nodes.conf was made anew from the pod's annotation"
+            ln "$own_table" "$own_table-set-aside-$(date +%s)" || true
+            mv "$own_table.new" "$own_table"
+            echo "gate: $own_table was made anew from the pod's annotation"
             return 0
         fi
     fi
-    mv "$data/nodes.conf" "$data/nodes.conf-set-aside-$(date +%s)"
+    mv "$own_table" "$own_table-set-aside-$(date +%s)"
 }
 
 is_table() {
@@ -203,7 +203,7 @@ is_table() {
 align_shard_ids() {
     for _ in 1 2 3; do
         nodes=$(sed -n 's/^\([0-9a-f]*\) [^ ]*,shard-id=\([0-9a-f]*\)[^ ]* [^ ]* \([0-9a-f-]*\) .*/\1=\2,\3/p' \
-            "$data/nodes.conf" 2> /dev/null) || return 0
+            "$own_table" 2> /dev/null) || return 0
         edits=
         for node in $nodes; do
             followed=${node#*,} its_shard=${node#*=}
@@ -212,8 +212,8 @@ align_shard_ids() {
             edits="$edits/^${node%=*} /s/,shard-id=[0-9a-f]*/,shard-id=${its_shard%%,*}/;"
         done
         [ -n "$edits" ] || return 0
-        echo "start: giving the replicas in $data/nodes.conf the shard ids of their masters"
-        sed "$edits" "$data/nodes.conf" > "$data/nodes.conf.new" || true
+        echo "start: giving the replicas in $own_table the shard ids of their masters"
+        sed "$edits" "$own_table" > "$own_table.new" || true
         replace_table || return 0
     done
 }
@@ -230,7 +230,7 @@ write_given_table() {
     id=$1 epoch=$2
     shift 2
     printf '%s\n' "$id :0@0,,shard-id=$(make_id) myself,master - 0 0 $epoch connected${*:+ $*}" \
-        "vars currentEpoch $epoch lastVoteEpoch $epoch" > "$data/nodes.conf.new" && is_table "$data/nodes.conf.new"
+        "vars currentEpoch $epoch lastVoteEpoch $epoch" > "$own_table.new" && is_table "$own_table.new"
 }
 
 # Whether the append-only file is damaged. Sets $damaged to the file, and for a file of commands $unreadable to the
@@ -273,7 +273,7 @@ check_commands() {
 
 has_aof_parts() {
     find_aof
-    [ "$(directive appendonly)" = yes ] && [ -e "$manifest" ] && [ -n "$(list_parts base)$(list_parts incr)" ]
+    uses_aof && [ -e "$manifest" ] && [ -n "$(list_parts base)$(list_parts incr)" ]
 }
 
 # Prints the names of the parts of one kind that are in the folder, the oldest first.
@@ -286,7 +286,6 @@ list_parts() {
 
 # Runs after the gate, so a replica with the keys has taken over by now.
 heal_aof() {
-    find_aof
     has_damage || return 0
     is_whole=yes kept=
     while has_damage; do
@@ -374,8 +373,7 @@ cut_out() {
 replace_damaged() {
     [ "$(wc -c < "$data/repaired")" -eq "$1" ] && mv "$data/repaired" "$damaged" && return 0
     rm -f "$data/repaired"
-    echo "start: $damaged cannot be repaired: the volume needs room" >&2
-    exit 1
+    abort "start: $damaged cannot be repaired: the volume needs room"
 }
 
 # Gives up the first thing that cannot be read. Links keep the files as they were.
@@ -424,8 +422,7 @@ write_manifest() {
 
 # The operator repeats this line in a condition.
 refuse_modules() {
-    echo "start: spec.modules: $*" >&2
-    exit 1
+    abort "start: spec.modules: $*"
 }
 
 # Whether a module with this file name is in $modules, a file with a path and its arguments in each line.
@@ -479,9 +476,9 @@ keep_modules_of_volume() {
 
 give_up_files() {
     written=$dump
-    [ "$(directive appendonly)" != yes ] || ! aof_is_whole || written=$folder
-    followed=$(sed -n 's/.* myself,slave[^ ]* \([0-9a-f]*\) .*/\1/p' "$data/nodes.conf")
-    if grep -q -e ' myself,master.*connected$' -e "^$followed [^ ]* master.*connected\$" "$data/nodes.conf"; then
+    ! uses_aof || ! aof_is_whole || written=$folder
+    followed=$(sed -n 's/.* myself,slave[^ ]* \([0-9a-f]*\) .*/\1/p' "$own_table")
+    if grep -q -e ' myself,master.*connected$' -e "^$followed [^ ]* master.*connected\$" "$own_table"; then
         echo "start: $written may need $1, and is kept as $written-set-aside-TIME, because the shard has no slots"
         mv "$written" "$written-set-aside-$(date +%s)"
     else
@@ -502,7 +499,7 @@ has_modules_of() {
 # Loads the modules into a server that nobody else reaches. Sets $closed_commands and $closed_marks to the rules that
 # keep clients from the modules that are not open. Access/ClosedModules.cs does the same on running servers.
 try_modules() {
-    trial=/run/slotwise/trial closed_commands='-restore -restore-asking'
+    trial=/run/slotwise/trial closed_commands='-restore -restore-asking' closed_marks=
     rm -rf "$trial" && mkdir "$trial"
     {
         printf '%s\n' 'port 0' 'bind 127.0.0.1' 'cluster-enabled yes' "cluster-port $gate_port" 'save ""' \
@@ -549,8 +546,8 @@ close_modules() (
 # Closes the modules for the user default once the server has read its files. A server replays transactions as that
 # user, and skips the commands that it may not call (redis #14545). A master takes no write in its first two seconds.
 close_default_user() {
-    until echo 'INFO persistence' | query "$POD_IP" "$data_port" | grep -q '^loading:0' \
-        && [ "$(echo "ACL SETUSER default $closed_commands$closed_marks" | query "$POD_IP" "$data_port")" = OK ]; do
+    until query_own 'INFO persistence' | grep -q '^loading:0' \
+        && [ "$(query_own "ACL SETUSER default $closed_commands$closed_marks")" = OK ]; do
         kill -0 $$ || return 0
         sleep 0.2
     done
@@ -558,7 +555,6 @@ close_default_user() {
 
 # Writes the directives for the modules to $run/modules.conf, and notes the modules on the volume.
 prepare_modules() {
-    closed_marks=
     choose_modules
     [ -z "$module_report" ] || mkdir -p "$run$module_report"
     if [ ! -s "$modules" ]; then

@@ -14,14 +14,12 @@
 set -eu
 
 . /etc/slotwise/config/query.sh
-. /etc/slotwise/config/shard.sh
+. "$config/shard.sh"
 
-run="/run/slotwise/$CLUSTER_UID/$POD_UID"
 answers="$run/voters"
 stood_down=/data/stood-down
 
 leave() {
-    rm -rf "$answers"
     [ -z "$1" ] || echo "handover: $1"
     exit 0
 }
@@ -40,11 +38,7 @@ let_clients_learn() {
 }
 
 seconds_since_it_stood_down() {
-    if [ -f "$stood_down" ]; then
-        echo $(($(date +%s) - $(date -r "$stood_down" +%s)))
-    else
-        echo 999999
-    fi
+    echo $(($(date +%s) - $(date -r "$stood_down" +%s 2> /dev/null || echo 0)))
 }
 
 pause() {
@@ -58,12 +52,12 @@ pause() {
 # A hook that leaves the keys to another server first stands aside, and then looks at that server. So of two hooks at
 # least one sees the other. A master that sees its replica's flag steps back. A replica that sees its master's waits.
 stand_aside() {
-    echo 'CONFIG SET cluster-replica-no-failover yes' | query "$POD_IP" "$data_port" > /dev/null
+    query_own 'CONFIG SET cluster-replica-no-failover yes' > /dev/null
 }
 
 # Takes that back: this server stays for now.
 step_back() {
-    echo 'CONFIG SET cluster-replica-no-failover no' | query "$POD_IP" "$data_port" > /dev/null
+    query_own 'CONFIG SET cluster-replica-no-failover no' > /dev/null
 }
 
 # With spec.recovery.nodeLoss Fast, a master refuses writes once its replica is gone. The operator lifts that fence too,
@@ -132,11 +126,11 @@ is_starting() {
     done < /proc/1/status
 }
 
-# Sets $me to the answers of this server, and $my_line to its own line in the table. Fails without an answer.
+# Sets $me to the answers of this server, and $my_line to its own line in the table. Fails if an answer is missing.
 look() {
     me=$(printf 'INFO replication keyspace\nCLUSTER INFO\nCLUSTER NODES\nCONFIG GET %s\n' \
         'proc-title-template min-replicas-max-lag' | query "$POD_IP" "$data_port" | tr -d '\r')
-    my_line=$(printf '%s\n' "$me" | sed -n '/ myself,/p')
+    my_line=$(printf '%s\n' "$me" | sed -n '/^Error: /q;/^I.O error/q;/ myself,/p')
     [ -n "$my_line" ]
 }
 
@@ -145,8 +139,8 @@ look() {
 look_or_leave() {
     asked_at=$(elapsed)
     until look; do
-        # Terminated is busybox's message for a client whose time is up.
-        case $me in '' | Terminated* | *'BUSY '*) ;; *) leave "the server does not answer" ;; esac
+        # Terminated is busybox's message for a timeout. An error means a broken connection, as after an eviction.
+        case $me in '' | Terminated* | *'BUSY '* | *[Ee]rror*) ;; *) leave "the server does not answer" ;; esac
         [ $(($(elapsed) - asked_at)) -lt "$busy_seconds" ] || { [ -z "$is_durable" ] && is_pod_coming; } \
             || leave "the server does not answer"
         sleep 1
@@ -196,6 +190,12 @@ own_slots() {
     printf '%s\n' "$1" | sed -n "s/^$my_id \([^ ]* \)\{7\}//p" | sed 's/ *\[.*//'
 }
 
+# Records a temporary reason to reject a replica, and fails.
+not_yet() {
+    passes=yes rejected="$rejected, $1"
+    return 1
+}
+
 # Sets $candidate and $candidate_ip: the replica with the highest offset, of those that this server lists as its own and
 # that are in sync. If there is none, $doubt says why, and $passes whether waiting may help. $copy and $copy_ip name a
 # replica that has everything, even if it cannot take over.
@@ -208,13 +208,13 @@ choose() {
             *,slave,*"$my_id") ;;
             *) continue ;;
         esac
-        ip=${address%%@*} ip=${ip%:*}
+        ip=${address%:*@*}
         said=$(printf 'INFO server replication\nCLUSTER MYID\nCLUSTER INFO\nCLUSTER NODES\n' \
             | query "$ip" "$data_port" | tr -d '\r')
         has=$(field slave_repl_offset "$said")
         case $said in
             *"config_file:/run/slotwise/$CLUSTER_UID/"*"master_link_status:up"*"master_sync_in_progress:0"*"$id"*) ;;
-            *"$id"* | *LOADING*) passes=yes rejected="$rejected, $ip is not in sync" && continue ;;
+            *"$id"* | *LOADING*) not_yet "$ip is not in sync" || continue ;;
             *) rejected="$rejected, $ip does not answer" && continue ;;
         esac
         case $said in
@@ -223,31 +223,24 @@ choose() {
                 ;;
         esac
         # All clients would wait while it catches up.
-        [ $((written - has)) -le "$max_lag" ] || {
-            passes=yes rejected="$rejected, $ip lags by $((written - has)) bytes" && continue
-        }
+        [ $((written - has)) -le "$max_lag" ] || not_yet "$ip lags by $((written - has)) bytes" || continue
         # After a network cut the link counts as up, although TCP may send nothing again for many seconds.
         quiet=$(field master_last_io_seconds_ago "$said")
-        [ "$has" -ge "$written" ] || [ "${quiet:-0}" -le 1 ] || {
-            passes=yes rejected="$rejected, the link to $ip stands still" && continue
-        }
+        [ "$has" -ge "$written" ] || [ "${quiet:-0}" -le 1 ] || not_yet "the link to $ip stands still" || continue
         copy=$id copy_ip=$ip
         # Masters vote once in an epoch. A replica that was just started would stand in the last election again.
-        [ "$(field cluster_current_epoch "$said")" -ge "$(field cluster_current_epoch "$me")" ] || {
-            passes=yes rejected="$rejected, $ip has not heard of the last election" && continue
-        }
+        [ "$(field cluster_current_epoch "$said")" -ge "$(field cluster_current_epoch "$me")" ] \
+            || not_yet "$ip has not heard of the last election" || continue
         # It would claim the slots that its own table gives this server. Those that moved away while the replica started
         # would have two owners, and the new owner would delete their keys.
-        [ "$(own_slots "$said")" = "$(own_slots "$me")" ] || {
-            passes=yes rejected="$rejected, $ip does not know the slots of this server yet" && continue
-        }
+        [ "$(own_slots "$said")" = "$(own_slots "$me")" ] \
+            || not_yet "$ip does not know the slots of this server yet" || continue
         may_be_elected "$said" || { rejected="$rejected, $ip stood in an election a short time ago" && continue; }
         [ "$has" -le "$most" ] || { candidate=$id candidate_ip=$ip candidate_said=$said most=$has; }
     done <<EOF
 $me
 EOF
     doubt="no replica can take over${rejected:-, there is none}"
-    [ -n "$candidate" ]
 }
 
 # Whether a majority of the masters lists the candidate as a replica of this server at its address. The others would not
@@ -265,19 +258,16 @@ voters_know() {
             *) continue ;;
         esac
         [ "$(echo "$asked" | wc -w)" -lt 20 ] || break
-        address=${address%%@*}
-        printf 'CLUSTER NODES\n' | query "${address%:*}" "$data_port" | sed -n "/^$candidate /p" > "$answers/$voter" &
-        asked="$asked $!" voters="$voters 0${slot%%[!0-9]*}/$voter@${address%:*}"
+        ip=${address%:*@*}
+        echo 'CLUSTER NODES' | query "$ip" "$data_port" | sed -n "/^$candidate /p" > "$answers/$voter" &
+        asked="$asked $!" voters="$voters 0${slot%%[!0-9]*}/$voter@$ip"
     done <<EOF
 $me
 EOF
     # shellcheck disable=SC2086
     [ -z "$asked" ] || wait $asked
-    knowing=1
-    for file in "$answers"/*; do
-        ! grep -q "^$candidate $candidate_ip:[0-9]*@[^ ]* [^ ]*slave[^ ]* $my_id " "$file" 2> /dev/null \
-            || knowing=$((knowing + 1))
-    done
+    entry="^$candidate $candidate_ip:[0-9]*@[^ ]* [^ ]*slave[^ ]* $my_id "
+    knowing=$((1 + $(grep -ls "$entry" "$answers"/* | wc -l)))
     passes=yes doubt="only $knowing of $needed masters know $candidate_ip as a replica of this server"
     [ $((knowing * 2)) -gt "$needed" ]
 }
@@ -308,9 +298,8 @@ await_turn() {
 # Whether a handover would succeed now. If not, $doubt, $passes and $copy are set as by choose.
 can_hand_over() {
     choose
-    chosen=$?
     [ -z "$copy" ] || : "${copied_at:=$(elapsed)}"
-    [ "$chosen" -eq 0 ] || return 1
+    [ -n "$candidate" ] || return 1
     [ "$(field cluster_state "$me")" = ok ] || { doubt="not now, cluster_state of this server is not ok" && return 1; }
     passes=yes
     ! too_soon || {
@@ -469,7 +458,7 @@ await_turn
 lift_fence "$POD_IP"
 touch "$stood_down" || true
 handed_at=$(elapsed)
-answer=$(echo 'CLUSTER FAILOVER' | query "$candidate_ip" "$data_port" | tr -d '\r')
+answer=$(echo 'CLUSTER FAILOVER' | query "$candidate_ip" "$data_port")
 [ "$answer" = OK ] || leave_to_a_copy "$candidate_ip does not take over: $answer"
 
 # The servers have given up by then.

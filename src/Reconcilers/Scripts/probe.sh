@@ -12,11 +12,10 @@
 set -eu
 
 . /etc/slotwise/config/query.sh
-. /etc/slotwise/config/volume.sh
-. /etc/slotwise/config/reserve.sh
-. /etc/slotwise/config/shard.sh
+. "$config/volume.sh"
+. "$config/reserve.sh"
+. "$config/shard.sh"
 
-run="/run/slotwise/$CLUSTER_UID/$POD_UID"
 stay=${2:-0}
 
 # No question leaves the pod. A certificate that has expired does not end the connections that are open.
@@ -29,8 +28,6 @@ longest_silence=$((3 * ${period:-10}))
 # In seconds. A master that starts in a healthy cluster says CLUSTERDOWN for 2 s, and for 5 s more if it was alone then.
 longest_join=10
 
-newline='
-'
 fail() {
     echo "$1"
     exit 1
@@ -41,11 +38,7 @@ fail() {
 # answer instead of asking again.
 answers() {
     # The second question is for report_volume.
-    answer=$(query "$POD_IP" "$data_port" $((stay > 4 ? stay : 4)) <<END
-PING
-CONFIG GET proc-title-template
-END
-)
+    answer=$(query_own "PING${newline}CONFIG GET proc-title-template" $((stay > 4 ? stay : 4)))
     # The client begins some of its errors with an empty line.
     answer=${answer#"$newline"}
     title=${answer##*"$newline"} answer=${answer%%"$newline"*}
@@ -60,28 +53,15 @@ END
 # Sets a variable for each field of INFO that matters here, and $title to the title of the server's process.
 look() {
     title= loading= role= master_host= master_link_status= master_last_io_seconds_ago=
-    slave_repl_offset= master_replid2= cluster_state= slots_assigned= messages_received=
-    info=$(query "$POD_IP" "$data_port" 4 <<END
-INFO persistence replication
-CLUSTER INFO
-CONFIG GET proc-title-template
-END
-)
+    slave_repl_offset= master_replid2= cluster_state= cluster_slots_assigned= cluster_stats_messages_received=
+    info=$(query_own "INFO persistence replication${newline}CLUSTER INFO${newline}CONFIG GET proc-title-template" 4)
     while read -r line; do
         # Every line of INFO ends with a carriage return.
-        value=${line#*:} value=${value%?}
-        case "$line" in
+        name=${line%%:*} value=${line#*:} value=${value%?}
+        case $name in
             '{title}'*) title=$line ;;
-            loading:*) loading=$value ;;
-            role:*) role=$value ;;
-            master_host:*) master_host=$value ;;
-            master_link_status:*) master_link_status=$value ;;
-            master_last_io_seconds_ago:*) master_last_io_seconds_ago=$value ;;
-            slave_repl_offset:*) slave_repl_offset=$value ;;
-            master_replid2:*) master_replid2=$value ;;
-            cluster_state:*) cluster_state=$value ;;
-            cluster_slots_assigned:*) slots_assigned=$value ;;
-            cluster_stats_messages_received:*) messages_received=$value ;;
+            *[!a-z0-9_]*) ;;
+            loading | role | master_* | slave_* | cluster_*) eval "$name=\$value" ;;
         esac
     done <<END
 $info
@@ -91,13 +71,12 @@ END
 # How many bytes this replica is behind the offset that its master last reported on the bus. With sed, because the shell
 # alone would take long to read the table of a large cluster.
 lag() {
-    wrote=$(echo 'CLUSTER SHARDS' | query "$POD_IP" "$data_port" 4 \
-        | sed -n "/^$master_host\$/,/^health/{/^replication-offset/{n;p;q;};}")
+    wrote=$(query_own 'CLUSTER SHARDS' 4 | sed -n "/^$master_host\$/,/^health/{/^replication-offset/{n;p;q;};}")
     echo $((${wrote:-0} - slave_repl_offset))
 }
 
 owns_slots() {
-    echo 'CLUSTER NODES' | query "$POD_IP" "$data_port" 4 | grep -q ' myself,master.* connected [0-9]'
+    query_own 'CLUSTER NODES' 4 | grep -q ' myself,master.* connected [0-9]'
 }
 
 # Whether this process can tell a new client where the slots are, or has been able to. start.sh makes the file
@@ -107,18 +86,19 @@ owns_slots() {
 # only for a moment: the clients of the other slots need them. An empty master waits on. It must also have heard from
 # another node, because its table may be that of a shard that was removed long ago.
 has_joined() {
-    problem="it has not joined the cluster: it knows the owners of ${slots_assigned:-0} of 16384 slots"
+    problem="it has not joined the cluster: it knows the owners of ${cluster_slots_assigned:-0} of 16384 slots"
     problem="$problem, and says cluster_state:$cluster_state"
-    [ "$slots_assigned" != 0 ] || { : > "$run/joining"; return 1; }
+    [ "$cluster_slots_assigned" != 0 ] || { : > "$run/joining"; return 1; }
     [ -e "$run/joining" ] || return 0
+    health="$cluster_state $cluster_slots_assigned"
     if [ "$role" = slave ] || owns_slots; then
         look_at_clock
         read -r since < "$run/joining" || { since=$now && echo "$since" > "$run/joining"; }
-        [ "$cluster_state $slots_assigned" = 'ok 16384' ] || [ $((now - since)) -ge "$longest_join" ] || return 1
+        [ "$health" = 'ok 16384' ] || [ $((now - since)) -ge "$longest_join" ] || return 1
     else
-        [ "$cluster_state $slots_assigned" = 'ok 16384' ] || return 1
+        [ "$health" = 'ok 16384' ] || return 1
         problem="it owns no slots, and has heard from no other node"
-        [ "${messages_received:-0}" -gt 0 ] || return 1
+        [ "${cluster_stats_messages_received:-0}" -gt 0 ] || return 1
     fi
     # ACL LOAD must not bring back the passwords in the copy of the ACL file that the server started with (dataset.sh).
     rm -f "$run/joining" "$run/closed.acl"
@@ -131,14 +111,14 @@ do_other_scripts_work() {
     problem="its liveness probe fails, although the server answers"
     /bin/sh "$0" liveness 1 || return 1
     problem="its preStop hook fails"
-    [ "$(/bin/sh /etc/slotwise/config/prestop.sh check)" = works ] || return 1
+    [ "$(/bin/sh "$config/prestop.sh" check)" = works ] || return 1
     : > "$run/scripts-work"
 }
 
 # A server whose certificate has expired refuses every client certificate of a new root, also the operator's. This has
 # the server trust the roots in tls.conf, so that the operator gets in and brings the new certificate.
 trust_new_roots() (
-    file=/etc/slotwise/config/tls.conf
+    file=$config/tls.conf
     [ -n "$secure" ] || exit
     secure=
     shown=$(echo 'CONFIG GET tls-cert-file' | talk 3 -s "$local_socket" | tail -n 1)
@@ -198,7 +178,7 @@ drop_silent_links() {
     case $links in
         *,offset=0,* | *,lag=[01][!0-9]*) ;;
         *min_slaves_good_slaves:0*max-lag?1?repl-ping-replica-period?1)
-            echo 'CLIENT KILL TYPE replica' | query "$POD_IP" "$data_port" > /dev/null
+            query_own 'CLIENT KILL TYPE replica' > /dev/null
             ;;
     esac
 }
@@ -250,13 +230,12 @@ tend_volume() {
 
 # A server that saves in the foreground answers no question, and must not lose what it saves.
 is_saving() {
-    saving=no
     for file in /data/temp-*.rdb; do
         # If a file is missing, the result of -nt differs between shells.
         [ -e "$file" ] || continue
-        [ -e "$run/last-liveness" ] && [ ! "$file" -nt "$run/last-liveness" ] || saving=yes
+        [ -e "$run/last-liveness" ] && [ ! "$file" -nt "$run/last-liveness" ] || return 0
     done
-    [ "$saving" = yes ]
+    return 1
 }
 
 is_alive() {
@@ -265,10 +244,7 @@ is_alive() {
     [ "$alive" = yes ]
 }
 
-look_at_clock() {
-    read -r now _ < /proc/uptime
-    now=${now%.*}
-}
+look_at_clock() { IFS=. read -r now _ < /proc/uptime; }
 look_at_clock
 began=$now
 is_time_left() {

@@ -4,6 +4,11 @@
 # Probes run every few seconds in every pod and share the pod's processor time. Each program that is started costs a
 # process, so the shell itself does whatever it can.
 
+config=/etc/slotwise/config
+credentials=/etc/slotwise/credentials
+run="/run/slotwise/$CLUSTER_UID/$POD_UID"
+newline='
+'
 if command -v valkey-cli > /dev/null; then client=valkey-cli; else client=redis-cli; fi
 
 # The way to this pod's server that needs no certificate. Only a pod with an exporter has the second directory.
@@ -14,15 +19,15 @@ local_socket=/run/slotwise/redis.sock
 # the password must not travel in the clear. Nothing is asked in the clear again if that fails.
 read_tls() {
     data_port=6379 secure=
-    [ -e /etc/slotwise/config/tls.conf ] || return 0
+    [ -e "$config/tls.conf" ] || return 0
     while read -r tls_name tls_value; do
         case $tls_name in
             # These roots include the next one before any server shows its certificate; those of tls.conf come later.
-            tls-port) data_port=$tls_value secure="$secure --tls --cacert /etc/slotwise/credentials/tls-roots" ;;
+            tls-port) data_port=$tls_value secure="$secure --tls --cacert $credentials/tls-roots" ;;
             tls-cert-file) secure="$secure --cert $tls_value" ;;
             tls-key-file) secure="$secure --key $tls_value" ;;
         esac
-    done < /etc/slotwise/config/tls.conf
+    done < "$config/tls.conf"
 }
 read_tls
 
@@ -36,8 +41,8 @@ done < /etc/hosts
 # Sets $password to the one in use for operator or replication. A user may have edited ROLE-password before servers know
 # the new value. Earlier releases of the operator write no ROLE-login.
 read_password() {
-    password_file=/etc/slotwise/credentials/$1-login
-    [ -s "$password_file" ] || password_file=/etc/slotwise/credentials/$1-password
+    password_file=$credentials/$1-login
+    [ -s "$password_file" ] || password_file=$credentials/$1-password
     # read fails where the last line has no end.
     read -r password < "$password_file" || [ -n "$password" ]
 }
@@ -49,18 +54,33 @@ query() {
     case $1 in *.svc) set -- "$1$dns_suffix" "$2" "${3:-}" ;; esac
     fitting=
     [ -z "$secure" ] || [ ! -s "$namesakes" ] || find_fitting_files "$1" "$2"
-    talk "${3:-3}" -h "$1" -p "$2" $fitting 2>&1 || true
+    # The dot preserves empty lines at the end.
+    replies=$(talk "${3:-3}" -h "$1" -p "$2" $fitting 2>&1 || true; echo .)
+    # Drops the reply to CLIENT NO-EVICT. An empty line follows an error.
+    case $replies in
+        OK*) replies=${replies#*"$newline"} ;;
+        NOPERM* | BUSY*) replies=${replies#*"$newline$newline"} ;;
+    esac
+    printf %s "${replies%.}"
+}
+
+# Queries this pod's server.
+# usage: query_own COMMANDS [SECONDS]
+query_own() {
+    query "$POD_IP" "$data_port" "${2:-}" <<END
+$1
+END
 }
 
 # This file lists the certificates while two have roots of the same name. OpenSSL then trusts only one of these roots at
 # a time, and servers change over before the kubelet tells this pod.
-namesakes=/etc/slotwise/credentials/tls-namesakes
+namesakes=$credentials/tls-namesakes
 
 # Sets $fitting to the client's arguments for the certificate that a server shows.
 # usage: find_fitting_files HOST PORT
 find_fitting_files() {
     while read -r shown; do
-        shown=/etc/slotwise/credentials/tls-$shown
+        shown=$credentials/tls-$shown
         fitting="--cacert $shown.ca --cert $shown.crt --key $shown.key"
         case $(echo PING | talk 3 -h "$1" -p "$2" $fitting 2>&1) in
             *SSL* | *'I/O error'* | *Error:*) fitting= ;;
@@ -77,10 +97,10 @@ talk() {
     seconds=$1
     shift
     read_password operator
-    typed=$password
+    # Exempts the connection from maxmemory-clients.
+    typed="$password${newline}CLIENT NO-EVICT on"
     while IFS= read -r typed_line; do
-        typed="$typed
-$typed_line"
+        typed=$typed$newline$typed_line
     done
     "$client" --user slotwise-operator --askpass --no-auth-warning $secure "$@" <<END &
 $typed
@@ -111,14 +131,13 @@ is_unknown_name() {
 # The last value of a directive in redis.conf, which is the one that counts. Only for words and numbers: servers read
 # yes, YES and "yes" alike, so this answers without quotes and in lower case.
 directive() {
-    sed -n "/^$1[[:space:]]/{s/^[^[:space:]]*[[:space:]]*//;s/[\"']//g;y/ABCDEFGHIJKLMNOPQRSTUVWXYZ/abcdefghijklmnopqrstuvwxyz/;p;}" \
-        /etc/slotwise/config/redis.conf | tail -n 1
+    sed -n "/^$1[[:space:]]/{s/^$1[[:space:]]*//;s/[\"']//g;y/ABCDEFGHIJKLMNOPQRSTUVWXYZ/abcdefghijklmnopqrstuvwxyz/;p;}" \
+        "$config/redis.conf" | tail -n 1
 }
 
 # cluster-node-timeout in seconds.
 node_timeout() {
-    milliseconds=$(directive cluster-node-timeout)
-    echo $(((milliseconds + 999) / 1000))
+    echo $((($(directive cluster-node-timeout) + 999) / 1000))
 }
 
 # A clock that no change of the system time affects.

@@ -9,9 +9,14 @@ umask 077
 # starts would stay for its whole grace period.
 trap 'exit 143' TERM INT
 
-config=/etc/slotwise/config
-credentials=/etc/slotwise/credentials
+. /etc/slotwise/config/query.sh
 data=/data
+own_table=$data/nodes.conf
+
+abort() {
+    echo "$*" >&2
+    exit 1
+}
 
 # Sets $lacking to those of the programs that are not on the PATH, each after a comma.
 find_lacking() {
@@ -22,8 +27,7 @@ find_lacking() {
 }
 
 server=$(command -v valkey-server || command -v redis-server) || server=redis-server
-find_lacking "$server" "$(command -v valkey-cli || echo redis-cli)" \
-    cat date grep head mkdir mv rm sed sleep sort tail timeout touch tr wc
+find_lacking "$server" "$client" cat date grep head mkdir mv rm sed sleep sort tail timeout touch tr wc
 [ -z "$lacking" ] || {
     echo "start: the image lacks ${lacking#,}" >&2
     exit 127
@@ -39,17 +43,14 @@ if true_name=$(grep -s "[[:space:]]${STABLE_HOST%.*.svc}\.[^.]*\.svc" /etc/hosts
 fi
 
 # Some kinds of volumes ignore fsGroup, and their directory stays root's.
-[ -r "$data" ] && [ -w "$data" ] && [ -x "$data" ] || {
-    echo "user $(id -u) may not write to the volume: it is read-only, or its StorageClass ignores fsGroup;" \
-        "choose another StorageClass, or set a user that may write in spec.podTemplate.spec.securityContext" >&2
-    exit 1
-}
+[ -r "$data" ] && [ -w "$data" ] && [ -x "$data" ] \
+    || abort "user $(id -u) may not write to the volume: it is read-only, or its StorageClass ignores fsGroup;" \
+        "choose another StorageClass, or set a user that may write in spec.podTemplate.spec.securityContext"
 
 # The server reports the path of its configuration file (INFO server, config_file). By that path the operator
 # recognizes, on the very connection it uses, that this server belongs to this pod of this cluster, and not to another
 # one at a re-used address. The name of the file tells how this process was started: redis.conf, or redis-DECISION.conf
 # when the gate decided something.
-run="/run/slotwise/$CLUSTER_UID/$POD_UID"
 mkdir -p "$run"
 
 # The notes of probe.sh about the last process: since when it was the master, and the kubelet's last answer.
@@ -69,10 +70,9 @@ rm -f "$run/master-since" "$run/readiness"
 # The lock is on the directory, because nothing can be created on a full volume. The server inherits it until its
 # process ends.
 lock_volume() {
-    outlived=
+    outlived= told=
     command -v flock > /dev/null || return 0
     exec 9< "$data"
-    told=
     # flock prints a message only when it fails for another reason than a held lock. Then this volume has no such locks.
     until problem=$(flock -n 9 2>&1) || [ -n "$problem" ]; do
         [ -n "$told" ] || echo "start: the server of another pod still runs on this volume: waiting until it has ended"
@@ -85,7 +85,7 @@ lock_volume() {
     # it as a proof, so the gate tells it. A lock says nothing about another mount: file systems in user space have one
     # for each pod.
     mount=$(stat -c %d "$data") || return 0
-    before=$(grep -v "^$POD_UID " "$data/lock-holders" 2> /dev/null | tail -n 1)
+    before=$(grep -sv "^$POD_UID " "$data/lock-holders" | tail -n 1)
     [ "${before#* }" != "$mount" ] || outlived=${before% *}
     {
         printf '%s\n' "${before:-nobody}" "$POD_UID $mount" > "$data/lock-holders.new" \
@@ -93,8 +93,8 @@ lock_volume() {
     } 2> /dev/null || rm -f "$data/lock-holders.new" "$data/lock-holders"
 }
 lock_volume
+read_tls
 
-. "$config/query.sh"
 . "$config/volume.sh"
 . "$config/reserve.sh"
 . "$config/dataset.sh"
@@ -109,14 +109,14 @@ look_at_volume && release_reserve || true
 # both clusters would merge and take each other's slots (redis #6174). So no address is believed, and no name of another
 # cluster. The operator introduces the nodes of this cluster to each other.
 forget_other_cluster() {
-    [ -s "$data/nodes.conf" ] && [ -s "$data/cluster" ] && [ "$(cat "$data/cluster")" != "$CLUSTER_UID" ] || return 0
+    [ -s "$own_table" ] && [ -s "$data/cluster" ] && [ "$(cat "$data/cluster")" != "$CLUSTER_UID" ] || return 0
     echo "start: the volume belonged to another cluster ($(cat "$data/cluster")): forgetting that cluster's addresses"
     domain=$(printf '%s' "${STABLE_HOST#*.}" | sed 's/\./\\./g')
     sed -e '/ myself,/b' -e '/^vars /b' \
         -e 's/^\([0-9a-f]*\) [^ ,]*\([^ ]*\) \([^ ]*\) /\1 :0@0\2 \3,noaddr /' \
         -e "/^[0-9a-f]* :0@0,[^ ,]*\.${domain}[, ]/!s/^\([0-9a-f]* :0@0\),[^ ,]*/\1,/" \
-        "$data/nodes.conf" > "$data/nodes.conf.new" || true
-    replace_table || { echo "start: $data/nodes.conf cannot be written: the volume needs room" >&2 && exit 1; }
+        "$own_table" > "$own_table.new" || true
+    replace_table || abort "start: $own_table cannot be written: the volume needs room"
 }
 forget_other_cluster
 [ -f "$data/cluster" ] && [ "$(cat "$data/cluster")" = "$CLUSTER_UID" ] || echo "$CLUSTER_UID" > "$data/cluster" || true
@@ -125,10 +125,8 @@ forget_other_cluster
 rm -f "$data"/temp-*.rdb "$data"/temp-rewriteaof-*.aof "$data/repaired"
 
 # Nothing falls back to the clear.
-[ -z "${ONLY_TLS:-}" ] || [ -n "$secure" ] || {
-    echo "start: $config/tls.conf names no certificate yet: this server must not serve in the clear" >&2
-    exit 1
-}
+[ -z "${ONLY_TLS:-}" ] || [ -n "$secure" ] \
+    || abort "start: $config/tls.conf names no certificate yet: this server must not serve in the clear"
 
 # Redis 8.12 starts without TLS only with "cluster-bus-port-protected-mode no", and older servers refuse that directive.
 # No version number tells which server this is, so it is asked. It cannot start from this file, and says why.
@@ -144,45 +142,56 @@ prepare_modules
 # In a cluster that is closed to writes, the user default is off while the server replays its files with that user's
 # rights. It may read afterwards, also while no operator runs.
 admit_readers() {
-    until echo 'INFO persistence' | query "$POD_IP" "$data_port" | grep -q '^loading:0'; do
+    until query_own 'INFO persistence' | grep -q '^loading:0'; do
         kill -0 $$ || return 0
         sleep 0.1
     done
-    echo 'ACL LIST' | query "$POD_IP" "$data_port" | grep -q 'user default off' || return 0
-    echo "ACL SETUSER default $1" | query "$POD_IP" "$data_port"
+    query_own 'ACL LIST' | grep -q 'user default off' || return 0
+    query_own "ACL SETUSER default $1"
 }
 if reading=$(cat "$credentials/default-after-loading" 2> /dev/null); then
     (exec 9<&- > /dev/null 2>&1 && admit_readers "$reading") &
 fi
 
-# Sets $used to the memory of this container that the kernel cannot take back, and $limit. Fails without a limit.
+# Sets $limit, $used to the unreclaimable memory, and $sockets to the MiB of sockets in it. Fails without a limit.
 look_at_memory() {
-    if [ -e /sys/fs/cgroup/memory.max ]; then
-        group=/sys/fs/cgroup limit_file=memory.max
-    else
-        group=/sys/fs/cgroup/memory limit_file=memory.limit_in_bytes
-    fi
+    group=/sys/fs/cgroup limit_file=memory.max
+    [ -e "$group/$limit_file" ] || group=$group/memory limit_file=memory.limit_in_bytes
     # Without a limit, cgroup v2 says max, and cgroup v1 a number of 19 digits.
     read -r limit < "$group/$limit_file" && [ "$limit" != max ] && [ ${#limit} -lt 16 ] || return 1
-    while read -r kind used; do
-        case $kind in anon | rss) return 0 ;; esac
+    while read -r kind bytes; do
+        case $kind in
+            # Only cgroup v2 charges sockets to the container.
+            rss) used=$bytes sockets=0 && return 0 ;;
+            anon) used=$bytes ;;
+            sock) used=$((used + bytes)) sockets=$((bytes >> 20)) && return 0 ;;
+        esac
     done < "$group/memory.stat"
     return 1
 }
 
-# Sets $fork to the process that the server has forked; empty if there is none.
+# Sets $fork to the process that the server has forked, if there is one.
 find_fork() {
-    fork=
     for process in /proc/[0-9]*; do
         read -r number name state parent _ < "$process/stat" || continue
         [ "$parent $name" != "$$ (${server##*/})" ] || [ "$state" = Z ] || fork=$number
     done
 }
 
+# Reports $sockets to the operator as "sockets-MIB." in the server's title, in steps of a 64th of the limit. It compares
+# with the actual title, so an overwritten report is repeated. One client at a time runs in the background.
+report_sockets() {
+    case $title in *sockets-*) reported=${title#*sockets-} ;; *'[cluster]'*) reported=0 ;; *) return ;; esac
+    step=$(((limit >> 26) + 1)) change=$((sockets - ${reported%%.*}))
+    [ $((${change#-} * 4)) -gt $((step * 3)) ] && ! kill -0 "${reporter:-none}" || return
+    wait
+    set_title "sockets-$(((sockets + step / 2) / step * step)). {server-mode}${title#*cluster]}" &
+    reporter=$!
+}
+
 # True if the server's title has a request of the operator that $fork has not inherited (FileForks.cs).
 is_fork_given_up() {
-    read -r request < /proc/$$/cmdline
-    case $request in *end-fork-*) request=${request#*end-fork-} ;; *) return 1 ;; esac
+    case $title in *end-fork-*) request=${title#*end-fork-} ;; *) return 1 ;; esac
     read -r inherited < "/proc/$fork/cmdline"
     case $inherited in '' | *"end-fork-${request%%.*}."*) return 1 ;; esac
 }
@@ -194,6 +203,7 @@ guard_memory() {
     set +e
     alone=0
     while kill -0 $$ && look_at_memory; do
+        read -r title < /proc/$$/cmdline
         ceiling=$((limit - 8388608 - limit / 50)) fork= rest=3000
         if [ $((used * 2)) -gt "$ceiling" ]; then
             find_fork
@@ -207,15 +217,15 @@ guard_memory() {
         if [ -n "$fork" ] && { [ "$used" -ge "$ceiling" ] || is_fork_given_up; } && kill -USR1 "$fork"; then
             echo "memory: ended the server's fork, as the container uses $used of $limit bytes" >> /proc/$$/fd/1
         fi
-        rest=$((rest + 1000))
-        sleep "$((rest / 1000 - 1)).${rest#"${rest%???}"}" || sleep 1
+        report_sockets
+        sleep "$((rest / 1000)).$((rest / 100 % 10))$((rest / 10 % 10))" || sleep 1
     done
 }
 (exec 9<&- > /dev/null 2>&1 && guard_memory) &
 
 # With spec.recovery.nodeLoss Fast, a master may have been replaced behind a cut, where no operator can tell it so.
 starts_fenced() {
-    grep -qs ' myself,master.*connected [0-9]' "$data/nodes.conf" && [ "$(directive min-replicas-max-lag)" = 1 ] \
+    grep -qs ' myself,master.*connected [0-9]' "$own_table" && [ "$(directive min-replicas-max-lag)" = 1 ] \
         && [ "$(directive min-replicas-to-write) $(directive repl-ping-replica-period)" = '0 1' ]
 }
 
@@ -243,6 +253,6 @@ file="$run/redis${decision:+-$decision}.conf"
 
 # The file stays until the readiness probe sees that the server has read its data (dataset.sh). Made by touch, because a
 # failed redirection alone would end this script.
-[ "$(directive appendonly)" != yes ] || touch "$data/unread" 2> /dev/null || true
+! uses_aof || touch "$data/unread" 2> /dev/null || true
 
 exec "$server" "$file"

@@ -30,9 +30,18 @@ report_volume() {
     fi
 
     stamp=
-    [ ! -e /etc/slotwise/credentials/stamp ] || read -r stamp < /etc/slotwise/credentials/stamp || true
+    [ ! -e "$credentials/stamp" ] || read -r stamp < "$credentials/stamp" || true
     case "$1" in *"$stamp"*) [ "$level" -ne "$last" ] || return 0 ;; esac
-    title="{title} {listen-addr} {server-mode}${stamp:+ files $stamp}"
+    title=" {server-mode}${stamp:+ files $stamp}"
     [ "$level" -eq 0 ] || title="$title volume $level% full"
-    echo "CONFIG SET proc-title-template \"$title\"" | query "$POD_IP" "$data_port" > /dev/null
+    set_title "$title"
+}
+
+# Sets the title, but restores a dismissal that arrived after the caller read it.
+# usage: set_title TEXT_AFTER_THE_ADDRESS
+set_title() {
+    setting='CONFIG SET proc-title-template'
+    case $(query_own "CONFIG GET proc-title-template$newline$setting '{title} {listen-addr}$1'") in
+        *dismissed*) query_own "$setting 'dismissed {title}'" ;;
+    esac
 }
