@@ -94,16 +94,16 @@ sealed class ScriptedCluster : IAsyncDisposable
     public static Task<ScriptedCluster> FormUpgradedAsync((string Name, string Value)[] config) =>
         MakeAsync(new ScriptedCluster("dash", "redis", "7.0", shards: 1, replicas: 1, config), async cluster =>
         {
-            cluster.Install(ReleasedScripts.Second);
+            cluster.Install(ReleasedScripts.CompleteSecond);
             await cluster.StartPodsAsync();
             await cluster.MeetAsync();
-            cluster.Install(ScriptMigrations.Apply(ReleasedScripts.Second, ConfigMaps.Scripts));
+            cluster.Install(ScriptMigrations.Apply(ReleasedScripts.CompleteSecond, ConfigMaps.Scripts));
         });
 
     /// <summary>Gives one pod the files that an operator of the second release writes.</summary>
     public void RollBack(ScriptedPod pod) => Write(
         $"{pod.Name}/config",
-        ReleasedScripts.Second.Files.Select(file => (file.Key, file.Value))
+        ReleasedScripts.CompleteSecond.Files.Select(file => (file.Key, file.Value))
             .Append((ConfigMaps.ShardScript, $"replicas=1\ngrace=30\nvolume=no\n{HandoverLimits.Script}\n")));
 
     /// <summary>Has a running server announce a second address, which leads to its pod as a Service does.</summary>

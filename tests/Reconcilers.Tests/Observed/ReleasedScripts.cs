@@ -6,9 +6,14 @@ namespace Slotwise.Reconcilers.Tests.Observed;
 static class ReleasedScripts
 {
     /// <summary>The scripts that start a server, verbatim from commit 6c6a79b. Probe and hook are today's.</summary>
-    public static PodScripts Second { get; } = Directory
-        .GetFiles(Path.Combine(Repository.Root, "tests/Reconcilers.Tests/Golden/version-2"), "*.sh.txt")
+    public static PodScripts Second { get; } = Overlay(ConfigMaps.Scripts, "version-2");
+
+    /// <summary>All scripts of that commit. Today's probe and hook cannot run with its query.sh.</summary>
+    public static PodScripts CompleteSecond { get; } = Overlay(Second, "version-2/probe-and-hook");
+
+    static PodScripts Overlay(PodScripts original, string folder) => Directory
+        .GetFiles(Path.Combine(Repository.Root, "tests/Reconcilers.Tests/Golden", folder), "*.sh.txt")
         .Aggregate(
-            ConfigMaps.Scripts,
+            original,
             (scripts, file) => scripts.With(Path.GetFileNameWithoutExtension(file), File.ReadAllText(file)));
 }
