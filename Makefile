@@ -17,9 +17,9 @@ SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
 	capacity bench-history bench-import bench-shards bench-resp bench-copy full-and-busy release rehearsal endurance \
-	placement bench-top
+	placement bench-top cgroup-v2
 help:
-	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
+	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
 	@echo 'With KUBECONFIG set, the demo, single suites and benchmarks use that cluster instead of a local one.'
 
 ### Try it
@@ -126,6 +126,9 @@ placement: ## zonal and local disks, and nodes that come late, drain, shut down 
 
 full-and-busy: ## full shards under the most writes: restart, drain, backup and scaling
 	@build/test.sh $@
+
+cgroup-v2: ## the pods' memory watch on Debian's kernel under QEMU (CASES=, RELEASE=)
+	@tests/CgroupV2/run.sh $(CASES)
 
 endurance: ## one cluster with everything on, under faults (MINUTES=60, SEED=1)
 	@build/test.sh $@

@@ -27,6 +27,7 @@ jobs:
           - make secured
           - make backups following capacity
           - make full-and-busy
+          - make cgroup-v2
           - make placement
           - make families clients
           - make clients SERVER=valkey/valkey:9.1 BY_NAME=1
