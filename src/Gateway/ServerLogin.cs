@@ -10,6 +10,7 @@ sealed record ServerLogin(RedisConnection Connection, LoadedTls.Identity? Identi
         // Long enough for one lost packet.
         ConnectTimeout = TimeSpan.FromSeconds(1.5),
         CommandTimeout = TimeSpan.FromSeconds(3),
+        IsSpared = true,
     };
 
     /// <exception cref="RedisConnectionException">Why the first certificate did not do, if none did.</exception>

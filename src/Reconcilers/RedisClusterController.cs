@@ -106,6 +106,7 @@ public sealed partial class RedisClusterController(
         using var measure = new PassMeasure(key, time);
         var cluster = _pace.Refresh(cached);
         var observation = await ObserveAsync(cluster, cancellationToken);
+        AnnounceInterventions(observation);
         _dismissal.Remember(observation);
         var dismissesAgain = await _dismissal.DismissAsync(key, cancellationToken);
         var lasting = Results.Of(observation.Cluster);
@@ -158,7 +159,7 @@ public sealed partial class RedisClusterController(
         var observation = await observer.ObserveAsync(cluster, cancellationToken);
 
         // Afterwards, as the guard reports a delay of copies before it sets one.
-        return Memory is null ? observation : observation with { Memory = Memory.ReportOn(observation.Key) };
+        return Memory is null ? observation : observation with { Memory = Memory.TakeReport(observation.Key) };
     }
 
     static TimeSpan LookAgain(
@@ -188,6 +189,15 @@ public sealed partial class RedisClusterController(
         foreach (var (type, reason, note) in StartReport.Of(observation))
         {
             events.Record(observation.Cluster, type, reason, "Start", note);
+        }
+    }
+
+    void AnnounceInterventions(ClusterObservation observation)
+    {
+        foreach (var (reason, note) in observation.Memory.Interventions.Select(MemoryConditions.Describe))
+        {
+            LogRefusal(note);
+            events.Record(observation.Cluster, EventType.Warning, reason, "Report", note);
         }
     }
 

@@ -189,6 +189,9 @@ public static class Rules
         // Before masters are spread: a user waits for it.
         RequestedHandovers.Plan,
 
+        // Before the rules below: a fragmented shard holds fewer keys.
+        CompactServers.Plan,
+
         // Last: the cluster works just as well without them. A handover costs no copy, so it comes first.
         SpreadMasters.Plan,
         MoveReplicas.Plan,

@@ -70,15 +70,12 @@ static class HistoryBenchmark
 
     static async Task<double> MeasureMastersAsync(LocalCluster cluster, int seconds)
     {
-        var before = await SumAsync();
+        var before = await AskAsync();
         await FollowBenchmark.WriteAsync(cluster, Keys, seconds);
-        return (await SumAsync() - before) * 1000 / seconds;
+        return (await AskAsync()).Zip(before).Sum(one => one.First.ProcessorSecondsSince(one.Second)) * 1000 / seconds;
 
-        async Task<double> SumAsync()
-        {
-            var infos = await Task.WhenAll(cluster.Masters.Select(one => one.ExecuteAsync(ServerCommands.Info("cpu"))));
-            return infos.Sum(info => info.ProcessorSeconds);
-        }
+        Task<RedisInfo[]> AskAsync() =>
+            Task.WhenAll(cluster.Masters.Select(one => one.ExecuteAsync(ServerCommands.Info("cpu"))));
     }
 
     static async Task MeasureThirtyShardsAsync(int seconds)

@@ -130,6 +130,16 @@ groups:
           summary: "Shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.rediscluster }} uses {{ $value | humanizePercentage }} of its memory."
           runbook_url: docs/operations.md#slotwisememorynearlyfull
 
+      # Defragmentation usually resolves the condition within minutes.
+      - alert: SlotwiseMemoryPressure
+        expr: rediscluster:slotwise_cluster_condition:last{condition="MemoryPressure"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Fragmentation or other overhead takes the free memory of {{ $labels.namespace }}/{{ $labels.rediscluster }}."
+          runbook_url: docs/operations.md#slotwisememorypressure
+
       - alert: SlotwiseVolumeNearlyFull
         expr: rediscluster:slotwise_cluster_condition:last{condition="VolumeNearlyFull"} == 1
         for: 5m

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Telemetry;
 
 namespace Slotwise.Operator.Telemetry;
@@ -21,6 +22,14 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
 
     static readonly (string Cause, MasterChange Change)[] Failovers =
         [("process_ended", MasterChange.ProcessEnded), ("pod_deleted", MasterChange.PodDeleted), ("unreachable", MasterChange.Unreachable)];
+
+    static readonly (string Cause, Intervention Kind)[] Disconnections =
+    [
+        ("client_buffers", Intervention.ClientBuffers),
+        ("stranded_pipeline", Intervention.StrandedPipeline),
+        ("replica_buffer", Intervention.ReplicaBuffer),
+        ("socket_buffers", Intervention.SocketBuffers),
+    ];
 
     public static IReadOnlyList<ClusterSeries> All { get; } =
     [
@@ -49,12 +58,21 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
             Width = Failovers.Length,
         },
         Counter("handovers", "Masters that handed over to a replica.", cluster => cluster.MasterChanges[(int)MasterChange.Handover]),
-        Counter("writes_paused", "Time for which masters paused writes to keep forks within their memory.", cluster =>
+        Counter("writes_paused", "Time for which masters paused writes to stay within their memory.", cluster =>
             (long)Math.Ceiling(cluster.Memory.Paused.TotalSeconds)) with { Unit = "s" },
         Counter("copies_given_up", "Forks that were ended to save their server.", cluster => cluster.Memory.GivenUp),
+        new("slotwise.cluster.disconnections", null, "Connections that a memory safeguard has closed.", (cluster, _) =>
+            Disconnections.Select(one => ((string?)one.Cause, cluster.Interventions[(int)one.Kind])))
+        {
+            IsCounter = true,
+            Label = "cause",
+            Width = Disconnections.Length,
+        },
         ByShard("replication_lag", "What the slowest replica of a shard lacks.", shard => shard.Lag),
         ByShard("memory_used", "Memory that the master of a shard uses.", shard => shard.UsedMemory),
         ByShard("memory_limit", "Memory that the master of a shard may use.", shard => shard.MemoryLimit),
+        ByShard("memory_fragmented", "The most that a server of a shard loses to fragmentation.", one =>
+            one.Fragmentation),
         new("slotwise.cluster.not_whole", "s",
             "Time since all slots were served and all servers were ready; 0 while they are.", (cluster, now) =>
             [(null, cluster.NotWholeSince is { } since ? Math.Max(1, (long)(now - since).TotalSeconds) : 0)]),

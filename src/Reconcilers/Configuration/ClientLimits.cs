@@ -20,14 +20,6 @@ public static class ClientLimits
         select new Refusal("BadConfig", $"spec.config.{name} is {ConfigSyntax.Write(name, value)}: {problem}"))
         .FirstOrDefault();
 
-    /// <summary>The operator's own limit for clients waits while it would disconnect clients that work today.</summary>
-    public static IEnumerable<string> Postponed(ClusterView view) =>
-        from name in (string[])[MemoryDefaults.Clients]
-        let config = ConfigState.Of(view)
-        where config.NeedsNoTrial(name)
-            && Refuse(name, config.Wanted[name], config.Lacking(name, config.Wanted[name])) is not null
-        select name;
-
     static string? FindProblem(string name, string value, Member member)
     {
         var info = member.Server.Info;

@@ -1,4 +1,5 @@
 using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Memory;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Writes;
@@ -79,6 +80,13 @@ public sealed class ConfigState
     /// <summary>Whether servers are to redirect clients to hostnames, and do not all do so yet.</summary>
     public bool IsSwitchingToHostnames =>
         RedisConfig.RedirectsToHostnames(Wanted) && !RedisConfig.RedirectsToHostnames(File);
+
+    /// <summary>
+    /// Whether maxmemory-clients is about to enter the file of an earlier release without a recorded default. After a
+    /// rollback, that release would replace every pod to remove the line.
+    /// </summary>
+    public bool LacksClientDefault =>
+        File?.ContainsKey(MemoryDefaults.Clients) == false && !Notes.Defaults.ContainsKey(MemoryDefaults.Clients);
 
     /// <summary>The directives in the file; null where there is none.</summary>
     public IReadOnlyDictionary<string, string>? File { get; }
@@ -166,6 +174,8 @@ public sealed class ConfigState
     bool Has(Member member, string name, string value)
     {
         if (CopyHold.Needs(member.Server, name)
+            || (MemoryPolicy.Overrides(_view, member, name, value)
+                && !(name == MemoryDefaults.Clients && LacksClientDefault))
             || (ComesWithVolumes(name) && member.Pod.LacksVolume)
             || (name == CopyHold.Delay && _view.Observation.Memory.Of(member.Shard)?.Cause == SlowCause.CopiesDelayed)
             || (name == WriteBar.Directive && KeepsBar(member, value))

@@ -64,6 +64,13 @@ public static class ConfigureRunningServers
             yield break;
         }
 
+        if (config.LacksClientDefault)
+        {
+            var notes = config.Notes.WithDefault(MemoryDefaults.Clients, "0");
+            yield return new ChangeDirectiveNotes(map, notes, $"record the default of {MemoryDefaults.Clients}");
+            yield break;
+        }
+
         var changes = NewDirectives.Of(view).Changes();
         if (changes.Count > 0)
         {

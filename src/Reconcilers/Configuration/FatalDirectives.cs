@@ -1,5 +1,4 @@
 using Slotwise.Reconcilers.Planning;
-using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Configuration;
 

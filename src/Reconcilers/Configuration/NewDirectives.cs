@@ -28,7 +28,6 @@ public sealed class NewDirectives
         _postponed =
         [
             .. MemoryLimit.Postponed(view),
-            .. ClientLimits.Postponed(view),
             .. AnnounceServers.AreHostnamesAwaited(view) ? [RedisConfig.EndpointType] : Array.Empty<string>(),
         ];
         foreach (var (name, value) in _config.LiveValues)

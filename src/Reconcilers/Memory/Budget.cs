@@ -13,6 +13,9 @@ public enum BudgetKind
 
     /// <summary>The writes that a server keeps from its append-only file while the disk syncs.</summary>
     AofBuffer,
+
+    /// <summary>The headroom of a server whose fragmentation or socket buffers are growing.</summary>
+    Growth,
 }
 
 /// <summary>Memory that writes use up until some work has ended.</summary>

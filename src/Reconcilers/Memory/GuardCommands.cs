@@ -4,7 +4,7 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Memory;
 
-/// <summary>What the guard of forks sends to one server, on a connection that no pass can hold up.</summary>
+/// <summary>What the memory guard sends to one server, on a connection that no pass can hold up.</summary>
 /// <remarks>
 /// Every pause ends by itself, so an operator that dies leaves no server paused. The guard never sends UNPAUSE, which
 /// would lift the pauses of backups and of users too.
@@ -12,7 +12,12 @@ namespace Slotwise.Reconcilers.Memory;
 sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCredentials login)
 {
     static readonly RedisCommand<RedisInfo> Info =
-        ServerCommands.Info("server", "memory", "persistence", "stats", "replication");
+        ServerCommands.Info("server", "clients", "memory", "persistence", "stats", "replication", "keyspace");
+
+    static readonly RedisCommand<IReadOnlyDictionary<string, string>> Settings =
+        ServerCommands.ConfigGet(MemoryDefaults.Clients, Defragmentation.Directive, VolumeReport.Directive);
+
+    static readonly RedisCommand<RedisInfo> PauseInfo = ServerCommands.Info("server", "clients", "commandstats");
 
     static readonly RedisCommand ListReplicas = new("CLIENT", "LIST", "TYPE", "replica");
 
@@ -21,7 +26,7 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
 
     IRedisNode Node => redis.Get(server.Endpoint, $"{server.PodUid}/forks", login);
 
-    public async Task<RedisInfo> AskAsync() => Prove((await SendAsync([Info]))[0]);
+    public async Task<Reading> AskAsync() => Read(await SendAsync([Settings, Info]));
 
     /// <summary>
     /// Has a master wait, take writes for a while, and pause again. The server times that while itself, by WAIT for
@@ -30,12 +35,26 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
     /// <param name="rest">What is left of the present pause.</param>
     /// <param name="open">For how long writes are taken then; zero for not at all.</param>
     /// <param name="pause">The next pause.</param>
-    public async Task<RedisInfo> PaceAsync(TimeSpan rest, TimeSpan open, TimeSpan pause)
+    public async Task<Reading> PaceAsync(TimeSpan rest, TimeSpan open, TimeSpan pause)
     {
         RedisCommand[] commands = open > TimeSpan.Zero
-            ? [Pause(rest), Wait(rest), Wait(open), Pause(pause), Info]
-            : [Pause(pause), Wait(pause / 2), Pause(pause), Info];
-        return Prove((await SendAsync(commands))[^1]);
+            ? [Pause(rest), Wait(rest), Wait(open), Pause(pause), Settings, Info]
+            : [Pause(pause), Wait(pause / 2), Pause(pause), Settings, Info];
+        return Read(await SendAsync(commands));
+    }
+
+    /// <summary>Sends a remedy. If it fails, the next answer of the server shows that it is still needed.</summary>
+    /// <returns>How many connections it has closed, or else 1; 0 if it has failed.</returns>
+    public async Task<long> TrySendAsync(RedisCommand remedy)
+    {
+        try
+        {
+            return (await SendAsync([remedy]))[0].TryGetInteger(out var closed) ? closed : 1;
+        }
+        catch (RedisException)
+        {
+            return 0;
+        }
     }
 
     /// <summary>Ends the connections that wait for a fork's dump, and with them the fork.</summary>
@@ -71,20 +90,28 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         }
     }
 
-    public async Task DropStrandedClientsAsync(TimeSpan silence)
+    /// <returns>How many clients were disconnected.</returns>
+    public async Task<long> DropStrandedClientsAsync(StrandedClients stranded, Func<TimeSpan> now)
     {
         try
         {
-            await AskAsync();
-            var list = (await SendAsync([new("CLIENT", "LIST", "TYPE", "normal")]))[0].AsText() ?? "";
-            if (StrandedClients.In(list, silence).ToList() is [_, ..] ids)
+            var replies = await SendAsync([PauseInfo, ClusterCommands.Info]);
+            var info = Prove(replies[0]);
+            var pauses = StrandedClients.CountPauses(info, Info.Read(replies[1]));
+            if (!stranded.Follow(now(), pauses, TimeSpan.FromMilliseconds(info.Number("paused_timeout_milliseconds"))))
             {
-                await SendAsync([.. ids.Select(id => new RedisCommand("CLIENT", "KILL", "ID", id))]);
+                return 0;
             }
+
+            var list = (await SendAsync([new("CLIENT", "LIST", "TYPE", "normal")]))[0].AsText() ?? "";
+            RedisCommand[] kills =
+                [.. stranded.FindIn(list, now()).Select(id => new RedisCommand("CLIENT", "KILL", "ID", id))];
+            return kills is [] ? 0 : (await SendAsync(kills)).Count(reply => reply == RespValue.Integer(1));
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
-            // The server is down, or another has its address. The next sweep asks again.
+            // The server is down, or another has its address. The next poll asks again.
+            return 0;
         }
     }
 
@@ -114,9 +141,14 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         return [.. replies.Select(reply => reply.ThrowIfError())];
     }
 
+    Reading Read(IReadOnlyList<RespValue> replies) => new(Prove(replies[^1]), Settings.Read(replies[^2]));
+
     RedisInfo Prove(RespValue reply) =>
         Info.Read(reply) is var info && ServerIdentity.TryRead(info, out var identity, out _)
         && identity.PodUid == server.PodUid
             ? info
             : throw new FormatException($"another server answers at the address of {server}");
 }
+
+/// <summary>A server's answer to one poll.</summary>
+sealed record Reading(RedisInfo Info, IReadOnlyDictionary<string, string> Settings);

@@ -3,7 +3,7 @@ using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Reconcilers.Memory;
 
-/// <summary>What the guard of forks tells people: what it does, and how they can spare themselves that.</summary>
+/// <summary>What the memory guard reports about throttling, and how users can avoid it.</summary>
 static class GuardWords
 {
     public static SlowedShard OfSlowed(int shard, Budget budget) => budget.Kind switch
@@ -18,6 +18,11 @@ static class GuardWords
             SlowCause.Buffer,
             $"writes to shard {shard} are slowed, so that {budget.Server.Pod} stays within its memory while writes "
             + "wait for its disk: use faster volumes, or raise spec.resources.limits.memory"),
+        BudgetKind.Growth => new(
+            shard,
+            SlowCause.Growth,
+            $"writes to shard {shard} are throttled, as fragmentation or socket buffers fill the memory of "
+            + $"{budget.Server.Pod} faster than it can be freed: wait, or lower spec.maxMemoryPercent"),
         _ => new(
             shard,
             SlowCause.Fork,

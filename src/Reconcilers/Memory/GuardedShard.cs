@@ -9,17 +9,19 @@ namespace Slotwise.Reconcilers.Memory;
 /// <param name="Servers">The pods that have an address.</param>
 /// <param name="BufferLimit">The bytes of writes at which the master drops a replica; null for no limit.</param>
 /// <param name="AwaitsReplica">Whether a replica is missing or not in sync.</param>
+/// <param name="Policy">What the spec leaves to the guard.</param>
 sealed record GuardedShard(
     bool AppendsOnly,
     RedisCredentials Login,
     IReadOnlyList<GuardedServer> Servers,
     long? BufferLimit,
-    bool AwaitsReplica)
+    bool AwaitsReplica,
+    MemoryPolicy Policy)
 {
     /// <summary>A smaller master is copied before any buffer can fill.</summary>
     const long LeastMemory = 8 << 20;
 
-    /// <summary>Null if the shard has no memory limit, no copy is due, and no client can be stranded.</summary>
+    /// <summary>Null if the shard has no limit of any kind, no copy is due, and no client can be stranded.</summary>
     public static GuardedShard? Of(ClusterView view, int shard)
     {
         if (view.Spec.Paused || Credentials.ForOperator(view.Observation.CredentialsSecret) is not { } login)
@@ -33,7 +35,8 @@ sealed record GuardedShard(
             !member.Pod.IsTerminating && NodeHealth.IsInSyncWithItsShard(view, member));
         var isCopyDue = awaitsReplica && members.Exists(member => member.Server.Info.UsedMemory >= LeastMemory);
         var mayStrand = members.Exists(member => StrandedClients.IsAffected(member.Server.Info));
-        if (!isCopyDue && !mayStrand && pods.TrueForAll(pod => ForkRoom.LimitOf(pod) is null))
+        var isLimited = MemoryPolicy.Of(view).MaxMemory > 0 || pods.Exists(pod => ForkRoom.LimitOf(pod) is not null);
+        if (!isCopyDue && !mayStrand && !isLimited)
         {
             return null;
         }
@@ -44,7 +47,8 @@ sealed record GuardedShard(
             login,
             [.. pods.Select(pod => GuardedServer.Of(view, pod))],
             ReadBufferLimit(limits?.GetValueOrDefault(OutputBufferLimits.Directive)),
-            awaitsReplica);
+            awaitsReplica,
+            MemoryPolicy.Of(view));
     }
 
     /// <summary>The smaller of the hard and the soft limit, as a copy may outlast the time of the soft one.</summary>

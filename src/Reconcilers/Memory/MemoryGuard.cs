@@ -3,8 +3,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// Keeps every fork within its server's memory limit, whoever has started it (law 22): it slows writes, and gives up a
-/// copy where that does not suffice. It runs beside the passes, as writes can exhaust the room in less than a second.
+/// Keeps every server within its container's memory limit, whatever consumes the memory (law 22). It runs beside the
+/// reconciles, as writes can exhaust the headroom in less than a second.
 /// </summary>
 public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time)
 {
@@ -42,11 +42,12 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time)
         }
     }
 
-    public MemoryReport ReportOn(NamespacedName key)
+    /// <summary>Each intervention is in one report only.</summary>
+    public MemoryReport TakeReport(NamespacedName key)
     {
         lock (_lock)
         {
-            return _clusters.GetValueOrDefault($"{key}")?.Report() ?? MemoryReport.None;
+            return _clusters.GetValueOrDefault($"{key}")?.TakeReport() ?? MemoryReport.None;
         }
     }
 
@@ -94,7 +95,7 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time)
                 Replace(cluster, index, null);
                 if (running.Loop.Exception is { InnerException: { } fault })
                 {
-                    throw new InvalidOperationException($"the guard of the forks of shard {index} has failed", fault);
+                    throw new InvalidOperationException($"the memory guard of shard {index} has failed", fault);
                 }
             }
         }
@@ -117,7 +118,7 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time)
         }
     }
 
-    TimeSpan CalmLook() => TimeSpan.FromSeconds(Math.Max(1, _shards / CalmLooksPerSecond));
+    TimeSpan CalmLook() => TimeSpan.FromSeconds(_shards / CalmLooksPerSecond);
 
     sealed record Running(ShardGuard Guard, Task Loop);
 
@@ -130,13 +131,17 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time)
 
         public int GivenUp { get; set; }
 
-        public MemoryReport Report()
+        public MemoryReport TakeReport()
         {
             var guards = Shards.Values.Select(shard => shard.Guard).ToList();
             return new MemoryReport(
                 [.. guards.Select(guard => guard.Trouble).OfType<SlowedShard>()],
                 guards.Aggregate(Paused, (sum, guard) => sum + guard.Paused),
-                GivenUp + guards.Sum(guard => guard.GivenUp));
+                GivenUp + guards.Sum(guard => guard.GivenUp))
+            {
+                Pressured = [.. guards.Select(guard => guard.Pressured).OfType<PressuredShard>()],
+                Interventions = [.. guards.SelectMany(guard => guard.Interventions.Take())],
+            };
         }
     }
 }

@@ -1,3 +1,6 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Redis.Sizes;
+
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
@@ -13,10 +16,18 @@ public sealed class ServerTrack(string pod)
     /// <summary>A report after less work than this tells nothing about the writes.</summary>
     const long LeastWork = 1000 * WorkPerChange;
 
+    /// <summary>With less work, the few megabytes that every fork copies distort the cost of its writes.</summary>
+    const long LeastTypicalWork = 10 * LeastWork;
+
     /// <summary>Rates are averaged over this time, which spans a pause and the writes after it.</summary>
     static readonly TimeSpan RateSpan = ShardPace.Cycle;
 
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    static readonly SortedDictionary<string, string> NoSettings = new(StringComparer.Ordinal);
+
+    /// <summary>An older answer says nothing about a server.</summary>
+    static readonly TimeSpan AnswerLasts = TimeSpan.FromSeconds(3);
 
     readonly List<Sample> _samples = [];
     Fork? _fork;
@@ -25,6 +36,15 @@ public sealed class ServerTrack(string pod)
 
     /// <summary>The memory limit of its container; null for none.</summary>
     public long? Limit { get; set; }
+
+    /// <summary>The maxmemory in redis.conf; 0 for none.</summary>
+    public long MaxMemory { get; set; }
+
+    /// <summary>Null without a limit.</summary>
+    public MemoryLevels? Levels => Limit is > 0 and var limit ? new MemoryLevels(limit, MaxMemory) : null;
+
+    /// <summary>What socket buffers leave of the limit.</summary>
+    public long? ProcessLimit => Limit - Use.Sockets;
 
     /// <summary>Whether it keeps an append-only file. A replica says no while it gets a full copy.</summary>
     public bool AppendsOnly { get; set; }
@@ -43,6 +63,14 @@ public sealed class ServerTrack(string pod)
     /// <summary>Its last answer.</summary>
     public RedisInfo Info { get; private set; } = RedisInfo.Parse("");
 
+    /// <summary>The settings that came with that answer.</summary>
+    public IReadOnlyDictionary<string, string> Settings { get; private set; } = NoSettings;
+
+    public MemoryUse Use { get; private set; } = new(RedisInfo.Parse(""), Sockets: 0);
+
+    /// <summary>The clients that it has disconnected for maxmemory-clients since its previous answer.</summary>
+    public long EvictedClients { get; private set; }
+
     /// <summary>When that answer came; null before the first.</summary>
     public TimeSpan? AnsweredAt => _samples is [.., var last] ? last.At : null;
 
@@ -56,6 +84,14 @@ public sealed class ServerTrack(string pod)
 
     /// <summary>Bytes of writes a second.</summary>
     public double ByteRate => RateOf(sample => sample.Bytes);
+
+    /// <summary>Bytes a second by which its memory grows beyond what its keys need.</summary>
+    /// <remarks>
+    /// Each of these figures also rises in a healthy server: as it fills, as it sends a large reply, or as keys are
+    /// deleted. They rise together only when new pages are taken although others are not full.
+    /// </remarks>
+    public double GrowthRate =>
+        Math.Min(RateOf(one => one.Wasted), Math.Min(RateOf(one => one.Lasting), RateOf(one => one.Resident)));
 
     /// <summary>The work in one byte of writes, lately.</summary>
     public double WorkPerByte { get; private set; } = 1;
@@ -72,6 +108,15 @@ public sealed class ServerTrack(string pod)
             ? Math.Max(0, fork.Reported - copied) / work
             : null;
 
+    /// <summary>
+    /// Bytes that one byte of work copied in a fork that was complete at its last answer; null for any other answer.
+    /// A fork during which the server filled does not count, as new keys copy far less than overwritten ones.
+    /// </summary>
+    public double? CompletedCost { get; private set; }
+
+    /// <summary>Whether its last answer showed that a fork has exited without its result.</summary>
+    public bool WasForkAborted { get; private set; }
+
     /// <summary>The work since the running fork began.</summary>
     public double ForkWork => Work - _fork?.FirstWork ?? 0;
 
@@ -81,10 +126,14 @@ public sealed class ServerTrack(string pod)
         ? (long)Math.Min(fork.Resident, fork.Reported + ((Work - fork.ReportedWork + (Lag * WorkPerByte)) * cost))
         : 0;
 
+    public bool IsCurrentAt(TimeSpan now) => now - AnsweredAt < AnswerLasts;
+
     /// <param name="at">When the answer came.</param>
     /// <param name="info">The answer.</param>
     /// <param name="masterOffset">For a replica: the offset of its master when the question was sent.</param>
-    public void Add(TimeSpan at, RedisInfo info, long masterOffset = 0)
+    /// <param name="settings">The settings that came with it.</param>
+    public void Add(
+        TimeSpan at, RedisInfo info, long masterOffset = 0, IReadOnlyDictionary<string, string>? settings = null)
     {
         if (info.RunId != Info.RunId)
         {
@@ -93,8 +142,12 @@ public sealed class ServerTrack(string pod)
         }
 
         var before = AnsweredAt;
-        _samples.Add(_samples is [.., var last] ? Next(last, at, info) : new Sample(at, 0, 0));
+        Settings = settings ?? NoSettings;
+        Use = SocketReport.UseOf(info, Settings);
+        EvictedClients = before is null ? 0 : info.Number("evicted_clients") - Info.Number("evicted_clients");
+        _samples.Add((_samples is [.., var last] ? Next(last, at, info) : new Sample(at, 0, 0)).With(Use));
         var isSameFork = info.Number("total_forks") == Info.Number("total_forks");
+        JudgeExit(isSameFork && info.HasFork ? null : _fork, info);
         Info = info;
         Files.Follow(at, info);
         Lag = info is { IsReplica: true, IsMasterLinkUp: true } ? Math.Max(0, masterOffset - info.ReplicaOffset) : 0;
@@ -123,6 +176,18 @@ public sealed class ServerTrack(string pod)
         double Rise(string field) => Math.Max(0, info.Number(field) - Info.Number(field));
     }
 
+    /// <param name="exited">The fork that has exited since the previous answer; null if none has.</param>
+    /// <param name="info">The new answer.</param>
+    void JudgeExit(Fork? exited, RedisInfo info)
+    {
+        // A fork that is aborted leaves the figure of the previous one.
+        var field = Info.IsRewritingAof ? "aof_last_cow_size" : "rdb_last_cow_size";
+        WasForkAborted = exited is not null && info.Number(field) == Info.Number(field);
+        var isTypical = exited is { IsSeenEarly: true } && ForkWork >= LeastTypicalWork
+            && info.KeyMemory - exited.KeyMemory < (_samples[^1].Bytes - exited.FirstBytes) / 4;
+        CompletedCost = isTypical && !WasForkAborted ? info.Number(field) / ForkWork : null;
+    }
+
     /// <param name="at">Now.</param>
     /// <param name="notBefore">When the server last answered without this fork.</param>
     Fork Begin(TimeSpan at, TimeSpan? notBefore)
@@ -132,6 +197,8 @@ public sealed class ServerTrack(string pod)
         var work = ValueAt(began, one => one.Work);
         return new Fork(began, at, Info.ResidentMemory, work)
         {
+            KeyMemory = Info.KeyMemory,
+            FirstBytes = ValueAt(began, one => one.Bytes),
             ReportedAt = began,
             ReportedWork = work,
 
@@ -147,9 +214,14 @@ public sealed class ServerTrack(string pod)
     Fork WithReport(Fork fork, TimeSpan at)
     {
         var earliest = at - (Second * (Info.Number("current_cow_size_age") + 1));
-        if (Info.CopiedMemory == 0 || (earliest < fork.SeenAt + Second && fork.IsSeenEarly))
+        if (fork.FirstReport > 0 && Info.CopiedMemory != fork.FirstReport)
         {
-            return fork;
+            // A fork reports at most once a second.
+            earliest = Later(earliest, fork.Began + Second);
+        }
+        else if (Info.CopiedMemory == 0 || (earliest < fork.SeenAt + Second && fork.IsSeenEarly))
+        {
+            return fork with { FirstReport = Info.CopiedMemory };
         }
 
         var reportedAt = Later(earliest, fork.ReportedAt);
@@ -187,14 +259,35 @@ public sealed class ServerTrack(string pod)
 
     static TimeSpan Later(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
-    /// <summary>The sums of work and of written bytes up to an answer.</summary>
-    readonly record struct Sample(TimeSpan At, double Work, double Bytes);
+    /// <summary>The sums of work and of written bytes up to an answer, and the memory then.</summary>
+    readonly record struct Sample(TimeSpan At, double Work, double Bytes)
+    {
+        public long Lasting { get; init; }
+
+        public long Resident { get; init; }
+
+        public long Wasted { get; init; }
+
+        public Sample With(MemoryUse use) => this with
+        {
+            Lasting = use.Lasting,
+            Resident = use.Info.ResidentMemory - use.Releasable + use.Sockets,
+            Wasted = use.Fragmentation + use.Sockets,
+        };
+    }
 
     /// <summary>The times are the earliest that fit the answers, so that no write is overlooked.</summary>
     sealed record Fork(TimeSpan Began, TimeSpan SeenAt, long Resident, double FirstWork)
     {
         /// <summary>False for a fork that an earlier operator has watched so far.</summary>
         public bool IsSeenEarly => SeenAt - Began <= 2 * Second;
+
+        public long KeyMemory { get; init; }
+
+        public double FirstBytes { get; init; }
+
+        /// <summary>The report from its start; 0 until that has been seen.</summary>
+        public long FirstReport { get; init; }
 
         public long Reported { get; init; }
 

@@ -1,15 +1,17 @@
 using Slotwise.Reconcilers.State;
-using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Reconcilers.Memory;
 
-/// <summary>The loop that looks at the servers of one shard, and does what <see cref="ShardPace"/> decides.</summary>
+/// <summary>
+/// The loop that polls the servers of one shard, and does what <see cref="ShardPressure"/> and <see cref="ShardPace"/>
+/// decide.
+/// </summary>
 /// <param name="index">The shard.</param>
 /// <param name="first">What the last pass knows of it.</param>
 /// <param name="redis">The servers.</param>
 /// <param name="time">The clock.</param>
-/// <param name="calmLook">The time between two looks while writes threaten nothing.</param>
-/// <param name="onChange">Is called when <see cref="Trouble"/> has changed.</param>
+/// <param name="calmLook">The least time between two polls while writes threaten nothing.</param>
+/// <param name="onChange">Is called when there is something new to report.</param>
 sealed class ShardGuard(
     int index, GuardedShard first, IRedisNodes redis, TimeProvider time, Func<TimeSpan> calmLook, Action onChange)
 {
@@ -28,12 +30,12 @@ sealed class ShardGuard(
 
     readonly long _started = time.GetTimestamp();
     readonly ShardPace _pace = new();
-    readonly StrandedClients _stranded = new();
-    readonly SortedDictionary<string, Watched> _servers = new(StringComparer.Ordinal);
+    readonly ShardPressure _pressure = new();
+    readonly PollSchedule _schedule = new(calmLook);
+    readonly SortedDictionary<string, PolledServer> _servers = new(StringComparer.Ordinal);
     volatile GuardedShard? _shard = first;
     volatile TaskCompletionSource _news = new();
-    Task _sweep = Task.CompletedTask;
-    Watched? _master;
+    PolledServer? _master;
     TimeSpan _pausedUntil;
     TimeSpan _troubledAt;
     TimeSpan? _heldSince;
@@ -42,6 +44,11 @@ sealed class ShardGuard(
 
     /// <summary>Why writes were slowed or a copy given up within the last minute; null if they were not.</summary>
     public SlowedShard? Trouble { get; private set; }
+
+    /// <summary>What has lately taken the shard's headroom; null if nothing has.</summary>
+    public PressuredShard? Pressured { get; private set; }
+
+    public Interventions Interventions { get; } = new();
 
     public TimeSpan Paused { get; private set; }
 
@@ -74,9 +81,15 @@ sealed class ShardGuard(
                 Report(null);
             }
 
+            if (Interventions.TryAnnounce(Now))
+            {
+                onChange();
+            }
+
             if (lookAgain != TimeSpan.Zero)
             {
-                var wait = lookAgain < calmLook() ? lookAgain.Value : calmLook();
+                var calm = _schedule.CalmInterval(_servers.Values.Select(server => server.Track));
+                var wait = lookAgain < calm ? lookAgain.Value : calm;
                 await Task.WhenAny(Task.Delay(wait, time), _news.Task);
             }
         }
@@ -106,45 +119,57 @@ sealed class ShardGuard(
             return null;
         }
 
-        var info = await (_pace.Share < 1 ? PaceAsync(master) : master.Commands.AskAsync());
-        master.Track.Add(Now, info);
-        if (!info.IsMaster)
+        var reading = await (_pace.Share < 1 ? PaceAsync(master) : master.Commands.AskAsync());
+        master.Add(new(Now, reading, MasterOffset: 0));
+        if (!reading.Info.IsMaster)
         {
             _master = null;
             return ShardPace.Cycle / 4;
         }
 
-        // A replica holds what its master holds, so it needs no look while the master has room.
         var others = _servers.Values.Where(server => server != master).ToList();
-        var isTight = _servers.Values.Any(one => ContainerMemory.Of(info, one.Track.Limit) is { IsTight: true });
-        if (isTight || shard.AwaitsReplica || info.Number("mem_clients_slaves") > 0)
+        if (_schedule.TryPollReplicas(master.Track, others.Select(other => other.Track), shard.AwaitsReplica))
         {
-            await AskReplicasAsync(others, info);
+            await AskReplicasAsync(others, reading.Info);
         }
 
         var tracks = others.ConvertAll(other => other.Take());
-        _pace.Advance(master.Track, tracks, shard.BufferLimit, shard.AwaitsReplica);
+        _pace.Advance(master.Track, tracks, shard.BufferLimit, shard.AwaitsReplica, shard.Policy);
+        var reachable = others.Where(other => !other.IsUnreachable).Select(other => other.Track);
+        Relieve(_pressure.Advance(master.Track, reachable, shard.Policy));
         await ActAsync(shard, master);
-        if (_sweep.IsCompleted && _stranded.TryBeginSweep(Now, info) is { } silence)
+        if (StrandedClients.IsAffected(reading.Info))
         {
-            // A former master has such clients too. No server's answer may delay the next pause.
-            _sweep = Task.WhenAll(_servers.Values.Select(one => one.Commands.DropStrandedClientsAsync(silence)));
+            // A former master has such clients too.
+            others.Append(master).ToList().ForEach(server => server.DropStrandedClients(() => Now));
         }
 
         return _pace.Share < 1 ? TimeSpan.Zero : _pace.LookAgain;
     }
 
-    /// <summary>A replica that loads or hangs must not delay the next pause. A later look takes its answer.</summary>
-    async Task AskReplicasAsync(List<Watched> replicas, RedisInfo master)
+    /// <summary>No remedy is awaited, as the answer of a busy server must not delay the next pause.</summary>
+    void Relieve(List<Remedy> remedies)
     {
-        var free = replicas.FindAll(replica => replica.Asking.IsCompleted);
-        foreach (var replica in free)
+        foreach (var server in _servers.Values)
         {
-            replica.Take();
-            replica.Asking = AskAsync(replica, master);
+            server.Send(remedies.FindAll(remedy => remedy.Server == server.Track));
         }
 
-        await Task.WhenAny(Task.WhenAll(free.Select(one => one.Asking)), Task.Delay(ReplicaAnswersWithin, time));
+        var (pressure, toCompact) = (_pressure.Pressure, _pressure.ToCompact);
+        if (pressure != Pressured?.Pressure || !toCompact.SequenceEqual(Pressured?.ToCompact ?? []))
+        {
+            Pressured = pressure is null ? null : new(index, pressure, toCompact);
+            onChange();
+        }
+    }
+
+    /// <summary>A replica that loads or hangs must not delay the next pause. A later look takes its answer.</summary>
+    async Task AskReplicasAsync(List<PolledServer> replicas, RedisInfo master)
+    {
+        replicas.ForEach(replica => replica.Take());
+        var polls = replicas.FindAll(replica => replica.Asking is null)
+            .ConvertAll(replica => replica.Asking = AskAsync(replica, master));
+        await Task.WhenAny(Task.WhenAll(polls), Task.Delay(ReplicaAnswersWithin, time));
     }
 
     void Update(GuardedShard shard)
@@ -154,33 +179,34 @@ sealed class ShardGuard(
         _master = _master is not null && _servers.ContainsValue(_master) ? _master : null;
         foreach (var (server, limit, volume, endsForks) in shard.Servers)
         {
-            var watched = _servers.GetValueOrDefault(server.PodUid) ?? new Watched(server.Pod);
+            var watched = _servers.GetValueOrDefault(server.PodUid) ?? new PolledServer(server.Pod, Interventions);
             _servers[server.PodUid] = watched;
             watched.Commands = new GuardCommands(redis, server, shard.Login);
             (watched.Track.Limit, watched.Track.AppendsOnly) = (limit, shard.AppendsOnly);
+            watched.Track.MaxMemory = shard.Policy.MaxMemory;
             (watched.Track.Files.Volume, watched.Track.Files.PodEndsForks) = (volume, endsForks);
         }
     }
 
     /// <summary>A new server is a master too, until it is attached. It is empty, and has no replicas.</summary>
-    async Task<Watched?> FindMasterAsync()
+    async Task<PolledServer?> FindMasterAsync()
     {
         var servers = _servers.Values.ToList();
         var answers = await Task.WhenAll(servers.Select(server => AskAsync(server, master: null)));
         return (
             from one in servers.Zip(answers)
-            let info = one.Second?.Info
+            let info = one.Second?.Reading.Info
             where info is { IsMaster: true }
             orderby info.UsedMemory descending
             select one.First).FirstOrDefault();
     }
 
-    async Task<Answer?> AskAsync(Watched server, RedisInfo? master)
+    async Task<Answer?> AskAsync(PolledServer server, RedisInfo? master)
     {
         try
         {
-            var info = await server.Commands.AskAsync();
-            return new Answer(Now, info, master?.MasterOffset ?? 0);
+            var reading = await server.Commands.AskAsync();
+            return new Answer(Now, reading, master?.MasterOffset ?? 0);
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
@@ -188,18 +214,19 @@ sealed class ShardGuard(
         }
     }
 
-    async Task<RedisInfo> PaceAsync(Watched master)
+    async Task<Reading> PaceAsync(PolledServer master)
     {
         var open = Now - _heldSince < LongestHold ? TimeSpan.Zero : ShardPace.Cycle * _pace.Share;
         var (began, pause) = (Now, ShardPace.Cycle - open);
-        var info = await master.Commands.PaceAsync(_pausedUntil > began ? _pausedUntil - began : pause, open, pause);
+        var rest = _pausedUntil > began ? _pausedUntil - began : pause;
+        var reading = await master.Commands.PaceAsync(rest, open, pause);
         Paused += Now - began > open ? Now - began - open : TimeSpan.Zero;
         _pausedUntil = Now + pause;
-        _stranded.NotePause(_pausedUntil);
-        return info;
+        master.Stranded.NotePause(_pausedUntil);
+        return reading;
     }
 
-    async Task ActAsync(GuardedShard shard, Watched master)
+    async Task ActAsync(GuardedShard shard, PolledServer master)
     {
         var exhausted = _pace.Budgets.Where(budget => budget.IsExhausted).Select(budget => budget.Server);
         var holding = _pace.LongPauses.HeldFor;
@@ -271,7 +298,7 @@ sealed class ShardGuard(
     }
 
     /// <summary>A pass gives the master its usual delay back, once the report no longer asks for this one.</summary>
-    async Task DelayCopiesAsync(GuardedShard shard, Watched master)
+    async Task DelayCopiesAsync(GuardedShard shard, PolledServer master)
     {
         var delay = shard.AwaitsReplica ? _pace.Copies.Delay : TimeSpan.Zero;
         if (delay > _delay)
@@ -294,33 +321,6 @@ sealed class ShardGuard(
         {
             Trouble = trouble;
             onChange();
-        }
-    }
-
-    sealed record Answer(TimeSpan At, RedisInfo Info, long MasterOffset);
-
-    sealed class Watched(string pod)
-    {
-        static readonly Task<Answer?> NoQuestion = Task.FromResult<Answer?>(null);
-
-        public ServerTrack Track { get; } = new(pod);
-
-        public GuardCommands Commands { get; set; } = null!;
-
-        public Task<Answer?> Asking { get; set; } = NoQuestion;
-
-        public (long Fork, TimeSpan EndsBy)? GivenUp { get; set; }
-
-        /// <summary>The track, with the answer that has come meanwhile.</summary>
-        public ServerTrack Take()
-        {
-            if (Asking is { IsCompleted: true, Result: { } answer })
-            {
-                Track.Add(answer.At, answer.Info, answer.MasterOffset);
-                Asking = NoQuestion;
-            }
-
-            return Track;
         }
     }
 }

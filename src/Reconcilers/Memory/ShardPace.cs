@@ -39,19 +39,25 @@ public sealed class ShardPace
     static readonly TimeSpan ShortestLook = TimeSpan.FromMilliseconds(20);
     static readonly TimeSpan AlertLook = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>An older answer says nothing about a replica.</summary>
-    static readonly TimeSpan AnswerLasts = TimeSpan.FromSeconds(3);
-
     /// <summary>After that time, a server writes its append-only file although the disk still syncs.</summary>
     static readonly TimeSpan LongestAofDelay = TimeSpan.FromSeconds(2);
 
     static readonly TimeSpan CostLasts = TimeSpan.FromMinutes(10);
+
+    /// <summary>Growth is throttled if it would use a server's headroom up within this time.</summary>
+    static readonly TimeSpan GrowthHorizon = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The watch of start.sh polls every 10 ms near the limit, and needs a few polls to act.</summary>
+    static readonly TimeSpan WatchAbortsWithin = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The buffers for replicas, and for the slot migrations of Valkey and of Redis.</summary>
     static readonly string[] BufferFields =
         ["mem_clients_slaves", "mem_cluster_slot_export", "mem_cluster_slot_migration_output_buffer"];
 
     (double Value, TimeSpan At)? _cost;
+
+    /// <summary>The cost of the last complete fork, unless a later one has been aborted.</summary>
+    (double Value, TimeSpan At)? _completedCost;
 
     /// <summary>The part of the time in which the master takes writes; 1 while it is not paused.</summary>
     public double Share { get; private set; } = 1;
@@ -71,10 +77,12 @@ public sealed class ShardPace
     /// <param name="others">The other servers of the shard.</param>
     /// <param name="bufferLimit">The bytes of writes at which the master drops a replica; null for no limit.</param>
     /// <param name="awaitsReplica">Whether a replica is missing, so that a fork may begin at any moment.</param>
-    public void Advance(ServerTrack master, IEnumerable<ServerTrack> others, long? bufferLimit, bool awaitsReplica)
+    /// <param name="policy">What the spec leaves to the guard.</param>
+    public void Advance(
+        ServerTrack master, IEnumerable<ServerTrack> others, long? bufferLimit, bool awaitsReplica, MemoryPolicy policy)
     {
         var now = master.AnsweredAt!.Value;
-        var replicas = others.Where(one => one.Info.IsReplica && now - one.AnsweredAt < AnswerLasts).ToList();
+        var replicas = others.Where(one => one.Info.IsReplica && one.IsCurrentAt(now)).ToList();
         List<ServerTrack> servers = [master, .. replicas];
         var cost = LearnCost(servers, now);
         Copies.Follow(master, replicas);
@@ -83,6 +91,7 @@ public sealed class ShardPace
             .. servers.Select(server => OfFork(server, master, cost))
                 .Concat(replicas.Select(replica => OfComingFork(replica, master, cost)))
                 .Concat(servers.Select(server => OfAofBuffer(server, master)))
+                .Concat(servers.Select(server => OfGrowth(server, master, policy)))
                 .Append(OfRetry(master, cost))
                 .Append(OfBuffer(master, replicas, bufferLimit))
                 .OfType<Budget>()
@@ -100,10 +109,26 @@ public sealed class ShardPace
     /// <summary>The writes may have changed since an earlier fork, so its cost counts for more.</summary>
     double LearnCost(List<ServerTrack> servers, TimeSpan now)
     {
+        if (servers.Exists(server => server.WasForkAborted))
+        {
+            _completedCost = null;
+        }
+        else if (servers.Max(server => server.CompletedCost) is { } completed)
+        {
+            _completedCost = (completed, now);
+        }
+
         if (servers.Max(server => server.MeasuredCost) is { } measured)
         {
             _cost = (Math.Max(LeastCost, measured), now);
             return _cost.Value.Value;
+        }
+
+        // If the writes have changed, the worst outcome is then an aborted fork, so the last cost can be trusted.
+        if (_completedCost is var (known, since) && now - since < CostLasts && 2 * known < UsualCost
+            && servers.TrueForAll(server => CanWatchAbort(server, servers[0])))
+        {
+            return Math.Max(LeastCost, 2 * known);
         }
 
         return _cost is var (last, at) && now - at < CostLasts
@@ -111,9 +136,34 @@ public sealed class ShardPace
             : 1;
     }
 
+    /// <summary>Whether the pod's own watch would abort a fork in time, even if every write copied the most.</summary>
+    static bool CanWatchAbort(ServerTrack server, ServerTrack master) =>
+        server is { Files.PodEndsForks: true, Limit: { } limit }
+        && master.WorkRate * WatchAbortsWithin.TotalSeconds <= limit - new ContainerMemory(0, limit).Ceiling;
+
+    /// <summary>Throttling lets defragmentation and evictions keep up, and delays the refusal of writes.</summary>
+    Budget? OfGrowth(ServerTrack server, ServerTrack master, MemoryPolicy policy)
+    {
+        if (server is not { Levels: { } levels, Info.IsLoading: false } || server.Use.Lasting < levels.Full)
+        {
+            return null;
+        }
+
+        var (lasting, rate) = (server.Use.Lasting, server.GrowthRate);
+        var start = policy.LowersFrom(master.Info, levels);
+        var isRefusalAhead = start == levels.Refuse && lasting < start;
+        var room = Math.Max((isRefusalAhead ? start : levels.Top) - lasting, levels.Headroom / 32);
+
+        // Evictions come before throttling, so throttling does not keep a cache below the level where they begin.
+        var isEvictionAhead = start == levels.Evict && lasting < start;
+        var isUrgent = rate * GrowthHorizon.TotalSeconds > room;
+        var isOngoing = Share < 1 && !isEvictionAhead && levels.IsFragmented(server.Use);
+        return isUrgent || isOngoing ? new(BudgetKind.Growth, server, room, Spent: 0, rate, GrowthHorizon) : null;
+    }
+
     Budget? OfFork(ServerTrack server, ServerTrack master, double cost)
     {
-        if (server is not { ForkedWith: { } resident, Limit: { } limit })
+        if (server is not { ForkedWith: { } resident, ProcessLimit: { } limit })
         {
             return null;
         }
@@ -144,7 +194,7 @@ public sealed class ShardPace
 
     /// <summary>At full speed, writes can use a small room up before the first look sees the fork.</summary>
     Budget? OfRetry(ServerTrack master, double cost) =>
-        Copies.IsRetryDue(master) && ContainerMemory.Of(master.Info, master.Limit) is { IsTight: true } memory
+        Copies.IsRetryDue(master) && ContainerMemory.Of(master.Info, master.ProcessLimit) is { IsTight: true } memory
             ? new(BudgetKind.Fork, master, memory.Room, Spent: 0, RateOf(master, cost), CopyTimeLeft(master)
                 + UsualTime(memory.Resident))
             : null;
@@ -153,7 +203,7 @@ public sealed class ShardPace
     Budget? OfComingFork(ServerTrack replica, ServerTrack master, double cost)
     {
         if (Copies.Running is not { } copy
-            || replica is not { Info.IsMasterLinkUp: false, AppendsOnly: true, Limit: { } limit }
+            || replica is not { Info.IsMasterLinkUp: false, AppendsOnly: true, ProcessLimit: { } limit }
             || new ContainerMemory(copy.Resident, limit) is not { IsTight: true } memory)
         {
             return null;
@@ -168,7 +218,7 @@ public sealed class ShardPace
     static Budget? OfAofBuffer(ServerTrack server, ServerTrack master)
     {
         var spent = server.Info.Number("aof_buffer_length");
-        if (spent < 1 << 20 || server is not { ForkedWith: null, Limit: { } limit })
+        if (spent < 1 << 20 || server is not { ForkedWith: null, ProcessLimit: { } limit })
         {
             return null;
         }
@@ -190,14 +240,15 @@ public sealed class ShardPace
             return null;
         }
 
-        var room = Math.Max(limit.Value - info.BacklogMemory, 1 << 20);
+        var headroom = master.Limit is { } bytes ? new ContainerMemory(master.Use.Lasting, bytes).Room : long.MaxValue;
+        var room = Math.Clamp(limit.Value - info.BacklogMemory, 1 << 20, headroom);
         var timeLeft = isCopying ? CopyTimeLeft(master) : TimeSpan.FromSeconds(1);
         return new(BudgetKind.Buffer, master, room, spent.Value, master.ByteRate, timeLeft);
     }
 
     TimeSpan? FindLookAgain(ServerTrack master, long? bufferLimit, double cost, bool isAlert)
     {
-        var memory = ContainerMemory.Of(master.Info, master.Limit);
+        var memory = ContainerMemory.Of(master.Info, master.ProcessLimit);
         var isTight = memory is { IsTight: true };
         double?[] seconds =
         [

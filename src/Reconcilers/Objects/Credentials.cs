@@ -36,8 +36,9 @@ public static class Credentials
     /// <summary>The key of the Secret with the generated password of clients.</summary>
     public const string ClientPasswordKey = "password";
 
-    /// <summary>The part of the operator's rules that the guard of forks needs, and earlier releases lack.</summary>
-    public const string GuardRules = $"+wait +client|kill +client|pause +client|list {Spared}";
+    /// <summary>The part of the operator's rules that the memory guard needs, and earlier releases lack.</summary>
+    public const string GuardRules =
+        $"+wait +client|kill +client|pause +client|list {Spared} +memory|purge +script|flush";
 
     /// <summary>Lets a connection exempt itself from <c>maxmemory-clients</c>.</summary>
     const string Spared = "+client|no-evict";
@@ -51,7 +52,7 @@ public static class Credentials
         + "-cluster|addslots -cluster|count-failure-reports -cluster|delslots -cluster|flushslots -cluster|keyslot "
         + "-cluster|links -cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves "
         + "+acl|list +acl|setuser +acl|deluser +acl|load +wait +role +client|kill "
-        + $"+client|pause +client|list {Spared} "
+        + $"+client|pause +client|list {Spared} +memory|purge +script|flush "
         + "+function|list +function|dump +function|restore "
         + "+memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange";
 
@@ -82,7 +83,7 @@ public static class Credentials
         "resetchannels -@all +info +cluster|info +latency|latest +latency|histogram +slowlog|len +client|setname";
 
     /// <summary>The gateway faces strangers, so its own login is good for nothing but finding the servers.</summary>
-    const string GatewayRules = "resetchannels -@all +ping +cluster|nodes";
+    const string GatewayRules = $"resetchannels -@all +ping +cluster|nodes {Spared}";
 
     const string BackupRules =
         $"%R~{FollowKeys.Report} resetchannels -@all +info +cluster|nodes +cluster|info +client|pause +client|unpause "

@@ -1,3 +1,5 @@
+using Slotwise.Redis.Sizes;
+
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>The directives that keep forks short, and buffers within a server's memory limit.</summary>
@@ -21,8 +23,8 @@ public static class MemoryDefaults
     public static readonly IReadOnlyList<string> Names =
         [Clients, OutputBufferLimits.Directive, Compression, DisklessLoad];
 
-    /// <summary>What the clients of a small server may take together, up to a quarter of maxmemory.</summary>
-    const long LeastForClients = 32 << 20;
+    /// <summary>What the clients of any server may take together.</summary>
+    public const long LeastForClients = 16 << 20;
 
     /// <summary>The servers' own hard limit.</summary>
     const long BufferWithoutLimit = 256 << 20;
@@ -34,10 +36,11 @@ public static class MemoryDefaults
     /// <param name="memory">What each server may use, in bytes; null for no limit.</param>
     public static IEnumerable<(string Name, string Value)> Of(RedisClusterSpec spec, decimal? memory)
     {
-        // Buffers of clients count towards maxmemory, so without a limit they evict keys, and then exceed the pod's.
         var maxMemory = RedisConfig.MaxMemory(spec, memory);
-        var percent = Math.Clamp(LeastForClients * 100 / Math.Max(1, maxMemory ?? long.MaxValue), 10, 25);
-        yield return (Clients, $"{percent}%");
+        var given = RedisConfig.GivenMaxMemory(spec);
+        yield return (Clients, memory is { } limit
+            ? $"{ForClients(new MemoryLevels((long)limit, given ?? maxMemory!.Value)) >> 20}mb"
+            : "50%");
 
         var limits = OutputBufferLimits.Complete($"replica {ReplicaLimits(spec, memory)}");
         yield return (OutputBufferLimits.Directive, limits);
@@ -54,6 +57,13 @@ public static class MemoryDefaults
             yield return (DisklessLoad, "on-empty-db");
         }
     }
+
+    /// <summary>
+    /// What clients may take of a full server. Their buffers need new pages, so they must fit its headroom. They also
+    /// count towards maxmemory, and must not displace more than half of the keys.
+    /// </summary>
+    public static long ForClients(MemoryLevels levels) =>
+        Math.Max(LeastForClients, Math.Min(new ContainerMemory(levels.Full, levels.Limit).Room, levels.MaxMemory / 2));
 
     /// <summary>
     /// The servers' own value of a directive that <see cref="Of"/> may leave out. That value stays out of redis.conf:

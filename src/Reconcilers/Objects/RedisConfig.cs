@@ -93,6 +93,9 @@ public static class RedisConfig
     public static long? MaxMemory(RedisClusterSpec spec, decimal? memory) =>
         memory is { } limit ? (long)(limit * spec.EffectiveMaxMemoryPercent / 100) : null;
 
+    /// <summary>The maxmemory in spec.config, in bytes; null if there is none.</summary>
+    public static long? GivenMaxMemory(RedisClusterSpec spec) => DirectiveText.Amount(Given(spec, "maxmemory") ?? "");
+
     /// <summary>The operator's repl-backlog-size in bytes.</summary>
     public static long Backlog(RedisClusterSpec spec, decimal? memory) =>
         MaxMemory(spec, memory) is { } bytes ? Math.Clamp(bytes / 32, MinBacklog, MaxBacklog) : BacklogWithoutLimit;

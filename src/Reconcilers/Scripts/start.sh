@@ -197,8 +197,8 @@ is_fork_given_up() {
 }
 
 # Ends a fork before the kernel kills the whole container for it (law 22). The operator slows writes so that this never
-# happens, but no operator may be running. The reserve is that of ForkMemory.cs. A server takes SIGUSR1 for no error,
-# and forks again later. Each look costs a process, so looks are frequent only while a fork may exhaust the room.
+# happens, but no operator may be running. The reserve is that of ContainerMemory.cs. SIGUSR1 is no error to a server,
+# which forks again later. Each poll costs a process, so polls are frequent only while a fork may exhaust the room.
 guard_memory() {
     set +e
     alone=0

@@ -47,6 +47,8 @@ public sealed record ServerObservation(
     /// <summary>How full its volume is.</summary>
     public VolumeLevel Volume { get; init; }
 
+    public MemoryUse Memory => SocketReport.UseOf(Info, Config);
+
     /// <summary>Its own line of CLUSTER NODES.</summary>
     public ClusterNode Myself { get; } = Nodes.Myself
         ?? throw new ArgumentException("CLUSTER NODES has no line of the server itself", nameof(Nodes));

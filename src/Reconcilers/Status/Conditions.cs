@@ -23,6 +23,7 @@ public static class Conditions
     public const string Meshed = "Meshed";
     public const string VolumeNearlyFull = "VolumeNearlyFull";
     public const string WritesSlowed = "WritesSlowed";
+    public const string MemoryPressure = "MemoryPressure";
     public const string PasswordRequired = "PasswordRequired";
     public const string Encrypted = "Encrypted";
     public const string CertificateExpiring = "CertificateExpiring";
@@ -68,7 +69,7 @@ public static class Conditions
             .. MeshedCondition.Judge(view),
             .. SpecWarnings.Judge(view),
             .. JudgeVolumes(view),
-            .. JudgeForks(view.Observation.Memory),
+            .. MemoryConditions.Judge(view),
             .. SecurityConditions.Judge(view),
             .. ArchiveStatus.Judge(view),
             .. BackupConditions.Judge(view),
@@ -214,20 +215,6 @@ public static class Conditions
         yield return before is { Status: "True" } && view.Unreachable.Count > 0
             ? new(VolumeNearlyFull, true, before.Reason!, before.Message!)
             : new(VolumeNearlyFull, false, "HasRoom", "every volume has room");
-    }
-
-    static IEnumerable<Condition> JudgeForks(MemoryReport report)
-    {
-        var shards = report.Shards.OrderByDescending(shard => shard.Cause).ToList();
-        var message = Join(shards.Select(shard => shard.Message));
-        return shards.FirstOrDefault()?.Cause switch
-        {
-            null => [],
-            SlowCause.Fork => [new(WritesSlowed, true, "ForkNeedsRoom", message)],
-            SlowCause.Buffer => [new(WritesSlowed, true, "BufferNearlyFull", message)],
-            SlowCause.Stopped => [new(WritesSlowed, true, "WritesStopped", message)],
-            _ => [new(WritesSlowed, true, "CopyGivenUp", message)],
-        };
     }
 
     /// <summary>Keeps the time of the last transition while the condition's status stays the same.</summary>

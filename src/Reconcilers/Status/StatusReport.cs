@@ -48,7 +48,7 @@ public static class StatusReport
         string[] troubles =
         [
             Conditions.Stalled, Conditions.SpecWarning, Conditions.BackupOverdue, Conditions.BackupHeld,
-            Conditions.WritesSlowed,
+            Conditions.WritesSlowed, Conditions.MemoryPressure,
         ];
         foreach (var type in troubles)
         {

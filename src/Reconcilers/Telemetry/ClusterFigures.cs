@@ -58,6 +58,9 @@ public sealed record ClusterFigures
 
     public MemoryReport Memory { get; init; } = MemoryReport.None;
 
+    /// <summary>How often the memory safeguards acted on clients, indexed by <see cref="Intervention"/>.</summary>
+    public IReadOnlyList<long> Interventions { get; init; } = new long[Enum.GetValues<Intervention>().Length];
+
     public required MoveCounts Moved { get; init; }
 
     /// <summary>How often masters changed, indexed by <see cref="MasterChange"/>.</summary>
@@ -106,6 +109,12 @@ public sealed record ClusterFigures
             Follower = writes is null ? null : writes.Report ?? before?.Follower,
             Shards = ShardFigures.After(earlier, view),
             Memory = view.Observation.Memory,
+            Interventions =
+            [
+                .. from kind in Enum.GetValues<Intervention>()
+                   select (before?.Interventions[(int)kind] ?? 0)
+                       + view.Observation.Memory.Interventions.Where(one => one.Kind == kind).Sum(one => one.Count),
+            ],
             Moved = (before?.Moved ?? MoveCounts.None).After(earlier, view, outcomes),
             MasterChanges =
             [

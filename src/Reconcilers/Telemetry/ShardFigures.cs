@@ -19,6 +19,9 @@ public sealed record ShardFigures(int Index)
 
     public long? MemoryLimit { get; init; }
 
+    /// <summary>The most bytes that one of its servers loses to fragmentation.</summary>
+    public long? Fragmentation { get; init; }
+
     /// <summary>Bytes that its slowest replica lacks. Replicas without a whole copy do not count.</summary>
     public long? Lag { get; init; }
 
@@ -49,6 +52,7 @@ public sealed record ShardFigures(int Index)
             MemoryLimit = info is null ? null
                 : info.MaxMemory > 0 ? info.MaxMemory
                 : (long?)RedisConfig.MemoryLimit(view.Spec.Resources),
+            Fragmentation = view.MembersOf(Index).Max(member => (long?)member.Server.Memory.Fragmentation),
             Lag = leader is null ? null : LagBehind(leader, view),
         };
     }

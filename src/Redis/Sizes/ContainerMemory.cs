@@ -1,9 +1,9 @@
 namespace Slotwise.Redis.Sizes;
 
 /// <summary>
-/// The one model of a server's memory (law 22). A fork shares the server's pages, and each page that is written
-/// meanwhile is copied. So a fork takes between nothing and the whole resident memory, and the kernel kills the
-/// container at its limit.
+/// The free memory of a server's container, which the kernel kills at its limit (law 22). A fork shares the server's
+/// pages, and each page that is written meanwhile is copied. So a fork takes between nothing and the whole resident
+/// memory. <see cref="MemoryUse"/> says what the resident memory consists of.
 /// </summary>
 /// <param name="Resident">What the server takes without a fork, in bytes.</param>
 /// <param name="Limit">The memory limit of its container, in bytes.</param>

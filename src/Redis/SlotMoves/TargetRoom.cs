@@ -12,7 +12,8 @@ sealed class TargetRoom(SlotMove move, SlotMoveObstacles obstacles)
 
     /// <summary>
     /// The target takes the source for a client, and MIGRATE cannot exempt itself from <c>maxmemory-clients</c>. So a
-    /// large key needs that limit lifted. The next reconcile sets it again, as any directive that a server lacks.
+    /// large key needs that limit lifted. The next reconcile sets a user's limit again. The memory guard sets its own
+    /// at once, which admits every key that the target has the memory for.
     /// </summary>
     public async Task AdmitAsync(IReadOnlyList<ListedSlot> batches, CancellationToken cancellationToken)
     {

@@ -266,6 +266,22 @@ tests:
               runbook_url: docs/operations.md#slotwisecertificateexpiring
       - {eval_time: 40m, alertname: SlotwiseCertificateExpiring, exp_alerts: []}
 
+  - name: A shard is fragmented for a moment, and later for long
+    interval: 1m
+    input_series:
+      - series: slotwise_cluster_condition{namespace="shop", rediscluster="orders", condition="MemoryPressure"}
+        values: 1x4 stale _x4 1x15 stale
+    alert_rule_test:
+      - {eval_time: 11m, alertname: SlotwiseMemoryPressure, exp_alerts: []}
+      - eval_time: 21m
+        alertname: SlotwiseMemoryPressure
+        exp_alerts:
+          - exp_labels: {namespace: shop, rediscluster: orders, condition: MemoryPressure, severity: warning}
+            exp_annotations:
+              summary: Fragmentation or other overhead takes the free memory of shop/orders.
+              runbook_url: docs/operations.md#slotwisememorypressure
+      - {eval_time: 30m, alertname: SlotwiseMemoryPressure, exp_alerts: []}
+
   - name: A shard loses its keys
     interval: 1m
     input_series:

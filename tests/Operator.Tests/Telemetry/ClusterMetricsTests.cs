@@ -27,10 +27,11 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         MemorySkew = 41,
         LoadSkew = 22,
         NotWholeSince = null,
-        Shards = [new(0) { Lag = 7, UsedMemory = 8, MemoryLimit = 9 }, new(1)],
+        Shards = [new(0) { Lag = 7, UsedMemory = 8, MemoryLimit = 9, Fragmentation = 26 }, new(1)],
         Moved = new MoveCounts(10, 11, 12),
         MasterChanges = [13, 14, 15, 16],
         Memory = new([], TimeSpan.FromSeconds(23.2), 25),
+        Interventions = [27, 28, 29, 30, 31],
     };
 
     static readonly ClusterFigures Following = Figures with
@@ -70,6 +71,11 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
             $$"""follow_phase{{{Orders}}} 0""", $$"""archive_lag_seconds{{{Orders}}} 23""",
             $$"""memory_skew_percent{{{Orders}}} 41""", $$"""load_skew_percent{{{Orders}}} 22""",
             $$"""writes_paused_seconds_total{{{Orders}}} 24""", $$"""copies_given_up_total{{{Orders}}} 25""",
+            $$"""memory_fragmented_bytes{{{Orders}},shard="0"} 26""",
+            $$"""disconnections_total{cause="client_buffers",{{Orders}}} 27""",
+            $$"""disconnections_total{cause="stranded_pipeline",{{Orders}}} 28""",
+            $$"""disconnections_total{cause="replica_buffer",{{Orders}}} 29""",
+            $$"""disconnections_total{cause="socket_buffers",{{Orders}}} 30""",
         ];
         Assert.Equal(expected.Select(line => $"slotwise_cluster_{line}").Order(StringComparer.Ordinal), (await ClusterLinesAsync()).Order(StringComparer.Ordinal));
     }
@@ -85,8 +91,8 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
 
             var lines = await ClusterLinesAsync();
 
-            Assert.Equal(24 * count, lines.Distinct().Count());
-            Assert.Equal(24 * count, lines.Count);
+            Assert.Equal(29 * count, lines.Distinct().Count());
+            Assert.Equal(29 * count, lines.Count);
             Assert.All(lines, line => Assert.Contains($"namespace=\"round-{round}\"", line, StringComparison.Ordinal));
             names.ForEach(_telemetry.Clusters.Forget);
         }

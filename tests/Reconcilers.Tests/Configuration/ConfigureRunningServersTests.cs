@@ -43,6 +43,13 @@ public sealed class ConfigureRunningServersTests
             "refuses: BadConfig"
         },
         { "servers have had such a value all the time", Given.Cluster(3).MadeFrom(Config("maxclients", 12)) },
+        { "the guard has changed the limit for clients", Limited(server => server.Config["maxmemory-clients"] = "7") },
+        { "the guard has lowered maxmemory of a fragmented server", Limited(server => Lower(server, overhead: 200)) },
+        {
+            "that server is compact again",
+            Limited(server => Lower(server, overhead: 20)),
+            "set maxmemory on running servers"
+        },
         { "the spec is invalid", Given.Cluster(3).Wants(Config("port", 7000)) },
         {
             "the ConfigMap is missing, so nothing that is learnt can be noted",
@@ -187,5 +194,25 @@ public sealed class ConfigureRunningServersTests
     {
         var container = new V1Container { Name = ClusterNames.RedisContainer, Resources = Limit(limit) };
         return pod with { Pod = pod.Pod with { Spec = pod.Pod.Spec! with { Containers = [container] } } };
+    }
+
+    static Given Limited(Action<GivenServer> change) => Given.Cluster(3)
+        .MadeFrom(spec => spec with { Resources = HalfGibibyte })
+        .Server("orders-0-0", change)
+        .Pod("orders-0-0", pod => pod with
+        {
+            Pod = pod.Pod with
+            {
+                Spec = pod.Pod.Spec! with { Containers = [new() { Name = "redis", Resources = HalfGibibyte }] },
+            },
+        });
+
+    static V1ResourceRequirements HalfGibibyte =>
+        new() { Limits = new SortedDictionary<string, Quantity> { ["memory"] = new("512Mi") } };
+
+    static void Lower(GivenServer server, long overhead)
+    {
+        server.Config["maxmemory"] = server.Info["maxmemory"] = server.Info["used_memory"] = $"{270 << 20}";
+        server.Info["mem_fragmentation_bytes"] = $"{overhead << 20}";
     }
 }

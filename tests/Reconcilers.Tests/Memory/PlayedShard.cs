@@ -19,6 +19,7 @@ sealed class PlayedShard(long limit, long resident)
     double _applied;
     double? _stalledAt;
     int _forks;
+    long _lastCopied;
     (TimeSpan At, double Writes, TimeSpan Lasts)? _fork;
     (TimeSpan At, double Copied) _report;
 
@@ -43,6 +44,11 @@ sealed class PlayedShard(long limit, long resident)
 
     public bool IsReplicaInSync { get; set; } = true;
 
+    public bool PodEndsForks
+    {
+        set => _master.Files.PodEndsForks = _replica.Files.PodEndsForks = value;
+    }
+
     /// <summary>What the master keeps from its append-only file.</summary>
     public long AofBuffer => (long)((_writes - _stalledAt) * ValueBytes ?? 0);
 
@@ -50,7 +56,7 @@ sealed class PlayedShard(long limit, long resident)
 
     public double LongestLag { get; private set; }
 
-    public double LeastShare { get; private set; } = 1;
+    public double LeastShare { get; set; } = 1;
 
     public double LongestWait { get; private set; }
 
@@ -71,6 +77,7 @@ sealed class PlayedShard(long limit, long resident)
             Step();
         }
 
+        _lastCopied = WasExhausted ? _lastCopied : (long)Copied + _forks;
         _fork = null;
     }
 
@@ -114,7 +121,7 @@ sealed class PlayedShard(long limit, long resident)
         LongestLag = Math.Max(LongestLag, (_writes - _applied) * ValueBytes);
         _master.Add(_now, RedisInfo.Parse(MasterInfo()));
         _replica.Add(_now, RedisInfo.Parse(ReplicaInfo()), (long)(_writes * ValueBytes));
-        Pace.Advance(_master, [_replica], BufferLimit, awaitsReplica: !IsReplicaInSync);
+        Pace.Advance(_master, [_replica], BufferLimit, awaitsReplica: !IsReplicaInSync, new(0, []));
         LeastShare = Math.Min(LeastShare, Pace.Share);
         WasExhausted |= Pace.Budgets.Any(budget => budget.IsExhausted);
     }
@@ -132,6 +139,7 @@ sealed class PlayedShard(long limit, long resident)
         slave0:ip=10.0.0.2,port=6379,state={ReplicaState},offset=0,lag=0
         rdb_bgsave_in_progress:{(_fork is null ? 0 : 1)}
         rdb_current_bgsave_time_sec:{(long?)(_now - _fork?.At)?.TotalSeconds ?? -1}
+        rdb_last_cow_size:{_lastCopied}
         current_cow_size:{(long)_report.Copied}
         current_cow_size_age:{(long)(_now - _report.At).TotalSeconds}
         current_fork_perc:{100 * ((_now - _fork?.At) / _fork?.Lasts) ?? 0:0.00}

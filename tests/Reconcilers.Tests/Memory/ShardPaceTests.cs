@@ -70,6 +70,27 @@ public sealed class ShardPaceTests
         Assert.Equal(1, shard.Pace.Share);
     }
 
+    [Theory]
+    [InlineData("the last fork copied little", 20_000, 10, true, false)]
+    [InlineData("the last fork copied much", 20_000, 5000, true, true)]
+    [InlineData("the pod could not abort the fork if the writes changed", 20_000, 10, false, true)]
+    [InlineData("other writes at this rate would outrun the pod's watch", 100_000, 10, true, true)]
+    public void A_later_fork_is_throttled_only_if_it_may_copy_much(
+        string why, int rate, int bytesPerWrite, bool podEndsForks, bool isThrottled)
+    {
+        var shard = new PlayedShard(1024 * Mega, 640 * Mega) { Rate = rate, BytesPerWrite = bytesPerWrite };
+        shard.PodEndsForks = podEndsForks;
+        shard.Run(3);
+        shard.Dump(seconds: 8);
+        shard.IsReplicaInSync = true;
+        shard.Run(20);
+        shard.LeastShare = 1;
+
+        shard.Dump(seconds: 8);
+
+        Assert.True(isThrottled == shard.LeastShare < 1, why);
+    }
+
     [Fact]
     public void A_copy_is_given_up_before_the_limit_if_the_waiting_writes_alone_exhaust_the_room()
     {

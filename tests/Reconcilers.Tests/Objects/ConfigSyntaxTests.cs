@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 using Slotwise.Redis.Tests;
 using Slotwise.Testing;

@@ -9,8 +9,11 @@ public sealed class MemoryDefaultsTests
     const string Buffers = "client-output-buffer-limit";
 
     [Theory]
-    [InlineData(2048, "", "maxmemory-clients", "10%")]
-    [InlineData(128, "", "maxmemory-clients", "25%")]
+    [InlineData(2048, "", "maxmemory-clients", "391mb")]
+    [InlineData(1024, """ "storage": {"size": "4Gi"} """, "maxmemory-clients", "307mb")]
+    [InlineData(1024, """ "config": {"maxmemory": "900mb"} """, "maxmemory-clients", "50mb")]
+    [InlineData(128, "", "maxmemory-clients", "16mb")]
+    [InlineData(0, "", "maxmemory-clients", "50%")]
     [InlineData(2048, """ "config": {"maxmemory-clients": "0"} """, "maxmemory-clients", "0")]
     [InlineData(2048, "", Buffers, "normal 0 0 0 replica 341mb 0 0 pubsub 32mb 8mb 60")]
     [InlineData(0, "", Buffers, "normal 0 0 0 replica 256mb 0 0 pubsub 32mb 8mb 60")]

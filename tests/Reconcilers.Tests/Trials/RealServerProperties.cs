@@ -3,7 +3,6 @@ using Slotwise.Entities.Validation;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Users;
 using Slotwise.Redis;
 using Slotwise.Redis.Tests;

@@ -60,14 +60,19 @@ static class ConnectionCheck
 
     static IEnumerable<Finding> FindDropped(Examination exam) =>
         from dropped in exam.Workload.Dropped
-        where dropped.Client.Memory >= ManyUnread
+        let client = exam.Workload.Traffic.Describe(dropped.Client.Address, dropped.Client.Name)
+        let disconnection = $"{dropped.Pod} disconnected it {dropped.Ago.TotalMinutes:0} min ago, when it took "
+            + ByteText.Of(dropped.Client.Memory)
+        let isLarge = dropped.Client.Memory >= ManyUnread
         select new Finding(
             dropped.Ago < TimeSpan.FromMinutes(5) ? Urgency.Warning : Urgency.Note,
             Name,
-            $"client {exam.Workload.Traffic.Describe(dropped.Client.Address, dropped.Client.Name)} did not read its "
-            + $"replies in time: {dropped.Pod} disconnected it {dropped.Ago.TotalMinutes:0} min ago, when it took "
-            + ByteText.Of(dropped.Client.Memory),
-            "have the application read sooner or ask for less. The server's log has each such client")
+            isLarge
+                ? $"client {client} did not read its replies in time: {disconnection}"
+                : $"client {client} was one connection too many for the server's memory: {disconnection}",
+            isLarge
+                ? "have the application read sooner or ask for less. The server's log has each such client"
+                : "use smaller pools, or raise spec.resources.limits.memory, or a maxmemory-clients in spec.config")
         {
             Command = $"kubectl logs {dropped.Pod} -n {exam.Namespace}{exam.Context} -c redis",
         };

@@ -18,6 +18,13 @@ static class MemoryUseCheck
     {
         foreach (var (member, facts) in exam.Servers)
         {
+            // The findings below would only repeat this one, with a remedy that does not help.
+            if (MemoryOverheadCheck.Judge(exam.View, member, facts) is { } overhead)
+            {
+                yield return overhead;
+                continue;
+            }
+
             // Replicas ignore maxmemory, and hold what their master does.
             if (member.Server.IsMaster && facts.Info.MaxMemory > 0 && JudgeKeys(member, facts) is { } finding)
             {

@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.State;
+namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
 /// Compares values of directives with what servers report. They report many in other words: <c>100mb</c> is 104857600.

@@ -1,0 +1,50 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Memory;
+
+/// <summary>Counts what clients of one shard have noticed of the safeguards, until events have reported it.</summary>
+sealed class Interventions
+{
+    /// <summary>Each event costs a reconcile, so those of this time are merged.</summary>
+    static readonly TimeSpan MergedFor = TimeSpan.FromSeconds(10);
+
+    readonly Lock _lock = new();
+    readonly SortedDictionary<(Intervention Kind, string Pod), long> _unreported = new(
+        Comparer<(Intervention Kind, string Pod)>.Create((one, other) =>
+            one.Kind != other.Kind ? one.Kind - other.Kind : string.CompareOrdinal(one.Pod, other.Pod)));
+
+    TimeSpan? _announcedAt;
+
+    public void Add(Intervention kind, string pod, long count)
+    {
+        if (count > 0)
+        {
+            lock (_lock)
+            {
+                _unreported[(kind, pod)] = _unreported.GetValueOrDefault((kind, pod)) + count;
+            }
+        }
+    }
+
+    /// <summary>Whether a reconcile should be requested now, which then calls <see cref="Take"/>.</summary>
+    public bool TryAnnounce(TimeSpan now)
+    {
+        lock (_lock)
+        {
+            var isDue = _unreported.Count > 0 && !(now - _announcedAt < MergedFor);
+            _announcedAt = isDue ? now : _announcedAt;
+            return isDue;
+        }
+    }
+
+    public List<InterventionCount> Take()
+    {
+        lock (_lock)
+        {
+            List<InterventionCount> counts =
+                [.. _unreported.Select(entry => new InterventionCount(entry.Key.Kind, entry.Key.Pod, entry.Value))];
+            _unreported.Clear();
+            return counts;
+        }
+    }
+}

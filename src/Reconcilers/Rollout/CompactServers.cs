@@ -1,0 +1,60 @@
+using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>
+/// Returns its capacity to a shard whose servers stay fragmented. A fresh copy of the keys is compact, so a replica is
+/// replaced, the master hands over to it, and the former master is replaced in turn. The memory guard says when.
+/// </summary>
+public static class CompactServers
+{
+    const string Reason = "its memory is fragmented, and a fresh copy of its keys is compact";
+
+    public static RuleResult Plan(ClusterView view)
+    {
+        var due = view.Observation.Memory.Pressured.Where(shard => shard.ToCompact.Count > 0).ToList();
+        if (due is []
+            || view is not { IsFormed: true, Spec.Update.Paused: false, Unreachable.Count: 0 }
+            || view.Members.Count < view.Spec.Shards * view.Spec.NodesPerShard
+            || !view.Members.All(member => NodeHealth.IsWhole(view, member)))
+        {
+            return RuleResult.Nothing;
+        }
+
+        // The cluster works meanwhile, so what has to wait is not reported. A later reconcile checks again.
+        return RuleResult.Of([.. due.SelectMany(shard => FindSteps(view, shard)).Take(1)]);
+    }
+
+    static IReadOnlyList<IStep> FindSteps(ClusterView view, PressuredShard shard)
+    {
+        if (view.MasterOf(shard.Shard) is not { } master
+            || RollState.Of(view).Find(shard.Shard) is not { IsDue: false } roll
+            || view.MembersOf(shard.Shard).Any(member => !HasItsFile(view, member)))
+        {
+            return [];
+        }
+
+        var replicas = view.ReplicasOf(master.Id).ToList();
+        var compact = replicas.FindAll(one => 2 * one.Server.Memory.Fragmentation < master.Server.Memory.Fragmentation);
+        if (compact is not [] && IsDue(master))
+        {
+            return Handovers.Plan(view, roll.Set, master, compact, $"the memory of {master} is fragmented").Steps;
+        }
+
+        // The next pod needs a fork of the master. The replica stays if that fork could not finish.
+        return replicas.Find(IsDue) is { } fragmented && ForkRoom.FindLack(master) is null
+            ? [RollSteps.Replace(view, roll, fragmented.Pod) with { Reason = Reason }]
+            : [];
+
+        bool IsDue(Member member) => shard.ToCompact.Contains(member.Pod.Name);
+    }
+
+    /// <summary>Whether a server would come back with its keys, if it keeps them on a volume.</summary>
+    static bool HasItsFile(ClusterView view, Member member) => !AofRepair.IsDue(view, member)
+        && member.Server.Volume != VolumeLevel.Full
+        && (member.Server.IsMaster || member.Server.Info is not { IsAofEnabled: true, IsAofBehind: true });
+}

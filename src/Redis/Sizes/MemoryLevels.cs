@@ -1,0 +1,65 @@
+namespace Slotwise.Redis.Sizes;
+
+/// <summary>
+/// The levels of <see cref="MemoryUse.Lasting"/> at which each remedy begins. They divide the headroom of a server that
+/// is full and compact, and leave a quarter of it for buffers and for the fork that copies the keys.
+/// </summary>
+public readonly record struct MemoryLevels
+{
+    /// <summary>The code of the server, and what it allocates at its start.</summary>
+    const long Program = 8 << 20;
+
+    /// <summary>Less than this is noise in any server.</summary>
+    const long LeastNotable = 8 << 20;
+
+    /// <summary>With less, a server that only fills could cross all levels between two samples.</summary>
+    const long LeastHeadroom = 24 << 20;
+
+    /// <param name="limit">The memory limit of the container.</param>
+    /// <param name="maxMemory">The configured maxmemory; 0 for none.</param>
+    public MemoryLevels(long limit, long maxMemory)
+    {
+        Limit = limit;
+        MaxMemory = maxMemory > 0 ? maxMemory : limit / 10 * 9;
+        var highest = new ContainerMemory(0, limit).Ceiling - (limit / 32);
+        Full = Math.Min(MaxMemory + (MaxMemory / MemoryUse.MetadataPart) + Program, highest);
+
+        // A small pod gets by with less reserve, as the pages of the program's code are not charged to it.
+        var least = Math.Min(LeastHeadroom, limit - Full + (Program / 2));
+        Headroom = Math.Max(new ContainerMemory(Full, limit).Room, least);
+    }
+
+    public long Limit { get; }
+
+    /// <summary>The configured maxmemory, or nine tenths of the limit if there is none.</summary>
+    public long MaxMemory { get; }
+
+    /// <summary>What a server takes at its maxmemory without fragmentation.</summary>
+    public long Full { get; }
+
+    /// <summary>The free memory of such a server.</summary>
+    public long Headroom { get; }
+
+    /// <summary>The fragmentation from which a server defragments.</summary>
+    public long DefragmentFrom => Math.Max(LeastNotable / 2, Headroom / 8);
+
+    /// <summary>The amount from which a consumer of memory is reported.</summary>
+    public long Notable => Math.Max(LeastNotable, Headroom / 4);
+
+    /// <summary>Above this level, free pages and cached scripts are released, and a cache evicts more keys.</summary>
+    public long Evict => At(0.35);
+
+    /// <summary>Above this level, a server that cannot evict refuses writes.</summary>
+    public long Refuse => At(0.55);
+
+    /// <summary>At this level, maxmemory has reached its minimum.</summary>
+    public long Top => At(0.75);
+
+    /// <summary>Whether the server would lack these bytes once it has filled up with values of another size.</summary>
+    public bool WouldMiss(MemoryUse use, long bytes) => use.Lasting + bytes >= Full;
+
+    /// <summary>Whether fragmentation is large, and takes memory that the server is about to need.</summary>
+    public bool IsFragmented(MemoryUse use) => use.Fragmentation >= Notable && WouldMiss(use, use.Fragmentation);
+
+    long At(double part) => Full + (long)(Headroom * part);
+}

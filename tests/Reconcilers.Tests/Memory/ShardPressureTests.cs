@@ -1,0 +1,384 @@
+using Slotwise.Reconcilers.Memory;
+using Slotwise.Reconcilers.State;
+using Slotwise.Redis.Sizes;
+using static Slotwise.Reconcilers.Tests.Memory.PlayedServer;
+
+namespace Slotwise.Reconcilers.Tests.Memory;
+
+public sealed class ShardPressureTests
+{
+    readonly PlayedServer _master = new("master");
+    readonly PlayedServer _replica = new("replica");
+    readonly List<Intervention> _interventions = [];
+    ShardPressure _pressure = new();
+    ShardPace _pace = new();
+    string[] _given = [];
+    TimeSpan _now;
+
+    [Fact]
+    public void No_change_of_sizes_exceeds_the_limit_or_leaves_too_little_for_a_fork()
+    {
+        foreach (var random in Enumerable.Range(0, 60).Select(seed => new Random(seed)))
+        {
+            var test = new ShardPressureTests();
+            var (server, rate, perPage) = (test._master, Math.Pow(10, 2.2 * random.NextDouble()), random.Next(2, 40));
+            var (old, fresh, peak) = ((double)Configured, 0.0, 0.0);
+            (server.CanDefragment, server.ReportsFragmentation) = (false, random.Next(2) == 0);
+
+            // Old keys go first and in random order. Their page is free only when all its keys have gone.
+            test.Run(seconds: 60, () =>
+            {
+                fresh += rate * 0.1 * test._pace.Share;
+                server.Written += rate * 0.1 * test._pace.Share;
+                old = Math.Clamp(server.MaxMemory - fresh, 0, old);
+                fresh = Math.Min(fresh, server.MaxMemory);
+                var pages = Configured * (1 - Math.Pow(1 - (old / Configured), perPage));
+                (server.Keys, server.Fragmentation) = (old + fresh, pages - old);
+                peak = Math.Max(peak, server.Resident);
+            });
+
+            var what = $"{rate:0} MB/s, {perPage} keys in a page: {peak:0} MiB at the peak";
+            Assert.True(new ContainerMemory((long)peak << 20, Limit << 20).CanFork, what);
+        }
+    }
+
+    [Theory]
+    [InlineData("it is full", 384, 3, 0, 0)]
+    [InlineData("most keys were deleted, and little is fragmented", 100, 30, 0, 0)]
+    [InlineData("all keys were just flushed", 2, 0, 380, 0)]
+    [InlineData("a client has not read a large reply yet", 384, 0, 0, 80)]
+    public void A_healthy_server_is_left_alone(string why, int keys, int fragmentation, int freePages, int clients)
+    {
+        Run(2);
+
+        (_master.Keys, _master.Fragmentation, _master.FreePages) = (keys, fragmentation, freePages);
+        _master.Clients = clients;
+        Run(5, () => Assert.Equal(1, _pace.Share));
+
+        Assert.True(_master is { MaxMemory: Configured, IsDefragmenting: false } && _pressure.Pressure is null, why);
+        Assert.Equal(freePages, _master.FreePages);
+        Assert.Empty(_interventions);
+    }
+
+    [Theory]
+    [InlineData("allkeys-lru", "", 12, false, false)]
+    [InlineData("allkeys-lru", "", 24, true, false)]
+    [InlineData("allkeys-lru", "", 44, true, true)]
+    [InlineData("volatile-ttl", "", 44, true, true)]
+    [InlineData("volatile-lru", "", 44, true, false)]
+    [InlineData("noeviction", "", 44, true, false)]
+    [InlineData("noeviction", "", 56, true, true)]
+    [InlineData("allkeys-lru", "maxmemory", 44, true, false)]
+    [InlineData("allkeys-lru", "maxmemory", 56, true, true)]
+    public void Remedies_begin_in_their_order(
+        string policy, string given, int mebibytes, bool isReported, bool isLowered)
+    {
+        (_master.Policy, _given) = (policy, [given]);
+        Run(1);
+
+        _master.Fragmentation = mebibytes;
+        Run(1);
+
+        Assert.True(_master.IsDefragmenting);
+        Assert.Equal(isReported ? new(MemoryConsumer.Fragmentation, isLowered) : null, _pressure.Pressure);
+        Assert.Equal(isLowered, _master.MaxMemory < Configured);
+    }
+
+    [Theory]
+    [InlineData(5, 8, false)]
+    [InlineData(40, 1, false)]
+    [InlineData(150, 0.3, true)]
+    public void Growth_is_throttled_only_if_evictions_could_come_too_late(int rate, double seconds, bool isThrottled)
+    {
+        var least = 1.0;
+        Run(1);
+
+        Run(seconds, () =>
+        {
+            _master.Fragmentation += rate * 0.1;
+            least = Math.Min(least, _pace.Share);
+        });
+
+        Assert.Equal(isThrottled, Math.Min(least, _pace.Share) < 1);
+    }
+
+    [Fact]
+    public void Free_pages_are_released_before_a_key_is_evicted_for_them()
+    {
+        Run(1);
+
+        _master.FreePages = 70;
+        Run(1, () => Assert.Equal(Configured, _master.MaxMemory));
+
+        Assert.Equal(0, _master.FreePages);
+    }
+
+    [Fact]
+    public void The_master_evicts_for_its_replica_and_gets_its_maxmemory_back()
+    {
+        Run(1);
+
+        _replica.Fragmentation = 50;
+        Run(8);
+        Assert.InRange(_master.MaxMemory, 200, 330);
+
+        _replica.Fragmentation = 0;
+        Run(2);
+        Assert.Equal(Configured, _master.MaxMemory);
+        Assert.NotNull(_pressure.Pressure);
+
+        Run(60);
+        Assert.Null(_pressure.Pressure);
+    }
+
+    [Theory]
+    [InlineData(Configured)]
+    [InlineData(300)]
+    public void A_new_operator_takes_no_key_from_a_server_until_that_grows(int maxMemory)
+    {
+        Run(1);
+        (_master.MaxMemory, _master.Keys, _master.Fragmentation) = (maxMemory, maxMemory, 440 - maxMemory);
+
+        (_pressure, _pace) = (new(), new());
+        Run(120);
+        Assert.Equal(maxMemory, _master.MaxMemory);
+
+        _master.Fragmentation += 10;
+        Run(1);
+        Assert.InRange(_master.MaxMemory, 100, maxMemory - 10);
+    }
+
+    [Fact]
+    public void A_short_peak_does_not_empty_a_cache()
+    {
+        Run(1);
+
+        _master.Sockets = 80;
+        Run(1, () => Assert.InRange(_master.MaxMemory, Configured * 0.9, Configured));
+    }
+
+    [Fact]
+    public void A_new_operator_raises_a_maxmemory_that_its_predecessor_has_lowered_too_far()
+    {
+        (_master.MaxMemory, _master.Keys, _master.Fragmentation) = (300, 300, 115);
+
+        Run(3);
+
+        Assert.Equal(Configured, _master.MaxMemory);
+    }
+
+    [Fact]
+    public void A_lower_maxmemory_from_a_reconcile_is_not_undone()
+    {
+        (_master.MaxMemory, _master.Keys) = (200, 200);
+
+        Run(5);
+
+        Assert.Equal(200, _master.MaxMemory);
+    }
+
+    [Fact]
+    public void A_cache_keeps_enough_memory_to_take_writes()
+    {
+        Run(1);
+
+        (_master.Keys, _master.Clients, _master.Connections, _master.Fragmentation) = (50, 20, 1000, 400);
+        Run(30);
+
+        Assert.InRange(_master.MaxMemory, 30, 40);
+    }
+
+    [Fact]
+    public void Socket_buffers_count_like_any_other_memory()
+    {
+        Run(1);
+
+        _master.Sockets = 44;
+        Run(1);
+
+        Assert.Equal(new(MemoryConsumer.Sockets, IsLimiting: true), _pressure.Pressure);
+        Assert.InRange(_master.ClientLimit!.Value, 38, 44);
+        Assert.Equal((Limit - 44) << 20, _master.Track.ProcessLimit);
+        Assert.Empty(_interventions);
+    }
+
+    [Theory]
+    [InlineData(384, 1)]
+    [InlineData(200, 0)]
+    public void Subscribers_are_disconnected_once_when_growing_sockets_endanger_the_server(int keys, int times)
+    {
+        _master.Keys = keys;
+        Run(1);
+
+        _master.Sockets = 54;
+        Run(60);
+        _master.Sockets = 63;
+        Run(60);
+
+        Assert.Equal(Enumerable.Repeat(Intervention.SocketBuffers, times), _interventions);
+    }
+
+    [Theory]
+    [InlineData(384, 25, 0, false)]
+    [InlineData(100, 200, 0, false)]
+    [InlineData(384, 5, 40, false)]
+    [InlineData(384, 35, 0, true)]
+    public void Scripts_are_flushed_only_if_they_endanger_the_server(
+        int keys, int scripts, int fragmentation, bool isFlushed)
+    {
+        Run(1);
+
+        (_master.Keys, _master.Scripts, _master.Fragmentation) = (keys, scripts, fragmentation);
+        Run(1);
+
+        Assert.Equal(isFlushed ? [Intervention.ScriptFlush] : [], _interventions);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(40, true)]
+    public void A_frozen_replica_is_disconnected_only_if_its_buffer_does_not_fit(int fragmentation, bool isDropped)
+    {
+        (_master.Fragmentation, _master.ReplicaBuffer) = (fragmentation, 70);
+
+        Run(1);
+
+        Assert.Equal(isDropped ? [Intervention.ReplicaBuffer] : [], _interventions);
+    }
+
+    [Theory]
+    [InlineData("activedefrag", false)]
+    [InlineData("active-defrag-cycle-max", true)]
+    [InlineData("maxmemory-clients", true)]
+    public void A_setting_in_the_spec_stays_as_it_is(string name, bool isDefragmenting)
+    {
+        (_given, _master.Fragmentation) = ([name], 25);
+        var before = _master.Settings.GetValueOrDefault(name);
+
+        Run(1);
+
+        Assert.Equal(before, _master.Settings.GetValueOrDefault(name));
+        Assert.Equal(isDefragmenting, _master.IsDefragmenting);
+    }
+
+    [Theory]
+    [InlineData("an empty server", 2, 1, 0, 0, 355, 360)]
+    [InlineData("a half-full server", 192, 1, 0, 0, 165, 170)]
+    [InlineData("a full server", 384, 1, 0, 0, 84, 88)]
+    [InlineData("a stalled reader that has displaced keys", 304, 1, 80, 0, 84, 88)]
+    [InlineData("5,000 new connections", 204, 5000, 180, 130, 260, 390)]
+    public void Clients_may_take_what_the_container_and_the_keys_can_spare(
+        string what, int keys, int connections, int clients, int untouched, int least, int most)
+    {
+        (_master.Keys, _master.Connections) = (keys, connections);
+        (_master.Clients, _master.Untouched) = (clients, untouched);
+
+        Run(1);
+
+        Assert.True(_master.ClientLimit >= least && _master.ClientLimit <= most, $"{what}: {_master.ClientLimit}");
+    }
+
+    [Theory]
+    [InlineData("noeviction", 4, 86)]
+    [InlineData("noeviction", 6, 56)]
+    [InlineData("allkeys-lru", 60, 86)]
+    public void Buffers_may_not_make_a_server_refuse_writes_for_long(string policy, int seconds, int limit)
+    {
+        (_master.Policy, _master.Keys, _master.Clients) = (policy, 304, 80);
+
+        Run(seconds);
+
+        Assert.InRange(_master.ClientLimit!.Value, limit - 2, limit + 2);
+    }
+
+    [Theory]
+    [InlineData(74, 0)]
+    [InlineData(0, 80)]
+    public void Pages_that_the_allocator_still_holds_do_not_change_the_limit_for_clients(int evicted, int ofBuffers)
+    {
+        Run(1);
+
+        (_master.Keys, _master.FreePages, _master.Connections) = (Configured - evicted, evicted + ofBuffers, 1000);
+        Run(0.1);
+
+        Assert.InRange(_master.ClientLimit!.Value, 84, 90);
+    }
+
+    [Fact]
+    public void A_replica_is_prepared_for_the_connections_of_its_master_until_they_have_arrived()
+    {
+        _master.Connections = 8000;
+        Run(1);
+        Assert.InRange(_replica.ClientLimit!.Value, 8000 * 37 / 1024, 400);
+
+        _replica.IsMaster = true;
+        Run(4);
+        Assert.InRange(_replica.ClientLimit!.Value, 8000 * 37 / 1024, 400);
+
+        Run(2);
+        Assert.InRange(_replica.ClientLimit!.Value, 84, 88);
+    }
+
+    [Fact]
+    public void A_replica_that_serves_reads_lets_a_stalled_reader_have_only_its_headroom()
+    {
+        _master.Connections = 8000;
+
+        Run(1, () => _replica.Reads++);
+
+        Assert.InRange(_replica.ClientLimit!.Value, 84, 88);
+    }
+
+    [Theory]
+    [InlineData(false, "30 120 480")]
+    [InlineData(true, "480 1920 7680")]
+    public void A_server_that_stays_fragmented_is_replaced_ever_more_rarely(bool canDefragment, string delays)
+    {
+        _replica.CanDefragment = canDefragment;
+        var waited = new List<double>();
+        foreach (var process in Enumerable.Range(0, 3))
+        {
+            (_replica.Process, _replica.Fragmentation) = ($"{process}", 0);
+            Run(2);
+            var began = _now;
+            for (_replica.Fragmentation = 50; _pressure.ToCompact is []; _now += TimeSpan.FromSeconds(0.9))
+            {
+                Run(0.1);
+            }
+
+            waited.Add(Math.Round((_now - began).TotalSeconds / 10) * 10);
+            Assert.Equal(["replica"], _pressure.ToCompact);
+        }
+
+        Assert.Equal(delays, string.Join(' ', waited));
+    }
+
+    [Fact]
+    public void Fragmentation_that_costs_no_capacity_replaces_no_server()
+    {
+        (_master.CanDefragment, _master.Fragmentation) = (false, 25);
+
+        Run(120, () => Assert.Empty(_pressure.ToCompact));
+
+        Assert.NotNull(_pressure.Pressure);
+    }
+
+    /// <summary>Polls ten times a second.</summary>
+    void Run(double seconds, Action? beforeEachPoll = null)
+    {
+        var policy = new MemoryPolicy((long)Configured << 20, _given);
+        foreach (var _ in Enumerable.Range(0, (int)Math.Round(seconds * 10)))
+        {
+            _now += TimeSpan.FromSeconds(0.1);
+            beforeEachPoll?.Invoke();
+            _master.Answer(_now);
+            _replica.Answer(_now);
+            _pace.Advance(_master.Track, [_replica.Track], bufferLimit: null, awaitsReplica: false, policy);
+            foreach (var remedy in _pressure.Advance(_master.Track, [_replica.Track], policy))
+            {
+                (remedy.Server == _master.Track ? _master : _replica).Obey(remedy.Command);
+                _interventions.AddRange(remedy.Intervention is { } kind ? [kind] : []);
+            }
+        }
+    }
+}
