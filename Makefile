@@ -17,7 +17,7 @@ SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
 	capacity bench-history bench-import bench-shards bench-resp bench-copy full-and-busy release rehearsal endurance \
-	placement bench-top cgroup-v2
+	placement bench-top bench-sizing memory cgroup-v2
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
 	@echo 'With KUBECONFIG set, the demo, single suites and benchmarks use that cluster instead of a local one.'
@@ -127,8 +127,12 @@ placement: ## zonal and local disks, and nodes that come late, drain, shut down 
 full-and-busy: ## full shards under the most writes: restart, drain, backup and scaling
 	@build/test.sh $@
 
+memory: ## fragmentation, and the same clients against Slotwise and a plain server
+	@build/test.sh $@
+
 cgroup-v2: ## the pods' memory watch on Debian's kernel under QEMU (CASES=, RELEASE=)
 	@tests/CgroupV2/run.sh $(CASES)
+	@$(if $(CASES)$(RELEASE),true,build/test.sh Scripts.Qemu)
 
 endurance: ## one cluster with everything on, under faults (MINUTES=60, SEED=1)
 	@build/test.sh $@
@@ -174,9 +178,13 @@ bench-addresses: ## failovers with Service addresses
 	@build/compile.sh bench/Bench
 	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench addresses
 
-bench-copy: ## a new replica of a full, busy shard; PART=hex, text, link, link-packed or large
+bench-copy: ## a full, busy shard; PART=hex, text, link, link-packed, large, hot or unfragmented
 	@build/compile.sh bench/Bench
 	@IMAGES=$${IMAGES-redis:8.8} build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench copy $(PART)
+
+bench-sizing: setup ## the memory and disk that keys, forks and connections take
+	@build/compile.sh bench/Bench
+	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench sizing
 
 bench-forward: ## slotwise port-forward
 	@build/compile.sh bench/Bench

@@ -85,7 +85,7 @@ start_kubernetes() {
 
 build_earlier_releases() {
     local commit
-    for commit in 3e3d0b9 6c6a79b f3a98a99 7130f71f; do
+    for commit in 3e3d0b9 6c6a79b f3a98a99 7130f71f efe4e315; do
         step "The operator of commit $commit"
         git archive --prefix=$commit/ $commit | tar -x -C "$work"
         dotnet publish "$work/$commit/src/Operator" --output "$work/$commit/program" --nologo -v quiet \

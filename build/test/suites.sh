@@ -3,7 +3,7 @@
 
 # Folders of tests/EndToEnd that make test-all runs as suites of their own, the longest first.
 areas='Manual Mistakes Backups Capacity Availability Following Monitoring Exposure Healing Networks Access Scaling'
-areas+=' Images Busy Clouds Slow'
+areas+=' Images Busy Memory Clouds Slow'
 
 # In make test-all, a suite that takes only idle processor time may get none for hours.
 idle_bound=18000
@@ -64,6 +64,8 @@ describe_servers() {
         Differential.Explicit) describe_servers Differential && each -explicit only ;;
         Operator.Explicit) describe_servers Operator.Tests && each -explicit only && each -trait- Needs=Time ;;
         Operator.Slow) describe_servers Operator.Tests && each -explicit only && each -trait Needs=Time ;;
+        Scripts.Explicit) describe_servers Scripts.Tests && each -explicit only && each -trait- Needs=Qemu ;;
+        Scripts.Qemu) describe_servers Scripts.Tests && each -explicit only && each -trait Needs=Qemu ;;
         *.Explicit) describe_servers "${1%.*}.Tests" && each -explicit only ;;
         Data.Root) describe_servers Data.Explicit && each -trait Needs=Root ;;
         Operator.Native)
@@ -138,6 +140,7 @@ describe_single() {
         All.Backups) tests EndToEnd 1800 -namespace '*.Backups' ;;
         All.Following | All.Capacity) tests EndToEnd 3000 "${serial[@]}" -showLiveOutput -namespace "*.${1#*.}" ;;
         All.Busy) tests EndToEnd 5400 "${serial[@]}" -showLiveOutput -explicit on -namespace '*.Busy' ;;
+        All.Memory) tests EndToEnd 9000 "${serial[@]}" -showLiveOutput -explicit on -namespace '*.Memory' ;;
         All.Clients) tests EndToEnd 2700 -explicit only && each -class '*.'{ClientEvent,DefaultClient,Recipe}Tests ;;
         All.Secured)
             export SECURED=1

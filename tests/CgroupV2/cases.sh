@@ -182,8 +182,7 @@ measure_idle_connections() {
     print_memory 'With 5,000 connections'
 }
 
-# Keeps a server running for clients on the host.
-serve() {
+connect_host() {
     for module in virtio_ring virtio virtio_pci_modern_dev virtio_pci_legacy_dev virtio_pci failover net_failover \
         virtio_net; do
         for file in /lib/modules/*/kernel/net/core/"$module.ko" /lib/modules/*/kernel/drivers/*/"$module.ko"; do
@@ -192,6 +191,33 @@ serve() {
     done
     expect ip address add 10.0.2.15/24 dev eth0
     ip link set eth0 up
+}
+
+is_guarded() { [ "$(redis-cli config get maxmemory-clients | tail -n 1)" != 50% ]; }
+
+# Publishes 4 MiB at a pace at which the sockets of the subscribers can take 20 MiB a second.
+publish_steadily() {
+    head -c 65536 /dev/zero | tr '\0' x | redis-cli -r 64 -i 0.2 -x publish news > /dev/null 2>&1
+}
+
+# SocketGuardTests runs this case, and the operator's memory guard on the host. Without the guard, it kills the server.
+survives_stalled_subscribers_with_guard() {
+    fill
+    connect_host
+    await 120 is_guarded
+    subscribe $((limit_mib / 4))
+    publish_steadily
+    expect has_subscribers $((limit_mib / 4))
+
+    signal_clients STOP
+    publish_steadily
+    print_memory 'After the messages'
+    expect_survival
+}
+
+# Keeps a server running for clients on the host.
+serve() {
+    connect_host
     echo 'The server accepts connections from the host. The password of slotwise-operator is "password".'
     spawn sh -c "tail -f $log > /dev/console"
     for _ in $(seq $((serve_seconds / 5))); do

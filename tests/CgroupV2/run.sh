@@ -45,10 +45,10 @@ mke2fs -q -t ext4 -d "$root" "$work/disk" 4G > /dev/null
 
 network=(-nic none)
 seconds=1200
-if [ "$*" = serve ]; then
+if [[ $* == serve || $* == *_with_guard ]]; then
     network=(-nic "user,model=virtio-net-pci,restrict=on,hostfwd=tcp:127.0.0.1:${PORT:-16379}-:6379")
-    seconds=$((serve_seconds + 120))
 fi
+[ "$*" != serve ] || seconds=$((serve_seconds + 120))
 
 # The kernel has the drivers for NVMe and ext4 built in, so it needs no initramfs.
 timeout --foreground "$seconds" qemu-system-x86_64 -accel tcg -smp 2 -m $((limit_mib + 1792)) -no-reboot \

@@ -11,6 +11,11 @@ namespace Slotwise.EndToEnd.Busy;
 /// <param name="Errors">Error replies other than redirections, and broken connections.</param>
 sealed record BusyReport(long Acknowledged, TimeSpan Took, TimeSpan LongestWait, IReadOnlyList<string> Errors)
 {
+    public static readonly TimeSpan LongWait = TimeSpan.FromSeconds(0.15);
+
+    /// <summary>How many pipelines waited for longer than <see cref="LongWait"/>.</summary>
+    public int LongWaits { get; init; }
+
     public double Rate => Acknowledged / Took.TotalSeconds;
 
     public override string ToString() =>
@@ -44,6 +49,9 @@ sealed class BusyWriter(string first, int keys, bool isText = false)
     /// <summary>Writes that a connection sends before it reads their replies.</summary>
     public int Pipeline { get; set; } = 100;
 
+    /// <summary>Overwrites go to about so many keys; null for all.</summary>
+    public int? HotKeys { get; set; }
+
     public int Keys => _acknowledged.Length;
 
     /// <summary>Writes every key once.</summary>
@@ -57,8 +65,9 @@ sealed class BusyWriter(string first, int keys, bool isText = false)
     /// <param name="stop">Ends it.</param>
     public Task<BusyReport> OverwriteAsync(int? rate, CancellationToken stop) => RunAsync(rate, (lane, random) =>
         from _ in Enumerable.Range(0, int.MaxValue).TakeWhile(_ => !stop.IsCancellationRequested)
-        let tag = (random.Next(Tags / Connections) * Connections) + lane
-        let rows = Enumerable.Range(0, Pipeline).Select(_ => random.Next(Keys / Tags)).Distinct()
+        let tag = (random.Next(HotKeys is null ? Tags / Connections : 1) * Connections) + lane
+        let rows = Enumerable.Range(0, Pipeline).Select(_ => random.Next(HotKeys / Connections ?? Keys / Tags))
+            .Distinct()
         select rows.Select(row => (row * Tags) + tag).ToArray());
 
     /// <summary>The longest wait of a read. No pause holds a read, so the server itself stood still as long.</summary>
@@ -118,7 +127,10 @@ sealed class BusyWriter(string first, int keys, bool isText = false)
             lanes.Sum(lane => lane.Acknowledged),
             lanes.Max(lane => lane.Took),
             lanes.Max(lane => lane.LongestWait),
-            [.. lanes.SelectMany(lane => lane.Errors)]);
+            [.. lanes.SelectMany(lane => lane.Errors)])
+        {
+            LongWaits = lanes.Sum(lane => lane.LongWaits),
+        };
     }
 
     /// <summary>A writer that had to wait does not make up for it, so its rate shows what waits cost.</summary>
@@ -126,7 +138,7 @@ sealed class BusyWriter(string first, int keys, bool isText = false)
     {
         using var links = new Links();
         var (clock, errors) = (Stopwatch.StartNew(), new List<string>());
-        var (count, longest, due) = (0L, TimeSpan.Zero, TimeSpan.Zero);
+        var (count, longest, due, longWaits) = (0L, TimeSpan.Zero, TimeSpan.Zero, 0);
         foreach (var some in pipelines.Where(some => some.Length > 0).TakeWhile(_ => errors.Count < 1000))
         {
             var sent = clock.Elapsed;
@@ -138,11 +150,12 @@ sealed class BusyWriter(string first, int keys, bool isText = false)
             }
 
             longest = clock.Elapsed - sent > longest ? clock.Elapsed - sent : longest;
+            longWaits += clock.Elapsed - sent > BusyReport.LongWait ? 1 : 0;
             due = new[] { due + TimeSpan.FromSeconds((double)some.Length / rate ?? 0), sent }.Max();
             Thread.Sleep(new[] { due - clock.Elapsed, TimeSpan.Zero }.Max());
         }
 
-        return new BusyReport(count, clock.Elapsed, longest, errors);
+        return new BusyReport(count, clock.Elapsed, longest, errors) { LongWaits = longWaits };
     }
 
     void WriteSet(int key, Stream to)

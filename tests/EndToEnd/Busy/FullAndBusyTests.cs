@@ -269,7 +269,7 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
             (await shard.AskMasterAsync()).Number("evicted_clients") is < 30 and var count ? $"{count} are" : null);
         clients.ForEach(client => client.Dispose());
 
-        // A cache that is full to the brim evicts for as much as clients may take: 16 % at this size.
+        // A cache that is full to the brim evicts for as much as clients may take: 18 % at this size.
         Assert.InRange(await CountAsync(), keys * 0.78, keys + 1);
         Assert.Equal(1, (await shard.AskMasterAsync()).Number("sync_full"));
 

@@ -32,7 +32,8 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
 
     /// <param name="config">More settings, each after a comma.</param>
     /// <param name="more">More lines of the spec.</param>
-    public async Task FillAsync(string config, params string[] more)
+    /// <param name="policy">Its maxmemory-policy.</param>
+    public async Task ApplyAsync(string config, string[] more, string policy = "allkeys-lru")
     {
         string[] storage = hasVolumes ? [$"storage: {{size: {mebibytes * 4}Mi}}"] : [];
         await cluster.ApplyAsync(
@@ -40,10 +41,16 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
             1,
             [
                 $"resources: {{limits: {{memory: {mebibytes}Mi}}, requests: {{cpu: 500m}} }}",
-                $"config: {{maxmemory-policy: allkeys-lru{config}}}", .. storage, .. more,
+                $"config: {{maxmemory-policy: {policy}{config}}}", .. storage, .. more,
             ]);
         await cluster.WaitUntilReadyAsync();
-        var master = await AddressOfAsync(await PodAsync("master"));
+    }
+
+    /// <summary>Applies the cluster, and fills it.</summary>
+    public async Task FillAsync(string config, params string[] more)
+    {
+        await ApplyAsync(config, more);
+        var master = await MasterAddressAsync();
         _writer = new BusyWriter(master, (int)((await AskMasterAsync()).MaxMemory / BusyWriter.BytesPerKey));
 
         // Valkey 9.1.0 strands a paused pipeline that arrives in pieces (valkey #4531), and a new connection sends
@@ -61,16 +68,9 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
         using var stop = new CancellationTokenSource();
         var writing = _writer.OverwriteAsync(Rate, stop.Token);
         var reading = _writer.TimeReadsAsync(stop.Token);
-        var acting = act();
         try
         {
-            while (await Task.WhenAny(acting, Task.Delay(500)) != acting)
-            {
-                await LookAsync();
-                Assert.Empty(_kills.Keys);
-            }
-
-            await acting;
+            await AssertNoKillAsync(act());
         }
         finally
         {
@@ -90,6 +90,22 @@ sealed class FullShard(TestCluster cluster, int mebibytes, bool hasVolumes)
         Assert.InRange(missing, 0, Math.Min(_evicted.Values.Sum(), _writer.Keys / 4));
         return await writing;
     }
+
+    /// <summary>Waits for a task, during which no server may be killed.</summary>
+    public async Task AssertNoKillAsync(Task acting)
+    {
+        do
+        {
+            await Task.WhenAny(acting, Task.Delay(500));
+            await LookAsync();
+            Assert.Empty(_kills.Keys);
+        }
+        while (!acting.IsCompleted);
+
+        await acting;
+    }
+
+    public async Task<string> MasterAddressAsync() => await AddressOfAsync(await PodAsync("master"));
 
     /// <summary>Has the replica replaced under long pipelines, whatever becomes of them.</summary>
     public async Task<BusyReport> ReplaceReplicaUnderLongPipelinesAsync()

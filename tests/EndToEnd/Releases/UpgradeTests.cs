@@ -17,6 +17,7 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
     [InlineData("6c6a79b", true)]
     [InlineData("f3a98a99", true)]
     [InlineData("7130f71f", true)]
+    [InlineData("efe4e315", true)]
     public async Task No_client_notices_the_upgrade_or_the_way_back(string commit, bool hasEverything)
     {
         var release = await StartEmptyAsync("upgrade");
@@ -24,7 +25,7 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
         string[] more = hasEverything ? ["metrics: {enabled: true}", "access: {type: NodePort}"] : [];
         await release.RunAsync(
             "install", $"{Variable("REHEARSAL")}/{commit}/charts/slotwise", $"--set-string=image.tag={commit}");
-        await cluster.ApplyAsync(3, 1, ["storage: {size: 1Gi}", .. more]);
+        await cluster.ApplyAsync(3, 1, ["storage: {size: 1Gi}", "resources: {limits: {memory: 256Mi}}", .. more]);
         await cluster.WaitUntilReadyAsync();
         await using var keys = new Dataset(cluster, 5000);
         await keys.WriteAsync();
