@@ -17,6 +17,7 @@ using Slotwise.Bench.Outage;
 using Slotwise.Bench.Ready;
 using Slotwise.Bench.Resp;
 using Slotwise.Bench.Scale;
+using Slotwise.Bench.Sizing;
 using Slotwise.Bench.Top;
 
 [assembly: System.Runtime.Versioning.SupportedOSPlatform("linux")]
@@ -58,6 +59,9 @@ switch (args)
         await (only is [] or ["shards"] ? TopBenchmark.MeasureShardsAsync(stop.Token) : Task.CompletedTask);
         await (only is [] or ["keys"] ? KeysBenchmark.RunAsync(stop.Token) : Task.CompletedTask);
         return 0;
+    case ["sizing"]:
+        await SizingBenchmark.RunAsync(stop.Token);
+        return 0;
     case ["form"]:
         await FormBenchmark.RunAsync(stop.Token);
         return 0;
@@ -66,8 +70,21 @@ switch (args)
     case ["scale"]:
         return await OnClusterAsync(ScaleBenchmark.RunAsync);
     case ["copy"]:
-        return await OnClusterAsync(token => CopyBenchmark.RunAsync(CopyBenchmark.Cases, token));
+        Report.Header();
+        return await OnClusterAsync(async token =>
+        {
+            await CopyBenchmark.RunAsync(CopyBenchmark.Cases, token);
+            await WriteBenchmark.RunHotAsync(token);
+            await WriteBenchmark.RunUnfragmentedAsync(token);
+        });
+    case ["copy", "hot"]:
+        Report.Header();
+        return await OnClusterAsync(WriteBenchmark.RunHotAsync);
+    case ["copy", "unfragmented"]:
+        Report.Header();
+        return await OnClusterAsync(WriteBenchmark.RunUnfragmentedAsync);
     case ["copy", var part] when CopyBenchmark.Cases.FirstOrDefault(one => one.Name == part) is { } chosen:
+        Report.Header();
         return await OnClusterAsync(token => CopyBenchmark.RunAsync([chosen], token));
     case ["idle"]:
         await IdleBenchmark.RunAsync(stop.Token);
@@ -132,10 +149,10 @@ switch (args)
     default:
         Console.Error.WriteLine(
             "usage: Bench backup|uploads|restore|import [once]|form|ready|scale|idle [pod]|footprint [one]|shards N"
-            + "|copy [hex|text|link|link-packed|large]|top [cost|shards|keys]"
+            + "|copy [hex|text|link|link-packed|large|hot|unfragmented]|top [cost|shards|keys]"
             + "|forward|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]|size [MB]]"
             + "|moves [empty|keys|many|big|packing|jobs [PRODUCT VERSION KEYS RUNS]]"
-            + "|outage [cut] [RUNS]|outage zone|addresses|local|resp");
+            + "|outage [cut] [RUNS]|outage zone|addresses|local|resp|sizing");
         return 2;
 }
 

@@ -11,6 +11,10 @@ static class Report
     public static void Line(string name, double ours, double peer, string unit) =>
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name} | {ours:0.###} {unit} | {peer:0.###} {unit} | {peer / ours:0.0}"));
 
+    /// <summary>The same for figures that should be about equal, so the ratio has more digits.</summary>
+    public static void Share(string name, double ours, double peer, string unit) => Console.WriteLine(
+        FormattableString.Invariant($"{name} | {ours:0} {unit} | {peer:0} {unit} | {peer / ours:0.000}"));
+
     /// <summary>A figure for which the peer has no counterpart.</summary>
     public static void Alone(string name, double ours, string unit) =>
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name} | {ours:0.###} {unit} | - | -"));

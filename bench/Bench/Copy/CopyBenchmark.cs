@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using k8s;
 using k8s.Models;
 using Slotwise.Bench.OnCluster;
-using Slotwise.EndToEnd.Busy;
 using Slotwise.Redis;
 
 namespace Slotwise.Bench.Copy;
@@ -14,8 +12,6 @@ namespace Slotwise.Bench.Copy;
 /// </summary>
 static class CopyBenchmark
 {
-    const string Image = "redis:8.8";
-
     public static readonly IReadOnlyList<CopyCase> Cases =
     [
         new("hex", Mebibytes: 2048),
@@ -27,7 +23,6 @@ static class CopyBenchmark
 
     public static async Task RunAsync(IEnumerable<CopyCase> cases, CancellationToken token)
     {
-        Report.Header();
         await using var home = await BenchNamespace.CreateAsync(token);
         foreach (var one in cases)
         {
@@ -53,7 +48,7 @@ static class CopyBenchmark
 
     static async Task<CopyFigures> OursAsync(BenchNamespace home, CopyCase one, CancellationToken token)
     {
-        await using var cluster = new OperatedCluster(home, "ours") { Image = Image };
+        await using var cluster = new OperatedCluster(home, "ours") { Image = FullServers.Image };
         cluster.MoreSpec["resources"] = JsonNode.Parse($$"""{"limits": {"memory": "{{one.Mebibytes}}Mi"} }""");
         cluster.MoreSpec["config"] = new JsonObject { ["maxmemory-policy"] = "allkeys-lru" };
         if (one.Packs)
@@ -63,7 +58,7 @@ static class CopyBenchmark
 
         await cluster.CreateAsync(shards: 1, onVolumes: false, token);
         var (master, replica) = await cluster.Pods.FindAsync(0, 1, token);
-        var writer = await FillAsync(master, one);
+        var writer = await FullServers.FillAsync(master, one.MaxMemory, one.IsText);
         await cluster.WaitUntilWholeAsync([], token);
         await LimitLinkAsync(master, one, token);
         var figures =
@@ -75,52 +70,15 @@ static class CopyBenchmark
     static async Task<CopyFigures> PeerAsync(BenchNamespace home, CopyCase one, CancellationToken token)
     {
         await using var pods = new ClusterPods(home, "app=plain");
-        var master = await StartPlainAsync(home, pods, "master", one, token);
-        var replica = await StartPlainAsync(home, pods, "replica", one, token);
-        var writer = await FillAsync(master, one);
+        var master = await FullServers.StartPlainAsync(home, pods, "master", one.MaxMemory, [], token);
+        var replica = await FullServers.StartPlainAsync(home, pods, "replica", one.MaxMemory, [], token);
+        var writer = await FullServers.FillAsync(master, one.MaxMemory, one.IsText);
         await LimitLinkAsync(master, one, token);
         string[] follow = ["-h", replica.Status.PodIP, "REPLICAOF", master.Status.PodIP, "6379"];
         var figures = await CopyMeasure.TakeAsync(master, writer, () => RedisCli.RunAsync(follow, token), token);
         await Task.WhenAll(pods.DeleteAsync(master, token), pods.DeleteAsync(replica, token));
         await pods.WaitUntilGoneAsync(token);
         return figures;
-    }
-
-    /// <summary>Without dumps, whose forks would hold the copy up.</summary>
-    static async Task<V1Pod> StartPlainAsync(
-        BenchNamespace home, ClusterPods pods, string name, CopyCase one, CancellationToken token)
-    {
-        var manifest = $$"""
-            metadata: {name: {{name}}, labels: {app: plain} }
-            spec:
-              terminationGracePeriodSeconds: 1
-              containers:
-              - name: redis
-                image: {{Image}}
-                command: [redis-server, --protected-mode, "no", --dir, /data, --save, "",
-                  --maxmemory, "{{one.MaxMemory}}", --maxmemory-policy, allkeys-lru]
-                readinessProbe: {tcpSocket: {port: 6379}, periodSeconds: 1}
-                volumeMounts: [{name: data, mountPath: /data}]
-              volumes: [{name: data, emptyDir: {} }]
-            """;
-        var pod = KubernetesYaml.Deserialize<V1Pod>(manifest);
-        await home.Api.CoreV1.CreateNamespacedPodAsync(pod, BenchNamespace.Name, cancellationToken: token);
-        await Waiting.UntilAsync($"the pod {name} is ready", TimeSpan.FromMinutes(2), IsReadyAsync, token);
-        return pod;
-
-        async Task<bool> IsReadyAsync()
-        {
-            pod = (await pods.ListAsync(token)).Single(found => found.Metadata.Name == name);
-            return ClusterPods.AreReady([pod], 1, []);
-        }
-    }
-
-    static async Task<BusyWriter> FillAsync(V1Pod master, CopyCase one)
-    {
-        var writer = new BusyWriter(master.Status.PodIP, (int)(one.MaxMemory / BusyWriter.BytesPerKey), one.IsText);
-        return (await writer.FillAsync()).Errors is [var first, ..]
-            ? throw new InvalidOperationException($"{master.Metadata.Name} refuses the keys: {first}")
-            : writer;
     }
 
     /// <summary>Limits all that the master sends.</summary>
