@@ -25,6 +25,7 @@ nav:
       - Concepts: concepts.md
       - Install and upgrade the operator: install.md
       - A production cluster: production.md
+      - Size a cluster: sizing.md
       - Argo CD and Flux: gitops.md
       - EKS, GKE, AKS and OpenShift: clouds.md
   - Connect:
@@ -65,7 +66,7 @@ nav:
       - Objects, labels and images: objects.md
       - Guarantees and limits: availability.md
       - How changes are applied: reference-changes.md
-      - Memory and forks: reference-memory.md
+      - Memory: reference-memory.md
       - Recovery: reference-backups.md
       - Files of other servers: reference-imports.md
       - Following: following.md
