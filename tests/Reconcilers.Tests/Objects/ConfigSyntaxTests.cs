@@ -125,7 +125,7 @@ public sealed class ConfigSyntaxTests
         var config = ConfigMaps.Build(Cluster([("appendonly", given)])).Data!;
         await File.WriteAllTextAsync(file, config[ConfigMaps.RedisConfKey]);
         var script = config[ConfigMaps.QueryScript]
-            .Replace("/etc/slotwise/config/redis.conf", file, StringComparison.Ordinal);
+            .Replace("$config/redis.conf", file, StringComparison.Ordinal);
         var start = script.IndexOf("directive() {", StringComparison.Ordinal);
         var function = script[start..script.IndexOf("# cluster-node-timeout", StringComparison.Ordinal)];
         string[] command = [.. shell.Split(' '), "-c", $"{function}directive appendonly"];
