@@ -15,6 +15,9 @@ public sealed class ClientLimit
     /// <summary>Clients keep this much, or a tenth of maxmemory, while a fork or a replica needs memory too.</summary>
     const long Reserved = 32 << 20;
 
+    /// <summary>The allocator does not reuse all pages of a disconnected client for the next one's buffers.</summary>
+    const long Margin = 32 << 20;
+
     /// <summary>The clients of a former master reconnect within this time of a promotion.</summary>
     static readonly TimeSpan StormLasts = TimeSpan.FromSeconds(5);
 
@@ -42,10 +45,22 @@ public sealed class ClientLimit
         // neither raise nor lower the limit.
         var share = FindShare(server, levels);
         var most = Calculate(server, levels, use.Lasting, share) + arriving;
-        var least = Calculate(server, levels, use.Lasting + use.Releasable, share) + arriving;
+        var least = Calculate(server, levels, FindSurelyTaken(server), share) + arriving;
         var wanted = Math.Clamp(present ?? 0, least, most);
         var tolerance = Math.Max(1 << 20, Math.Min(wanted, levels.Headroom) / 16);
         return present is { } bytes && Math.Abs(bytes - wanted) <= tolerance ? null : wanted;
+    }
+
+    /// <summary>
+    /// The memory that a higher limit must leave alone. Right after a large buffer has displaced keys, the server has
+    /// not sampled their holes yet, and seems to have more headroom. So large buffers count as taken here.
+    /// </summary>
+    static long FindSurelyTaken(ServerTrack server)
+    {
+        var (info, use) = (server.Info, server.Use);
+        var hasLargeBuffers = info.ClientMemory > ConnectionsOf(server) * PerNewConnection;
+        var sampled = info.Number("used_memory_rss") + use.Sockets - use.WriteBuffers;
+        return Math.Max(use.Lasting + use.Releasable, hasLargeBuffers ? sampled : 0);
     }
 
     /// <summary>What large buffers may take even if that displaces keys.</summary>
@@ -66,7 +81,8 @@ public sealed class ClientLimit
     static long Calculate(ServerTrack server, MemoryLevels levels, long taken, long share)
     {
         var (info, use) = (server.Info, server.Use);
-        var headroom = new ContainerMemory(taken, levels.Limit).Ceiling - taken;
+        var free = new ContainerMemory(taken, levels.Limit).Ceiling - taken;
+        var headroom = free - Math.Min(Margin, free * 2 / 5);
         var shared = headroom - use.WriteBuffers - (info.HasFork ? info.CopiedMemory : 0);
         var reserved = Math.Min(headroom, Math.Max(Reserved, levels.MaxMemory / 10));
         var fitsContainer = use.FixedClientBuffers + Math.Max(shared, reserved);

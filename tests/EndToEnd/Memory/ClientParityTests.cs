@@ -35,7 +35,7 @@ public sealed class ClientParityTests(KubernetesFixture kubernetes) : MemoryTest
         await CompareAsync(
             shard,
             plain,
-            ("a large pipeline", address => Workloads.LargePipeline(address, isFull ? 150 : 600)),
+            ("a large pipeline", address => Workloads.LargePipeline(address, isFull ? 120 : 600)),
             ("a large value", address => Workloads.LargeValue(address, isFull ? 40 : 150)),
             ("subscribers", address => Workloads.Subscribers(address, count: 10, megabytes: 15)),
             ("9,900 connections", address => Workloads.Pool(address, 9900)),

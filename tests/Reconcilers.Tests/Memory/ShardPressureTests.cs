@@ -197,7 +197,7 @@ public sealed class ShardPressureTests
         Run(1);
 
         Assert.Equal(new(MemoryConsumer.Sockets, IsLimiting: true), _pressure.Pressure);
-        Assert.InRange(_master.ClientLimit!.Value, 38, 44);
+        Assert.InRange(_master.ClientLimit!.Value, 22, 28);
         Assert.Equal((Limit - 44) << 20, _master.Track.ProcessLimit);
         Assert.Empty(_interventions);
     }
@@ -264,12 +264,14 @@ public sealed class ShardPressureTests
     [Theory]
     [InlineData("an empty server", 2, 1, 0, 0, 355, 360)]
     [InlineData("a half-full server", 192, 1, 0, 0, 165, 170)]
-    [InlineData("a full server", 384, 1, 0, 0, 84, 88)]
-    [InlineData("a stalled reader that has displaced keys", 304, 1, 80, 0, 84, 88)]
+    [InlineData("a full server", 384, 1, 0, 0, 52, 56)]
+    [InlineData("a stalled reader that has displaced keys", 304, 1, 80, 0, 52, 56)]
     [InlineData("5,000 new connections", 204, 5000, 180, 130, 260, 390)]
     public void Clients_may_take_what_the_container_and_the_keys_can_spare(
         string what, int keys, int connections, int clients, int untouched, int least, int most)
     {
+        Run(1);
+
         (_master.Keys, _master.Connections) = (keys, connections);
         (_master.Clients, _master.Untouched) = (clients, untouched);
 
@@ -279,12 +281,14 @@ public sealed class ShardPressureTests
     }
 
     [Theory]
-    [InlineData("noeviction", 4, 86)]
-    [InlineData("noeviction", 6, 56)]
-    [InlineData("allkeys-lru", 60, 86)]
+    [InlineData("noeviction", 4, 54)]
+    [InlineData("noeviction", 6, 38)]
+    [InlineData("allkeys-lru", 60, 54)]
     public void Buffers_may_not_make_a_server_refuse_writes_for_long(string policy, int seconds, int limit)
     {
-        (_master.Policy, _master.Keys, _master.Clients) = (policy, 304, 80);
+        Run(1);
+
+        (_master.Policy, _master.Keys, _master.Clients) = (policy, 334, 50);
 
         Run(seconds);
 
@@ -301,7 +305,7 @@ public sealed class ShardPressureTests
         (_master.Keys, _master.FreePages, _master.Connections) = (Configured - evicted, evicted + ofBuffers, 1000);
         Run(0.1);
 
-        Assert.InRange(_master.ClientLimit!.Value, 84, 90);
+        Assert.InRange(_master.ClientLimit!.Value, 52, 58);
     }
 
     [Fact]
@@ -316,7 +320,7 @@ public sealed class ShardPressureTests
         Assert.InRange(_replica.ClientLimit!.Value, 8000 * 37 / 1024, 400);
 
         Run(2);
-        Assert.InRange(_replica.ClientLimit!.Value, 84, 88);
+        Assert.InRange(_replica.ClientLimit!.Value, 52, 56);
     }
 
     [Fact]
@@ -326,7 +330,7 @@ public sealed class ShardPressureTests
 
         Run(1, () => _replica.Reads++);
 
-        Assert.InRange(_replica.ClientLimit!.Value, 84, 88);
+        Assert.InRange(_replica.ClientLimit!.Value, 52, 56);
     }
 
     [Theory]
