@@ -15,9 +15,6 @@ public sealed class ClientLimit
     /// <summary>Clients keep this much, or a tenth of maxmemory, while a fork or a replica needs memory too.</summary>
     const long Reserved = 32 << 20;
 
-    /// <summary>The allocator does not reuse all pages of a disconnected client for the next one's buffers.</summary>
-    const long Margin = 32 << 20;
-
     /// <summary>The clients of a former master reconnect within this time of a promotion.</summary>
     static readonly TimeSpan StormLasts = TimeSpan.FromSeconds(5);
 
@@ -81,8 +78,7 @@ public sealed class ClientLimit
     static long Calculate(ServerTrack server, MemoryLevels levels, long taken, long share)
     {
         var (info, use) = (server.Info, server.Use);
-        var free = new ContainerMemory(taken, levels.Limit).Ceiling - taken;
-        var headroom = free - Math.Min(Margin, free * 2 / 5);
+        var headroom = MemoryDefaults.LessClientMargin(new ContainerMemory(taken, levels.Limit).Ceiling - taken);
         var shared = headroom - use.WriteBuffers - (info.HasFork ? info.CopiedMemory : 0);
         var reserved = Math.Min(headroom, Math.Max(Reserved, levels.MaxMemory / 10));
         var fitsContainer = use.FixedClientBuffers + Math.Max(shared, reserved);

@@ -26,6 +26,9 @@ public static class MemoryDefaults
     /// <summary>What the clients of any server may take together.</summary>
     public const long LeastForClients = 16 << 20;
 
+    /// <summary>The allocator does not reuse all pages of a disconnected client for the next one's buffers.</summary>
+    const long ClientMargin = 32 << 20;
+
     /// <summary>The servers' own hard limit.</summary>
     const long BufferWithoutLimit = 256 << 20;
 
@@ -39,7 +42,7 @@ public static class MemoryDefaults
         var maxMemory = RedisConfig.MaxMemory(spec, memory);
         var given = RedisConfig.GivenMaxMemory(spec);
         yield return (Clients, memory is { } limit
-            ? $"{ForClients(new MemoryLevels((long)limit, given ?? maxMemory!.Value)) >> 20}mb"
+            ? $"{ForClientsAtStart(new MemoryLevels((long)limit, given ?? maxMemory!.Value)) >> 20}mb"
             : "50%");
 
         var limits = OutputBufferLimits.Complete($"replica {ReplicaLimits(spec, memory)}");
@@ -65,6 +68,9 @@ public static class MemoryDefaults
     public static long ForClients(MemoryLevels levels) =>
         Math.Max(LeastForClients, Math.Min(new ContainerMemory(levels.Full, levels.Limit).Room, levels.MaxMemory / 2));
 
+    /// <summary>The part of a container's free bytes that the buffers of clients may take.</summary>
+    public static long LessClientMargin(long free) => free - Math.Min(ClientMargin, free * 2 / 5);
+
     /// <summary>
     /// The servers' own value of a directive that <see cref="Of"/> may leave out. That value stays out of redis.conf:
     /// after a rollback, an earlier operator would find no default recorded for the line, and replace every pod.
@@ -84,5 +90,12 @@ public static class MemoryDefaults
     {
         var bytes = (long?)(memory - RedisConfig.MaxMemory(spec, memory)) * 2 / 3 ?? BufferWithoutLimit;
         return $"{Math.Max(bytes, 2 * RedisConfig.Backlog(spec, memory)) >> 20}mb 0 0";
+    }
+
+    /// <summary>The limit that holds until the guard adjusts it. It must be safe once the server has filled.</summary>
+    static long ForClientsAtStart(MemoryLevels levels)
+    {
+        var safe = LessClientMargin(new ContainerMemory(levels.Full, levels.Limit).Room);
+        return Math.Clamp(safe, LeastForClients, ForClients(levels));
     }
 }

@@ -9,9 +9,9 @@ public sealed class MemoryDefaultsTests
     const string Buffers = "client-output-buffer-limit";
 
     [Theory]
-    [InlineData(2048, "", "maxmemory-clients", "391mb")]
+    [InlineData(2048, "", "maxmemory-clients", "359mb")]
     [InlineData(1024, """ "storage": {"size": "4Gi"} """, "maxmemory-clients", "307mb")]
-    [InlineData(1024, """ "config": {"maxmemory": "900mb"} """, "maxmemory-clients", "50mb")]
+    [InlineData(1024, """ "config": {"maxmemory": "900mb"} """, "maxmemory-clients", "30mb")]
     [InlineData(128, "", "maxmemory-clients", "16mb")]
     [InlineData(0, "", "maxmemory-clients", "50%")]
     [InlineData(2048, """ "config": {"maxmemory-clients": "0"} """, "maxmemory-clients", "0")]
