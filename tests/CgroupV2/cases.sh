@@ -2,7 +2,7 @@
 # shellcheck shell=sh disable=SC2034,SC2154
 
 tests='aborts_fork_under_writes aborts_fork_beside_stalled_subscribers keeps_fork_that_fills_page_cache
-    keeps_fork_beside_reading_subscribers reports_and_clears_sockets'
+    keeps_fork_beside_reading_subscribers reports_and_clears_sockets survives_burst_with_capped_sockets'
 
 # These keys of 1,000 bytes take about two thirds of the limit.
 keys=$((limit_mib * 560))
@@ -123,6 +123,7 @@ reports_and_clears_sockets() {
     stall_subscribers $((limit_mib / 16))
     expect [ "$(mib sock)" -ge $((limit_mib / 8)) ]
     await 5 reports_sockets_with "$rest"
+    expect [ "$(redis-cli config get ignore-warnings | tail -n 1 | wc -w)" = $((limit_mib / 16)) ]
     echo "  $(title)"
 
     # The watch starts no client while nothing changes.
@@ -145,6 +146,17 @@ reports_and_clears_sockets() {
     expect has_title 'dismissed {title}'
 }
 
+# The manual recommends this cap. Without it, the same burst kills the server before any report.
+survives_burst_with_capped_sockets() {
+    fill
+    usual=$(cat /proc/sys/net/ipv4/tcp_wmem)
+    trap 'echo "$usual" > /proc/sys/net/ipv4/tcp_wmem' EXIT
+    echo '4096 16384 262144' > /proc/sys/net/ipv4/tcp_wmem
+    stall_subscribers $((limit_mib / 4))
+    print_memory 'After the messages'
+    expect_survival
+}
+
 # The remaining cases run only by name.
 
 # Measures whether stalled subscribers alone bring the container to its limit.
@@ -158,6 +170,10 @@ measure_stalled_sockets() {
         is_serving || break
     done
 }
+
+# Measures the same with the packets of Ethernet, and with jumbo frames. Those of the loopback device have 64 KiB.
+measure_stalled_sockets_on_ethernet() { ip link set lo mtu 1500 && measure_stalled_sockets; }
+measure_stalled_sockets_with_jumbo_frames() { ip link set lo mtu 9000 && measure_stalled_sockets; }
 
 # Measures how long the kernel keeps the buffers of stalled subscribers that the server has disconnected.
 measure_killed_sockets() {
@@ -176,6 +192,7 @@ measure_killed_sockets() {
 
 # Measures the kernel's memory for idle connections.
 measure_idle_connections() {
+    redis-cli config set maxmemory-clients 0 > /dev/null
     print_memory 'Without connections'
     spawn redis-benchmark -I -c 5000
     await 120 has_info connected_clients 5001
@@ -193,11 +210,20 @@ connect_host() {
     ip link set eth0 up
 }
 
-is_guarded() { [ "$(redis-cli config get maxmemory-clients | tail -n 1)" != 50% ]; }
+is_guarded() { [ "$(redis-cli config get maxmemory-clients | tail -n 1)" != $((limit_mib / 12 << 20)) ]; }
 
 # Publishes 4 MiB at a pace at which the sockets of the subscribers can take 20 MiB a second.
 publish_steadily() {
     head -c 65536 /dev/zero | tr '\0' x | redis-cli -r 64 -i 0.2 -x publish news > /dev/null 2>&1
+}
+
+# Connects clients that request a value of 64 KiB five times a second, and never read the replies.
+request_without_reading() {
+    head -c 65536 /dev/zero | redis-cli -x set key:0 > /dev/null
+    for _ in $(seq 64); do printf 'GET key:0\r\nBLPOP nothing 0.2\r\n'; done > /tmp/requests
+    for _ in $(seq "$1"); do
+        spawn sh -c '{ cat /tmp/requests; sleep 600; } | busybox nc 127.0.0.1 6379 | sleep 600'
+    done
 }
 
 # SocketGuardTests runs this case, and the operator's memory guard on the host. Without the guard, it kills the server.
@@ -210,9 +236,26 @@ survives_stalled_subscribers_with_guard() {
     expect has_subscribers $((limit_mib / 4))
 
     signal_clients STOP
+    for _ in 1 2 3 4; do spawn redis-cli subscribe news; done
+    await 30 has_subscribers $((limit_mib / 4 + 4))
     publish_steadily
     print_memory 'After the messages'
     expect_survival
+    expect has_subscribers 4
+}
+
+# This case is the same for clients that are no subscribers. The subscribers read, and must stay.
+survives_unread_replies_with_guard() {
+    fill
+    connect_host
+    await 120 is_guarded
+    subscribe 4
+    request_without_reading $((limit_mib * 3 / 16))
+    publish_steadily
+    publish_steadily
+    print_memory 'After the requests'
+    expect_survival
+    expect has_subscribers 4
 }
 
 # Keeps a server running for clients on the host.

@@ -36,7 +36,8 @@ generated() {
 }
 generated shard.sh > "$config/shard.sh"
 generated redis.conf > "$config/redis.conf"
-printf '%s\n' "maxmemory $((limit_mib * 3 / 4))mb" 'enable-debug-command yes' >> "$config/redis.conf"
+printf '%s\n' "maxmemory $((limit_mib * 3 / 4))mb" "maxmemory-clients $((limit_mib / 12))mb" \
+    'enable-debug-command yes' >> "$config/redis.conf"
 password_hash=$(printf password | sha256sum)
 generated users.acl | sed "s/#[0-9a-f]*/#${password_hash%% *}/" > "$credentials/users.acl"
 echo password | tee "$credentials/operator-password" > "$credentials/replication-password"

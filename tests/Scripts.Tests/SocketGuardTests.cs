@@ -12,9 +12,12 @@ public sealed class SocketGuardTests
 {
     const long Limit = 256 << 20;
 
-    [Fact(Explicit = true)]
+    [Theory(Explicit = true)]
     [Trait("Needs", "Qemu")]
-    public async Task Stalled_subscribers_are_disconnected_before_their_sockets_kill_the_server()
+    [InlineData("survives_stalled_subscribers_with_guard", 64)]
+    [InlineData("survives_unread_replies_with_guard", 48)]
+    public async Task Only_stalled_clients_are_disconnected_before_their_sockets_kill_the_server(
+        string name, int stalled)
     {
         var (port, token) = (FreePort.Find(), TestContext.Current.CancellationToken);
         await using var redis = new RedisConnectionPool(new() { IsSpared = true });
@@ -25,7 +28,7 @@ public sealed class SocketGuardTests
         var guarding = guard.RunAsync();
 
         using var guest = Process.Start(
-            new ProcessStartInfo($"{Repository.Root}/tests/CgroupV2/run.sh", "survives_stalled_subscribers_with_guard")
+            new ProcessStartInfo($"{Repository.Root}/tests/CgroupV2/run.sh", name)
             {
                 Environment = { ["PORT"] = $"{port}" },
                 RedirectStandardOutput = true,
@@ -37,6 +40,6 @@ public sealed class SocketGuardTests
 
         TestContext.Current.TestOutputHelper!.WriteLine(console);
         Assert.Equal(0, guest.ExitCode);
-        Assert.Equal([new(Intervention.SocketBuffers, "orders-0-0", 64)], guard.Interventions.Take());
+        Assert.Equal([new(Intervention.SocketBuffers, "orders-0-0", stalled)], guard.Interventions.Take());
     }
 }

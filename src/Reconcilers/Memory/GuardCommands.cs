@@ -1,3 +1,4 @@
+using System.Net;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Redis.SlotMoves;
@@ -14,8 +15,8 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
     static readonly RedisCommand<RedisInfo> Info =
         ServerCommands.Info("server", "clients", "memory", "persistence", "stats", "replication", "keyspace");
 
-    static readonly RedisCommand<IReadOnlyDictionary<string, string>> Settings =
-        ServerCommands.ConfigGet(MemoryDefaults.Clients, Defragmentation.Directive, VolumeReport.Directive);
+    static readonly RedisCommand<IReadOnlyDictionary<string, string>> Settings = ServerCommands.ConfigGet(
+        MemoryDefaults.Clients, Defragmentation.Directive, VolumeReport.Directive, SocketReport.PeersDirective);
 
     static readonly RedisCommand<RedisInfo> PauseInfo = ServerCommands.Info("server", "clients", "commandstats");
 
@@ -104,13 +105,26 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
             }
 
             var list = (await SendAsync([new("CLIENT", "LIST", "TYPE", "normal")]))[0].AsText() ?? "";
-            RedisCommand[] kills =
-                [.. stranded.FindIn(list, now()).Select(id => new RedisCommand("CLIENT", "KILL", "ID", id))];
-            return kills is [] ? 0 : (await SendAsync(kills)).Count(reply => reply == RespValue.Integer(1));
+            return await KillAsync(stranded.FindIn(list, now()));
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
             // The server is down, or another has its address. The next poll asks again.
+            return 0;
+        }
+    }
+
+    /// <returns>How many clients were disconnected.</returns>
+    public async Task<long> DropStalledReadersAsync(List<IPEndPoint> peers)
+    {
+        try
+        {
+            var clients = ListedClient.ReadAll((await SendAsync([new("CLIENT", "LIST")]))[0]);
+            return await KillAsync(StalledReaders.FindIn(clients, peers).Select(client => client.Id));
+        }
+        catch (Exception e) when (e is RedisException or FormatException)
+        {
+            // If the sockets grow further, the pod reports their peers again.
             return 0;
         }
     }
@@ -127,6 +141,12 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
 
     /// <summary>At least 1, as WAIT takes 0 for no end.</summary>
     static long Milliseconds(TimeSpan time) => Math.Max(1, (long)time.TotalMilliseconds);
+
+    async Task<long> KillAsync(IEnumerable<string> ids)
+    {
+        RedisCommand[] kills = [.. ids.Select(id => new RedisCommand("CLIENT", "KILL", "ID", id))];
+        return kills is [] ? 0 : (await SendAsync(kills)).Count(reply => reply == RespValue.Integer(1));
+    }
 
     /// <summary>A server of an earlier release gets the missing permissions at the first refusal.</summary>
     async Task<IReadOnlyList<RespValue>> SendAsync(RedisCommand[] commands)

@@ -1,3 +1,4 @@
+using System.Net;
 using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Memory;
@@ -5,6 +6,7 @@ namespace Slotwise.Reconcilers.Memory;
 /// <summary>One server of a guarded shard, with the requests to it that are in flight.</summary>
 sealed class PolledServer(string pod, Interventions interventions)
 {
+    readonly StalledReaders _stalled = new();
     Task _sending = Task.CompletedTask;
     Task _sweeping = Task.CompletedTask;
 
@@ -27,6 +29,11 @@ sealed class PolledServer(string pod, Interventions interventions)
         IsUnreachable = false;
         Track.Add(answer.At, answer.Reading.Info, answer.MasterOffset, answer.Reading.Settings);
         interventions.Add(Intervention.ClientBuffers, pod, Track.EvictedClients);
+        if (_stalled.Follow(Track) is [_, ..] peers)
+        {
+            // The answer of a busy server must not delay the next poll.
+            _ = DropStalledReadersAsync(peers);
+        }
     }
 
     /// <summary>The track, with the answer that has come meanwhile.</summary>
@@ -63,6 +70,9 @@ sealed class PolledServer(string pod, Interventions interventions)
         async Task SweepAsync() => interventions.Add(
             Intervention.StrandedPipeline, pod, await Commands.DropStrandedClientsAsync(Stranded, now));
     }
+
+    async Task DropStalledReadersAsync(List<IPEndPoint> peers) =>
+        interventions.Add(Intervention.SocketBuffers, pod, await Commands.DropStalledReadersAsync(peers));
 
     async Task SendAsync(Remedy remedy)
     {

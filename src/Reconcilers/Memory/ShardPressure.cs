@@ -22,13 +22,9 @@ public sealed class ShardPressure
     /// <summary>The server's next sample of its memory shows the effect of a remedy by then.</summary>
     static readonly TimeSpan TakesEffectWithin = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The kernel keeps the buffers of a stalled client for about this long after a disconnection.</summary>
-    static readonly TimeSpan SocketsLinger = TimeSpan.FromMinutes(5);
-
     static readonly RedisCommand Purge = new("MEMORY", "PURGE");
     static readonly RedisCommand FlushScripts = new("SCRIPT", "FLUSH", "ASYNC");
     static readonly RedisCommand DropReplicas = new("CLIENT", "KILL", "TYPE", "replica");
-    static readonly RedisCommand DropSubscribers = new("CLIENT", "KILL", "TYPE", "pubsub");
 
     readonly MaxMemoryControl _maxMemory = new();
     readonly CompactionTimer _compaction = new();
@@ -99,16 +95,6 @@ public sealed class ShardPressure
             remedies.Add(new(server, ServerCommands.ConfigSet(settings)));
         }
 
-        // A stalled subscriber fills its socket before the server sees any sign of that, so all subscribers must go.
-        // That stops the growth, but frees nothing. If the growth goes on, other clients are its cause.
-        var areSocketsGrowing = use.Sockets >= levels.Notable && use.Sockets > state.Sockets;
-        if (areSocketsGrowing && use.Lasting > levels.Refuse && !(at - state.SubscribersDroppedAt < SocketsLinger))
-        {
-            state.SubscribersDroppedAt = at;
-            remedies.Add(new(server, DropSubscribers, Intervention.SocketBuffers));
-        }
-
-        state.Sockets = use.Sockets;
         if (!(at - state.ReleasedAt < TakesEffectWithin) && Release(server, use, levels) is { } release)
         {
             state.ReleasedAt = at;
@@ -183,10 +169,5 @@ public sealed class ShardPressure
         public TimeSpan? AnsweredAt { get; set; }
 
         public TimeSpan? ReleasedAt { get; set; }
-
-        public TimeSpan? SubscribersDroppedAt { get; set; }
-
-        /// <summary>The socket buffers at its previous answer; null before the first.</summary>
-        public long? Sockets { get; set; }
     }
 }

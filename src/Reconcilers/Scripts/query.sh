@@ -64,7 +64,6 @@ query() {
     printf %s "${replies%.}"
 }
 
-# Queries this pod's server.
 # usage: query_own COMMANDS [SECONDS]
 query_own() {
     query "$POD_IP" "$data_port" "${2:-}" <<END

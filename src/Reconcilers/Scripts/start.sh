@@ -38,8 +38,7 @@ find_lacking "$server" "$client" cat date grep head mkdir mv rm sed sleep sort t
 # The file is read once, as the kubelet empties and rewrites it for each container of the pod.
 if true_name=$(grep -s "[[:space:]]${STABLE_HOST%.*.svc}\.[^.]*\.svc" /etc/hosts) &&
     ! echo "$true_name" | grep -qF "$STABLE_HOST"; then
-    echo "start: this pod is a copy of $STABLE_HOST from another namespace: the operator replaces it" >&2
-    exit 1
+    abort "start: this pod is a copy of $STABLE_HOST from another namespace: the operator replaces it"
 fi
 
 # Some kinds of volumes ignore fsGroup, and their directory stays root's.
@@ -178,14 +177,17 @@ find_fork() {
     done
 }
 
-# Reports $sockets to the operator as "sockets-MIB." in the server's title, in steps of a 64th of the limit. It compares
-# with the actual title, so an overwritten report is repeated. One client at a time runs in the background.
+# Reports $sockets in steps of a 64th of the limit, and the stalled peers (SocketReport.cs). It repeats a report that
+# was overwritten.
 report_sockets() {
     case $title in *sockets-*) reported=${title#*sockets-} ;; *'[cluster]'*) reported=0 ;; *) return ;; esac
     step=$(((limit >> 26) + 1)) change=$((sockets - ${reported%%.*}))
     [ $((${change#-} * 4)) -gt $((step * 3)) ] && ! kill -0 "${reporter:-none}" || return
     wait
-    set_title "sockets-$(((sockets + step / 2) / step * step)). {server-mode}${title#*cluster]}" &
+    peers=$(sed -En 's/.* (.*:.{4}) 01 0{0,3}[^0][^ ]* (04|01:.{8} 0*[^0 ]).*/\1/p' /proc/net/tcp* \
+        | head -n 1000 | tr '\n' ' ')
+    set_title "sockets-$(((sockets + step / 2) / step * step)). {server-mode}${title#*cluster]}" \
+        "ignore-warnings '$peers'" &
     reporter=$!
 }
 

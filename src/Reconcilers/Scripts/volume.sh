@@ -38,10 +38,10 @@ report_volume() {
 }
 
 # Sets the title, but restores a dismissal that arrived after the caller read it.
-# usage: set_title TEXT_AFTER_THE_ADDRESS
+# usage: set_title TEXT_AFTER_THE_ADDRESS [SETTING]
 set_title() {
     setting='CONFIG SET proc-title-template'
-    case $(query_own "CONFIG GET proc-title-template$newline$setting '{title} {listen-addr}$1'") in
+    case $(query_own "CONFIG GET proc-title-template$newline$setting '{title} {listen-addr}$1' ${2:-}") in
         *dismissed*) query_own "$setting 'dismissed {title}'" ;;
     esac
 }

@@ -1,13 +1,18 @@
+using System.Net;
 using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// cgroup v2 charges socket buffers to the container, and INFO does not show them. The memory watch of start.sh puts
-/// them into the server's title, as <c>sockets-MEBIBYTES.</c>
+/// cgroup v2 charges socket buffers to the container, and no command shows them. The memory watch of start.sh puts
+/// their size into the server's title, as <c>sockets-MEBIBYTES.</c>, and the peers that do not read into
+/// <see cref="PeersDirective"/>. It sets both in one command.
 /// </summary>
 public static class SocketReport
 {
+    /// <summary>The title is too short for a list. A server reads this directive only at its start.</summary>
+    public const string PeersDirective = "ignore-warnings";
+
     const string Prefix = "sockets-";
 
     /// <param name="info">A server's INFO.</param>
@@ -19,5 +24,25 @@ public static class SocketReport
             : null;
         var mebibytes = int.TryParse(reported, NumberStyles.None, null, out var number) ? number : 0L;
         return new(info, mebibytes << 20);
+    }
+
+    /// <summary>
+    /// Up to 1,000 peers whose sockets held 64 KiB at the last report, and had a closed window or a retransmission.
+    /// </summary>
+    /// <param name="settings">A server's settings, with <see cref="PeersDirective"/>.</param>
+    public static List<IPEndPoint> StalledPeersOf(IReadOnlyDictionary<string, string> settings) =>
+        [.. settings.GetValueOrDefault(PeersDirective, "").Split(' ').Select(ParsePeer).OfType<IPEndPoint>()];
+
+    /// <summary>/proc/net/tcp prints an address as words of 32 bits, which amd64 and arm64 store reversed.</summary>
+    static IPEndPoint? ParsePeer(string text)
+    {
+        if (text.Split(':') is not [{ Length: 8 or 32 } address, { Length: 4 } port]
+            || !(address + port).All(char.IsAsciiHexDigit))
+        {
+            return null;
+        }
+
+        byte[] bytes = [.. Convert.FromHexString(address).Chunk(4).SelectMany(Enumerable.Reverse)];
+        return new(new IPAddress(bytes), Convert.ToInt32(port, 16));
     }
 }

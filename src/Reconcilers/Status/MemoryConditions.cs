@@ -28,8 +28,8 @@ static class MemoryConditions
             + "spec.resources.limits.memory"),
         Intervention.SocketBuffers => (
             "ClientsDisconnected",
-            $"{Plural.Of(one.Count, "subscriber")} of {one.Pod} had to be disconnected, as socket buffers were about "
-            + "to exhaust its memory. The server cannot see which subscribers do not read: find and restart them"),
+            $"{Plural.Of(one.Count, "client")} of {one.Pod} had to be disconnected, as unread replies in sockets were "
+            + "about to exhaust its memory. Have clients read their replies, or raise spec.resources.limits.memory"),
         _ => (
             "ScriptsFlushed",
             $"the cached scripts of {one.Pod} were flushed, as they took its free memory. Clients load them again "

@@ -40,6 +40,9 @@ sealed class PlayedServer(string pod)
 
     public int Sockets { get; set; }
 
+    /// <summary>The stalled peers, as the pod reports them.</summary>
+    public string Peers { set => _settings["ignore-warnings"] = value; }
+
     public int Connections { get; set; } = 1;
 
     /// <summary>What the server counts for its clients.</summary>

@@ -203,22 +203,6 @@ public sealed class ShardPressureTests
     }
 
     [Theory]
-    [InlineData(384, 1)]
-    [InlineData(200, 0)]
-    public void Subscribers_are_disconnected_once_when_growing_sockets_endanger_the_server(int keys, int times)
-    {
-        _master.Keys = keys;
-        Run(1);
-
-        _master.Sockets = 54;
-        Run(60);
-        _master.Sockets = 63;
-        Run(60);
-
-        Assert.Equal(Enumerable.Repeat(Intervention.SocketBuffers, times), _interventions);
-    }
-
-    [Theory]
     [InlineData(384, 25, 0, false)]
     [InlineData(100, 200, 0, false)]
     [InlineData(384, 5, 40, false)]

@@ -82,6 +82,7 @@ static class DriftCheck
     /// <summary>Not what differs from pod to pod, nor the second name of a directive.</summary>
     static bool IsAlikeEverywhere(string name) => !OwnedDirectives.Contains(name)
         && name != RedisConfig.Zone
+        && name != SocketReport.PeersDirective
         && !name.Contains("slave", StringComparison.Ordinal)
         && !name.Contains("ziplist", StringComparison.Ordinal)
         && name is not ("lua-time-limit" or "hash-seed");
