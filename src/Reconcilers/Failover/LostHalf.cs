@@ -131,7 +131,12 @@ public sealed record LostHalf(
         .Select(member => member.Server.Config.GetValueOrDefault("cluster-node-timeout"))
         .Select(text => TimeSpan.FromMilliseconds(long.TryParse(text, out var timeout) ? timeout : 0))
         .Append(RedisConfig.NodeTimeout(view.Spec))
+        .Append(IsTimeoutRaised(view) ? RaisedTimeout.Longest : TimeSpan.Zero)
         .Max();
+
+    /// <summary>A cut keeps the silent servers at the raised timeout, although the others have theirs back.</summary>
+    static bool IsTimeoutRaised(ClusterView view) =>
+        view.Observation.Objects.StatefulSets.Where(view.IsOurs).Any(RaisedTimeout.Annotation.IsOn);
 
     static IEnumerable<V1StatefulSet> SetsOf(ClusterView view, List<Member> masters) =>
         masters.Select(master => view.StatefulSet(master.Shard)).OfType<V1StatefulSet>();

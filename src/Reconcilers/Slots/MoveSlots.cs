@@ -27,9 +27,6 @@ public sealed record MoveSlots(
     IReadOnlyList<NodeReference> Others,
     ObjectReference SourceSet) : IStep
 {
-    /// <summary>A server may block for a quarter of cluster-node-timeout before others start to suspect it.</summary>
-    const int StallShare = 4;
-
     static readonly RedisCommand<RedisInfo> Product = ServerCommands.Info("server");
 
     /// <summary>Whether the target may evict keys to make room, which loses them.</summary>
@@ -176,7 +173,7 @@ public sealed record MoveSlots(
             Target = new SlotMoveEnd(target, Target.Id),
             Slots = Slots,
             Credentials = context.Replication,
-            MaxStall = nodeTimeout / StallShare,
+            MaxStall = nodeTimeout / RaisedTimeout.StallShare,
             AllowEviction = AllowEviction,
             Broken = Broken,
         };
@@ -238,7 +235,8 @@ public sealed record MoveSlots(
 
         var timeouts = new NodeTimeouts(context, SourceSet);
         IReadOnlyList<ServerReference> all = [Source.Server, Target.Server, .. Others.Select(other => other.Server)];
-        var refusal = await timeouts.RaiseAsync(all, nodeTimeout, large.Stall * StallShare, cancellationToken);
+        var raised = large.Stall * RaisedTimeout.StallShare;
+        var refusal = await timeouts.RaiseAsync(all, nodeTimeout, raised, cancellationToken);
         try
         {
             if (refusal is not null)

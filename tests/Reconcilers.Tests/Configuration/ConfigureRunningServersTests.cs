@@ -3,7 +3,6 @@ using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Planning;
-using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Reconcilers.Trials;

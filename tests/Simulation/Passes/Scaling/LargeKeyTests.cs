@@ -1,6 +1,6 @@
 using System.Globalization;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Slots;
+using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 using Slotwise.Simulation.Redis.Server;
 

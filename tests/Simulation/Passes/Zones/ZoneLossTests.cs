@@ -1,6 +1,9 @@
+using System.Text.Json.Nodes;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Kubernetes.Stored;
 using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Redis;
 using Slotwise.Simulation.Laws;
@@ -61,6 +64,21 @@ public sealed class ZoneLossTests
 
             _run.Expect(await _run.WatchAsync(90, () => _run.World.IsReady), "it does not heal");
             Assert.True(ServeAll(left));
+        });
+
+    [Fact]
+    public void Masters_that_are_cut_off_with_a_raised_timeout_are_replaced_only_after_that_timeout() =>
+        _run.Run(4, 1, async () =>
+        {
+            var (_, left) = _run.Cut(_run.FullestZone);
+            var raised = new RaisedTimeout(TimeSpan.FromSeconds(15), _run.World.Simulator.Time.GetUtcNow());
+            var note = NoteChanges.Patch([RaisedTimeout.Annotation.To(raised)], null);
+            var patch = new JsonObject { ["metadata"] = note };
+            var set = _run.World.Kubernetes.Store.List<V1StatefulSet>().First().Metadata;
+            _run.World.Kubernetes.Store.Patch<V1StatefulSet>(set.NamespaceProperty, set.Name!, patch, null, "test");
+
+            _run.Expect(!await _run.WatchAsync(180, () => ServeAll(left)), "the other half may still take writes");
+            _run.Expect(await _run.WatchAsync(45, () => ServeAll(left)), "some slots take no writes");
         });
 
     [Theory]

@@ -1,4 +1,6 @@
-namespace Slotwise.Reconcilers.Slots;
+using Slotwise.Redis.SlotMoves;
+
+namespace Slotwise.Reconcilers.State;
 
 /// <summary>
 /// Noted for a shard with a key so large that the servers block while it moves. For that time cluster-node-timeout is
@@ -7,6 +9,12 @@ namespace Slotwise.Reconcilers.Slots;
 /// <param name="Usual">The value to go back to.</param>
 public sealed record RaisedTimeout(TimeSpan Usual, DateTimeOffset Since)
 {
+    /// <summary>A server may block for a quarter of cluster-node-timeout before others start to suspect it.</summary>
+    public const int StallShare = 4;
+
+    /// <summary>The highest value to which the timeout is raised.</summary>
+    public static readonly TimeSpan Longest = SlotMove.LongestStall * StallShare;
+
     public static readonly Annotation<RaisedTimeout> Annotation =
         new("slotwise.dev/raised-timeout", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 
