@@ -104,6 +104,14 @@ sealed class RestoreCommand
             Metadata = new() { Name = name, NamespaceProperty = cluster.Namespace },
             Spec = ReadSpec(result, cluster.Name),
         };
+        var hasSource = new Option[] { _backup, _id, _time }.Any(option => result.GetResult(option) is not null);
+        if (!hasSource && restore.Spec is { Mode: RestoreMode.Missing, DryRun: not true })
+        {
+            var isTerminal = !Console.IsInputRedirected && !Console.IsErrorRedirected && !result.GetValue(_yes);
+            await DefaultSourceNotice.ShowAsync(
+                restore.Spec, result.InvocationConfiguration.Error, isTerminal, TimeProvider.System, token);
+        }
+
         var ordered = new OrderedRestore(writer, result.InvocationConfiguration.Error, TimeProvider.System)
         {
             IsApproved = result.GetValue(_yes),

@@ -59,7 +59,9 @@ static class ClusterText
     {
         if (picture.IsReady)
         {
-            return "ready";
+            return picture.Condition("Stalled") is { Status: "True" } stalled
+                ? $"stalled: {Words(stalled)}"
+                : "ready";
         }
 
         if (picture.Resource.Status is null or { ObservedGeneration: < 0 })

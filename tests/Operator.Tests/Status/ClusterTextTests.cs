@@ -83,6 +83,24 @@ public sealed class ClusterTextTests
         line => Assert.True(line.Length <= width, line));
 
     [Fact]
+    public void A_stalled_cluster_that_serves_is_not_shown_as_merely_ready()
+    {
+        var resource = Pictures.Ready.Resource;
+        Slotwise.Kubernetes.Models.V1Condition[] conditions =
+        [
+            .. resource.Status!.Conditions.Where(condition => condition.Type != "Stalled"),
+            new() { Type = "Stalled", Status = "True", Reason = "BadConfig", Message = "spec.config.x is unknown" },
+        ];
+        var stalled = Pictures.Ready with
+        {
+            Resource = resource with { Status = resource.Status with { Conditions = conditions } },
+        };
+
+        Assert.True(stalled.IsReady);
+        Assert.Equal("stalled: spec.config.x is unknown", ClusterText.State(stalled));
+    }
+
+    [Fact]
     public void A_report_about_an_older_spec_is_no_readiness()
     {
         var changed = Pictures.Ready with

@@ -1,0 +1,19 @@
+namespace Slotwise.Tools.Restores;
+
+/// <summary>A restore without a source may be a mistyped command, and brings back keys that were deleted.</summary>
+public static class DefaultSourceNotice
+{
+    static readonly TimeSpan TimeToCancel = TimeSpan.FromSeconds(10);
+
+    /// <summary>Says what the restore will change. It reads no input, so scripts run through.</summary>
+    public static async Task ShowAsync(
+        RedisRestoreSpec spec, TextWriter errors, bool isTerminal, TimeProvider time, CancellationToken token)
+    {
+        var keys = spec is { Keys: null, Slots: null, Except: null } ? "every key" : "every chosen key";
+        var notice = $"No source is named, so {spec.Cluster} gets {keys} of its newest backup that it lacks now, "
+            + "including keys that were deleted since. Existing keys stay. --dry-run only counts them.";
+        var countdown = isTerminal ? $" Starting in {TimeToCancel.TotalSeconds} s; press Ctrl+C to cancel." : "";
+        await errors.WriteLineAsync(TextLayout.Wrap(notice + countdown, TextLayout.ErrorWidth));
+        await Task.Delay(isTerminal ? TimeToCancel : TimeSpan.Zero, time, token);
+    }
+}
