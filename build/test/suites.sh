@@ -82,7 +82,7 @@ describe_servers() {
 
 describe_simulation() {
     # CI has no time for these passes, and keeps those that guard keys.
-    local later=('*.Passes.'{Access,Capacity,Configuration,Forecasting,Spreading,Trials,Volumes})
+    local later=('*.Passes.'{Access,Capacity,Configuration,Forecasting,Spreading,Trials})
     case $1 in
         Simulation) tests Simulation 1800 -namespace- '*.Differential' -namespace- '*.Passes.*' -trait- Suite=Long ;;
         Simulation.Passes)

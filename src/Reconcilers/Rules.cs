@@ -106,7 +106,7 @@ public static class Rules
         OpenSlots.Finish,
 
         // These only say what will not be done. They are reported whatever else is wrong.
-        RefuseImage.Plan,
+        RefuseTemplate.Plan,
         RefuseUpdate.Plan,
         ReportStrayKeys.Plan,
         ReportDamagedFiles.Plan,
@@ -118,6 +118,9 @@ public static class Rules
         // Before pods are replaced: a pod that does not start for its modules is reported as that.
         AddModules.Plan,
         RemoveModules.Plan,
+
+        // Before other replacements, which must not create further pods from a template that has failed.
+        RollBackUpdate.Plan,
 
         // Pods that do not run are replaced at once, as nobody is disturbed. All other replacements wait for a healthy
         // cluster.

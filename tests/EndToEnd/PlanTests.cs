@@ -69,6 +69,30 @@ public sealed class PlanTests(KubernetesFixture kubernetes) : EndToEndTest(kuber
     }
 
     [Fact]
+    public async Task It_accepts_changes_of_volumes_and_names_a_missing_class()
+    {
+        Kubernetes.SkipUnlessLocal("its StorageClasses");
+        var ns = await CreateNamespaceAsync("plan", hasOperator: false);
+        await ns.StartOperatorAsync();
+        var cluster = ns.Cluster("orders");
+        await cluster.ApplyAsync(1, 1, "storage: {size: 2Gi}");
+        await cluster.WaitUntilReadyAsync();
+        await WaitUntilNothingToDoAsync(cluster);
+        var versions = await SettledVersionsAsync(cluster);
+
+        Assert.Empty(Steps(await PlanStorageAsync(2, "size: 3Gi"), "replacePod"));
+        Assert.Equal(2, Steps(await PlanStorageAsync(2, "size: 1Gi"), "replacePod").Count());
+        Assert.Equal(2, Steps(await PlanStorageAsync(2, "size: 2Gi, storageClassName: zonal"), "replacePod").Count());
+        var mistyped = await PlanStorageAsync(1, "size: 2Gi, storageClassName: zonl");
+
+        Assert.Equal("StorageClassMissing", Refusal(mistyped).Reason);
+        Assert.Equal(versions, await cluster.VersionsAsync());
+
+        Task<JsonNode> PlanStorageAsync(int exitCode, string fields) =>
+            PlanAsync(cluster, exitCode, cluster.Manifest(1, 1, $"storage: {{{fields}}}"), "-f", "-");
+    }
+
+    [Fact]
     public async Task It_touches_nothing_and_says_what_is_refused_or_in_its_way()
     {
         var ns = await CreateNamespaceAsync("plan", hasOperator: false);

@@ -18,6 +18,7 @@ namespace Slotwise.Kubernetes.Json;
 [JsonSerializable(typeof(V1HorizontalPodAutoscaler))]
 [JsonSerializable(typeof(V1PersistentVolume))]
 [JsonSerializable(typeof(V1StorageClass))]
+[JsonSerializable(typeof(V1ControllerRevision))]
 [JsonSerializable(typeof(V1ResourceQuota))]
 [JsonSerializable(typeof(V1StatefulSet))]
 [JsonSerializable(typeof(V1Deployment))]

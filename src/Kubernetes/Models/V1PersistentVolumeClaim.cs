@@ -16,7 +16,13 @@ public sealed record V1PersistentVolumeClaimSpec(
     V1ResourceRequirements? Resources = null,
     string? StorageClassName = null,
     string? VolumeMode = null,
-    string? VolumeName = null);
+    string? VolumeName = null,
+    V1TypedObjectReference? DataSource = null,
+    V1TypedObjectReference? DataSourceRef = null,
+    V1LabelSelector? Selector = null);
+
+/// <summary>What a new volume is filled from, such as a VolumeSnapshot.</summary>
+public sealed record V1TypedObjectReference(string? ApiGroup = null, string? Kind = null, string? Name = null);
 
 public sealed record V1PersistentVolumeClaimStatus
 {

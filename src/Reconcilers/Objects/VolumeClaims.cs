@@ -17,7 +17,11 @@ public static class VolumeClaims
 
     /// <summary>Whether a provisioner made the volume for the host of its first pod, and would do so again.</summary>
     public static bool FollowedItsPod(V1PersistentVolumeClaim? claim) =>
-        claim?.Metadata.Annotations?.ContainsKey("volume.kubernetes.io/selected-node") == true;
+        IsMarked(claim, "volume.kubernetes.io/selected-node");
+
+    /// <summary>Whether the claim was created with the name of its volume. Otherwise Kubernetes sets it.</summary>
+    public static bool NamedItsVolume(V1PersistentVolumeClaim claim) =>
+        claim.Spec?.VolumeName is { Length: > 0 } && !IsMarked(claim, "pv.kubernetes.io/bound-by-controller");
 
     /// <summary>The requested size; null where the claim does not say.</summary>
     public static Quantity? RequestOf(V1PersistentVolumeClaim? claim) => Read(claim?.Spec?.Resources?.Requests);
@@ -39,6 +43,9 @@ public static class VolumeClaims
     public static bool WillBeDeleted(V1PersistentVolumeClaim claim, RedisCluster cluster) =>
         claim.Metadata.DeletionTimestamp is not null
         || claim.Metadata.OwnerReferences?.Any(owner => IsEarlierCluster(owner, cluster)) == true;
+
+    static bool IsMarked(V1PersistentVolumeClaim? claim, string annotation) =>
+        claim?.Metadata.Annotations?.ContainsKey(annotation) == true;
 
     static bool IsEarlierCluster(V1OwnerReference owner, RedisCluster cluster) =>
         owner.IsNamesakeOf(ClusterMetadata.Owner(cluster)) && owner.Uid != cluster.Metadata.Uid;

@@ -13,7 +13,8 @@ namespace Slotwise.Reconcilers.Rollout;
 /// <remarks>The scheduler places the next pod, and prefers empty hosts. If it chooses badly, tries get rare.</remarks>
 public static class MoveReplicas
 {
-    const string Reason = "it is needed on another node, so that the cluster survives the loss of a node or a zone";
+    internal const string Reason =
+        "it is needed on another node, so that the cluster survives the loss of a node or a zone";
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -130,11 +131,15 @@ public static class MoveReplicas
         }
 
         var (claim, place) = (seen.ClaimOf(pod.Name), seen.VolumePlaces.GetValueOrDefault(pod.Name));
-        var step = !view.HasVolume(pod) || (place is not null && HostFit.Matches(move.Target, place.Required))
-            ? RollSteps.Replace(view, shard, pod)
-            : place is not null && IsMadeAgain(shard, claim!) ? RollSteps.Renew(view, shard, pod, claim)
-            : null;
-        return step is null ? null : step with { Reason = Reason };
+        if (!view.HasVolume(pod) || (place is not null && HostFit.Matches(move.Target, place.Required)))
+        {
+            return RollSteps.Replace(view, shard, pod) with { Reason = Reason };
+        }
+
+        return place is not null && IsMadeAgain(shard, claim!)
+            && RollSteps.Renew(view, shard, new(pod, claim, DeletionCause.Move), Reason).Steps is [ReplacePod step]
+                ? step
+                : null;
     }
 
     /// <summary>Whether the next pod will get a volume like this one, wherever it runs.</summary>

@@ -10,9 +10,6 @@ namespace Slotwise.Reconcilers.Rollout;
 /// </summary>
 public static class RefuseImage
 {
-    public static RuleResult Plan(ClusterView view) =>
-        Refuse(view) is { } refusal ? RuleResult.Of([refusal]) : RuleResult.Nothing;
-
     /// <summary>Why no pod may be replaced; null where pods may.</summary>
     public static Refusal? Refuse(ClusterView view) => view.GetOrDerive(nameof(RefuseImage), Check);
 

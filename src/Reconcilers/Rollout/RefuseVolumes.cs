@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>Refuses new volumes for servers that have no replica, and new volumes that the keys would fill.</summary>
+/// <summary>Refuses new volumes that would cost keys or a volume of the user, or that the keys would fill.</summary>
 public static class RefuseVolumes
 {
     /// <summary>A volume holds a base, as many writes since, and the next base.</summary>
@@ -16,8 +16,15 @@ public static class RefuseVolumes
     /// <summary>Why no pod that works may be replaced; null where pods may.</summary>
     public static Refusal? Refuse(ClusterView view) => view.GetOrDerive(nameof(RefuseVolumes), view =>
         RollState.Of(view).Shards.Where(shard => shard.IsDue).ToList() is [_, ..] due
-            ? RefuseWithoutReplica(view, due) ?? RefuseSize(view, due) ?? RefuseFilled(view, due)
+            ? RefuseWithoutReplica(view, due) ?? RefuseSupplied(view, due) ?? RefuseSize(view, due)
+                ?? RefuseFilled(view, due)
             : null);
+
+    /// <summary>A change does not begin if it would stop at a volume that the user has supplied.</summary>
+    static Refusal? RefuseSupplied(ClusterView view, List<ShardRoll> due) => (
+        from renewal in due.SelectMany(shard => shard.Renewals)
+        where renewal.Cause == DeletionCause.Storage && renewal.Decide(view) == DeletionVerdict.Supplied
+        select ClaimDeletion.AskConsent(DeletionVerdict.Supplied, renewal)).FirstOrDefault();
 
     static Refusal? RefuseWithoutReplica(ClusterView view, List<ShardRoll> due) => (
         from shard in due
@@ -35,7 +42,7 @@ public static class RefuseVolumes
         var size = view.Spec.Storage?.MaxSize ?? view.Spec.Storage?.Size;
         var shrinks = due.Exists(shard => shard.Pods.Any(pod => AwaitsVolume(view, pod))
             || shard.Renewals.Any(one =>
-                one.Cause == RenewalCause.Storage && VolumeClaims.RequestOf(one.Claim) > size));
+                one.Cause == DeletionCause.Storage && VolumeClaims.RequestOf(one.Claim) > size));
         var isInUse = view.Masters.Any(master => view.HasVolume(master.Pod)
             && VolumeClaims.RequestOf(view.Observation.ClaimOf(master.Pod.Name)) <= size);
         if (!shrinks || isInUse

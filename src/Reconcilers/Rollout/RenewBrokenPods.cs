@@ -15,29 +15,19 @@ public static class RenewBrokenPods
             .Where(shard => shard.IsDue)
             .Select(shard => Plan(view, shard)));
 
-    public static Wait WaitForCopy(ClusterView view, Renewal renewal) => new(
-        "AwaitingWholeCopy",
-        $"{renewal.Pod.Name} may have the last copy of some keys. It is replaced ({renewal.Reason}) when another pod "
-        + $"leads shard {renewal.Pod.Shard}, all slots are served, and none of its slots is being moved. "
-        + "If every disk of a shard is gone for good, see AwaitingWholeCopy in docs/conditions.md",
-        view.GossipInterval)
-    {
-        IsLocal = true,
-    };
-
     static RuleResult Plan(ClusterView view, ShardRoll shard)
     {
         var broken = shard.Renewals.Where(renewal => IsBroken(view, renewal)).ToList();
-        if (broken.Find(renewal => renewal.Cause != RenewalCause.Storage) is { } urgent)
+        if (broken.Find(renewal => renewal.Cause != DeletionCause.Storage) is { } urgent)
         {
-            return Renew(view, shard, urgent);
+            return RollSteps.Renew(view, shard, urgent, urgent.Reason);
         }
 
         var failed = broken.Find(renewal => MayBeFailedTrial(view, shard, renewal));
         var isClaimRefused = shard is { LacksPods: true, SetChange: not null } && ShardNotes.PodRefused.IsOn(shard.Set);
         if ((failed is null && !isClaimRefused)
             || (view.Spec.Update.Paused && view.Observation.WasFormed)
-            || RefuseImage.Refuse(view) is not null
+            || RefuseTemplate.Refuse(view) is not null
             || RefuseLessMemory.RefusePods(view) is not null
             || RefuseVolumes.Refuse(view) is not null)
         {
@@ -45,7 +35,7 @@ public static class RenewBrokenPods
         }
 
         return shard.SetChange is not null ? ReplaceStatefulSet.Plan(view, shard)
-            : shard.IsTemplateObserved ? Renew(view, shard, failed!)
+            : shard.IsTemplateObserved ? RollSteps.Renew(view, shard, failed!, failed!.Reason)
             : RuleResult.Nothing;
     }
 
@@ -64,39 +54,14 @@ public static class RenewBrokenPods
     /// A pod that is only away for a moment keeps its volume until its turn. So a bad class costs no second replica.
     /// </summary>
     static bool MayBeFailedTrial(ClusterView view, ShardRoll shard, Renewal renewal) =>
-        IsBlank(renewal)
+        ClaimDeletion.IsBlank(view, renewal.Claim!, renewal.Pod)
         || (VolumeChange.HasBegun(view, shard.Shard)
             && view.LeaderOf(shard.Shard) is { } master
             && !LacksSoundFile(master.Server)
             && !shard.LacksPods
-            && shard.Pods.All(pod => pod.IsReady || shard.RenewalOf(pod) is { Cause: RenewalCause.Storage }));
-
-    /// <summary>Whether the claim has no volume, or came with a pod that has never started.</summary>
-    static bool IsBlank(Renewal renewal) => VolumeChange.IsUnused(renewal.Claim!) || (renewal.Pod.NeverStarted
-        && renewal.Pod.Pod.Metadata.CreationTimestamp <= renewal.Claim!.Metadata.CreationTimestamp?.AddSeconds(1));
+            && shard.Pods.All(pod => pod.IsReady || shard.RenewalOf(pod) is { Cause: DeletionCause.Storage }));
 
     static bool LacksSoundFile(ServerObservation master) => master
         is { Volume: VolumeLevel.Full }
         or { Info: { IsAofEnabled: true } and ({ IsAofBehind: true } or { IsAofWriteOk: false }) };
-
-    static RuleResult Renew(ClusterView view, ShardRoll shard, Renewal renewal)
-    {
-        var pod = renewal.Pod;
-        if (RollSteps.Renew(view, shard, pod, renewal.Claim) is not { } step)
-        {
-            return RuleResult.Of(WaitForCopy(view, renewal));
-        }
-
-        var isOwnChoice = renewal.Cause is RenewalCause.Loss or RenewalCause.Storage && !IsBlank(renewal);
-        return isOwnChoice && MayHoldLostKeys(view, renewal)
-            ? RuleResult.Refuse(
-                "VolumeKept",
-                $"{renewal.Reason}. The volume of {pod.Name} is kept, as it may hold keys that its shard lacks. "
-                + $"To give it up, run: {PodNotes.ReplaceCommand(pod.Pod)}")
-            : RuleResult.Of([step with { Reason = renewal.Reason }]);
-    }
-
-    /// <summary>The note has only the slots of the last loss, so any loss in the volume's time counts.</summary>
-    static bool MayHoldLostKeys(ClusterView view, Renewal renewal) =>
-        LossNote.Of(view.Observation.CredentialsSecret)?.At > renewal.Claim!.Metadata.CreationTimestamp;
 }

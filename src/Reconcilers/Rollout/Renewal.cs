@@ -4,7 +4,7 @@ namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>A pod that is to be given up together with its volume. Its successor copies the shard's master.</summary>
 /// <param name="Claim">Null for a pod without a volume.</param>
-public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim, RenewalCause Cause)
+public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim, DeletionCause Cause)
 {
     /// <summary>A host that is upgraded may register again under its name.</summary>
     static readonly TimeSpan HostReturnsWithin = TimeSpan.FromSeconds(30);
@@ -12,22 +12,25 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
     /// <summary>Why, for people.</summary>
     public string Reason => Cause switch
     {
-        RenewalCause.Request => $"{PodNotes.Replace} on {Pod.Name}",
-        RenewalCause.Deletion => $"PVC {Claim!.Metadata.Name} is being deleted",
-        RenewalCause.Loss => $"no node is left that can mount PVC {Claim!.Metadata.Name}",
+        DeletionCause.Request => $"{PodNotes.Replace} on {Pod.Name}",
+        DeletionCause.Deletion => $"PVC {Claim!.Metadata.Name} is being deleted",
+        DeletionCause.Loss => $"no node is left that can mount PVC {Claim!.Metadata.Name}",
+        DeletionCause.Move => MoveReplicas.Reason,
         _ => "spec.storage has changed",
     };
+
+    public DeletionVerdict Decide(ClusterView view) => ClaimDeletion.Decide(view, Claim, Pod, Cause);
 
     /// <summary>Null for a pod that keeps its volume.</summary>
     public static Renewal? Of(ClusterView view, PodObservation pod)
     {
         var claim = view.HasVolume(pod) ? view.Observation.ClaimOf(pod.Name) : null;
-        RenewalCause? cause = PodNotes.Replace.Read(pod.Pod) ? RenewalCause.Request
+        DeletionCause? cause = PodNotes.Replace.Read(pod.Pod) ? DeletionCause.Request
             : claim is null ? null
             : claim.Metadata.DeletionTimestamp is not null && (!pod.IsReady || MayActUnasked(view))
-                ? RenewalCause.Deletion
-            : IsLost(view.Observation, pod) ? RenewalCause.Loss
-            : VolumeChange.IsOutdated(view, pod.Shard, claim) ? RenewalCause.Storage
+                ? DeletionCause.Deletion
+            : IsLost(view.Observation, pod) ? DeletionCause.Loss
+            : VolumeChange.IsOutdated(view, pod.Shard, claim) ? DeletionCause.Storage
             : null;
         return cause is null ? null : new(pod, claim, cause.Value);
     }
@@ -50,19 +53,4 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
         term.MatchFields is null or [] && (term.MatchExpressions ?? []).All(one =>
             !one.Key.Contains("host", StringComparison.OrdinalIgnoreCase)
             && !one.Key.Contains("node", StringComparison.OrdinalIgnoreCase)));
-}
-
-public enum RenewalCause
-{
-    /// <summary>The user asks for it.</summary>
-    Request,
-
-    /// <summary>The claim was deleted, and its volume would end with the pod.</summary>
-    Deletion,
-
-    /// <summary>The volume has gone with its host or its zone.</summary>
-    Loss,
-
-    /// <summary>See <see cref="VolumeChange"/>.</summary>
-    Storage,
 }

@@ -35,7 +35,7 @@ public static class ReplaceOutdatedPods
         if (view.Spec.Update.Paused
             || !RollState.Of(view).Shards.Any(shard => shard.IsDue)
             || ResizePods.AreUnderWay(view)
-            || RefuseImage.Refuse(view) is not null
+            || RefuseTemplate.Refuse(view) is not null
             || RefuseUpdate.Refuse(view) is not null
             || RefuseLessMemory.RefusePods(view) is not null
             || RefuseVolumes.Refuse(view) is not null)
@@ -275,9 +275,9 @@ public static class ReplaceOutdatedPods
             && shard.Renewals.Any(other => other.Pod.Server is { IsMaster: false, Volume: VolumeLevel.Roomy }));
 
     static RuleResult Replace(ClusterView view, ShardRoll shard, PodObservation pod) =>
-        shard.RenewalOf(pod) is not { } renewal ? RuleResult.Of([RollSteps.Replace(view, shard, pod)])
-        : RollSteps.Renew(view, shard, pod, renewal.Claim) is { } step ? RuleResult.Of([step])
-        : RuleResult.Of(RenewBrokenPods.WaitForCopy(view, renewal));
+        shard.RenewalOf(pod) is { } renewal
+            ? RollSteps.Renew(view, shard, renewal, shard.Reason)
+            : RuleResult.Of([RollSteps.Replace(view, shard, pod)]);
 
     static RuleResult WaitForRoom(ClusterView view, Member full)
     {

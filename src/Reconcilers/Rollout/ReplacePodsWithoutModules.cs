@@ -24,7 +24,7 @@ public static class ReplacePodsWithoutModules
             where roll?.Outdated.Contains(member.Pod) == true
             select (Shard: roll, member.Pod);
         if (due.FirstOrDefault() is not ({ } shard, var pod) || view.Spec.Update.Paused
-            || RefuseImage.Refuse(view) is not null || RefuseLessMemory.RefusePods(view) is not null)
+            || RefuseTemplate.Refuse(view) is not null || RefuseLessMemory.RefusePods(view) is not null)
         {
             return RuleResult.Nothing;
         }

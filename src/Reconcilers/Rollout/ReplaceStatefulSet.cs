@@ -30,8 +30,14 @@ public sealed record ReplaceStatefulSet(
 {
     public const string Reason = "ReplacingStatefulSet";
 
+    /// <summary>The operator does not watch StorageClasses.</summary>
+    static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(10);
+
     /// <summary>The pod that is replaced next, which the API server has to admit; null if all pods stay.</summary>
     public NewPods? NextPod { get; init; }
+
+    /// <summary>A StorageClass that no volume of the cluster has yet, and that must exist.</summary>
+    public string? NewClass { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [];
 
@@ -83,9 +89,15 @@ public sealed record ReplaceStatefulSet(
             NextPod = shard.Outdated is [var next, ..]
                 ? new(ObjectReference.Of(shard.Set), next.Name) { HasNewClaim = true }
                 : null,
+            NewClass = FindNewClass(view, cluster.Spec.Storage?.StorageClassName),
         };
         return RuleResult.Of([step]);
     }
+
+    /// <summary>Volumes that were provisioned by hand need no StorageClass object, and a revert must work.</summary>
+    static string? FindNewClass(ClusterView view, string? name) =>
+        name is null or "" || view.Observation.Objects.Claims.Any(claim =>
+            claim.Status?.Phase == "Bound" && claim.Spec?.StorageClassName == name) ? null : name;
 
     public static string Describe(V1StatefulSet set) => $"StatefulSet {set.Metadata.Name} is recreated "
         + $"{(VolumeClaims.SizeOf(set) is { } size ? $"with volumes of {size}" : "without volumes")}, "
@@ -129,6 +141,7 @@ public sealed record ReplaceStatefulSet(
         cluster.Objects.Apply(Successor);
         cluster.Objects.Note<V1StatefulSet>(
             Set.Name,
+            ShardNotes.SeenTemplate.Removal,
             ShardNotes.OutdatedClaims.To(ShardNotes.OutdatedClaims.Read(Live)),
             ShardNotes.Update.To(ShardNotes.Update.Read(Live)));
     }
@@ -156,9 +169,17 @@ public sealed record ReplaceStatefulSet(
             [.. pod.Pod.Metadata.OwnerReferences ?? [], ClusterMetadata.Owner(cluster)],
             $"delete {pod.Name} with the cluster, even while it has no StatefulSet");
 
-    /// <summary>A claim template that admission changes would be recreated again and again.</summary>
-    async Task<StepOutcome?> RefuseSuccessorAsync(StepContext context, CancellationToken cancellationToken)
+    /// <summary>Why the successor would not work; null if nothing says so. This changes nothing.</summary>
+    public async Task<StepOutcome?> RefuseSuccessorAsync(StepContext context, CancellationToken cancellationToken)
     {
+        if (await IsClassMissingAsync(context.Kubernetes, cancellationToken))
+        {
+            var message = $"spec.storage.storageClassName is {NewClass}, but no StorageClass has that name. No volume "
+                + "is replaced: choose a name from kubectl get storageclass, or create that class";
+            return StepOutcome.Refused(message, "StorageClassMissing") with { StandsFor = AskAgainAfter };
+        }
+
+        // A claim template that admission changes would be recreated again and again.
         var outlook = await TrySuccessorAsync(context.Kubernetes, cancellationToken);
         var (wanted, admitted) = (VolumeClaims.TemplateOf(Successor), VolumeClaims.TemplateOf(outlook));
         if (wanted?.Spec?.StorageClassName != admitted?.Spec?.StorageClassName
@@ -177,6 +198,20 @@ public sealed record ReplaceStatefulSet(
 
         static JsonNode? ToJson(V1PersistentVolumeClaim claim) =>
             JsonSerializer.SerializeToNode(claim, V1PersistentVolumeClaim.JsonTypeInfo);
+    }
+
+    /// <summary>An operator that is limited to namespaces may not read classes. Its canary then finds out.</summary>
+    async Task<bool> IsClassMissingAsync(IKubernetesApi api, CancellationToken token)
+    {
+        try
+        {
+            return NewClass is not null
+                && await LiveObjects.FindAsync<V1StorageClass>(api, new() { Name = NewClass }, token) is null;
+        }
+        catch (KubernetesApiException e) when (e.IsForbidden)
+        {
+            return false;
+        }
     }
 
     /// <summary>

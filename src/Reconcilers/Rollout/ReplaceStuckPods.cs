@@ -38,7 +38,7 @@ public static class ReplaceStuckPods
             return RuleResult.Of([.. refusals, .. stuck.Take(1).Select(RefuseWhilePaused)]);
         }
 
-        if (RefuseImage.Refuse(view) is not null)
+        if (RefuseTemplate.Refuse(view) is not null)
         {
             return RuleResult.Of(refusals);
         }
@@ -73,7 +73,7 @@ public static class ReplaceStuckPods
         if (pod is not { Server: null, IsTerminating: false, IsBeingRestored: false }
             || shard.IsCurrent(pod)
             || (view.Spec.Storage is not null && AddVolumes.MustWait(view, shard, pod.Ordinal))
-            || shard.RenewalOf(pod) is { Cause: RenewalCause.Request })
+            || shard.RenewalOf(pod) is { Cause: DeletionCause.Request })
         {
             return false;
         }
@@ -157,7 +157,7 @@ public static class ReplaceStuckPods
         .. from shard in RollState.Of(view).Shards
            from pod in shard.Pods
            where shard.IsCurrent(pod) && pod.StartProblem is not null && !(pod.Server is not null && pod.IsReady)
-           where shard.RenewalOf(pod) is null or { Cause: RenewalCause.Storage }
+           where shard.RenewalOf(pod) is null or { Cause: DeletionCause.Storage }
            where pod.Host.Length > 0 || HasWaitedForPlace(view, shard, pod)
            let isNoted = MemberNote.ReadAll(shard.Set).Any(note => note.PodUid == pod.Uid)
            where !isNoted || LastWords.FindDamagedFile(pod.LastEnd) is null

@@ -124,6 +124,7 @@ public static class ResizePods
             select (shard, pod)).ToList();
         return due.Count == 0 || !view.Observation.WasFormed || view.Spec.Update.Paused
             || InvalidSpec.Of(view).Count > 0 || RefuseLessMemory.Plan(view).Refusals.Count > 0
+            || FailedUpdate.Of(view) is not null
                 ? []
                 : due.Select(one => Find(view, roll, one.shard, one.pod)).OfType<PodResize>().ToList();
     });

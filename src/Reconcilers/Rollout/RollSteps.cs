@@ -22,19 +22,11 @@ public static class RollSteps
             return RefuseVolumes.Refuse(view) is null ? ReplaceStatefulSet.Plan(view, shard) : RuleResult.Nothing;
         }
 
-        var live = shard.Set.Spec!;
-        var wanted = StatefulSets.Build(view.Observation.Cluster, shard.Shard);
-        var desired = wanted with
+        var set = BuildSet(view, shard);
+        var desired = set with
         {
-            Metadata = wanted.Metadata.With(ShardNotes.Update.To(shard.Reason)),
-            Spec = wanted.Spec! with
-            {
-                Template = shard.Template,
-                Replicas = live.Replicas,
-                VolumeClaimTemplates = live.VolumeClaimTemplates is { } claims
-                    ? [.. claims.Select(claim => claim with { Status = null })]
-                    : null,
-            },
+            Metadata = set.Metadata.With(ShardNotes.Update.To(shard.Reason)),
+            Spec = set.Spec! with { Template = shard.Template },
         };
         var observed = view.Observation.Objects.StatefulSets
             .ToDictionary(set => set.Metadata.Uid!, set => set.Metadata.Generation);
@@ -49,6 +41,23 @@ public static class RollSteps
         return RuleResult.Of([step with { Disk = DiskRequest.OfServer(view.Spec) }]);
     }
 
+    /// <summary>The StatefulSet to apply with another pod template. Its size and its claim templates stay.</summary>
+    public static V1StatefulSet BuildSet(ClusterView view, ShardRoll shard)
+    {
+        var live = shard.Set.Spec!;
+        var wanted = StatefulSets.Build(view.Observation.Cluster, shard.Shard);
+        return wanted with
+        {
+            Spec = wanted.Spec! with
+            {
+                Replicas = live.Replicas,
+                VolumeClaimTemplates = live.VolumeClaimTemplates is { } claims
+                    ? [.. claims.Select(claim => claim with { Status = null })]
+                    : null,
+            },
+        };
+    }
+
     /// <summary>Has a master hand over, so that its pod can be replaced.</summary>
     public static RuleResult HandOver(ClusterView view, ShardRoll shard, Member master, IEnumerable<Member> candidates)
     {
@@ -57,22 +66,27 @@ public static class RollSteps
         return plan.Steps is [Handover step] ? plan with { Steps = [step with { Successor = successor }] } : plan;
     }
 
-    /// <summary>Ends a pod with its volume; null while it may have the last copy of some keys.</summary>
-    /// <param name="claim">Null for a pod without a volume.</param>
-    public static ReplacePod? Renew(
-        ClusterView view, ShardRoll shard, PodObservation pod, V1PersistentVolumeClaim? claim)
+    /// <summary>Replaces a pod with its volume, or reports why that volume must stay.</summary>
+    public static RuleResult Renew(ClusterView view, ShardRoll shard, Renewal renewal, string reason)
     {
-        var copy = OtherCopy.Find(view, pod);
-        var isEmpty = (pod.NeverStarted && (claim is null || VolumeChange.IsUnused(claim)))
-            || (view.IsFormed && pod.Server is { IsMaster: true, Slots.IsEmpty: true, HoldsKeys: false });
-        var step = Replace(view, shard, pod);
-        return copy is null && !isEmpty ? null : step with
+        var (pod, claim, verdict) = (renewal.Pod, renewal.Claim, renewal.Decide(view));
+        if (verdict != DeletionVerdict.Allowed)
         {
+            return ClaimDeletion.AskConsent(verdict, renewal) is { } refusal
+                ? RuleResult.Of([refusal])
+                : RuleResult.Of(WaitForCopy(view, renewal));
+        }
+
+        var replacement = Replace(view, shard, pod);
+        var step = replacement with
+        {
+            Reason = reason,
             Claim = claim?.Metadata,
-            Copy = copy,
+            Copy = OtherCopy.Find(view, pod),
             IsForced = IsOnLostHost(view, pod),
-            Successor = step.Successor! with { HasNewClaim = claim is not null },
+            Successor = replacement.Successor! with { HasNewClaim = claim is not null },
         };
+        return RuleResult.Of([step]);
     }
 
     public static bool IsOnLostHost(ClusterView view, PodObservation pod) =>
@@ -97,4 +111,14 @@ public static class RollSteps
                     : null,
         };
     }
+
+    static Wait WaitForCopy(ClusterView view, Renewal renewal) => new(
+        "AwaitingWholeCopy",
+        $"{renewal.Pod.Name} may have the last copy of some keys. It is replaced ({renewal.Reason}) when another pod "
+        + $"leads shard {renewal.Pod.Shard}, all slots are served, and none of its slots is being moved. "
+        + "If every disk of a shard is gone for good, see AwaitingWholeCopy in docs/conditions.md",
+        view.GossipInterval)
+    {
+        IsLocal = true,
+    };
 }

@@ -71,7 +71,7 @@ public sealed record ShardRoll(
 
     /// <summary>Why its pods are replaced, for people.</summary>
     public string Reason => SetChange ?? (IsTemplateCurrent
-        ? Renewals.FirstOrDefault(renewal => renewal.Cause != RenewalCause.Storage)?.Reason
+        ? Renewals.FirstOrDefault(renewal => renewal.Cause != DeletionCause.Storage)?.Reason
             ?? ShardNotes.Update.Read(Set)
             ?? RollReason.Unknown
         : RollReason.Describe(DiskRequest.Without(Set.Spec!.Template, Pattern), Pattern));

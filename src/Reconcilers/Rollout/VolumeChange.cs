@@ -55,14 +55,11 @@ public static class VolumeChange
             && (isListed || VolumeClaims.RequestOf(template) > storage.Size);
 
         // A size that was too small is corrected by new volumes too, as their class may not let them grow.
-        var isTooSmall = size < storage.Size && (IsUnused(claim) || HasBegun(view, shard));
+        var isTooSmall = size < storage.Size
+            && (ClaimDeletion.IsBlank(view, claim, pod: null) || HasBegun(view, shard));
         return (isListed && !NeedsNewSet(view, set) && VolumeClaims.RequestOf(template) == storage.Size)
             || hasWrongClass || isTooLarge || isTooSmall;
     }
-
-    /// <summary>Whether the claim never had a volume.</summary>
-    public static bool IsUnused(V1PersistentVolumeClaim claim) =>
-        claim is { Status.Phase: "Pending", Spec.VolumeName: null or "" };
 
     /// <summary>What differs between the volumes that a StatefulSet makes and those of the spec.</summary>
     public static string Describe(V1StatefulSet set, RedisClusterStorage? storage) =>

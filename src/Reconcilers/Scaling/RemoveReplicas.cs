@@ -108,8 +108,7 @@ public static class RemoveReplicas
             return [];
         }
 
-        if (view.Spec.Storage is { WhenScaled: VolumeRetention.Delete }
-            && ShardNotes.RetiredClaims.Read(set) is { } first
+        if (ShardNotes.RetiredClaims.Read(set) is { } first
             && RetiredClaims.Delete(view, shard, Math.Max(first, set.Spec?.Replicas ?? 1)) is { Count: > 0 } deletions)
         {
             return deletions;

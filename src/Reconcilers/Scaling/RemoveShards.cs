@@ -129,8 +129,7 @@ public static class RemoveShards
             return RuleResult.Of(new Wait("ScalingIn", message, view.GossipInterval));
         }
 
-        if (view.Spec.Storage is { WhenScaled: VolumeRetention.Delete }
-            && RetiredClaims.Delete(view, shard, firstOrdinal: 0) is { Count: > 0 } deletions)
+        if (RetiredClaims.Delete(view, shard, firstOrdinal: 0) is { Count: > 0 } deletions)
         {
             return RuleResult.Of(deletions);
         }

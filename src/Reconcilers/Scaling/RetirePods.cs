@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -67,7 +68,7 @@ public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<NodeRefe
 /// <summary>The volume claims of pods that were removed for good.</summary>
 static class RetiredClaims
 {
-    /// <summary>Deletes the claims of a shard from this ordinal on.</summary>
+    /// <summary>Deletes the claims of a shard from this ordinal on, if the spec asks for that.</summary>
     public static IReadOnlyList<IStep> Delete(ClusterView view, int shard, int firstOrdinal)
     {
         var (cluster, prefix) = (view.Observation.Key, ClusterNames.ClaimPrefix(view.Observation.Key.Name, shard));
@@ -82,6 +83,7 @@ static class RetiredClaims
                    && name.StartsWith(prefix, StringComparison.Ordinal)
                    && !kept.Contains(name)
                    && claim.Metadata.DeletionTimestamp is null
+                   && ClaimDeletion.Decide(view, claim, pod: null, DeletionCause.Scaling) == DeletionVerdict.Allowed
                orderby name
                select new DeleteObject<V1PersistentVolumeClaim>(cluster.Namespace, name, claim.Metadata.Uid!),
         ];

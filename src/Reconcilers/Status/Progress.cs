@@ -33,8 +33,20 @@ public sealed record Progress(string Reason, string Message)
 
         return !view.Spec.Update.Paused && RollState.Of(view) is { Reason: { } reason } roll
             ? new Progress("Updating", DescribeRoll(view, roll, reason))
-            : null;
+            : IsRecreatingSet(view) && !WasReady(view.Observation.Cluster)
+                ? new Progress("Updating", "updating: a StatefulSet is being recreated")
+                : null;
     }
+
+    /// <summary>A shard shows no outdated pod or volume until its new StatefulSet has its annotations.</summary>
+    static bool IsRecreatingSet(ClusterView view) =>
+        SavedStatefulSet.All(view.Observation).Any()
+        || view.Observation.Pods.Any(pod => pod.Shard < view.Spec.Shards && RollState.Of(view).Find(pod.Shard) is null);
+
+    /// <summary>A cluster stays Ready while its StatefulSets only follow volumes that have grown.</summary>
+    static bool WasReady(RedisCluster cluster) => cluster.Status?.Conditions.Any(condition =>
+        condition is { Type: Conditions.Ready, Status: "True" }
+        && condition.ObservedGeneration == cluster.Metadata.Generation) == true;
 
     static string DescribeMoves(ClusterView view, SlotPlan plan, OperationKind kind)
     {

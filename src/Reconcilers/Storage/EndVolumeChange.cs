@@ -19,7 +19,8 @@ public static class EndVolumeChange
 
     static IEnumerable<IStep> Plan(ClusterView view, ShardRoll shard, IReadOnlyList<string> listed)
     {
-        var left = view.Observation.Objects.Claims.Where(claim => listed.Contains(claim.Metadata.Uid)).ToList();
+        var left = view.Observation.Objects.Claims.Where(claim => listed.Contains(claim.Metadata.Uid)
+            && ClaimDeletion.Decide(view, claim, pod: null, DeletionCause.Storage) == DeletionVerdict.Allowed).ToList();
         if (left.Count == 0)
         {
             var purpose = $"record that shard {shard.Shard} has no more volumes to replace";

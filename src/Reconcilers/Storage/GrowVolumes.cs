@@ -37,7 +37,7 @@ public static class GrowVolumes
         foreach (var claim in claims)
         {
             var isUsed = users.Contains(claim.Metadata.Name!);
-            if (ChangeOwner(view.Observation.Cluster, storage, claim, isUsed) is { } change)
+            if (ChangeOwner(view, claim, isUsed) is { } change)
             {
                 steps.Add(change);
             }
@@ -109,10 +109,12 @@ public static class GrowVolumes
     /// owner, as with a StatefulSet.
     /// </summary>
     static ChangeOwners<V1PersistentVolumeClaim>? ChangeOwner(
-        RedisCluster cluster, RedisClusterStorage storage, V1PersistentVolumeClaim claim, bool isUsed)
+        ClusterView view, V1PersistentVolumeClaim claim, bool isUsed)
     {
+        var cluster = view.Observation.Cluster;
         var isOwned = claim.Metadata.IsOwnedBy(cluster.Metadata.Uid);
-        var shouldBeOwned = storage.WhenDeleted == VolumeRetention.Delete;
+        var shouldBeOwned =
+            ClaimDeletion.Decide(view, claim, pod: null, DeletionCause.ClusterDeletion) == DeletionVerdict.Allowed;
         if (isOwned == shouldBeOwned || (shouldBeOwned && (!isUsed || VolumeClaims.WillBeDeleted(claim, cluster))))
         {
             return null;

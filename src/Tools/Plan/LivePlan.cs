@@ -167,7 +167,14 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
     async Task<Dictionary<Type, Refusal>> TryStepsAsync(ClusterObservation observation, Forecast forecast, CancellationToken cancellationToken)
     {
         var refusals = new Dictionary<Type, Refusal>();
-        foreach (var step in forecast.Actions.Select(action => action.Step).Where(step => step is ChangeTemplate or GrowClaims).DistinctBy(step => step.GetType()))
+        var steps = forecast.Actions.Select(action => action.Step).ToList();
+        if (steps.OfType<ReplaceStatefulSet>().FirstOrDefault() is { } replacement
+            && await TryReplacementAsync(observation, replacement, cancellationToken) is { } refusal)
+        {
+            refusals[typeof(ReplaceStatefulSet)] = refusal;
+        }
+
+        foreach (var step in steps.Where(one => one is ChangeTemplate or GrowClaims).DistinctBy(one => one.GetType()))
         {
             var outcomes = await StepExecutor.ExecuteAsync([step], ContextFor(observation), cancellationToken);
             if (outcomes[0].Outcome is not { Result: StepResult.Refused } refused)
@@ -188,5 +195,21 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
         }
 
         return refusals;
+    }
+
+    async Task<Refusal?> TryReplacementAsync(
+        ClusterObservation observation, ReplaceStatefulSet step, CancellationToken token)
+    {
+        try
+        {
+            return await step.RefuseSuccessorAsync(ContextFor(observation), token) is { } refused
+                ? new(refused.Event!, refused.Message)
+                : null;
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden || error.IsInvalid)
+        {
+            _remarks.Add($"The API server did not accept a dry run of the new StatefulSet: {error.Message}");
+            return null;
+        }
     }
 }

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.Rollout;
 
 namespace Slotwise.Tools.Replace;
 
@@ -15,6 +16,7 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
             ?? throw new UserErrorException(
                 $"{key.Name} has no pod \"{podName}\": name one that slotwise status {cluster} lists");
         var claim = view.HasVolume(pod) ? view.Observation.ClaimOf(pod.Name) : null;
+        var renewal = new Renewal(pod, claim, DeletionCause.Request);
         var objection = view.Spec switch
         {
             { Paused: true } => $"{key.Name} is paused: set spec.paused to false first",
@@ -27,7 +29,7 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
                 $"{pod.Name} has the only copy of its keys: set spec.replicasPerShard to 1 first",
             _ when view.HasVolume(pod) && claim is null =>
                 $"{pod.Name} has no PVC with the label {RedisClusterLabels.Cluster}={key.Name}: label its PVC first",
-            _ => null,
+            _ => ClaimDeletion.AskConsent(renewal.Decide(view), renewal)?.Message,
         };
         return objection is null ? new ReplaceGoal(key, pod, claim) : throw new UserErrorException(objection);
     }

@@ -35,7 +35,7 @@ public sealed class StorageChangeTests(KubernetesFixture kubernetes) : CloudTest
     }
 
     [Fact]
-    public async Task A_missing_class_costs_one_replica_and_a_small_size_none_until_they_are_reverted()
+    public async Task A_missing_class_and_a_small_size_cost_no_volume()
     {
         var cluster = await CreateAsync(2, isSecured: false, "storage: {size: 64Mi, storageClassName: sized}");
         await cluster.WriteKeysAsync(1000);
@@ -46,11 +46,11 @@ public sealed class StorageChangeTests(KubernetesFixture kubernetes) : CloudTest
         Assert.Equal(volumes, await ListVolumesAsync(cluster));
 
         await ChangeAsync(cluster, "64Mi", "nowhere");
-        await cluster.WaitForConditionAsync("Stalled", "Unschedulable");
-        Assert.Equal(3, (await cluster.AddressesAsync()).Count);
+        await cluster.WaitForConditionAsync("Stalled", "StorageClassMissing");
+        Assert.Equal(4, (await cluster.AddressesAsync()).Count);
 
         await MoveToAsync(cluster, "64Mi", "sized");
-        Assert.Equal(3, volumes.Intersect(await ListVolumesAsync(cluster)).Count());
+        Assert.Equal(volumes, await ListVolumesAsync(cluster));
         Assert.Equal(1000, await cluster.CountKeysAsync());
     }
 

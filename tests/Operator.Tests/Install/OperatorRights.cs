@@ -33,7 +33,7 @@ public static class OperatorRights
         // Only a volume itself tells which hosts can mount it.
         new("", "persistentvolumes", ["get"]),
 
-        // A replica moves to a new volume only if its class still exists.
+        // No volume is replaced unless the class of the next one exists.
         new("storage.k8s.io", "storageclasses", ["get"]),
         // Read afresh before anything is done without votes, which only the proof of an end allows; their zones are
         // those over which masters are spread.
@@ -49,6 +49,9 @@ public static class OperatorRights
         // Those of spec.access are deleted with it.
         new("", "secrets", ["delete", .. Apply]),
         new("", "services", ["delete", .. Apply]),
+
+        // They hold the last working pod template, to which a failed update returns.
+        new("apps", "controllerrevisions", ["list"]),
         new("apps", "deployments", ["delete", .. Apply]),
         new("apps", "statefulsets", ["create", "delete", "get", "list", "patch", "watch"]),
         new("autoscaling", "horizontalpodautoscalers", ["list"]),

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Tests.Rollout;
 
 public sealed class RefuseImageTests
 {
-    static readonly RuleTable Table = new(RefuseImage.Plan)
+    static readonly RuleTable Table = new(RefuseTemplate.Plan)
     {
         { "nothing is outdated", Given.Cluster(3) },
         { "nothing is outdated, and versions differ", Given.Cluster(3).Server("orders-1-0", Runs("7.2.0")) },

@@ -45,7 +45,7 @@ public static class CloudWalk
                 draft.Disturb(at);
                 break;
             default:
-                draft.Change(at, Storage(ClaimBinder.MissingClass));
+                draft.Change(at, Storage(ClaimBinder.BrokenClass));
                 draft.Change(at + draft.Seconds(1, 60), before);
                 draft.Disturb(at);
                 break;

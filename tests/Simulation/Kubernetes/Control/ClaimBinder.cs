@@ -18,8 +18,8 @@ sealed class ClaimBinder(Store store, Caches caches, Func<bool> growsVolumes)
     /// <summary>Its volumes are made for their first pod, and stay in its zone.</summary>
     public const string ZonalClass = "zonal";
 
-    /// <summary>A class that does not exist.</summary>
-    public const string MissingClass = "nowhere";
+    /// <summary>A class whose provisioner creates no volume.</summary>
+    public const string BrokenClass = "nowhere";
 
     /// <summary>How soon a provider that could not is asked again.</summary>
     static readonly TimeSpan Retry = TimeSpan.FromSeconds(5);
@@ -44,7 +44,7 @@ sealed class ClaimBinder(Store store, Caches caches, Func<bool> growsVolumes)
         }
         else if (claim.Status?.Phase == "Bound"
             ? SizeOf(claim.Status.Capacity) != SizeOf(claim.Spec?.Resources?.Requests)
-            : !AwaitsPod(claim) && claim.Spec!.StorageClassName != MissingClass)
+            : !AwaitsPod(claim) && claim.Spec!.StorageClassName != BrokenClass)
         {
             Bind(store, claim, host: null);
         }
@@ -73,6 +73,9 @@ sealed class ClaimBinder(Store store, Caches caches, Func<bool> growsVolumes)
 
         if (spec.VolumeName != name)
         {
+            var marks = metadata.Annotations?.ToDictionary() ?? [];
+            marks["pv.kubernetes.io/bound-by-controller"] = "yes";
+            metadata = metadata with { Annotations = marks };
             store.Add(new V1PersistentVolume { Metadata = new() { Name = name }, Spec = new(new(place)) });
         }
 

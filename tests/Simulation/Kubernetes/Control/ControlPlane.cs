@@ -117,6 +117,11 @@ sealed class ControlPlane
             _world.Store.Add(new V1StorageClass { Metadata = new() { Name = name } });
         }
 
+        foreach (var name in new[] { ClaimBinder.StandardClass, ClaimBinder.BrokenClass })
+        {
+            _world.Store.Restore(new V1StorageClass { Metadata = new() { Name = name, Uid = name } }, FieldOwners.None);
+        }
+
         var claims = Loop(new ClaimBinder(_world.Store, _caches, () => _world.GrowsVolumes).Look);
         _caches.Claims.AddHandler((before, after) => claims.Add((after ?? before)!));
         _caches.Pods.AddHandler((before, after) =>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Kubernetes.Objects;
 
 namespace Slotwise.Simulation.Kubernetes.Control;
@@ -26,6 +27,7 @@ sealed class StatefulSetController(Store store, Caches caches)
             throw new NotSupportedException($"StatefulSet {key} is not like the operator's");
         }
 
+        KeepRevision(set);
         var pods = Adopt(set);
         TimeSpan? again;
         try
@@ -52,6 +54,25 @@ sealed class StatefulSetController(Store store, Caches caches)
 
     static int? OrdinalOf(V1StatefulSet set, V1Pod pod) =>
         int.TryParse(pod.Metadata.Name!.AsSpan(pod.Metadata.Name!.LastIndexOf('-') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var ordinal) && NameOf(set, ordinal) == pod.Metadata.Name ? ordinal : null;
+
+    /// <summary>Keeps one revision for each stamp, and deletes none.</summary>
+    void KeepRevision(V1StatefulSet set)
+    {
+        var template = set.Spec!.Template;
+        var name = $"{set.Metadata.Name}-{PodTemplates.StampOf(template.Metadata)}";
+        var metadata = new V1ObjectMeta
+        {
+            Name = name,
+            NamespaceProperty = set.Metadata.NamespaceProperty,
+            Uid = set.Metadata.Uid + name,
+            Labels = template.Metadata?.Labels,
+        };
+        if (store.Find<V1ControllerRevision>(new(metadata.NamespaceProperty!, name))?.Metadata.Uid != metadata.Uid)
+        {
+            var revision = new V1ControllerRevision { Metadata = metadata, Data = new(new(template)) };
+            store.Restore(revision, FieldOwners.None);
+        }
+    }
 
     /// <summary>The pods that the set controls; with those that fit and that nobody controls.</summary>
     List<V1Pod> Adopt(V1StatefulSet set)

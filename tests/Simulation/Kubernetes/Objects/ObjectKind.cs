@@ -29,6 +29,8 @@ sealed class ObjectKind
         [typeof(V1ResourceQuota)] = Define<V1ResourceQuota>((obj, metadata) => obj with { Metadata = metadata }),
         [typeof(V1PersistentVolume)] = Define<V1PersistentVolume>((obj, metadata) => obj with { Metadata = metadata }),
         [typeof(V1StorageClass)] = Define<V1StorageClass>((obj, metadata) => obj with { Metadata = metadata }),
+        [typeof(V1ControllerRevision)] =
+            Define<V1ControllerRevision>((obj, metadata) => obj with { Metadata = metadata }),
         [typeof(V1ConfigMap)] = Define<V1ConfigMap>((obj, metadata) => obj with { Metadata = metadata }),
         [typeof(V1Secret)] = Define<V1Secret>((obj, metadata) => obj with { Metadata = metadata }),
         [typeof(V1NetworkPolicy)] = Define<V1NetworkPolicy>((obj, metadata) => obj with { Metadata = metadata }, hasGeneration: true),

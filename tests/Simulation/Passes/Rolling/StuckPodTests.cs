@@ -275,7 +275,9 @@ public sealed class StuckPodTests
         var roll = new Roll(1, 1);
         roll.World.Change(spec => spec with { Image = Roll.New, PodTemplate = Roll.Sidecar });
         roll.World.RunUntil(() => roll.Ended.Count > 0);
-        for (var time = 0; time < 5; time++)
+
+        // After more crashes, the update would be rolled back.
+        for (var time = 0; time < 3; time++)
         {
             roll.World.RunUntil(() => Find() is { Running: not null, Status.Ready: true }, within: 300);
             roll.World.Run(2);

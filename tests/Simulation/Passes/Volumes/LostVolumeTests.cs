@@ -93,6 +93,11 @@ public sealed class LostVolumeTests
         volumes.AwaitStall("VolumeKept");
         Assert.Empty(volumes.Deleted);
         volumes.Request(lost);
+        world.Run(30);
+        Assert.Empty(volumes.Deleted);
+        Assert.Contains($"annotate pvc data-{lost} -n default", world.Condition("Stalled").Message);
+
+        volumes.Allow(lost);
 
         volumes.AssertSettles();
     }

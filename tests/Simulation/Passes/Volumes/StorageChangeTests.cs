@@ -30,6 +30,48 @@ public sealed class StorageChangeTests
         Assert.Throws<KubernetesApiException>(() => volumes.Change(null));
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("1Gi")]
+    public void A_class_that_does_not_exist_is_named_and_costs_nothing(string? before)
+    {
+        var volumes = new VolumeCase(before);
+        var sets = ReadSets();
+
+        volumes.Change("1Gi zonl");
+        volumes.AwaitStall("StorageClassMissing");
+        volumes.World.Run(90);
+
+        Assert.Contains("is zonl, but no StorageClass", volumes.World.Condition("Stalled").Message);
+        Assert.Equal("False", volumes.World.Condition("Ready").Status);
+        Assert.Empty(volumes.Roll.Ended);
+        Assert.Equal(sets, ReadSets());
+
+        volumes.World.Add(new V1StorageClass { Metadata = new() { Name = "zonl" } });
+        volumes.AssertSettles();
+
+        List<string?> ReadSets() => [.. volumes.World.Caches.StatefulSets.List().Select(set => set.Metadata.Uid)];
+    }
+
+    [Theory]
+    [InlineData(null, "1Gi zonal")]
+    [InlineData("1Gi", "1Gi zonal")]
+    [InlineData("2Gi", "1Gi")]
+    public void Ready_is_true_only_when_the_last_volume_is_replaced(string? before, string after)
+    {
+        var volumes = new VolumeCase(before, shards: 3);
+        var world = volumes.World;
+
+        volumes.Change(after);
+        world.RunUntil(
+            () => world.Condition("Ready") is { Status: "True" } ready
+                && ready.ObservedGeneration == world.Cluster.Metadata.Generation,
+            within: 600);
+
+        Assert.Equal(6, volumes.Roll.Ended.Count);
+        volumes.AssertSettles();
+    }
+
     [Fact]
     public void Naming_the_class_that_the_volumes_have_replaces_nothing()
     {
@@ -46,7 +88,7 @@ public sealed class StorageChangeTests
     [InlineData(null, "1Gi")]
     [InlineData("1Gi", "1Gi")]
     [InlineData("1Gi zonal", "1Gi local")]
-    public void A_class_that_does_not_exist_costs_one_replica_until_it_is_corrected(string? before, string? after)
+    public void A_class_that_creates_no_volume_costs_one_replica_until_it_is_corrected(string? before, string? after)
     {
         var volumes = new VolumeCase(before, replicas: 2);
         var world = volumes.World;
@@ -99,7 +141,7 @@ public sealed class StorageChangeTests
     }
 
     [Fact]
-    public void Tight_volumes_can_be_had_back_after_a_larger_size_of_a_missing_class()
+    public void Tight_volumes_can_be_had_back_after_a_larger_size_of_a_broken_class()
     {
         var volumes = new VolumeCase("1Mi");
         volumes.World.Enlarge(100_000);

@@ -47,6 +47,9 @@ sealed class VolumeCase
     public void Request(string pod) =>
         World.Patch<V1Pod>(pod, """{"metadata":{"annotations":{"slotwise.dev/replace":"true"}}}""");
 
+    public void Allow(string pod) => World.Patch<V1PersistentVolumeClaim>(
+        $"data-{pod}", """{"metadata":{"annotations":{"slotwise.dev/allow-deletion":"true"}}}""");
+
     public void NoteLoss()
     {
         var note = $"\"{LossNote.Annotation}\":\"{new LossNote(World.Simulator.Time.GetUtcNow(), [])}\"";

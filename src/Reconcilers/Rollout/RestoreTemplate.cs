@@ -1,0 +1,88 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>
+/// Gives a StatefulSet the template of a working pod again, from the revisions that Kubernetes keeps. The failure is
+/// recorded first, so that no reconcile applies the failed template again after a crash.
+/// </summary>
+/// <param name="Desired">The StatefulSet, apart from its template.</param>
+/// <param name="Observed">Its metadata. A StatefulSet that has changed since is left alone.</param>
+/// <param name="Working">A pod of the template to return to.</param>
+/// <param name="Failure">Why.</param>
+public sealed record RestoreTemplate(V1StatefulSet Desired, V1ObjectMeta Observed, V1Pod Working, FailedUpdate Failure)
+    : IObjectStep
+{
+    public const string Reason = "rollback of a failed update";
+
+    public string Description => $"roll the pod template of StatefulSet {Set} back to that of {Working.Metadata.Name}";
+
+    ObjectReference Set => ObjectReference.Of(Observed);
+
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await FindTemplateAsync(api, cancellationToken) is not { } template)
+            {
+                return Refuse("Kubernetes has no revision with that template");
+            }
+
+            var note = NoteChanges.Patch([FailedUpdate.Annotation.To(Failure)], Observed.ResourceVersion);
+            var noted = await Set.PatchAsync<V1StatefulSet>(api, note, spec: null, cancellationToken);
+            var metadata = Desired.Metadata.With(ShardNotes.Update.To(Reason)) with
+            {
+                Uid = Set.Uid,
+                ResourceVersion = noted.Metadata.ResourceVersion,
+            };
+            var restored = Desired with { Metadata = metadata, Spec = Desired.Spec! with { Template = template } };
+            await new ObjectApplier(api).ApplyIfChangedAsync(restored, live: null, cancellationToken);
+            var message = $"StatefulSet {Set} has its last working pod template again: {Failure.Cause.Message}";
+            return StepOutcome.Done("UpdateRolledBack", message) with { IsWarning = true };
+        }
+        catch (KubernetesApiException e) when (e.IsNotFound || e.IsConflict)
+        {
+            return StepOutcome.Skipped($"StatefulSet {Set} was changed meanwhile");
+        }
+        catch (KubernetesApiException e) when (e.IsInvalid || e is { IsForbidden: true, IsNamespaceTerminating: false })
+        {
+            return Refuse(e.Message);
+        }
+    }
+
+    public void Project(ProjectedCluster cluster)
+    {
+        var template = new V1PodTemplateSpec { Metadata = Working.Metadata, Spec = Working.Spec };
+        cluster.Objects.Apply(Desired with { Spec = Desired.Spec! with { Template = template } });
+        cluster.Objects.Note<V1StatefulSet>(Set.Name, FailedUpdate.Annotation.To(Failure));
+    }
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) =>
+        [this.Changes<V1StatefulSet>(Set.Name, "the pod template", Reason)];
+
+    /// <summary>The stamp decides, as a pod that was resized in place still names its first revision.</summary>
+    async Task<V1PodTemplateSpec?> FindTemplateAsync(IKubernetesApi api, CancellationToken token)
+    {
+        var cluster = Desired.Metadata.Labels![RedisClusterLabels.Cluster];
+        var options = new ListOptions { LabelSelector = $"{RedisClusterLabels.Cluster}={cluster}", Limit = null };
+        var revisions = await api.ListAsync<V1ControllerRevision>(Set.Namespace, options, token);
+        var found = (
+            from revision in revisions.Items
+            where ClusterMetadata.ShardOf(revision.Metadata) == ClusterMetadata.ShardOf(Observed)
+            let template = revision.Data?.Spec?.Template
+            where PodTemplates.StampOf(template?.Metadata) == PodTemplates.StampOf(Working.Metadata)
+            orderby revision.Revision descending
+            select template).FirstOrDefault();
+
+        // This key makes the revision a patch, and is no field of a template.
+        found?.Whole?.Remove("$patch");
+        return found;
+    }
+
+    StepOutcome Refuse(string why) => StepOutcome.Refused(
+        $"could not {Description}: {why}. Revert the change, and delete no pod of that StatefulSet until then",
+        "RollbackFailed");
+}

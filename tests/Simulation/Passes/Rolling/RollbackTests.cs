@@ -1,0 +1,163 @@
+using System.Net;
+using System.Text.Json;
+using Slotwise.Kubernetes.Api;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.Rollout;
+using Slotwise.Simulation.Kubernetes.Control;
+
+namespace Slotwise.Simulation.Passes.Rolling;
+
+/// <summary>After a failed canary, the shard returns to the last working pod template by itself.</summary>
+public sealed class RollbackTests
+{
+    /// <summary>These names carry no version. The second is older, and cannot copy the first.</summary>
+    const string Working = "mirror/cache:stable";
+    const string Older = "mirror/cache:old";
+
+    static readonly JsonElement MissingSecret =
+        JsonElement.Parse("""{"spec":{"volumes":[{"name":"extra","secret":{"secretName":"extra"}}]}}""");
+
+    [Theory]
+    [InlineData(Older, "DowngradeRefused", 1, false, false)]
+    [InlineData(Older, "DowngradeRefused", 1, true, true)]
+    [InlineData(Older, "DowngradeRefused", 3, false, true)]
+    [InlineData(Roll.Missing, "ImagePull", 1, false, true)]
+    [InlineData(Roll.Missing, "ImagePull", 3, true, false)]
+    [InlineData("a missing Secret", "ContainerCreating", 1, true, false)]
+    public void Every_pod_can_be_deleted_after_a_failed_canary(
+        string change, string reason, int shards, bool hasVolumes, bool dies)
+    {
+        var roll = Start(shards, hasVolumes);
+        var (world, before) = (roll.World, roll.Uids);
+        if (dies)
+        {
+            world.CrashAtEveryWrite();
+        }
+
+        world.Change(spec =>
+            change == "a missing Secret" ? spec with { PodTemplate = MissingSecret } : spec with { Image = change });
+        AwaitRollback(roll, before);
+        Assert.Single(roll.Replaced(before));
+
+        foreach (var pod in before.Keys)
+        {
+            before = roll.Uids;
+            world.Delete<V1Pod>(pod);
+            AwaitRollback(roll, before);
+        }
+
+        world.AssertNoKeyLost();
+        world.Run(2);
+        Assert.Contains(reason, world.Condition("Stalled").Reason);
+        Assert.Equal("False", world.Condition("Ready").Status);
+
+        before = roll.Uids;
+        world.Change(spec => spec with { Image = Working, PodTemplate = null });
+        world.Settle();
+        Assert.Empty(roll.Replaced(before));
+        Assert.DoesNotContain(world.Caches.StatefulSets.List(), FailedUpdate.Annotation.IsOn);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_master_that_is_deleted_beside_a_failing_canary_gets_its_replica_back_in_time(bool hasVolumes)
+    {
+        var roll = Start(shards: 1, hasVolumes);
+        var (world, before) = (roll.World, roll.Uids);
+        roll.SetImage(Roll.Missing);
+        world.RunUntil(() => world.Condition("Stalled").Status == "True");
+
+        world.Delete<V1Pod>(world.Master(0).Name);
+        world.RunUntil(() => roll.Replaced(before).Count() == 2, within: 400);
+        AwaitRollback(roll, before);
+
+        world.AssertNoKeyLost();
+    }
+
+    [Fact]
+    public void A_canary_whose_image_arrives_late_is_not_rolled_back()
+    {
+        var roll = new Roll(1, 1);
+        roll.World.Kubernetes.SetMissing(Roll.New, true);
+        roll.SetImage(Roll.New);
+        roll.World.Run(25);
+
+        roll.World.Kubernetes.SetMissing(Roll.New, false);
+        roll.World.Settle();
+
+        roll.AssertRolled(1, 1, Roll.New);
+        Assert.Equal(2, roll.Ended.Count);
+    }
+
+    [Fact]
+    public void A_failed_update_is_retried_ever_more_rarely_and_finishes_once_its_image_exists()
+    {
+        var roll = new Roll(1, 1);
+        var world = roll.World;
+        world.LongestPause = 10;
+        world.Kubernetes.SetMissing(Roll.New, true);
+        roll.SetImage(Roll.New);
+
+        world.Run(20 * 60);
+        Assert.Equal(2, CountRollbacks(world));
+        Assert.Contains("The update is rolled back, and is retried at", world.Condition("Stalled").Message);
+
+        world.Kubernetes.SetMissing(Roll.New, false);
+        world.Settle();
+
+        roll.AssertRolled(1, 1, Roll.New);
+        Assert.DoesNotContain(world.Caches.StatefulSets.List(), FailedUpdate.Annotation.IsOn);
+    }
+
+    [Fact]
+    public void A_downgrade_is_never_retried_and_a_corrected_image_goes_ahead_at_once()
+    {
+        var roll = new Roll(1, 1, change: spec => spec with { Image = Working });
+        roll.World.LongestPause = 10;
+        roll.SetImage(Older);
+        roll.World.Run(30 * 60);
+        Assert.Equal(1, CountRollbacks(roll.World));
+
+        roll.SetImage("redis:8.0");
+        roll.World.Settle(within: 120);
+
+        roll.AssertRolled(1, 1, "redis:8.0");
+    }
+
+    [Fact]
+    public void A_rollback_that_the_API_server_refuses_is_reported_beside_its_cause()
+    {
+        var roll = Start(shards: 1, hasVolumes: false);
+        var (world, before) = (roll.World, roll.Uids);
+        roll.SetImage(Roll.Missing);
+        world.RunUntil(() => world.Condition("Stalled").Status == "True");
+        world.Refuse = write => write.Kind == "StatefulSet"
+            ? new KubernetesApiException(HttpStatusCode.Forbidden, new() { Reason = "Forbidden", Message = "frozen" })
+            : null;
+
+        world.Run(150);
+        Assert.Contains("ImagePull", world.Condition("Stalled").Reason);
+        Assert.Contains("could not roll the pod template", world.Condition("Stalled").Message);
+
+        world.Refuse = null;
+        AwaitRollback(roll, before);
+    }
+
+    static Roll Start(int shards, bool hasVolumes) => new(shards, 1, hasVolumes, spec => spec with { Image = Working });
+
+    static int CountRollbacks(ClusterCase world) =>
+        world.Events.Count(line => line.StartsWith("Warning UpdateRolledBack", StringComparison.Ordinal));
+
+    /// <summary>Waits until a pod has been replaced, and all pods serve from one working template.</summary>
+    static void AwaitRollback(Roll roll, SortedDictionary<string, string> before) => roll.World.RunUntil(
+        () => roll.World.Caches.Pods.List() is var pods
+            && roll.Replaced(before).Any()
+            && roll.World.Servers.Count(server => server.View is { IsInSync: true } or { Slots.IsEmpty: false })
+                == before.Count
+            && pods.All(pod => pod.Metadata.DeletionTimestamp is null && Roll.ImageOf(pod) == Working)
+            && pods.All(pod => Conditions.IsReady(pod))
+            && pods.Select(pod => PodTemplates.StampOf(pod.Metadata)).Distinct().Count() == 1,
+        within: 900);
+}
