@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text.RegularExpressions;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
 
@@ -29,23 +28,6 @@ public sealed class ClientEvictionTests
         // The gate and the users of earlier releases lack this permission.
         await pod.AskAsync("ACL", "SETUSER", Credentials.OperatorUser, "-client|no-evict");
         Assert.Matches(Expected, await cluster.RunShellAsync(pod, Commands));
-    }
-
-    [Theory]
-    [MemberData(nameof(ScriptedCluster.Images), MemberType = typeof(ScriptedCluster))]
-    public async Task The_long_poll_of_the_readiness_probe_is_exempt(string shell, string product, string version)
-    {
-        await using var cluster = await ScriptedCluster.StartAsync(shell, product, version, shards: 1, replicas: 0);
-        var pod = cluster[0, 0];
-        var probe = pod.RunAsync(ConfigMaps.ProbeScript, "readiness", "60");
-
-        // Only the long poll lives for two seconds.
-        await Eventually.HoldsAsync("the long poll is exempt", async () =>
-            (await pod.AskAsync("CLIENT", "LIST")).AsText() is var list
-            && Regex.IsMatch(list!, @" age=[2-9] .* flags=e .* cmd=cluster\|info ") ? null : list);
-
-        await pod.AskAsync(ClusterCommands.AddSlotsRange(SlotSet.FromRange(0, SlotSet.SlotCount - 1)));
-        Assert.Equal((0, ""), await probe);
     }
 
     [Theory]

@@ -190,7 +190,7 @@ watch() {
         master) news='/^role:slave/q;/^min_slaves_good_slaves:0/{n;/state=online/{p;q;};}' ;;
         *) news='/^role:master/q;/^master_link_status:down/q' ;;
     esac
-    echo 20 INFO replication | talk 12 -h "$POD_IP" -p "$data_port" -i 0.5 2> /dev/null \
+    talk 12 -h "$POD_IP" -p "$data_port" -r 20 -i 0.5 INFO replication 2> /dev/null < /dev/null \
         | { [ -z "$(sed -n "$news")" ] || drop_silent_links; } || true
 }
 
@@ -201,7 +201,7 @@ await() {
         slots) question='CLUSTER INFO' news='/^cluster_state:ok/{n;/:16384/q;}' ;;
         *) return 0 ;;
     esac
-    echo "30 $question" | talk 5 -h "$POD_IP" -p "$data_port" -i 0.1 2> /dev/null | sed -n "$news" || true
+    talk 5 -h "$POD_IP" -p "$data_port" -r 30 -i 0.1 $question 2> /dev/null < /dev/null | sed -n "$news" || true
 }
 
 # Sets $ready. A replica loses its link for a moment whenever its master changes. That alone does not make it unready,
