@@ -179,6 +179,7 @@ public static class RebalanceSlots
             NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
             AllowEviction = view.AllowsEviction && !isAgainstSkew,
             Reshapes = true,
+            IsThrottled = view.Observation.Memory.Throttles(source.Shard, target.Shard),
             Senders = method == SlotMoveMethod.SetSlot ? CountSenders(view, target) : 1,
             WithoutIndexes = ModuleMoves.ExplainMissingIndex(source, target, SlotMoveMethod.SetSlot),
             Search = MoveSearch.For(view, source, method, FindLeaving(view, source)),

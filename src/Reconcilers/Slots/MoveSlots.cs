@@ -57,6 +57,9 @@ public sealed record MoveSlots(
     /// <summary>What the source's earlier jobs have taught; null for an interrupted move.</summary>
     public JobSize? JobSize { get; init; }
 
+    /// <summary>Whether the memory guard has lately throttled the writes of either shard.</summary>
+    public bool IsThrottled { get; init; }
+
     public BrokenTransfers Broken { get; init; } = new();
 
     public string Reason { get; init; } = "an earlier move was interrupted";
@@ -134,7 +137,8 @@ public sealed record MoveSlots(
         CancellationToken cancellationToken)
     {
         var (session, doubt) = await context.OpenAsync(server, cancellationToken);
-        if (session is null || Method != SlotMoveMethod.SetSlot || Slots.Count < SideBySideSession.LeastSlots)
+        var isQuick = Slots.Count < SideBySideSession.LeastSlots && !IsThrottled;
+        if (session is null || Method != SlotMoveMethod.SetSlot || isQuick)
         {
             return (session, doubt);
         }
@@ -171,7 +175,9 @@ public sealed record MoveSlots(
         {
             Source = new SlotMoveEnd(source, Source.Id),
             Target = new SlotMoveEnd(target, Target.Id),
-            Slots = Slots,
+            Slots = IsThrottled && source is SideBySideSession
+                ? Slots.Take(SideBySideSession.MostThrottledSlots)
+                : Slots,
             Credentials = context.Replication,
             MaxStall = nodeTimeout / RaisedTimeout.StallShare,
             AllowEviction = AllowEviction,

@@ -83,6 +83,7 @@ public static class OpenSlots
                     NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
                     AllowEviction = view.AllowsEviction,
                     Broken = BrokenOf(view, source),
+                    IsThrottled = view.Observation.Memory.Throttles(source.Shard, target.Shard),
                 });
             }
         }

@@ -15,6 +15,8 @@ public sealed record MemoryReport(IReadOnlyList<SlowedShard> Shards, TimeSpan Pa
     public IReadOnlyList<InterventionCount> Interventions { get; init; } = [];
 
     public SlowedShard? Of(int shard) => Shards.FirstOrDefault(one => one.Shard == shard);
+
+    public bool Throttles(params IEnumerable<int> shards) => shards.Any(shard => Of(shard) is not null);
 }
 
 /// <param name="Shard">Its index.</param>

@@ -24,16 +24,27 @@ public sealed class SideBySideSessionTests
     }
 
     [Fact]
+    public async Task A_few_scattered_slots_are_shared_out_evenly()
+    {
+        var sessions = Enumerable.Range(0, 4).Select(_ => new Recorder()).ToList();
+        await using var session = new SideBySideSession(sessions);
+
+        await session.ExecuteAsync(
+            [.. Enumerable.Range(0, 8).Select(rank => ClusterCommands.SetSlotStable(rank * 8))], TimeSpan.Zero, Stop);
+
+        Assert.Equal([2, 2, 2, 2], sessions.Select(one => one.Received.Count));
+    }
+
+    [Fact]
     public async Task Whatever_else_is_sent_on_the_first_connection()
     {
         var sessions = Enumerable.Range(0, 4).Select(_ => new Recorder()).ToList();
         await using (var session = new SideBySideSession(sessions))
         {
-            await session.ExecuteAsync([ClusterCommands.SetSlotStable(1), ClusterCommands.SetSlotStable(2)], TimeSpan.FromSeconds(1), Stop);
             await session.ExecuteAsync([new RedisCommand("MULTI"), .. Enumerable.Range(0, 100).Select(ClusterCommands.SetSlotStable), new RedisCommand("EXEC")], TimeSpan.FromSeconds(1), Stop);
         }
 
-        Assert.Equal([104, 0, 0, 0], sessions.Select(one => one.Received.Count));
+        Assert.Equal([102, 0, 0, 0], sessions.Select(one => one.Received.Count));
         Assert.All(sessions, one => Assert.True(one.IsClosed));
     }
 
