@@ -29,6 +29,7 @@ public sealed record MemoryPolicy(long MaxMemory, IReadOnlyCollection<string> Gi
     public static bool Overrides(ClusterView view, Member member, string name, string value) => name switch
     {
         MemoryDefaults.Clients => ForkRoom.LimitOf(member.Pod) is not null && !Of(view).Given.Contains(name),
+        SocketReport.PeersDirective => SocketReport.IsIn(member.Server.Config),
 
         // This is derived from the servers alone, so that a new operator keeps what the previous one has set.
         Directive when DirectiveText.Amount(value) is { } wanted && member.Server.Info.MaxMemory is > 0 and var present

@@ -15,6 +15,10 @@ public static class SocketReport
 
     const string Prefix = "sockets-";
 
+    /// <summary>Whether the pod has reported, and so has overwritten <see cref="PeersDirective"/>.</summary>
+    public static bool IsIn(IReadOnlyDictionary<string, string> settings) =>
+        settings.GetValueOrDefault(VolumeReport.Directive, "").Contains(Prefix, StringComparison.Ordinal);
+
     /// <param name="info">A server's INFO.</param>
     /// <param name="settings">Its settings, with <see cref="VolumeReport.Directive"/>.</param>
     public static MemoryUse UseOf(RedisInfo info, IReadOnlyDictionary<string, string> settings)
