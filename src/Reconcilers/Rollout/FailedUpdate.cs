@@ -3,17 +3,27 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>A pod template whose canary has failed: <c>STAMP ATTEMPTS RETRY REASON MESSAGE</c>.</summary>
+/// <summary>A pod template whose canary has failed: <c>STAMP GENERATION ATTEMPTS TIME REASON MESSAGE</c>.</summary>
 /// <param name="Stamp">The stamp of that template.</param>
-/// <param name="Attempts">How often it has failed.</param>
-/// <param name="RetryAt">When it gets another canary; null for never.</param>
-/// <param name="Cause">What the status reports until then.</param>
-public sealed record FailedUpdate(string Stamp, int Attempts, DateTimeOffset? RetryAt, Refusal Cause)
+/// <param name="Generation">The generation of the RedisCluster at the failure.</param>
+/// <param name="Attempts">How often the template has failed.</param>
+/// <param name="At">When it failed; null for a wrong version, which no retry can mend.</param>
+/// <param name="Cause">What the status reports until the retry.</param>
+public sealed record FailedUpdate(string Stamp, long Generation, int Attempts, DateTimeOffset? At, Refusal Cause)
 {
     public static readonly Annotation<FailedUpdate> Annotation =
         new("slotwise.dev/failed-update", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 
-    const string Never = "never";
+    const string Permanent = "permanent";
+
+    const int Backoff = 4;
+
+    static readonly TimeSpan FirstRetry = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan LongestRetry = TimeSpan.FromDays(1);
+
+    /// <summary>Each retry costs the shard a replica and a full copy, so the delay grows.</summary>
+    public static TimeSpan DelayAfter(int attempts) => TimeSpan.FromSeconds(
+        Math.Min(FirstRetry.TotalSeconds * Math.Pow(Backoff, attempts - 1), LongestRetry.TotalSeconds));
 
     /// <summary>The failures of the template that the spec asks for, on any shard.</summary>
     public static IEnumerable<FailedUpdate> AllOf(ClusterView view) =>
@@ -24,19 +34,20 @@ public sealed record FailedUpdate(string Stamp, int Attempts, DateTimeOffset? Re
 
     /// <summary>The failure for which no pod may get the wanted template now; null if there is none.</summary>
     public static FailedUpdate? Of(ClusterView view) => view.GetOrDerive(nameof(FailedUpdate), view =>
-        InvalidSpec.Of(view).Count > 0
-            ? null
-            : AllOf(view).FirstOrDefault(failure => failure.RetryAt is null || failure.RetryAt > view.Observation.At));
+        InvalidSpec.Of(view).Count > 0 ? null : AllOf(view).FirstOrDefault(one => one.HoldsAt(view.Observation.At)));
 
     public override string ToString() =>
-        $"{Stamp} {Attempts} {(RetryAt is null ? Never : Codecs.RoundedTime.Format(RetryAt))} "
+        $"{Stamp} {Generation} {Attempts} {(At is null ? Permanent : Codecs.RoundedTime.Format(At))} "
         + $"{Cause.Reason} {Cause.Message}";
 
+    bool HoldsAt(DateTimeOffset now) => At is null || now - At < DelayAfter(Attempts);
+
     static FailedUpdate? Parse(string text) =>
-        text.Split(' ', 5) is [var stamp, var count, var time, var reason, var message]
+        text.Split(' ', 6) is [var stamp, var number, var count, var time, var reason, var message]
+        && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var generation)
         && Codecs.Count.Parse(count) is { } attempts
-        && Codecs.RoundedTime.Parse(time) is var retryAt
-        && (retryAt is not null || time == Never)
-            ? new(stamp, attempts, retryAt, new(reason, message))
+        && Codecs.RoundedTime.Parse(time) is var at
+        && (at is not null || time == Permanent)
+            ? new(stamp, generation, attempts, at, new(reason, message))
             : null;
 }

@@ -19,12 +19,8 @@ public static class RollBackUpdate
     /// <summary>The same while the shard loses another pod.</summary>
     static readonly TimeSpan UrgentPatienceWithCreation = TimeSpan.FromMinutes(1);
 
-    /// <summary>Each retry costs the shard a replica and a full copy, so the delay grows.</summary>
-    static readonly TimeSpan FirstRetry = TimeSpan.FromMinutes(5);
-
-    static readonly TimeSpan LongestRetry = TimeSpan.FromDays(1);
-
-    const int Backoff = 4;
+    /// <summary>A server that has run may have crashed for a reason that passes.</summary>
+    const int ManyRestarts = 3;
 
     public static RuleResult Plan(ClusterView view) =>
         view.Spec.Update.Paused || !view.Observation.WasFormed || InvalidSpec.Of(view).Count > 0
@@ -52,47 +48,74 @@ public static class RollBackUpdate
                 : [];
     }
 
-    /// <summary>Whether the spec has changed since, or a retry has succeeded.</summary>
     static bool IsObsolete(ClusterView view, ShardRoll shard) =>
-        FailedUpdate.Annotation.Read(shard.Set)?.Stamp != shard.Stamp
-        || (FailedUpdate.Of(view) is null && !shard.IsDue && RollState.Of(view).IsProven(shard.Stamp));
+        FailedUpdate.Annotation.Read(shard.Set) is not { } failure
+        || failure.Stamp != shard.Stamp
+        || HasRetrySucceeded(view, shard)
+        || (failure.At is { } at && (MayBeCorrected(view, failure) || HasRollbackFailed(view, shard, at)));
+
+    static bool HasRetrySucceeded(ClusterView view, ShardRoll shard) =>
+        FailedUpdate.Of(view) is null && !shard.IsDue && RollState.Of(view).IsProven(shard.Stamp);
+
+    /// <summary>The cause may lie outside the pod template, such as in the class of the volume (law 14).</summary>
+    static bool MayBeCorrected(ClusterView view, FailedUpdate failure) =>
+        failure.Generation < view.Observation.Cluster.Metadata.Generation;
+
+    /// <summary>The former template may start no pod either, as when its image was removed.</summary>
+    static bool HasRollbackFailed(ClusterView view, ShardRoll shard, DateTimeOffset since) => shard.Pods.Any(pod =>
+        !shard.IsCurrent(pod) && pod.Pod.Metadata.CreationTimestamp >= since && HasFailed(view, pod, isUrgent: false));
 
     static FailedUpdate? FindFailure(ClusterView view, ShardRoll shard)
     {
+        var (now, generation) = (view.Observation.At, view.Observation.Cluster.Metadata.Generation ?? 0);
         var attempts = FailedUpdate.AllOf(view).Sum(earlier => earlier.Attempts) + 1;
         if (RefuseImage.Refuse(view) is { } refusal)
         {
-            return new(shard.Stamp!, attempts, RetryAt: null, refusal);
+            var retry = $"To try the same image again, change the annotation {RedisClusterAnnotations.Restart}";
+            var cause = refusal with { Message = $"{refusal.Message}. The update is rolled back. {retry}" };
+            return new(shard.Stamp!, generation, attempts, At: null, cause);
         }
 
-        if (RollState.Of(view).HasStarted(shard.Stamp)
-            || shard.Pods.FirstOrDefault(pod => shard.IsCurrent(pod) && HasFailed(view, shard, pod)) is not { } canary)
+        if (RollState.Of(view).HasStarted(shard.Stamp) || FindFailedCanary(view, shard) is not { } canary)
         {
             return null;
         }
 
-        var delay = Math.Min(FirstRetry.TotalSeconds * Math.Pow(Backoff, attempts - 1), LongestRetry.TotalSeconds);
-        var retryAt = view.Observation.At.AddSeconds(delay);
         var problem = canary.RanOutOfMemory
             ? $"{MemoryKill.Words}: {MemoryKill.Remedy}"
             : $"did not start: {canary.StartProblem?.Message ?? "its containers were never created"}";
         var message = $"{canary.Name} was replaced ({shard.Reason}) and {problem}. The update is rolled back, and is "
-            + $"retried at {Codecs.RoundedTime.Format(retryAt)}. Correct the spec, or revert the change";
-        return new(shard.Stamp!, attempts, retryAt, new(canary.StartProblem?.Reason ?? "ContainerCreating", message));
+            + $"retried at {Codecs.RoundedTime.Format(now + FailedUpdate.DelayAfter(attempts))}. "
+            + "Correct the spec, or revert the change";
+        var reason = canary.StartProblem?.Reason ?? "ContainerCreating";
+        return new(shard.Stamp!, generation, attempts, now, new(reason, message));
     }
 
-    /// <summary>A master that is being deleted waits for a replica only for its grace period.</summary>
-    static bool HasFailed(ClusterView view, ShardRoll shard, PodObservation canary)
+    /// <summary>
+    /// A master that is being deleted waits for a replica only for its grace period. A canary that has run without a
+    /// master beside it may have rewritten the shard's only files in a newer format, so it keeps its image. One that is
+    /// about to get another volume may start with that.
+    /// </summary>
+    static PodObservation? FindFailedCanary(ClusterView view, ShardRoll shard) => (
+        from pod in shard.Pods
+        where shard.IsCurrent(pod) && shard.RenewalOf(pod) is null
+        where pod.NeverStarted || view.MasterOf(shard.Shard) is not null
+        let isUrgent = shard.LacksPods || shard.Pods.Any(other => other != pod && other.IsTerminating)
+        where HasFailed(view, pod, isUrgent)
+        select pod).FirstOrDefault();
+
+    static bool HasFailed(ClusterView view, PodObservation pod, bool isUrgent)
     {
-        var age = view.Observation.At - canary.Pod.Metadata.CreationTimestamp;
-        var isUrgent = shard.LacksPods || shard.Pods.Any(other => other != canary && other.IsTerminating);
-        return canary switch
+        // The wait for a node does not count against the pull that follows it.
+        var age = view.Observation.At - (NodeWait.EndOf(pod.Pod) ?? pod.Pod.Metadata.CreationTimestamp);
+        var isInitializing = pod.Pod.Status?.InitContainerStatuses?.Any(one => one.State?.Running is not null) == true;
+        return pod switch
         {
             { IsTerminating: true } => false,
-            { StartProblem: null } => canary is { NeverStarted: true, Host.Length: > 0 }
+            { StartProblem: null } => pod is { NeverStarted: true, Host.Length: > 0 } && !isInitializing
                 && age > (isUrgent ? UrgentPatienceWithCreation : PatienceWithCreation),
-            { Host.Length: 0 } => age > Patience && (isUrgent || !NodeWait.Covers(canary.Pod, view.Observation.At)),
-            _ => isUrgent || age > Patience,
+            { Host.Length: 0 } => age > Patience && (isUrgent || !NodeWait.Covers(pod.Pod, view.Observation.At)),
+            _ => isUrgent || (age > Patience && (pod.NeverStarted || pod.Restarts >= ManyRestarts)),
         };
     }
 

@@ -112,6 +112,65 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    public void A_correction_outside_the_pod_template_does_not_wait_for_the_retry()
+    {
+        var roll = new Roll(1, 1, hasVolumes: true);
+        var world = roll.World;
+        world.Change(spec => spec with
+        {
+            Image = Roll.New,
+            Storage = spec.Storage! with { StorageClassName = ClaimBinder.BrokenClass },
+        });
+        world.RunUntil(() => CountRollbacks(world) == 1, within: 200);
+
+        world.Change(spec => spec with { Storage = spec.Storage! with { StorageClassName = ClaimBinder.ZonalClass } });
+        world.Settle(within: 180);
+
+        roll.AssertRolled(1, 1, Roll.New);
+    }
+
+    [Fact]
+    public void The_retry_comes_early_if_the_former_template_starts_no_pod_either()
+    {
+        var roll = new Roll(1, 1);
+        var world = roll.World;
+        world.Add(new V1Secret { Metadata = new() { Name = "extra", NamespaceProperty = ClusterCase.Key.Namespace } });
+        world.Change(spec => spec with { PodTemplate = MissingSecret });
+        world.Settle();
+        world.LongestPause = 10;
+        world.Kubernetes.SetMissing(Roll.New, true);
+        world.Change(spec => spec with { PodTemplate = null, Image = Roll.New });
+        world.RunUntil(() => CountRollbacks(world) == 1, within: 200);
+        world.Run(200);
+
+        // The second failure would delay the retry by 20 minutes.
+        world.Delete<V1Secret>("extra");
+        world.RunUntil(() => CountRollbacks(world) == 2, within: 600);
+        world.Kubernetes.SetMissing(Roll.New, false);
+        world.Settle(within: 800);
+
+        roll.AssertRolled(1, 1, Roll.New);
+    }
+
+    [Fact]
+    public void A_canary_that_has_waited_for_a_node_still_gets_time_for_its_pull()
+    {
+        var roll = new Roll(1, 1);
+        var world = roll.World;
+        world.Cordon();
+        world.Kubernetes.SetMissing(Roll.New, true);
+        roll.SetImage(Roll.New);
+        world.Run(200);
+
+        world.Cordon(isCordoned: false);
+        world.Run(40);
+        world.Kubernetes.SetMissing(Roll.New, false);
+        world.Settle();
+
+        Assert.Equal(0, CountRollbacks(world));
+    }
+
+    [Fact]
     public void A_downgrade_is_never_retried_and_a_corrected_image_goes_ahead_at_once()
     {
         var roll = new Roll(1, 1, change: spec => spec with { Image = Working });
