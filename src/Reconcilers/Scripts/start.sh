@@ -38,7 +38,8 @@ find_lacking "$server" "$client" cat date grep head mkdir mv rm sed sleep sort t
 # The file is read once, as the kubelet empties and rewrites it for each container of the pod.
 if true_name=$(grep -s "[[:space:]]${STABLE_HOST%.*.svc}\.[^.]*\.svc" /etc/hosts) &&
     ! echo "$true_name" | grep -qF "$STABLE_HOST"; then
-    abort "start: this pod is a copy of $STABLE_HOST from another namespace: the operator replaces it"
+    echo "start: this pod is a copy of $STABLE_HOST from another namespace: the operator replaces it" >&2
+    exit 1
 fi
 
 # Some kinds of volumes ignore fsGroup, and their directory stays root's.
@@ -177,8 +178,7 @@ find_fork() {
     done
 }
 
-# Reports $sockets in steps of a 64th of the limit, and the stalled peers (SocketReport.cs). It repeats a report that
-# was overwritten.
+# Reports $sockets in 64ths of the limit, and the stalled peers (SocketReport.cs). It repeats an overwritten report.
 report_sockets() {
     case $title in *sockets-*) reported=${title#*sockets-} ;; *'[cluster]'*) reported=0 ;; *) return ;; esac
     step=$(((limit >> 26) + 1)) change=$((sockets - ${reported%%.*}))
