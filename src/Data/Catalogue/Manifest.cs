@@ -34,6 +34,9 @@ public sealed record Manifest
     /// </summary>
     public DateTimeOffset? RestoresTo { get; init; }
 
+    /// <summary>Null until that restore begins to change keys, and up to commit efe4e315.</summary>
+    public Replacement? ReplacedBy { get; init; }
+
     public DataOrigin? RestoredFrom { get; init; }
 
     /// <summary>The digest of the masters' write counters after the cut; null up to commit 7130f71f.</summary>

@@ -122,7 +122,9 @@ sealed class DrawnStore(Random random)
 
     void BackUp(DateTimeOffset? restoresTo)
     {
-        var id = new BackupId(_owner, HistoryTime.Of(_now), IsPinned: restoresTo is not null);
+        // Some backups are made by restores that are cancelled before they change a key.
+        var isOfRestore = restoresTo is not null || random.Next(4) == 0;
+        var id = new BackupId(_owner, HistoryTime.Of(_now), IsPinned: isOfRestore);
         var manifest = new Manifest
         {
             Format = 1,
@@ -132,7 +134,7 @@ sealed class DrawnStore(Random random)
             TakenAt = id.StartedAt,
             Consistent = true,
             Shards = [new("", "", "", "", 0, 0, "", _keys.Count)],
-            BeforeRestore = restoresTo is null ? null : "undo",
+            BeforeRestore = isOfRestore ? "undo" : null,
             RestoresTo = restoresTo,
             RestoredFrom = _origin,
             Writes = Digest,

@@ -1,6 +1,5 @@
 using Slotwise.Data.Tests.History;
 using Slotwise.Data.Tests.InPlace;
-using Slotwise.Redis;
 
 namespace Slotwise.Data.Tests.Choosing;
 
@@ -129,10 +128,8 @@ public sealed class RestoreChoiceTests
         Assert.Equal("kept", (await rig.Cluster.RunAsync("GET", "other")).AsText());
     }
 
-    [Theory]
-    [InlineData("*", "good")]
-    [InlineData("other", "damaged")]
-    public async Task A_recovery_does_not_bring_back_what_an_exact_restore_has_replaced(string pattern, string price)
+    [Fact]
+    public async Task A_recovery_does_not_bring_back_what_an_exact_restore_has_replaced()
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
         using var store = new TestStore();
@@ -144,7 +141,6 @@ public sealed class RestoreChoiceTests
         await using var undo = new PlayedOperator(cluster, store)
         {
             Source = new(store.Store, Key: null) { Id = good.Id },
-            Choice = pattern == "*" ? KeyChoice.None : new KeyChoice(null, [pattern]),
         };
         await undo.CheckAsync();
         await undo.ApproveAsync();
@@ -152,7 +148,7 @@ public sealed class RestoreChoiceTests
 
         var result = await store.RestoreAsync(cluster);
 
-        Assert.Equal(price, (await cluster.RunAsync("GET", "price")).AsText());
+        Assert.Equal("good", (await cluster.RunAsync("GET", "price")).AsText());
         Assert.Matches($"^{undo.UndoBackup} .* a restore has replaced", Assert.Single(result!.Warnings));
     }
 

@@ -43,7 +43,8 @@ public sealed class InPlaceTests : InPlaceTest
         await Store.BackUpAsync(cluster);
         await cluster.FlushAsync();
         await RunAsync(cluster, "MSET {a}2 new {a}3 new", "MSET {b}2 new {b}3 new");
-        var lostAt = (await Store.BackUpAsync(cluster)).TakenAt;
+        var later = await Store.BackUpAsync(cluster);
+        var lostAt = later.TakenAt;
         var slot = new KeyChoice(null, null) { Slots = SlotSet.Of(SlotHash.Of("a")) };
 
         await RestoreAsync(new(cluster, Store) { IsExact = false, Choice = slot, LostAt = lostAt });
@@ -52,12 +53,12 @@ public sealed class InPlaceTests : InPlaceTest
         await RestoreAsync(new(cluster, Store) { Choice = new(null, ["{b}*"]), LostAt = lostAt });
         Assert.Equal(5, await cluster.CountAsync());
         Assert.Equal("old new new old old -", await ValuesAsync());
-        await RestoreAsync(new(cluster, Store) { Choice = slot });
+        await RestoreAsync(new(cluster, Store) { Source = new(Store.Store, null) { Id = later.Id }, Choice = slot });
         Assert.Equal("- new new old old -", await ValuesAsync());
         var emptySlot = new KeyChoice(null, null) { Slots = SlotSet.Of(1) };
         var nothing = await RestoreAsync(new(cluster, Store) { IsExact = false, Choice = emptySlot });
         Assert.Matches(
-            @"^\S+-pinned .* a restore has replaced; the source has none of the chosen keys$",
+            @"^\S+-pinned .* repeat that restore .*; the source has none of the chosen keys$",
             string.Join("; ", nothing.Warnings));
 
         async Task<string> ValuesAsync()
@@ -94,14 +95,14 @@ public sealed class InPlaceTests : InPlaceTest
         await RunAsync(cluster, "SET price 10");
         var source = new RestoreSource(Store.Store, null) { Id = (await Store.BackUpAsync(cluster)).Id };
         await RunAsync(cluster, "SET price 20");
-        var later = await Store.BackUpAsync(cluster);
+        await Store.BackUpAsync(cluster);
         await using (var cancelled = new PlayedOperator(cluster, Store) { Source = source })
         {
             await cancelled.CheckAsync();
             await cancelled.BackUpAsync();
+            Assert.Equal(cancelled.UndoBackup, Store.FindLatest(new()).Backup!.Id);
         }
 
-        Assert.Equal(later.Id, Store.FindLatest(new()).Backup!.Id);
         await RestoreAsync(new(cluster, Store) { Source = source });
         Assert.Equal(source.Id, Store.FindLatest(new()).Backup!.Id);
     }

@@ -21,6 +21,9 @@ public sealed record LatestRequest
     /// <summary>Only what is older counts, and only the history of <see cref="Owner"/>.</summary>
     public DateTimeOffset? LostAt { get; init; }
 
+    /// <summary>The keys that are to be restored.</summary>
+    public KeyChoice Choice { get; init; } = KeyChoice.None;
+
     /// <summary>For commands that change no cluster.</summary>
     public bool AcceptsEmpty { get; init; }
 

@@ -12,6 +12,9 @@ public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
 
     public static PassedOver Nothing { get; } = new(null, null, null);
 
+    /// <summary>Describes a restore that came right after the chosen data, and whose effect it lacks.</summary>
+    public string? LackedRestore { get; private init; }
+
     /// <summary>Whether <see cref="Newer"/> names a backup, and not a history.</summary>
     public bool IsNewerABackup { get; private init; }
 
@@ -25,7 +28,7 @@ public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
     public IEnumerable<string> Describe(string secondsRemedy)
     {
         var remedy = IsNewerABackup ? "for those, name its id" : secondsRemedy;
-        return new[] { Fuller, Newer is null ? null : $"{Newer}: {remedy}", Undone }.OfType<string>();
+        return new[] { Fuller, Newer is null ? null : $"{Newer}: {remedy}", Undone, LackedRestore }.OfType<string>();
     }
 
     internal static PassedOver Of(
@@ -42,10 +45,9 @@ public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
             lacked[false].LastOrDefault() is { } newer ? DescribeNewer(chosen, newer)
                 : store.HistoryDamage is { } why ? $"it is unknown whether a history has later writes ({why.Message})"
                 : null,
-            lacked[true].LastOrDefault() is { } undone
-                ? $"{undone} has writes until {HistoryTime.Format(undone.WrittenAt)}, which a restore has replaced"
-                : null)
+            lacked[true].LastOrDefault() is { } undone ? RestoreAdvice.DescribeSkipped(undone, timeline) : null)
         {
+            LackedRestore = RestoreAdvice.DescribeChosen(chosen, timeline, store),
             IsNewerABackup = lacked[false].LastOrDefault() is { IsSecond: false },
             SuggestedId = (fuller.FirstOrDefault() ?? lacked[false].LastOrDefault())?.Id,
             Successor = SuccessorWrites.Find(chosen, others, timeline),

@@ -32,7 +32,7 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
             store = store.Manifests.LastOrDefault() is { } one ? Only(store, one.Cluster, one.Namespace) : store;
         }
 
-        var timeline = new Timeline(store);
+        var timeline = new Timeline(store, request.Choice);
         var points = ListPoints(request, timeline);
         var chosen = points.Where(point => (takesSeconds || !point.IsSecond) && !timeline.IsUndone(point.At))
             .OrderByDescending(point => point.MeanWrittenAt)
@@ -71,7 +71,7 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
     public static RestoreChoice Review(RestorePoint point, LatestRequest request, StoreContents contents)
     {
         var store = Only(FindMeant(request, contents), point.Owner.Name, point.Namespace);
-        var timeline = new Timeline(store);
+        var timeline = new Timeline(store, request.Choice);
         point = timeline.WithOrigin(point);
         return new(point, PassedOver.Of(point, ListPoints(request, timeline), timeline, store));
     }

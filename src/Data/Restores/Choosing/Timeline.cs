@@ -5,7 +5,8 @@ namespace Slotwise.Data.Restores.Choosing;
 
 /// <summary>
 /// The backups and seconds of a cluster and its predecessors, and which of them users have undone. An exact restore
-/// undoes all since its source, and so does a new cluster whose source was named. An undo can be undone too.
+/// undoes all since its source, and so does a new cluster whose source was named. An undo can be undone too. A restore
+/// of some keys counts only for a later restore of the same keys.
 /// </summary>
 sealed class Timeline
 {
@@ -17,7 +18,8 @@ sealed class Timeline
     readonly Dictionary<long, DataOrigin> _origins;
 
     /// <param name="store">Of one name and namespace.</param>
-    public Timeline(StoreContents store)
+    /// <param name="wanted">The keys that are to be restored now.</param>
+    public Timeline(StoreContents store, KeyChoice wanted)
     {
         _store = store;
         _known = [.. store.Manifests.Select(RestorePoint.Of), .. store.Histories.SelectMany(RestorePoint.AllKnownOf)];
@@ -27,9 +29,12 @@ sealed class Timeline
         _origins = restored.ToDictionary(point => point.Owner.CreatedAt, point => point.Origin!);
 
         // A restore that stopped halfway may have been replaced by its own pinned backup.
-        var pinned = store.Manifests
-            .Where(backup => backup.BeforeRestore is not null && !(backup.RestoresTo >= backup.TakenAt));
-        var undos = pinned.Select(UndoOf).Concat(
+        var inPlace =
+            from pinned in Pinned
+            let backTo = FindUndoTarget(pinned, wanted)
+            where backTo < pinned.TakenAt
+            select new Undo(backTo.Value, FindLastUnchanged(pinned));
+        var undos = inPlace.Concat(
             from point in restored
             where point.Origin!.WasNamed
             select new Undo(point.Origin!.WrittenAt, HistoryTime.Of(point.Owner.CreatedAt)));
@@ -42,7 +47,17 @@ sealed class Timeline
         }
     }
 
+    IEnumerable<Manifest> Pinned => _store.Manifests.Where(backup => backup.BeforeRestore is not null);
+
+    /// <summary>Commit 7130f71f, whose manifests lack a digest, did not record what a restore went on to do.</summary>
+    public static bool HasUnknownOutcome(Manifest pinned) =>
+        pinned is { Writes: null, RestoresTo: null, ReplacedBy: null };
+
     public bool IsUndone(DateTimeOffset time) => _undos.Exists(undo => time > undo.BackTo && time <= undo.Until);
+
+    /// <summary>The last backup that an exact restore has made of the same data as a point, if any.</summary>
+    public Manifest? FindPinned(RestorePoint point) => Pinned.LastOrDefault(pinned =>
+        pinned.TakenAt == point.WrittenAt || (pinned.Writes is not null && pinned.Writes == point.Writes));
 
     /// <summary>A backup from a terminal does not name the origin of its cluster, but other points may.</summary>
     public RestorePoint WithOrigin(RestorePoint point) =>
@@ -72,14 +87,26 @@ sealed class Timeline
     }
 
     /// <summary>
-    /// Writes are closed before the pinned backup, so the history has the same keys for some more seconds. A restore of
-    /// some keys, or of another cluster's, says nothing about earlier backups.
+    /// The time to which a backup's restore has set the wanted keys back, or null if it has not replaced them all. A
+    /// restore of files or of another cluster's keys says nothing about earlier backups.
     /// </summary>
-    Undo UndoOf(Manifest pinned)
+    static DateTimeOffset? FindUndoTarget(Manifest pinned, KeyChoice wanted)
+    {
+        var justBefore = pinned.TakenAt.AddTicks(-1);
+        return pinned switch
+        {
+            { RestoresTo: { } time } => time,
+            { ReplacedBy: { } by } when by.Choice is null || by.Choice == Replacement.DigestOf(wanted) =>
+                by.WrittenAt ?? justBefore,
+            _ => HasUnknownOutcome(pinned) ? justBefore : null,
+        };
+    }
+
+    /// <summary>Writes are closed before the pinned backup, so later seconds can have the same keys.</summary>
+    DateTimeOffset FindLastUnchanged(Manifest pinned)
     {
         var same = _known.Where(point => point.Writes is not null && point.Writes == pinned.Writes && point.IsSecond);
-        var until = same.Select(point => point.At).Append(pinned.TakenAt).Max();
-        return new Undo(pinned.RestoresTo ?? pinned.TakenAt.AddTicks(-1), until);
+        return same.Select(point => point.At).Append(pinned.TakenAt).Max();
     }
 
     /// <summary>The keys were replaced by those of <paramref name="BackTo"/>.</summary>

@@ -64,7 +64,13 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
     async Task<ImportResult> FindAndRestoreAsync(CancellationToken token)
     {
         var grant = await RetryAsync(() => _link.AwaitAsync(RestoreStage.Checking, onReplicas: false, token), token);
-        var search = new SourceSearch(source, token) { Namespace = Namespace, Owner = Owner, LostAt = LostAt };
+        var search = new SourceSearch(source, token)
+        {
+            Namespace = Namespace,
+            Owner = Owner,
+            LostAt = LostAt,
+            Choice = Choice,
+        };
         var chosen = await RetryAsync(() => Task.FromResult(search.Find(grant.Source)), token);
         using var found = new FoundSource(source, chosen);
         try
@@ -135,8 +141,7 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
         var writer = new InPlaceWriter(_link, NewImport(), content, token);
         if (IsExact)
         {
-            return await writer.ReplaceAsync(
-                () => IsOfAll && Undo is not null ? UndoRecord.Write(Undo, chosen, token) : null);
+            return await writer.ReplaceAsync(() => Undo is null ? null : UndoRecord.Write(Undo, chosen, Choice, token));
         }
 
         await check.AssertRoomAsync();

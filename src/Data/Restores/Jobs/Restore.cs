@@ -104,6 +104,7 @@ public sealed class Restore(Import import, RestoreSource origin)
         [
             backup is { Consistent: false } ? $"its shards are of different moments{why}" : null,
             IsNamed ? null : chosen.PassedOver.Undone,
+            IsNamed ? null : chosen.PassedOver.LackedRestore,
         ];
         return result with { Warnings = [.. result.Warnings, .. warnings.OfType<string>()] };
     }
@@ -125,6 +126,7 @@ public sealed class Restore(Import import, RestoreSource origin)
         {
             TakesSeconds = origin.WantsNewestSecond,
             Cluster = Cluster,
+            Choice = import.Choice,
             SecondsRemedy = "write time: latest in place of the id",
         };
         var begun = half?.Replace(ById, "", StringComparison.Ordinal) ?? "";

@@ -20,6 +20,8 @@ sealed class SourceSearch(RestoreSource source, CancellationToken token)
     /// <inheritdoc cref="InPlaceRestore.LostAt"/>
     public DateTimeOffset? LostAt { get; init; }
 
+    public KeyChoice Choice { get; init; } = KeyChoice.None;
+
     /// <param name="earlier">What an earlier pod has found; empty for the first.</param>
     public ChosenSource Find(string earlier) => source switch
     {
@@ -34,6 +36,7 @@ sealed class SourceSearch(RestoreSource source, CancellationToken token)
             Namespace = Namespace,
             Owner = Owner,
             LostAt = LostAt,
+            Choice = Choice,
             SecondsRemedy = SecondsRemedy,
         }),
     };

@@ -6,14 +6,14 @@ using Slotwise.Data.Restores.Choosing;
 namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>
-/// Notes in the pinned backup to which time an exact restore goes back, so that <c>latest</c> skips what it replaces.
-/// A restore that ends before its first change has replaced nothing, so the backup is made without that time.
+/// Records in the pinned backup what an exact restore replaces, so that <c>latest</c> skips that data and no other.
+/// A restore that stops before its first change has replaced nothing, so the backup is made without this record.
 /// </summary>
 static class UndoRecord
 {
     /// <param name="undo">A later pod has not made the backup, and a restore over half another makes none.</param>
     /// <returns>A warning, or null.</returns>
-    public static string? Write(Backup undo, ChosenSource source, CancellationToken token)
+    public static string? Write(Backup undo, ChosenSource source, KeyChoice choice, CancellationToken token)
     {
         var failure = TransferException.Catch(() =>
         {
@@ -24,11 +24,9 @@ static class UndoRecord
                 .Reverse()
                 .Select(folder => catalogue.Read($"{folder.Key}"))
                 .FirstOrDefault(backup => backup.BeforeRestore is not null);
-            var time = source.FindWrittenAt(undo.Namespace, undo.Owner.Name);
-            if (pinned is not null && pinned.RestoresTo != time)
+            if (pinned is not null && AddRecord(pinned, source, choice) is var recorded && recorded != pinned)
             {
-                var json = JsonSerializer.SerializeToUtf8Bytes(
-                    pinned with { RestoresTo = time }, ManifestJson.Default.Manifest);
+                var json = JsonSerializer.SerializeToUtf8Bytes(recorded, ManifestJson.Default.Manifest);
                 undo.Store.Put($"{pinned.Id}/{Manifest.FileName}", json, token);
             }
         });
@@ -36,5 +34,24 @@ static class UndoRecord
         return failure is null
             ? null
             : $"the store does not record what this restore has replaced, so make a backup now ({failure.Message})";
+    }
+
+    static Manifest AddRecord(Manifest pinned, ChosenSource source, KeyChoice choice)
+    {
+        var isOfAll = ChosenKeys.AreAllButSpared(choice);
+        var replacement = new Replacement
+        {
+            Source = source.Point?.Id,
+            WrittenAt = source.FindWrittenAt(pinned.Namespace, pinned.Cluster),
+            Choice = isOfAll ? null : Replacement.DigestOf(choice),
+            HasExcept = choice.Except is not [],
+        };
+
+        // Commit efe4e315 reads only RestoresTo, and takes it for a restore of all keys.
+        return pinned with
+        {
+            ReplacedBy = replacement,
+            RestoresTo = isOfAll ? replacement.WrittenAt : pinned.RestoresTo,
+        };
     }
 }
