@@ -7,12 +7,7 @@ namespace Slotwise.Reconcilers.Tests.Stored;
 public sealed class StateTableTests
 {
     static readonly List<string[]> Rows =
-    [
-        .. from line in Repository.Read("docs/architecture.md")
-               .Split("\n## Stored state")[1].Split("\n## ")[0].Split('\n')
-           where line.StartsWith("| `", StringComparison.Ordinal)
-           select line.Trim('|').Split('|', StringSplitOptions.TrimEntries),
-    ];
+        [.. ReadRows(Repository.Read("docs/architecture.md").Split("\n## Stored state")[1].Split("\n## ")[0])];
 
     [Fact]
     public void Each_annotation_is_listed_once_with_its_objects_and_its_lifetime()
@@ -39,7 +34,20 @@ public sealed class StateTableTests
     }
 
     [Fact]
+    public void The_manual_lists_each_annotation_that_users_may_set() => Assert.Equal(
+        ListNames("docs/architecture.md", "Requests from users"),
+        ListNames("docs/objects.md", "Annotations that you may set"));
+
+    [Fact]
     public void No_name_is_declared_twice() => Assert.Distinct(Declarations.All.Select(value => value.Name));
+
+    static IEnumerable<string> ListNames(string page, string heading) =>
+        ReadRows(Repository.Read(page).Split($"\n### {heading}\n")[1].Split("\n#")[0]).SelectMany(NamesIn).Order();
+
+    static IEnumerable<string[]> ReadRows(string section) =>
+        from line in section.Split('\n')
+        where line.StartsWith("| `", StringComparison.Ordinal)
+        select line.Trim('|').Split('|', StringSplitOptions.TrimEntries);
 
     static IEnumerable<string> NamesIn(string[] row) => row[0].Split(", ").Select(name => name.Trim('`'));
 
