@@ -22,6 +22,9 @@ public sealed record Forecast
     /// <summary>Moves that are refused, as their keys do not fit.</summary>
     public IReadOnlyList<ForecastMove> RefusedMoves { get; init; } = [];
 
+    /// <summary>References to objects that do not exist. One with a key is to a Secret that lacks that key.</summary>
+    public IReadOnlyList<SpecReference> Missing { get; init; } = [];
+
     /// <summary>What else the user should know, such as what cannot be foreseen.</summary>
     public IReadOnlyList<string> Remarks { get; init; } = [];
 

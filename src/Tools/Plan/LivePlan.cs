@@ -11,17 +11,17 @@ using Slotwise.Tools.Traps;
 namespace Slotwise.Tools.Plan;
 
 /// <summary>Makes the forecast for a change of a live cluster. The API server judges what it would be sent, by dry runs, where the user has the rights for that.</summary>
-sealed class LivePlan(LiveCluster live, RedisCluster present)
+/// <param name="file">The file with the change, whose other objects count as applied; null if there is none.</param>
+sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file)
 {
     const string Invalid = "InvalidSpec";
 
     readonly List<string> _remarks = [];
 
     /// <param name="patch">The change.</param>
-    /// <param name="secrets">Secrets that are applied with it.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="UserErrorException">The cluster cannot be observed, or no operator would carry the plan out.</exception>
-    public async Task<Forecast> MakeAsync(JsonObject patch, IReadOnlyList<V1Secret> secrets, CancellationToken cancellationToken)
+    public async Task<Forecast> MakeAsync(JsonObject patch, CancellationToken cancellationToken)
     {
         if (present.Metadata.DeletionTimestamp is not null)
         {
@@ -43,7 +43,7 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
             return new Forecast { Refusals = [.. unknown.Select(field => new Refusal(Invalid, $"{field}: there is no such field: correct or remove it (kubectl explain redisclusters.redis.slotwise.dev.spec)"))] };
         }
 
-        var observation = WithSecrets(await ObserveAsync(wanted, cancellationToken), secrets);
+        var observation = WithSecrets(await ObserveAsync(wanted, cancellationToken));
         var forecast = Rehearse(observation, refuse: _ => null, cancellationToken);
         var refusals = await TryStepsAsync(observation, forecast, cancellationToken);
         var (inUse, unsearched) = await ModuleOutlook.SearchAsync(observation, ContextFor(observation), cancellationToken);
@@ -73,6 +73,9 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
             forecast = SourceOutlook.AddPreflight(forecast, observation.Cluster, report, facts: null);
         }
 
+        var view = new ClusterView(observation);
+        forecast = await ReferenceCheck.AddAsync(
+            forecast, live, SpecReferences.StillNeeded(view), file, cancellationToken);
         var others = await Neighbours.ReadAsync(live.Api, wanted, cancellationToken);
         _remarks.AddRange(TrapCheck.Warn(wanted, others).Select(one => $"Warning: {one}."));
         if (forecast.Actions.Any(action => action.Step is MoveSlots { Search.HasTimeSeries: true }))
@@ -96,12 +99,12 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
     /// <summary>Whether the message is that of a missing right of the user, not that of an admission rule, which would hold for the operator too.</summary>
     static bool LacksRight(string message) => message.Contains("cannot patch resource", StringComparison.Ordinal);
 
-    static ClusterObservation WithSecrets(ClusterObservation observation, IReadOnlyList<V1Secret> secrets)
+    ClusterObservation WithSecrets(ClusterObservation observation)
     {
         var named = new SortedDictionary<string, V1Secret?>(observation.NamedSecrets.ToDictionary(), StringComparer.Ordinal);
         foreach (var name in ClusterCaches.SecretsNamedBy(observation.Cluster))
         {
-            if (secrets.LastOrDefault(secret => secret.Metadata.Name == name.Name && (secret.Metadata.NamespaceProperty ?? name.Namespace) == name.Namespace) is { } applied)
+            if (file?.FindSecret(name) is { } applied)
             {
                 named[name.Name] = applied;
             }
@@ -200,6 +203,11 @@ sealed class LivePlan(LiveCluster live, RedisCluster present)
     async Task<Refusal?> TryReplacementAsync(
         ClusterObservation observation, ReplaceStatefulSet step, CancellationToken token)
     {
+        if (step.NewClass is { } name && file?.Has(SpecReference.StorageClass, new(live.Name.Namespace, name)) == true)
+        {
+            step = step with { NewClass = null };
+        }
+
         try
         {
             return await step.RefuseSuccessorAsync(ContextFor(observation), token) is { } refused

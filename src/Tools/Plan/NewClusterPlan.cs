@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Slotwise.Entities.Validation;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Tools.Live;
@@ -9,12 +8,12 @@ namespace Slotwise.Tools.Plan;
 /// <summary>Checks the manifest of a cluster that does not exist yet, and its source if it has one.</summary>
 static class NewClusterPlan
 {
-    public static async Task<Forecast> MakeAsync(LiveCluster live, JsonObject resource, CancellationToken token)
+    public static async Task<Forecast> MakeAsync(LiveCluster live, ResourceFile file, CancellationToken token)
     {
         RedisCluster wanted;
         try
         {
-            wanted = await live.Api.Client.DryRunCreateAsync<RedisCluster>(live.Name.Namespace, resource, token);
+            wanted = await live.Api.Client.DryRunCreateAsync<RedisCluster>(live.Name.Namespace, file.Resource, token);
         }
         catch (KubernetesApiException error) when (error.IsInvalid)
         {
@@ -22,7 +21,7 @@ static class NewClusterPlan
         }
 
         RedisClusterValidation.TryValidate(wanted, out var errors);
-        var unknown = ResourcePatch.FindUnknownFields(new() { ["spec"] = resource["spec"]!.DeepClone() }, wanted);
+        var unknown = ResourcePatch.FindUnknownFields(file.Resource, wanted);
         var problems = errors.Select(error => $"{error}")
             .Concat(unknown.Select(field => $"{field}: there is no such field: correct or remove it"));
         var spec = wanted.Spec;
@@ -46,6 +45,7 @@ static class NewClusterPlan
             Refusals = [.. TrapCheck.Refuse(wanted, others)],
             Remarks = [.. forecast.Remarks, shape, .. TrapCheck.Warn(wanted, others).Select(one => $"Warning: {one}.")],
         };
+        forecast = await ReferenceCheck.AddAsync(forecast, live, SpecReferences.Of(wanted), file, token);
         return spec.Follow is null
             ? forecast
             : await SourceOutlook.AddAsync(forecast, live, wanted, report: null, token);

@@ -72,12 +72,12 @@ static class PlanCommand
     {
         if (file is not null && await live.Api.FindAsync<RedisCluster>(live.Name, token) is null)
         {
-            return await NewClusterPlan.MakeAsync(live, file.Resource, token);
+            return await NewClusterPlan.MakeAsync(live, file, token);
         }
 
         var present = await live.ReadResourceAsync(token);
         var patch = file is null ? changes : ResourcePatch.OfFile(file.Resource, present);
-        return await new LivePlan(live, present).MakeAsync(patch, file?.Secrets ?? [], token);
+        return await new LivePlan(live, present, file).MakeAsync(patch, token);
     }
 
     /// <summary>The parser's own message would name a .NET type. The range is for the resource's rules to judge.</summary>

@@ -24,6 +24,7 @@ static class PlanJson
             ["waitsLast"] = List(forecast.WaitsLast, wait => Reason(wait.Reason, wait.Message)),
             ["refusals"] = List(forecast.Refusals, refusal => Reason(refusal.Reason, refusal.Message)),
             ["refusedMoves"] = List(forecast.RefusedMoves, Move),
+            ["missing"] = List(forecast.Missing, Missing),
             ["totals"] = new JsonObject
             {
                 ["objects"] = totals.Objects,
@@ -68,6 +69,13 @@ static class PlanJson
         ["bytes"] = move.Size.Bytes,
         ["roomBytes"] = move.Room,
         ["fits"] = move.Fits,
+    };
+
+    static JsonObject Missing(SpecReference reference) => new()
+    {
+        ["field"] = reference.Field,
+        ["object"] = reference.Target,
+        ["key"] = reference.Key,
     };
 
     static JsonObject Reason(string reason, string message) => new() { ["reason"] = reason, ["message"] = message };

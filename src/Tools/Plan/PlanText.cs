@@ -21,6 +21,7 @@ static class PlanText
                         + $"{Describe(move)}")),
             forecast.Actions.Count > 0 ? [Summarize(forecast), DescribeDuration(forecast)] : [],
             forecast is { HasWork: false, Refusals.Count: 0 } ? [$"Nothing to do for {cluster}."] : [],
+            Section("Missing, so create these or correct the spec:", forecast.Missing.Select(DescribeMissing)),
             [.. forecast.Remarks],
         ];
         return string.Join("\n", parts.Where(lines => lines.Length > 0).Select(lines => string.Concat(lines.Select(line => $"{line}\n"))));
@@ -28,6 +29,9 @@ static class PlanText
 
     static string[] Section(string heading, IEnumerable<string> lines) =>
         lines.Select(line => $"  {line.ReplaceLineEndings(" ")}").ToList() is { Count: > 0 } indented ? [heading, .. indented] : [];
+
+    static string DescribeMissing(SpecReference reference) => $"{reference.Field}: {reference.Kind} {reference.Name} "
+        + (reference.Key is null ? "does not exist" : $"has no key {reference.Key}");
 
     static string Describe(ForecastAction action) => $"{action.Text}{(action.Move is { } move ? $": {Describe(move)}" : "")} ({action.Reason})";
 

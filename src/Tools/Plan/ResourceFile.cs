@@ -17,6 +17,19 @@ sealed record ResourceFile(string Name, string? Namespace, JsonObject Resource, 
 
     static readonly KubernetesKind Wanted = KubernetesKind.Of<RedisCluster>();
 
+    /// <summary>All objects in the file. The namespace is null where an object names none.</summary>
+    IReadOnlyList<(string? Kind, string? Name, string? Namespace)> Objects { get; init; } = [];
+
+    /// <summary>The keys of a Secret in the file, none for another kind, and null for an absent object.</summary>
+    public IEnumerable<string>? FindKeys(string kind, NamespacedName name) =>
+        kind == SpecReference.Secret ? FindSecret(name)?.Data!.Keys : Has(kind, name) ? [] : null;
+
+    public V1Secret? FindSecret(NamespacedName name) => Secrets.LastOrDefault(secret =>
+        secret.Metadata.Name == name.Name && (secret.Metadata.NamespaceProperty ?? name.Namespace) == name.Namespace);
+
+    public bool Has(string kind, NamespacedName name) =>
+        Objects.Contains((kind, name.Name, null)) || Objects.Contains((kind, name.Name, name.Namespace));
+
     /// <param name="path">The file; <c>-</c> for standard input.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="UserErrorException">It cannot be read, or has not exactly one RedisCluster.</exception>
@@ -76,7 +89,12 @@ sealed record ResourceFile(string Name, string? Namespace, JsonObject Resource, 
         }
 
         var name = Metadata(cluster, "name") ?? throw new UserErrorException($"{source}: the RedisCluster has no metadata.name: add the name of the cluster that it is to change");
-        return new ResourceFile(name, Metadata(cluster, "namespace"), cluster, [.. objects.Where(obj => Text(obj["kind"]) == "Secret").Select(obj => ReadSecret(obj, source))]);
+        var secrets = objects.Where(obj => Text(obj["kind"]) == "Secret").Select(obj => ReadSecret(obj, source));
+        return new ResourceFile(name, Metadata(cluster, "namespace"), cluster, [.. secrets])
+        {
+            Objects =
+                [.. objects.Select(obj => (Text(obj["kind"]), Metadata(obj, "name"), Metadata(obj, "namespace")))],
+        };
     }
 
     static IEnumerable<JsonObject> Unwrap(JsonNode? node) => node switch

@@ -48,7 +48,7 @@ public sealed class BypassTests
         // other Secrets
         "OperatorPresence ClusterSecrets:2 CertificateReader:2 JobSecret ExposeServers RestoreCluster ServeJobs",
         "BackupPlan:2 NamedSecretValues GatewayObservation KeepFollower GivenCertificate:2 UserState:3",
-        "PublishBinding BackupSource InPlaceJob",
+        "PublishBinding BackupSource InPlaceJob ReferenceCheck ResourceFile",
         // all keys at once
         "Redaction Bundle NameCollisions ApplyCredentials:2"));
 
