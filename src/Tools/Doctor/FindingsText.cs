@@ -49,6 +49,12 @@ static class FindingsText
             yield return "whether errors and lag are growing, and whether an operator runs";
         }
 
+        var unlisted = exam.Facts.Where(server => server.Value.Users is null).Select(server => server.Key).ToList();
+        if (unlisted.Count > 0)
+        {
+            yield return $"users that were created by hand on {Examination.Names(unlisted)}, which refused ACL LIST";
+        }
+
         if (seen.Hosts.Count == 0 && seen.Pods.Any(pod => pod.Host.Length > 0))
         {
             yield return "zones and the health of nodes, as no Node could be read";

@@ -21,11 +21,24 @@ sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
         async (member, server) =>
         {
             var foreign = await CountForeignKeysAsync(member, server, cancellationToken);
-            var replies = await server.ExecuteAsync([Info, Config, ClusterCommands.Info, ClusterCommands.Nodes], AnswerWithin, cancellationToken);
-            var facts = new ServerFacts(Info.Read(replies[0])) { Config = Config.Read(replies[1]), ForeignKeys = foreign };
+            var replies = await server.ExecuteAsync(
+                [Info, Config, ClusterCommands.Info, ClusterCommands.Nodes, ServerCommands.AclList],
+                AnswerWithin,
+                cancellationToken);
+            var facts = ReadFacts(Info.Read(replies[0]), replies[1], replies[4]) with { ForeignKeys = foreign };
             return new ServerAnswers(facts, replies[0].AsText() ?? "", replies[2].AsText() ?? "", replies[3].AsText() ?? "");
         },
         cancellationToken);
+
+    /// <summary>Asks only for settings and users.</summary>
+    public Task<IReadOnlyDictionary<string, ServerFacts>> AskSettingsAsync(CancellationToken token) => AskEachAsync(
+        view.Members,
+        async (member, server) =>
+        {
+            var replies = await server.ExecuteAsync([Config, ServerCommands.AclList], AnswerWithin, token);
+            return ReadFacts(member.Server.Info, replies[0], replies[1]);
+        },
+        token);
 
     /// <summary>Adds a second reading of INFO.</summary>
     public Task<IReadOnlyDictionary<string, ServerAnswers>> AskAgainAsync(IReadOnlyDictionary<string, ServerAnswers> before, CancellationToken cancellationToken) => AskEachAsync(
@@ -36,6 +49,12 @@ sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
             return first with { Facts = first.Facts with { Earlier = first.Facts.Info, Info = await server.ExecuteAsync(Info, AnswerWithin, cancellationToken) } };
         },
         cancellationToken);
+
+    static ServerFacts ReadFacts(RedisInfo info, RespValue config, RespValue users) => new(info)
+    {
+        Config = Config.Read(config),
+        Users = users.IsError ? null : [.. ServerCommands.AclList.Read(users).Select(AclUser.Parse).OfType<AclUser>()],
+    };
 
     /// <summary>Counts a master's own slots first, which are few, and the others only if it has more keys than those hold.</summary>
     static async Task<SortedDictionary<int, long>> CountForeignKeysAsync(Member member, IRedisNode server, CancellationToken cancellationToken)
@@ -59,11 +78,11 @@ sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
         static long Total(RespValue keyspace) => Keyspace.Read(keyspace).KeyCount;
     }
 
-    async Task<IReadOnlyDictionary<string, ServerAnswers>> AskEachAsync(
-        IEnumerable<Member> members, Func<Member, IRedisNode, Task<ServerAnswers>> ask, CancellationToken cancellationToken)
+    async Task<IReadOnlyDictionary<string, T>> AskEachAsync<T>(
+        IEnumerable<Member> members, Func<Member, IRedisNode, Task<T>> ask, CancellationToken cancellationToken)
     {
         var login = Credentials.ForOperator(view.Observation.CredentialsSecret);
-        var answers = new SortedDictionary<string, ServerAnswers>(StringComparer.Ordinal);
+        var answers = new SortedDictionary<string, T>(StringComparer.Ordinal);
         await Parallel.ForEachAsync(members, new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = cancellationToken }, async (member, _) =>
         {
             try

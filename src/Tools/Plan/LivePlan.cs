@@ -5,6 +5,7 @@ using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Storage;
+using Slotwise.Tools.Doctor;
 using Slotwise.Tools.Live;
 using Slotwise.Tools.Traps;
 
@@ -76,6 +77,12 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         var view = new ClusterView(observation);
         forecast = await ReferenceCheck.AddAsync(
             forecast, live, SpecReferences.StillNeeded(view), file, cancellationToken);
+        if (RestartLosses.ChangesPods(forecast))
+        {
+            var facts = await new ServerQuestions(live.Redis, view).AskSettingsAsync(cancellationToken);
+            _remarks.AddRange(RestartLosses.Warn(forecast, view, present, facts));
+        }
+
         var others = await Neighbours.ReadAsync(live.Api, wanted, cancellationToken);
         _remarks.AddRange(TrapCheck.Warn(wanted, others).Select(one => $"Warning: {one}."));
         if (forecast.Actions.Any(action => action.Step is MoveSlots { Search.HasTimeSeries: true }))

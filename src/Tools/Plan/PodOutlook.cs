@@ -70,7 +70,8 @@ static class PodOutlook
         }
     }
 
-    static bool AddsPods(ForecastAction action) => action is { Kind: ActionKind.AddPods or ActionKind.Create, Pods.Count: > 0 };
+    public static bool AddsPods(ForecastAction action) =>
+        action is { Kind: ActionKind.AddPods or ActionKind.Create, Pods.Count: > 0 };
 
     static Refusal? ToRefusal(StepOutcome? outcome) => outcome is null ? null : new Refusal(outcome.Event!, outcome.Message);
 }

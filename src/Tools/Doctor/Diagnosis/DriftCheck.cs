@@ -1,4 +1,3 @@
-using Slotwise.Entities.Validation;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
@@ -11,20 +10,6 @@ namespace Slotwise.Tools.Doctor.Diagnosis;
 static class DriftCheck
 {
     const string Name = "configuration";
-
-    /// <summary>
-    /// What servers start with, of directives that are often set by hand. A change on all servers alike shows only for
-    /// these, as a server does not tell its defaults.
-    /// </summary>
-    static readonly SortedDictionary<string, string> AtStart = new(StringComparer.Ordinal)
-    {
-        ["cluster-allow-replica-migration"] = "no",
-        ["maxmemory-policy"] = "noeviction",
-        ["notify-keyspace-events"] = "",
-        ["replica-read-only"] = "yes",
-        ["stop-writes-on-bgsave-error"] = "yes",
-        ["timeout"] = "0",
-    };
 
     public static IEnumerable<Finding> Find(Examination exam) =>
         exam.View.Observation.WasFormed && InvalidSpec.Of(exam.View).Count == 0
@@ -42,50 +27,10 @@ static class DriftCheck
             exam.OperatorWill("set it within a minute", "see what it refuses")
             + ". To keep another value, put it into spec.config");
 
-    /// <summary>The operator sets only the directives that it or the spec names, and so leaves these alone.</summary>
-    static IEnumerable<Finding> FindBesideSpec(Examination exam)
-    {
-        // Pods that are due for replacement differ for a reason.
-        if (exam.Change is not null || exam.View.Spec.Update.Paused)
-        {
-            yield break;
-        }
-
-        var config = ConfigState.Of(exam.View);
-        var managed = config.Wanted.Keys.Concat(config.File?.Keys ?? []).ToList();
-
-        // Defaults differ between versions.
-        foreach (var alike in exam.Servers.GroupBy(server => VersionCheck.Describe(server.Member)))
-        {
-            var names = alike.SelectMany(server => server.Facts.Config.Keys).Distinct().Except(managed)
-                .Where(name => AtStart.ContainsKey(name) || IsAlikeEverywhere(name));
-            foreach (var name in names.Order(StringComparer.Ordinal))
-            {
-                var members = alike.Select(server => server.Member).Where(member => Read(member) is not null).ToList();
-                var usual = AtStart.GetValueOrDefault(name);
-                if (members.Select(Read).Append(usual).OfType<string>().Distinct().Count() > 1)
-                {
-                    yield return new(
-                        Urgency.Warning,
-                        Name,
-                        $"{name} was set by hand, and a restart undoes that: it is {Describe(name, members, Read)}",
-                        OwnedDirectives.Contains(name)
-                            ? $"set it back with CONFIG SET {name} {usual}"
-                            : "put the value that you want into spec.config, and the operator sets it everywhere");
-                }
-
-                string? Read(Member member) => exam.Facts[member.Pod.Name].Config.GetValueOrDefault(name);
-            }
-        }
-    }
-
-    /// <summary>Not what differs from pod to pod, nor the second name of a directive.</summary>
-    static bool IsAlikeEverywhere(string name) => !OwnedDirectives.Contains(name)
-        && name != RedisConfig.Zone
-        && name != SocketReport.PeersDirective
-        && !name.Contains("slave", StringComparison.Ordinal)
-        && !name.Contains("ziplist", StringComparison.Ordinal)
-        && name is not ("lua-time-limit" or "hash-seed");
+    static IEnumerable<Finding> FindBesideSpec(Examination exam) =>
+        from change in ManualUsers.Find(exam.View, exam.Facts)
+            .Concat(ManualSettings.Find(exam.View, exam.Facts, planned: []))
+        select new Finding(Urgency.Warning, Name, change.Problem, change.Remedy);
 
     static IEnumerable<Finding> FindInObjects(Examination exam)
     {
@@ -102,7 +47,7 @@ static class DriftCheck
         }
     }
 
-    static string Describe(string name, IEnumerable<Member> members, Func<Member, string?> read) => string.Join(
+    public static string Describe(string name, IEnumerable<Member> members, Func<Member, string?> read) => string.Join(
         ", and ",
         members.GroupBy(read).OrderBy(same => same.Count()).Select(same =>
             $"{(same.Key is null ? "unknown" : Quote(name, same.Key))} on {Names(same)}"));

@@ -11,6 +11,9 @@ public sealed record ServerFacts(RedisInfo Info)
     public IReadOnlyDictionary<string, string> Config { get; init; } =
         new SortedDictionary<string, string>(StringComparer.Ordinal);
 
+    /// <summary>Its ACL users; null if the operator may not list them, as on a server of release 1.</summary>
+    public IReadOnlyList<AclUser>? Users { get; init; }
+
     /// <summary>How many keys a master holds in slots that it does not own, by slot.</summary>
     public IReadOnlyDictionary<int, long> ForeignKeys { get; init; } = new SortedDictionary<int, long>();
 

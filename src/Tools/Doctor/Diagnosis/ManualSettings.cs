@@ -1,0 +1,94 @@
+using Slotwise.Entities.Validation;
+using Slotwise.Reconcilers.Configuration;
+using Slotwise.Reconcilers.Status;
+
+namespace Slotwise.Tools.Doctor.Diagnosis;
+
+/// <summary>
+/// Finds the settings that were changed with CONFIG SET. The operator corrects only those that it or the spec names,
+/// and servers start from a file without the others.
+/// </summary>
+static class ManualSettings
+{
+    /// <summary>
+    /// The values that all supported servers start with, for settings that are often changed by hand. A server does
+    /// not report its defaults, so a change on all servers alike is found only for these.
+    /// </summary>
+    static readonly SortedDictionary<string, string> AtStart = new(StringComparer.Ordinal)
+    {
+        ["busy-reply-threshold"] = "5000",
+        ["cluster-allow-reads-when-down"] = "no",
+        ["cluster-allow-replica-migration"] = "no",
+        ["hz"] = "10",
+        ["latency-monitor-threshold"] = "0",
+        ["loglevel"] = "notice",
+        ["maxmemory-policy"] = "noeviction",
+        ["maxmemory-samples"] = "5",
+        ["notify-keyspace-events"] = "",
+        ["proto-max-bulk-len"] = "536870912",
+        ["replica-read-only"] = "yes",
+        ["slowlog-log-slower-than"] = "10000",
+        ["slowlog-max-len"] = "128",
+        ["stop-writes-on-bgsave-error"] = "yes",
+        ["tcp-keepalive"] = "300",
+        ["timeout"] = "0",
+    };
+
+    /// <param name="view">The cluster with its present spec.</param>
+    /// <param name="facts">The servers' answers, by pod.</param>
+    /// <param name="planned">The settings that a change is about to put into the spec.</param>
+    public static IEnumerable<ManualChange> Find(
+        ClusterView view, IReadOnlyDictionary<string, ServerFacts> facts, IEnumerable<string> planned)
+    {
+        // Pods that are due for replacement differ for a reason.
+        if (Progress.Describe(view) is not null || view.Spec.Update.Paused)
+        {
+            yield break;
+        }
+
+        var config = ConfigState.Of(view);
+        var managed = config.Wanted.Keys.Concat(config.File?.Keys ?? []).Concat(planned).Select(CommonName).ToList();
+        var answering = view.Members.Where(member => facts.ContainsKey(member.Pod.Name));
+
+        // Defaults differ between versions.
+        foreach (var alike in answering.GroupBy(VersionCheck.Describe))
+        {
+            var names = alike.SelectMany(member => facts[member.Pod.Name].Config.Keys).Distinct().Except(managed)
+                .Where(name => AtStart.ContainsKey(name) || IsAlikeEverywhere(name));
+            foreach (var name in names.Order(StringComparer.Ordinal))
+            {
+                var members = alike.Where(member => Read(member) is not null).ToList();
+                var usual = AtStart.GetValueOrDefault(name);
+                if (members.Select(Read).Append(usual).OfType<string>().Distinct().Count() > 1)
+                {
+                    yield return new(
+                        $"{name} was set by hand, and a restart undoes that: "
+                        + $"it is {DriftCheck.Describe(name, members, Read)}",
+                        OwnedDirectives.Contains(name)
+                            ? $"set it back with CONFIG SET {name} {usual}"
+                            : "put the value that you want into spec.config, and the operator sets it everywhere",
+                        [.. members.Where(member => Read(member) != usual).Select(member => member.Pod.Name)]);
+                }
+
+                string? Read(Member member) => facts[member.Pod.Name].Config.GetValueOrDefault(name);
+            }
+        }
+    }
+
+    /// <summary>Valkey 8.1 has renamed two settings, and reports them under both names.</summary>
+    static string CommonName(string name) => name switch
+    {
+        "commandlog-execution-slower-than" => "slowlog-log-slower-than",
+        "commandlog-slow-execution-max-len" => "slowlog-max-len",
+        _ => name,
+    };
+
+    /// <summary>Excludes what differs from pod to pod, and the second name of a setting.</summary>
+    static bool IsAlikeEverywhere(string name) => !OwnedDirectives.Contains(name)
+        && name != RedisConfig.Zone
+        && name != SocketReport.PeersDirective
+        && name == CommonName(name)
+        && !name.Contains("slave", StringComparison.Ordinal)
+        && !name.Contains("ziplist", StringComparison.Ordinal)
+        && name is not ("lua-time-limit" or "hash-seed");
+}
