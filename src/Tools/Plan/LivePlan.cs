@@ -104,7 +104,8 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
     }
 
     /// <summary>Whether the message is that of a missing right of the user, not that of an admission rule, which would hold for the operator too.</summary>
-    static bool LacksRight(string message) => message.Contains("cannot patch resource", StringComparison.Ordinal);
+    static bool LacksRight(string message) => ((string[])["get", "create", "patch"])
+        .Any(verb => message.Contains($"cannot {verb} resource", StringComparison.Ordinal));
 
     ClusterObservation WithSecrets(ClusterObservation observation)
     {
@@ -184,7 +185,8 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
             refusals[typeof(ReplaceStatefulSet)] = refusal;
         }
 
-        foreach (var step in steps.Where(one => one is ChangeTemplate or GrowClaims).DistinctBy(one => one.GetType()))
+        var tried = steps.Where(one => one is ChangeTemplate or GrowClaims or ApplyObject<V1Certificate>);
+        foreach (var step in tried.DistinctBy(one => one.GetType()))
         {
             var outcomes = await StepExecutor.ExecuteAsync([step], ContextFor(observation), cancellationToken);
             if (outcomes[0].Outcome is not { Result: StepResult.Refused } refused)
@@ -194,9 +196,7 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
 
             if (LacksRight(refused.Message))
             {
-                _remarks.Add(step is GrowClaims
-                    ? "You may not patch PVCs, so it was not checked whether their StorageClass lets them grow."
-                    : "You may not patch StatefulSets, so it was not checked whether the API server takes the pod template.");
+                _remarks.Add(DescribeSkipped(step));
             }
             else
             {
@@ -206,6 +206,14 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
 
         return refusals;
     }
+
+    static string DescribeSkipped(IStep step) => step switch
+    {
+        GrowClaims => "You may not patch PVCs, so it was not checked whether their StorageClass lets them grow.",
+        ChangeTemplate =>
+            "You may not patch StatefulSets, so it was not checked whether the API server takes the pod template.",
+        _ => "You may not apply Certificates, so it was not checked whether cert-manager is installed.",
+    };
 
     async Task<Refusal?> TryReplacementAsync(
         ClusterObservation observation, ReplaceStatefulSet step, CancellationToken token)
