@@ -3,7 +3,7 @@
 
 # Folders of tests/EndToEnd that make test-all runs as suites of their own, the longest first.
 areas='Manual Mistakes Backups Capacity Availability Following Monitoring Exposure Healing Networks Access Scaling'
-areas+=' Images Busy Memory Clouds Slow'
+areas+=' Images Busy Memory Clouds Slow Plans'
 
 # In make test-all, a suite that takes only idle processor time may get none for hours.
 idle_bound=18000
