@@ -143,6 +143,8 @@ public sealed class Rehearsal
         cluster.Wait(_movePace?.For(moved) ?? TimeSpan.Zero);
         cluster.Wait(replaced.Count > 0 && _podPace is { } pace ? pace.End : TimeSpan.Zero);
 
+        // As in a reconcile, steps see the objects that this pass has observed, not those of the first pass.
+        cluster.Change(cluster.Seen with { Objects = view.Observation.Objects });
         var before = cluster.Changes;
         steps.ForEach(step => step.Project(cluster));
         if (plan.Steps.Except(steps).OfType<SearchForUse>().FirstOrDefault() is { From.HasFound: false } refused)

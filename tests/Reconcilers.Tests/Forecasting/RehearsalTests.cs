@@ -1,7 +1,9 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Users;
 using Slotwise.Tools.Plan;
 using static Slotwise.Reconcilers.Tests.Observed.GivenExporters;
 
@@ -46,6 +48,21 @@ public sealed class RehearsalTests
         var upgraded = Given.Cluster(3).MadeFrom(spec => spec with { Announce = null });
 
         Assert.Contains("Lettuce", Assert.Single(Foresee(upgraded).Remarks), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_plan_that_makes_the_cluster_read_only_comes_to_an_end()
+    {
+        var users = ClientUsers.Open.Users;
+        var given = Given.Cluster(1).Wants(spec => spec with { ReadOnly = true }).Observed(seen => seen with
+        {
+            Pods = [.. seen.Pods.Select(pod => pod with { Server = pod.Server! with { Users = users } })],
+        });
+
+        var forecast = Foresee(given);
+
+        Assert.True(forecast.IsComplete);
+        Assert.Contains(forecast.Actions, action => action.Step is SetUsers);
     }
 
     static Forecast Foresee(Given given)
