@@ -159,7 +159,7 @@ public sealed class GateSituationTests
         var start = await DescribeAsync(pod, id);
         return before with
         {
-            Wait = GateSituations.LastWait(pod.ReadLog().Split('\n')),
+            Wait = GateSituations.LastWait(pod.ReadLog().Split('\n')) ?? GateSituations.UnreportedWait(pod.ReadLog()),
             Start = start,
             IsAtService = start is not null && (await pod.MyselfAsync()).Ip != pod.Address,
             HoldsCopies = start is not null

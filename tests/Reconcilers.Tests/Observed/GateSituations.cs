@@ -149,6 +149,16 @@ static class GateSituations
         .Select(line => Array.Find(Waits, words => line.Contains(words, StringComparison.Ordinal)))
         .LastOrDefault(words => words is not null);
 
+    /// <summary>
+    /// On a busy machine, the gate's first round of questions can use up its whole wait for answers, which is twice the
+    /// node timeout. It then reports only for how long it has waited.
+    /// </summary>
+    public static string? UnreportedWait(string log) =>
+        log.Split("gate: started as resigned after ") is [_, var rest]
+        && int.Parse(rest.Split(' ')[0], null) * 1000 >= 2 * int.Parse(NodeTimeoutMilliseconds, null)
+            ? ForAnswers
+            : null;
+
     /// <summary>A server that has read its data, in the words of the table.</summary>
     public static string Describe(
         string configFile, bool isMaster, bool hasKeys, bool hasNewId, string hostname, bool lacksAddresses) =>
