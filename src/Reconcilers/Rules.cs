@@ -234,6 +234,7 @@ public static class Rules
             return plan.Build();
         }
 
+        var healing = plan.Build();
         Change(view, plan);
 
         // After all others, so that what these refuse or wait for holds none of the others back.
@@ -255,7 +256,7 @@ public static class Rules
 
         // Last, so that not even autoscaling waits for an archiver.
         plan.Add(KeepArchiver.Plan(view));
-        return plan.Build();
+        return plan.Build() with { Healing = healing };
     }
 
     /// <summary>What <see cref="Plan"/> gives while no other rule has anything to say. Only for forecasts.</summary>

@@ -10,6 +10,12 @@ public sealed record Plan(IReadOnlyList<IStep> Steps, IReadOnlyList<Wait> Waits,
 {
     public static readonly Plan Empty = new([], [], []);
 
+    /// <summary>
+    /// The part of the plan that comes from the healing rules, which also apply settings, users, certificates and
+    /// sizes; null if that is all of it.
+    /// </summary>
+    public Plan? Healing { get; init; }
+
     /// <summary>Whether the cluster is in the desired state.</summary>
     public bool IsSettled => Steps.Count == 0 && Waits.Count == 0 && Refusals.Count == 0;
 }

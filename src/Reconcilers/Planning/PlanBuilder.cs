@@ -61,7 +61,7 @@ sealed class PlanBuilder(int maxMoves)
         _isChangingServers |= _steps.Skip(stepsBefore).Any(step => step.Servers.Count > 0);
     }
 
-    public Plan Build() => new(_steps, _waits, _refusals);
+    public Plan Build() => new([.. _steps], [.. _waits], [.. _refusals]);
 
     void TryAdd(IStep step)
     {
@@ -74,6 +74,11 @@ sealed class PlanBuilder(int maxMoves)
         }
 
         if (step.MovesSlots && _steps.Count(other => other.MovesSlots && other.Stage == step.Stage) >= maxMoves)
+        {
+            return;
+        }
+
+        if (step.StartsElection && _steps.Exists(other => other.StartsElection))
         {
             return;
         }

@@ -77,7 +77,22 @@ public static class Conditions
             .. CapacityConditions.Judge(view),
             .. ExposedCondition.Judge(view, outcomes, Find(view, Exposed)),
         ];
-        return [.. verdicts.Select(verdict => Stamp(view, verdict))];
+        var stamped = verdicts.ConvertAll(verdict => Stamp(view, verdict));
+        return [WithCompletedGeneration(view, plan, stamped[0]), .. stamped.Skip(1)];
+    }
+
+    /// <summary>
+    /// A cluster stays Ready while its servers get new settings or credentials, and after a refusal. Until that change
+    /// is complete, the condition names an earlier generation, so <c>kubectl wait</c> does not accept it (law 24).
+    /// Scaling and rolling updates need no check here, as they make the condition False.
+    /// </summary>
+    static V1Condition WithCompletedGeneration(ClusterView view, Plan plan, V1Condition ready)
+    {
+        var wasComplete = Find(view, Ready) is { Status: "True" } before
+            && before.ObservedGeneration == ready.ObservedGeneration;
+        return ready.Status != "True" || wasComplete || (plan.Healing ?? plan).IsSettled
+            ? ready
+            : ready with { ObservedGeneration = ready.ObservedGeneration - 1 };
     }
 
     static Condition JudgeReady(

@@ -44,9 +44,9 @@ public sealed record Progress(string Reason, string Message)
         || view.Observation.Pods.Any(pod => pod.Shard < view.Spec.Shards && RollState.Of(view).Find(pod.Shard) is null);
 
     /// <summary>A cluster stays Ready while its StatefulSets only follow volumes that have grown.</summary>
-    static bool WasReady(RedisCluster cluster) => cluster.Status?.Conditions.Any(condition =>
-        condition is { Type: Conditions.Ready, Status: "True" }
-        && condition.ObservedGeneration == cluster.Metadata.Generation) == true;
+    static bool WasReady(RedisCluster cluster) => cluster.Status is { } status
+        && status.ObservedGeneration == cluster.Metadata.Generation
+        && status.Conditions.Any(condition => condition is { Type: Conditions.Ready, Status: "True" });
 
     static string DescribeMoves(ClusterView view, SlotPlan plan, OperationKind kind)
     {

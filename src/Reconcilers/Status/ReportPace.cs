@@ -71,8 +71,8 @@ sealed class ReportPace(TimeProvider time)
         && live.ObservedGeneration == computed.ObservedGeneration
         && Verdicts(live).SequenceEqual(Verdicts(computed));
 
-    static IEnumerable<(string Type, string Status)> Verdicts(RedisClusterStatus status) =>
-        status.Conditions.Select(condition => (condition.Type, condition.Status));
+    static IEnumerable<(string Type, string Status, long? Generation)> Verdicts(RedisClusterStatus status) =>
+        status.Conditions.Select(condition => (condition.Type, condition.Status, condition.ObservedGeneration));
 
     sealed record Written(long At, string? ReplacedVersion, RedisClusterStatus Status);
 }

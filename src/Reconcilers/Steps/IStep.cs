@@ -28,6 +28,9 @@ public interface IStep
     /// <summary>Whether it moves slots with their keys, which can take long.</summary>
     bool MovesSlots => false;
 
+    /// <summary>Whether it starts a handover. A plan has one at most, as each master votes once in an epoch.</summary>
+    bool StartsElection => false;
+
     /// <summary>What it does, in words that follow "could not".</summary>
     string Description { get; }
 

@@ -23,6 +23,7 @@ public static class LawBook
         new DataComeFromAMaster(),
         new ClustersStayApart(),
         new HonestReady(),
+        new ReadyMeansComplete(),
         new WantedShardsStay(),
         new EveryWorld(),
         new SecretsStaySecret(),

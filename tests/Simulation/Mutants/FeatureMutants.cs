@@ -27,6 +27,13 @@ static class FeatureMutants
                 at 34 patch-resource {"spec":{"terminationGracePeriodSeconds":80}}
                 """),
         },
+        new Mutant("report a change before it is complete", "Ready names the newest generation whatever is left to do")
+        {
+            Plan = plan => view => plan(view) with { Healing = Plan.Empty },
+            Case = WorldWith("""
+                at 15 patch-resource {"spec":{"config":{"maxmemory-polcy":"allkeys-lru"}}}
+                """),
+        },
         new Mutant("take half a restore for old keys", "the marks and the Job of a restore are overlooked")
         {
             Plan = Seeing(seen =>

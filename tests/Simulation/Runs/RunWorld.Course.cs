@@ -219,7 +219,7 @@ public sealed partial class RunWorld
         }
 
         var (ready, stalled, reconciling) = (ConditionOf("Ready"), ConditionOf("Stalled"), ConditionOf("Reconciling"));
-        var isCurrent = ready?.ObservedGeneration == cluster.Metadata.Generation;
+        var isCurrent = stalled?.ObservedGeneration == cluster.Metadata.Generation;
         shortfall = $"is not Ready ({ready?.Reason}: {ready?.Message}; Reconciling {reconciling?.Status} {reconciling?.Message})";
         if (isCurrent && stalled is { Status: "True", Reason: { Length: > 0 } })
         {
@@ -228,7 +228,8 @@ public sealed partial class RunWorld
         }
 
         Outcome.IsRefused = false;
-        if (isCurrent && ready is { Status: "True" } && reconciling is { Status: "False" })
+        if (isCurrent && ready is { Status: "True" } && reconciling is { Status: "False" }
+            && ready.ObservedGeneration == cluster.Metadata.Generation)
         {
             shortfall = FindBroken() ?? "";
             return shortfall.Length == 0;

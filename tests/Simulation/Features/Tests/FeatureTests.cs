@@ -58,6 +58,15 @@ public sealed class FeatureTests
     }
 
     [Fact]
+    public void Ready_keeps_the_law_that_its_mutant_breaks()
+    {
+        var mutant = FeatureMutants.All.Single(one => one.Name == "report a change before it is complete");
+
+        Assert.Null(SimulatedRun.Of(mutant.Case!).Violation);
+        Assert.Contains("law 24", $"{SimulatedRun.Of(mutant.Case!, mutant).Violation}");
+    }
+
+    [Fact]
     public void A_cluster_whose_store_has_no_backup_opens_empty()
     {
         var scenario = FeatureMutants.WorldWith(
