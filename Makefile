@@ -170,7 +170,7 @@ bench-scale: ## time to scale
 	@build/compile.sh bench/Bench
 	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench scale
 
-bench-outage: ## how long clients wait in failovers (RUNS=20, PART=cut or zone)
+bench-outage: ## how long clients wait in failovers (RUNS=20, PART=handover, cut or zone)
 	@build/compile.sh bench/Bench
 	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench outage $(PART) $(RUNS)
 

@@ -120,13 +120,17 @@ switch (args)
         await MovesBenchmark.RunOneAsync(name, stop.Token);
         return 0;
     case ["outage"]:
-        return await OnClusterAsync(token => OutageBenchmark.RunAsync(20, token));
+        return await OnClusterAsync(token => OutageBenchmark.RunAsync(OutageBenchmark.DefaultRuns, token));
     case ["outage", var count] when int.TryParse(count, CultureInfo.InvariantCulture, out var runs) && runs > 0:
         return await OnClusterAsync(token => OutageBenchmark.RunAsync(runs, token));
     case ["outage", "cut"]:
         return await OnClusterAsync(token => OutageBenchmark.CutOffAsync(CutOffBenchmark.MaxRuns, token));
     case ["outage", "cut", var count] when int.TryParse(count, CultureInfo.InvariantCulture, out var runs) && runs > 0:
         return await OnClusterAsync(token => OutageBenchmark.CutOffAsync(runs, token));
+    case ["outage", "handover"]:
+        return await OnClusterAsync(token => HandoverBenchmark.RunAloneAsync(HandoverBenchmark.Handovers, token));
+    case ["outage", "handover", var count] when int.TryParse(count, null, out var runs) && runs > 1:
+        return await OnClusterAsync(token => HandoverBenchmark.RunAloneAsync(runs, token));
     case ["outage", "zone"]:
         return await OnClusterAsync(ZoneBenchmark.RunAloneAsync);
     case ["addresses"]:
@@ -152,7 +156,7 @@ switch (args)
             + "|copy [hex|text|link|link-packed|large|hot|unfragmented]|top [cost|shards|keys]"
             + "|forward|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]|size [MB]]"
             + "|moves [empty|keys|many|big|packing|jobs [PRODUCT VERSION KEYS RUNS]]"
-            + "|outage [cut] [RUNS]|outage zone|addresses|local|resp|sizing");
+            + "|outage [cut|handover] [RUNS]|outage zone|addresses|local|resp|sizing");
         return 2;
 }
 

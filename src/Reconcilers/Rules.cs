@@ -157,6 +157,7 @@ public static class Rules
         view => TryNewValues.Plan(view, FindNewValues),
 
         // Last, because nothing waits for notes.
+        ReportFailedHandovers.Plan,
         RecordState.Plan,
         RecordOperation.Plan,
         NoteFence.Plan,

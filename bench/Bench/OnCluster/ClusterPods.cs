@@ -86,6 +86,38 @@ sealed class ClusterPods(BenchNamespace home, string selector) : IAsyncDisposabl
             cancellationToken);
     }
 
+    /// <summary>Asks the operator to make a replica the master, and waits until it is.</summary>
+    public async Task RequestHandoverAsync(V1Pod replica, CancellationToken stop)
+    {
+        var annotation = $$"""{"metadata":{"annotations":{"slotwise.dev/take-over":"{{DateTime.UtcNow:O}}"} } }""";
+        var patch = new V1Patch(annotation, V1Patch.PatchType.MergePatch);
+        await home.Api.CoreV1.PatchNamespacedPodAsync(
+            patch, replica.Name(), BenchNamespace.Name, cancellationToken: stop);
+        await Waiting.UntilAsync(
+            $"{replica.Name()} leads its shard",
+            TimeSpan.FromSeconds(150),
+            async () => (await AskAsync(EndpointOf(replica), ServerCommands.Info("replication"), stop)).IsMaster,
+            stop);
+    }
+
+    /// <summary>Returns the pod that replaces a deleted replica, as soon as it has copied its master.</summary>
+    public async Task<V1Pod> WaitUntilSuccessorIsInSyncAsync(V1Pod deleted, CancellationToken stop)
+    {
+        V1Pod? successor = null;
+        await Waiting.UntilAsync(
+            $"the successor of {deleted.Name()} is in sync",
+            TimeSpan.FromSeconds(150),
+            async () =>
+            {
+                successor ??= (await ListAsync(stop)).FirstOrDefault(pod =>
+                    pod.Name() == deleted.Name() && pod.Uid() != deleted.Uid() && pod.Status.PodIP is not null);
+                return successor is not null
+                    && (await AskAsync(EndpointOf(successor), ServerCommands.Info("replication"), stop)).IsMasterLinkUp;
+            },
+            stop);
+        return successor!;
+    }
+
     /// <summary>Introduces servers that have lost each other, and tells replicas their master's new address.</summary>
     public async Task ReconnectAsync(CancellationToken cancellationToken)
     {

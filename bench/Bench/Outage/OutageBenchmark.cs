@@ -12,6 +12,8 @@ namespace Slotwise.Bench.Outage;
 /// </summary>
 static class OutageBenchmark
 {
+    public const int DefaultRuns = 20;
+
     const int Shards = 3;
     const int Keys = 200_000;
     const int KeyBytes = 100;
@@ -35,7 +37,6 @@ static class OutageBenchmark
             await FillAsync(ours.Pods, Keys, KeyBytes, cancellationToken);
             await FillAsync(plain.Pods, Keys, KeyBytes, cancellationToken);
 
-            await CompareHandoversAsync(ours, plain, runs, cancellationToken);
             await CompareAsync("pod deleted", ours, plain, runs, (side, shard) => DeleteMasterAsync(side, shard, cancellationToken), cancellationToken);
             await CompareAsync("process killed", ours, plain, runs, (side, shard) => KillMasterAsync(side, shard, cancellationToken), cancellationToken);
             await CompareLostHostsAsync(ours, plain, Math.Min(runs, MaxLostHosts), cancellationToken);
@@ -44,6 +45,7 @@ static class OutageBenchmark
             await plain.DeleteAsync(cancellationToken);
         }
 
+        await HandoverBenchmark.RunAsync(home, HandoverBenchmark.Handovers * runs / DefaultRuns, cancellationToken);
         await RollAsync(home, cancellationToken);
         await ZoneBenchmark.RunAsync(home, cancellationToken);
         await CutOffBenchmark.RunAsync(home, runs, cancellationToken);
@@ -97,25 +99,6 @@ static class OutageBenchmark
         }
 
         return waits;
-    }
-
-    /// <summary>Without an operator, somebody asks each replica to take over.</summary>
-    static async Task CompareHandoversAsync(OperatedCluster ours, PlainCluster plain, int runs, CancellationToken cancellationToken)
-    {
-        var (waits, peer) = (await RestartAsync(ours, runs, cancellationToken), new List<TimeSpan>());
-        var turns = new ShardTurns(Shards);
-        for (var run = 0; run < runs; run++)
-        {
-            peer.Add(await MeasureAsync(plain, turns, run % Shards, HandOverAsync, cancellationToken));
-        }
-
-        Tell("planned handover", waits, peer);
-
-        async Task HandOverAsync(IMeasuredCluster side, int shard)
-        {
-            await side.Pods.HandOverAsync((await side.Pods.FindAsync(shard, Shards, cancellationToken)).Replica, cancellationToken);
-            await side.WaitUntilWholeAsync([], cancellationToken);
-        }
     }
 
     /// <summary>The same happens to both, by turns; a line with the reason where it cannot be made to happen.</summary>
@@ -223,13 +206,15 @@ static class OutageBenchmark
         await cluster.DeleteAsync(cancellationToken);
     }
 
+    internal static Task FillAsync(ClusterPods pods, CancellationToken stop) => FillAsync(pods, Keys, KeyBytes, stop);
+
     static async Task FillAsync(ClusterPods pods, int keys, int bytes, CancellationToken cancellationToken)
     {
         await using var client = await PacedClient.ConnectAsync(await pods.EndpointsAsync(cancellationToken), keys, cancellationToken);
         await client.FillAsync(bytes, cancellationToken);
     }
 
-    static void Tell(string name, List<TimeSpan> ours, List<TimeSpan> peer)
+    internal static void Tell(string name, List<TimeSpan> ours, List<TimeSpan> peer)
     {
         Report.Line(string.Create(CultureInfo.InvariantCulture, $"{name}, median of {ours.Count}"), Report.Median(ours).TotalMilliseconds, Report.Median(peer).TotalMilliseconds, "ms");
         Report.Line($"{name}, max", ours.Max().TotalMilliseconds, peer.Max().TotalMilliseconds, "ms");

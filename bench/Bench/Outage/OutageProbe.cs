@@ -52,9 +52,12 @@ sealed class OutageProbe : IAsyncDisposable
 
         // connections are made, and everything is compiled
         await Task.Delay(TimeSpan.FromSeconds(0.5), cancellationToken);
-        probe._longest = TimeSpan.Zero;
+        probe.Reset();
         return probe;
     }
+
+    /// <summary>Forgets the waits so far.</summary>
+    public void Reset() => _longest = TimeSpan.Zero;
 
     public async ValueTask DisposeAsync()
     {

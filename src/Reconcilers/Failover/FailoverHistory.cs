@@ -20,7 +20,7 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverNote> Notes)
     /// <summary>
     /// Four times the longest cluster-node-timeout that may be configured: no server remembers an older election.
     /// </summary>
-    static readonly TimeSpan Memory = TimeSpan.FromMinutes(4);
+    internal static readonly TimeSpan Memory = TimeSpan.FromMinutes(4);
 
     static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
 
@@ -88,6 +88,8 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverNote> Notes)
 /// <param name="At">When the operator asked for it or first saw it.</param>
 public sealed record FailoverNote(NodeId Candidate, NodeId Master, DateTimeOffset At)
 {
+    const string Failed = "failed";
+
     /// <summary>
     /// The same moment by the candidate's clock, in milliseconds since 1970; null in notes of earlier releases.
     /// </summary>
@@ -95,6 +97,9 @@ public sealed record FailoverNote(NodeId Candidate, NodeId Master, DateTimeOffse
 
     /// <summary>For a handover, the candidate's current epoch before it asked for votes. Otherwise null.</summary>
     public long? EpochBefore { get; init; }
+
+    /// <summary>Whether the handover was reported as failed.</summary>
+    public bool HasFailed { get; init; }
 
     /// <summary>
     /// When it happened at the latest, by the clock of this pass. The operator's clock may have jumped since, or
@@ -117,12 +122,14 @@ public sealed record FailoverNote(NodeId Candidate, NodeId Master, DateTimeOffse
             {
                 CandidateClock = ParseNumber(rest, 0),
                 EpochBefore = ParseNumber(rest, 1),
+                HasFailed = rest.ElementAtOrDefault(2) == Failed,
             }
             : null;
 
     /// <summary>As it is noted.</summary>
     public override string ToString() =>
-        $"{Candidate} {Master} {At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {CandidateClock} {EpochBefore}".TrimEnd();
+        $"{Candidate} {Master} {At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {CandidateClock} {EpochBefore}".TrimEnd()
+        + (HasFailed ? $" {Failed}" : "");
 
     static long? ParseNumber(string[] words, int index) =>
         long.TryParse(words.ElementAtOrDefault(index), NumberStyles.None, CultureInfo.InvariantCulture, out var number)

@@ -1,6 +1,5 @@
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
-using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -40,6 +39,11 @@ public static class Handovers
             return Await(view, $"{master} does not hand over while node {doomed.Host} shuts down");
         }
 
+        if (master.Server.Slots.IsEmpty)
+        {
+            return Await(view, $"{master} owns no slot, and the servers elect no successor for such a master");
+        }
+
         // Others made it the master. The next pass finds that noted, with the time from which it counts. A guest is
         // never noted.
         if (view.MasterOf(master.Shard) == master
@@ -54,6 +58,11 @@ public static class Handovers
         {
             var message = $"{master} may hand over in {Seconds(rest)}: the last attempt was a short time ago";
             return RuleResult.Of(new Wait("HandingOver", message, rest));
+        }
+
+        if (IsAnotherShardElecting(view, set))
+        {
+            return Await(view, $"{master} hands over when another shard's failover has ended");
         }
 
         var obstacles = new List<string>();
@@ -74,6 +83,11 @@ public static class Handovers
     static RuleResult Await(ClusterView view, string message) =>
         RuleResult.Of(new Wait("HandingOver", message, view.GossipInterval));
 
+    /// <summary>Of two elections in one epoch one fails, and its clients wait five seconds for nothing.</summary>
+    static bool IsAnotherShardElecting(ClusterView view, V1StatefulSet own) => view.Observation.Objects.StatefulSets
+        .Any(set => set.Metadata.Uid != own.Metadata.Uid
+            && Elections.UntilAttemptEnds(view, FailoverHistory.Of(set)) is not null);
+
     static MemberNote? FindNotedMaster(ClusterView view, int shard) => view.Notes.FirstOrDefault(note =>
         note.IsMaster && ClusterNames.IsPodOf(view.Observation.Key.Name, shard, note.Pod));
 
@@ -85,8 +99,24 @@ public static class Handovers
             EpochBefore = candidate.Server.Cluster.CurrentEpoch,
         };
         var applied = candidate.Server.Info.ReplicaOffset;
-        return new Handover(candidate.Node, master.Node, applied, ObjectReference.Of(set), history.With(note));
+        var voters = FindVoters(view, master, candidate).Select(voter => voter.Node);
+        var quorum = (CountMasters(view, candidate) / 2) + 1;
+        var links = new ElectionLinks(candidate.Node, master.Node, [.. voters], quorum);
+        return new Handover(links, applied, ObjectReference.Of(set), history.With(note));
     }
+
+    /// <summary>A candidate counts only the votes of masters whose slots it has heard of.</summary>
+    static List<Member> FindVoters(ClusterView view, Member master, Member candidate) =>
+    [
+        .. from voter in view.Masters
+           where !voter.Server.Slots.IsEmpty && Elections.CanVote(voter, candidate, master.Id)
+           where candidate.Server.Nodes.Find(voter.Id) is { IsMaster: true, Slots.IsEmpty: false }
+           select voter,
+    ];
+
+    /// <summary>The candidate's majority includes the masters that do not answer.</summary>
+    static int CountMasters(ClusterView view, Member candidate) =>
+        Math.Max(view.Masters.Count(master => !master.Server.Slots.IsEmpty), (int)candidate.Server.Cluster.Size);
 
     static string? FindObstacle(ClusterView view, Member master, Member candidate, FailoverHistory history)
     {
@@ -114,130 +144,11 @@ public static class Handovers
             return $"{master} has not heard from {candidate} for some seconds";
         }
 
-        var voters = view.Masters.Where(voter => !voter.Server.Slots.IsEmpty).ToList();
-        var votes = voters.Count(voter => Elections.CanVote(voter, candidate, master.Id));
-        return Elections.CanVote(master, candidate, master.Id) && votes * 2 > voters.Count
+        var (voters, masters) = (FindVoters(view, master, candidate), CountMasters(view, candidate));
+        return voters.Contains(master) && voters.Count * 2 > masters
             ? null
-            : $"only {votes} of {Plural.Of(voters.Count, "master knows", "masters know")} {candidate} as its replica";
+            : $"only {voters.Count} of {Plural.Of(masters, "master knows", "masters know")} {candidate} as its replica";
     }
 
     static string Seconds(TimeSpan rest) => $"{Math.Ceiling(rest.TotalSeconds):0} s";
-}
-
-/// <summary>
-/// Has a replica in sync take over from its master. The master holds its clients back meanwhile, so no write is lost.
-/// The servers do it moments after they were asked; a later pass sees whether they did.
-/// </summary>
-/// <param name="Candidate">The replica.</param>
-/// <param name="Master">Its master.</param>
-/// <param name="Applied">How many bytes of its master's writes the replica had when this was decided.</param>
-/// <param name="Set">The StatefulSet of the shard, on which the handover is noted first.</param>
-/// <param name="History">What to note there.</param>
-public sealed record Handover(
-    NodeReference Candidate,
-    NodeReference Master,
-    long Applied,
-    ObjectReference Set,
-    FailoverHistory History) : IStep
-{
-    static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
-
-    public string Reason { get; init; } = "";
-
-    /// <summary>
-    /// The pod that is to replace the master's; null if that pod stays. No master hands over for a pod that the API
-    /// server would refuse.
-    /// </summary>
-    public NewPods? Successor { get; init; }
-
-    public IReadOnlyList<ServerReference> Servers => [Candidate.Server, Master.Server];
-
-    public string Description => $"have {Candidate} take over from {Master}";
-
-    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
-    {
-        if (Successor is not null && await Successor.RefuseAsync(context, cancellationToken) is { } refusal)
-        {
-            return refusal;
-        }
-
-        if (!await context.TryLiftFencesAsync(Servers))
-        {
-            return StepOutcome.FenceStands(this);
-        }
-
-        if (await FindObstacleAsync(context, cancellationToken) is { } obstacle)
-        {
-            return StepOutcome.Skipped(obstacle);
-        }
-
-        var purpose = $"record on StatefulSet {Set} that {Candidate} is to take over from {Master}";
-        var noted = await History.NoteAsync(Set, Candidate.Server, purpose, context, cancellationToken);
-        if (noted.Result != StepResult.Done)
-        {
-            return noted;
-        }
-
-        var answer = await context.ExecuteAsync(
-            Candidate.Server,
-            FindObstacleAtCandidate,
-            [ClusterCommands.Failover(FailoverMode.Handover)],
-            cancellationToken);
-        return StepOutcome.Of(
-            answer,
-            $"{Candidate} did not take over from {Master}",
-            StepOutcome.Done("HandedOver", $"asked {Candidate} to take over from {Master}"));
-    }
-
-    public void Project(ProjectedCluster cluster) => cluster.Change(Master, Candidate, (master, successor) =>
-    {
-        master.HandOverTo(successor);
-        successor.VoteRequests++;
-        cluster.Objects.Note<V1StatefulSet>(Set.Name, FailoverHistory.Annotation.To(History.Notes));
-    });
-
-    public IEnumerable<ForecastAction> Explain(ClusterView view)
-    {
-        string[] pods = [Master.Server.Pod, Candidate.Server.Pod];
-        return [new(this, ActionKind.Handover, $"hand over from {Master} to {Candidate}", Reason) { Pods = pods }];
-    }
-
-    async Task<string?> FindObstacleAsync(StepContext context, CancellationToken cancellationToken)
-    {
-        var (written, masterReason) = await context.ExecuteAsync(
-            Master.Server, FindObstacleAtMaster, [Replication], cancellationToken);
-        if (written is null)
-        {
-            return masterReason;
-        }
-
-        var (applied, candidateReason) = await context.ExecuteAsync(
-            Candidate.Server, FindObstacleAtCandidate, [Replication], cancellationToken);
-        if (applied is null)
-        {
-            return candidateReason;
-        }
-
-        return IsStalled(Replication.Read(written[0]).MasterOffset, Replication.Read(applied[0]).ReplicaOffset)
-            ? $"{Candidate} gets nothing of what {Master} writes yet"
-            : null;
-    }
-
-    /// <summary>
-    /// Whether the replica lacks writes and has got none since this was decided. That is so when it has just copied its
-    /// master: it reports that it is in sync, but gets no writes until the master hears from it again, up to a second
-    /// later. Clients would be held back for as long: half a second in every second restart of all pods (Redis 7.0).
-    /// </summary>
-    bool IsStalled(long written, long applied) => applied < written && applied == Applied;
-
-    /// <summary>A master ignores a candidate that it does not list, and the attempt would delay the next one.</summary>
-    string? FindObstacleAtMaster(ClusterNodesTable nodes) =>
-        nodes.Myself is not { IsMaster: true } myself || myself.Id != Master.Id ? $"{Master} is no longer the master"
-        : nodes.Find(Candidate.Id)?.MasterId != Master.Id ? $"{Master} does not list {Candidate} as its replica"
-        : null;
-
-    string? FindObstacleAtCandidate(ClusterNodesTable nodes) =>
-        nodes.Myself is { } myself && myself.Id == Candidate.Id && myself.MasterId == Master.Id
-            ? null
-            : $"{Candidate} no longer follows {Master}";
 }

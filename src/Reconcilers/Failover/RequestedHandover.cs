@@ -12,16 +12,23 @@ public sealed record RequestedHandover(HandoverRequest Request, Handover Handove
 {
     public IReadOnlyList<ServerReference> Servers => Handover.Servers;
 
+    public bool StartsElection => true;
+
     public string Description => Handover.Description;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
+        if (await Handover.PostponeAsync(context, cancellationToken) is { } postponed)
+        {
+            return postponed;
+        }
+
         if (!await Request.TryTakeAsync(context.Kubernetes, cancellationToken))
         {
             return StepOutcome.Skipped($"pod {Handover.Candidate} has changed meanwhile");
         }
 
-        var outcome = await Handover.ExecuteAsync(context, cancellationToken);
+        var outcome = await Handover.StartAsync(context, cancellationToken);
         if (outcome.Result == StepResult.Skipped)
         {
             // No server was asked, so the request is still open.

@@ -54,18 +54,9 @@ public static class RequestedHandovers
             return Drop(request, objection);
         }
 
-        if (IsElecting(view))
-        {
-            return Await(view, $"{candidate} takes over when another failover has ended");
-        }
-
         var plan = Handovers.Plan(view, set, master, [candidate], $"{candidate} has {HandoverRequest.Annotation}");
         return plan.Steps is [Handover step] ? plan with { Steps = [new RequestedHandover(request, step)] } : plan;
     }
-
-    /// <summary>Of two elections in one epoch one fails, and its clients wait five seconds for nothing.</summary>
-    static bool IsElecting(ClusterView view) => view.Observation.Objects.StatefulSets
-        .Any(set => Elections.UntilAttemptEnds(view, FailoverHistory.Of(set)) is not null);
 
     static RuleResult Await(ClusterView view, string message) =>
         RuleResult.Of(new Wait("HandingOver", message, view.GossipInterval));

@@ -50,7 +50,7 @@ public static class Credentials
     const string OperatorRules =
         "~* resetchannels -@all +ping +info +multi +exec +cluster +command|info +config|get +config|set "
         + "-cluster|addslots -cluster|count-failure-reports -cluster|delslots -cluster|flushslots -cluster|keyslot "
-        + "-cluster|links -cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves "
+        + "-cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves "
         + "+acl|list +acl|setuser +acl|deluser +acl|load +wait +role +client|kill "
         + $"+client|pause +client|list {Spared} +memory|purge +script|flush "
         + "+function|list +function|dump +function|restore "

@@ -26,6 +26,9 @@ public sealed record ChangeStatefulSet(
     /// <summary>The reason under which an event reports it; null for a detail that needs none.</summary>
     public string? Event { get; init; }
 
+    /// <summary>What a success reports in place of <see cref="Description"/> and <see cref="Event"/>.</summary>
+    public StepOutcome? Outcome { get; init; }
+
     public int Stage { get; init; } = Stages.Objects;
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
@@ -36,7 +39,7 @@ public sealed record ChangeStatefulSet(
             var spec = Replicas is { } replicas ? new JsonObject { ["replicas"] = replicas } : null;
             var changed = await Set.PatchAsync<V1StatefulSet>(api, metadata, spec, cancellationToken);
             return changed.Metadata.DeletionTimestamp is null
-                ? new StepOutcome(StepResult.Done, Description, Event)
+                ? Outcome ?? new StepOutcome(StepResult.Done, Description, Event)
                 : StepOutcome.Skipped($"StatefulSet {Set} is being deleted, and its annotations with it");
         }
         catch (KubernetesApiException e)

@@ -15,6 +15,12 @@ public static class ClusterCommands
     /// </summary>
     public static RedisCommand<IReadOnlyDictionary<NodeId, long>> Offsets { get; } = new(ReadOffsets, "CLUSTER", "SHARDS");
 
+    /// <summary>
+    /// The nodes to which a bus link is still connecting. CLUSTER NODES calls such a link connected, but the server
+    /// does not read from it yet.
+    /// </summary>
+    public static RedisCommand<IReadOnlyList<NodeId>> PendingLinks { get; } = new(ReadPendingLinks, "CLUSTER", "LINKS");
+
     /// <summary>Without consensus. <c>BUMPED n</c>, or <c>STILL n</c> if it alone has the highest epoch.</summary>
     public static RedisCommand<string> BumpEpoch { get; } = new(Replies.Text, "CLUSTER", "BUMPEPOCH");
 
@@ -83,6 +89,14 @@ public static class ClusterCommands
 
         return offsets;
     }
+
+    static List<NodeId> ReadPendingLinks(RespValue links) =>
+    [
+        .. from link in links.Items.ToArray()
+           where Replies.Text(Replies.Find(link, "direction")) == "to"
+           where !Replies.Text(Replies.Find(link, "events")).Contains('r', StringComparison.Ordinal)
+           select Replies.NodeId(Replies.Find(link, "node")),
+    ];
 
     static RedisCommand<string> OfRanges(string subcommand, SlotSet slots)
     {

@@ -62,6 +62,12 @@ public sealed class RedisInfo
     /// <summary>Names the history of its data. Every server makes up a new one when it starts as a master.</summary>
     public string? ReplicationId => this["master_replid"];
 
+    /// <summary>The history that the server followed before it became a master.</summary>
+    public string? FormerReplicationId => this["master_replid2"];
+
+    /// <summary>The first offset that is not part of that history.</summary>
+    public long FormerReplicationEnd => Number("second_repl_offset");
+
     /// <summary>Bytes of the replication stream that the replica has applied.</summary>
     public long ReplicaOffset => Number("slave_repl_offset");
 

@@ -53,7 +53,7 @@ public sealed class BrokenTransfers
     internal void Observe(RedisInfo source)
     {
         if (source.ReplicationId != _history
-            && (source["master_replid2"] != _history || source.Number("second_repl_offset") <= _offset))
+            && (source.FormerReplicationId != _history || source.FormerReplicationEnd <= _offset))
         {
             Forget(SlotSet.Full);
         }

@@ -71,11 +71,11 @@ public sealed class RightsTests : IDisposable
     public async Task Neither_user_may_do_what_it_does_not_need(string product, string version)
     {
         await using var cluster = await StartAsync(product, version);
-        string[] ofBoth = ["GET a", "KEYS *", "FLUSHALL", "SHUTDOWN", "CLUSTER RESET", "CLUSTER LINKS"];
+        string[] ofBoth = ["GET a", "KEYS *", "FLUSHALL", "SHUTDOWN", "CLUSTER RESET"];
         string[] ofReplication = ["DUMP a", "CONFIG GET *", "ACL LIST", "CLUSTER NODES", "CLUSTER GETKEYSINSLOT 0 1"];
 
         await AssertRefusedAsync(Operator, [.. ofBoth, "SET a b", "SYNC"]);
-        await AssertRefusedAsync(Replication, [.. ofBoth, .. ofReplication]);
+        await AssertRefusedAsync(Replication, [.. ofBoth, .. ofReplication, "CLUSTER LINKS"]);
 
         async Task AssertRefusedAsync(RedisCredentials user, string[] lines)
         {

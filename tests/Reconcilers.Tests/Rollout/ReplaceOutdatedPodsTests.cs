@@ -204,7 +204,7 @@ public sealed class ReplaceOutdatedPodsTests
         {
             "a master has no slots and still has keys",
             NewImage(3).Rolled(2, 1).Servers(WithoutShard2).Server("orders-2-0", master => master.Keys = 1),
-            "have orders-2-1 take over from orders-2-0"
+            "waits: HandingOver"
         },
         {
             "a replica that is not wanted any more is removed first",

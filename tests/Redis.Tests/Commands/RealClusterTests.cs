@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
 
 namespace Slotwise.Redis.Tests;
 
@@ -50,6 +52,28 @@ public sealed class RealClusterTests
 
         Assert.Equal("OK", await Ask(nodes[3], ClusterCommands.Failover(FailoverMode.Takeover)));
         await Until(async () => (await Ask(nodes[3], ServerCommands.Info("replication"))).IsMaster);
+    }
+
+    [Fact]
+    public async Task A_bus_link_is_pending_until_its_connection_is_made()
+    {
+        await using var servers = await ServerGroup.StartAsync(2);
+        await using var pool = new RedisConnectionPool();
+        var node = pool.Get(servers[0].Endpoint, "node", null);
+        await Ask(node, ClusterCommands.Meet("127.0.0.1", servers[1].Endpoint.Port, servers[1].BusPort));
+        await Until(async () => (await Ask(node, ClusterCommands.Nodes)).Nodes.Count(one => !one.IsInHandshake) == 2);
+        Assert.Empty(await Ask(node, ClusterCommands.PendingLinks));
+
+        // Linux drops further connection requests to a listener whose backlog is full.
+        using var deaf = new TcpListener(IPAddress.Loopback, 0);
+        deaf.Start(backlog: 0);
+        var port = ((IPEndPoint)deaf.LocalEndpoint).Port;
+        using var filler = new TcpClient("127.0.0.1", port);
+        await Ask(node, ClusterCommands.Meet("127.0.0.1", port, port));
+
+        await Until(async () => await Ask(node, ClusterCommands.PendingLinks) is [var pending]
+            && (await Ask(node, ClusterCommands.Nodes)).Find(pending) is { IsLinkUp: true } entry
+            && entry.BusPort == port);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public static class CommandKinds
                 or "MULTI" or "ROLE" or "MEMORY" or "MEMORY USAGE" or "CONFIG GET" or "COMMAND INFO" or "FUNCTION LIST" or "FUNCTION DUMP" or "ACL WHOAMI" or "ACL LIST"
                 or "CLUSTER INFO" or "CLUSTER NODES" or "CLUSTER MYID" or "CLUSTER SLOTS" or "CLUSTER SHARDS" or "CLUSTER COUNTKEYSINSLOT" or "CLUSTER GETKEYSINSLOT" or "CLUSTER KEYSLOT"
                 or "CLUSTER GETSLOTMIGRATIONS" or "HGETALL" or "SMEMBERS" or "LRANGE" or "ZRANGE" or "CLIENT LIST"
-                or "CLUSTER SLOT-STATS" or "SCAN" or "WAIT" => false,
+                or "CLUSTER LINKS" or "CLUSTER SLOT-STATS" or "SCAN" or "WAIT" => false,
             "MODULE" or "COMMAND LIST" => false,
             "CLUSTER MIGRATION" => command.ArgumentText(2) != "STATUS",
             _ => true,

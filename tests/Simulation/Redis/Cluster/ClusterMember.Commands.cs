@@ -19,6 +19,7 @@ sealed partial class ClusterMember
         "CLUSTER NODES" => RespValue.Text(DescribeNodes()),
         "CLUSTER INFO" => RespValue.Text(DescribeState()),
         "CLUSTER SHARDS" => DescribeShards(),
+        "CLUSTER LINKS" => DescribeLinks(),
         "CLUSTER MYID" => RespValue.Text(Myself.Id.ToString()),
         "CLUSTER MEET" => Meet(command),
         "CLUSTER FORGET" => Forget(command),

@@ -38,6 +38,16 @@ sealed partial class ClusterMember
             RespValue.Array(RespValue.Text("nodes"), RespValue.Array([.. master.Replicas.Prepend(master).Select(DescribeOffset)]))),
     ]);
 
+    /// <summary>The model lists only outbound links.</summary>
+    RespValue DescribeLinks() => RespValue.Array(
+    [
+        .. from node in _nodes
+           where node.Link is not null
+           let events = node.Link!.IsConnected ? "r" : "w"
+           let fields = new[] { "direction", "to", "node", node.Id.ToString(), "events", events }
+           select RespValue.Array([.. fields.Select(field => RespValue.Text(field))]),
+    ]);
+
     RespValue DescribeOffset(KnownNode node) => RespValue.Array(
         RespValue.Text("id"),
         RespValue.Text(node.Id.ToString()),

@@ -1,0 +1,57 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Failover;
+
+/// <summary>
+/// Checks that the votes for a handover can arrive. A vote travels on the voter's own bus link to the candidate. Right
+/// after the candidate's start that link may still be connecting, for two minutes if it went to a Service that led to
+/// the former pod. The master would then hold its clients back for five seconds, and the handover would fail.
+/// </summary>
+/// <param name="Candidate">The replica.</param>
+/// <param name="Master">Its master, whose links to the candidate are always needed.</param>
+/// <param name="Voters">The masters that would vote for the candidate, including its own.</param>
+/// <param name="Quorum">The number of votes that the candidate needs.</param>
+public sealed record ElectionLinks(
+    NodeReference Candidate,
+    NodeReference Master,
+    IReadOnlyList<NodeReference> Voters,
+    int Quorum)
+{
+    /// <summary>Returns why the election would fail now; null if it can succeed.</summary>
+    public async Task<string?> FindObstacleAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var answers = await Task.WhenAll(
+            Voters.Prepend(Candidate).Select(server => ReadPendingAsync(server, context, cancellationToken)));
+        if (answers[0] is not { } pendingAtCandidate)
+        {
+            return $"{Candidate} does not answer";
+        }
+
+        var unconnected = Voters
+            .Where((voter, index) =>
+                answers[index + 1]?.Contains(Candidate.Id) != false || pendingAtCandidate.Contains(voter.Id))
+            .ToList();
+        return unconnected.Contains(Master) || Voters.Count - unconnected.Count < Quorum
+            ? $"the cluster bus between {Candidate} and {string.Join(", ", unconnected.Take(3))} is not connected yet"
+            : null;
+    }
+
+    /// <summary>Returns null for a server that does not answer.</summary>
+    static async Task<IReadOnlyList<NodeId>?> ReadPendingAsync(
+        NodeReference server, StepContext context, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (replies, _) =
+                await context.ExecuteAsync(server.Server, _ => null, [ClusterCommands.PendingLinks], cancellationToken);
+
+            // The ACL rules of earlier releases deny the command until they are updated.
+            return replies is not [var links] ? null : links.IsError ? [] : ClusterCommands.PendingLinks.Read(links);
+        }
+        catch (RedisException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,137 @@
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Failover;
+
+/// <summary>
+/// Has a replica in sync take over from its master. The master holds its clients back meanwhile, so no write is lost.
+/// The servers do it moments after they were asked; a later pass sees whether they did.
+/// </summary>
+/// <param name="Election">The replica, its master and the voters.</param>
+/// <param name="Applied">How many bytes of its master's writes the replica had when this was decided.</param>
+/// <param name="Set">The StatefulSet of the shard, on which the handover is noted first.</param>
+/// <param name="History">What to note there.</param>
+public sealed record Handover(ElectionLinks Election, long Applied, ObjectReference Set, FailoverHistory History)
+    : IStep
+{
+    /// <summary>Clients wait for the election, so the next reconcile must not keep its servers busy.</summary>
+    static readonly TimeSpan UsualElection = TimeSpan.FromMilliseconds(50);
+
+    static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
+
+    public NodeReference Candidate => Election.Candidate;
+
+    public NodeReference Master => Election.Master;
+
+    public string Reason { get; init; } = "";
+
+    /// <summary>
+    /// The pod that is to replace the master's; null if that pod stays. No master hands over for a pod that the API
+    /// server would refuse.
+    /// </summary>
+    public NewPods? Successor { get; init; }
+
+    public IReadOnlyList<ServerReference> Servers => [Candidate.Server, Master.Server];
+
+    public bool StartsElection => true;
+
+    public string Description => $"have {Candidate} take over from {Master}";
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>
+        await PostponeAsync(context, cancellationToken) ?? await StartAsync(context, cancellationToken);
+
+    /// <summary>Returns the outcome if the election would fail now; null if it can succeed.</summary>
+    internal async Task<StepOutcome?> PostponeAsync(StepContext context, CancellationToken cancellationToken) =>
+        await Election.FindObstacleAsync(context, cancellationToken) is { } obstacle
+            ? StepOutcome.Failed($"{Master} cannot hand over yet: {obstacle}")
+            : null;
+
+    internal async Task<StepOutcome> StartAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        if (Successor is not null && await Successor.RefuseAsync(context, cancellationToken) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (!await context.TryLiftFencesAsync(Servers))
+        {
+            return StepOutcome.FenceStands(this);
+        }
+
+        if (await FindObstacleAsync(context, cancellationToken) is { } obstacle)
+        {
+            return StepOutcome.Skipped(obstacle);
+        }
+
+        var purpose = $"record on StatefulSet {Set} that {Candidate} is to take over from {Master}";
+        var noted = await History.NoteAsync(Set, Candidate.Server, purpose, context, cancellationToken);
+        if (noted.Result != StepResult.Done)
+        {
+            return noted;
+        }
+
+        var answer = await context.ExecuteAsync(
+            Candidate.Server,
+            FindObstacleAtCandidate,
+            [ClusterCommands.Failover(FailoverMode.Handover)],
+            cancellationToken);
+        await Task.Delay(UsualElection, context.Time, cancellationToken);
+        return StepOutcome.Of(
+            answer,
+            $"{Candidate} did not take over from {Master}",
+            StepOutcome.Done("HandedOver", $"asked {Candidate} to take over from {Master}"));
+    }
+
+    public void Project(ProjectedCluster cluster) => cluster.Change(Master, Candidate, (master, successor) =>
+    {
+        master.HandOverTo(successor);
+        successor.VoteRequests++;
+        cluster.Objects.Note<V1StatefulSet>(Set.Name, FailoverHistory.Annotation.To(History.Notes));
+    });
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view)
+    {
+        string[] pods = [Master.Server.Pod, Candidate.Server.Pod];
+        return [new(this, ActionKind.Handover, $"hand over from {Master} to {Candidate}", Reason) { Pods = pods }];
+    }
+
+    async Task<string?> FindObstacleAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var (written, masterReason) = await context.ExecuteAsync(
+            Master.Server, FindObstacleAtMaster, [Replication], cancellationToken);
+        if (written is null)
+        {
+            return masterReason;
+        }
+
+        var (applied, candidateReason) = await context.ExecuteAsync(
+            Candidate.Server, FindObstacleAtCandidate, [Replication], cancellationToken);
+        if (applied is null)
+        {
+            return candidateReason;
+        }
+
+        return IsStalled(Replication.Read(written[0]).MasterOffset, Replication.Read(applied[0]).ReplicaOffset)
+            ? $"{Candidate} gets nothing of what {Master} writes yet"
+            : null;
+    }
+
+    /// <summary>
+    /// Whether the replica lacks writes and has got none since this was decided. That is so when it has just copied its
+    /// master: it reports that it is in sync, but gets no writes until the master hears from it again, up to a second
+    /// later. Clients would be held back for as long: half a second in every second restart of all pods (Redis 7.0).
+    /// </summary>
+    bool IsStalled(long written, long applied) => applied < written && applied == Applied;
+
+    /// <summary>A master ignores a candidate that it does not list, and the attempt would delay the next one.</summary>
+    string? FindObstacleAtMaster(ClusterNodesTable nodes) =>
+        nodes.Myself is not { IsMaster: true } myself || myself.Id != Master.Id ? $"{Master} is no longer the master"
+        : nodes.Find(Candidate.Id)?.MasterId != Master.Id ? $"{Master} does not list {Candidate} as its replica"
+        : null;
+
+    string? FindObstacleAtCandidate(ClusterNodesTable nodes) =>
+        nodes.Myself is { } myself && myself.Id == Candidate.Id && myself.MasterId == Master.Id
+            ? null
+            : $"{Candidate} no longer follows {Master}";
+}

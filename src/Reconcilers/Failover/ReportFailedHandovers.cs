@@ -1,0 +1,48 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Failover;
+
+/// <summary>
+/// Follows each handover that the operator has requested to its end. One that timed out is reported once, as a Warning,
+/// because the master has held its clients back in vain.
+/// </summary>
+public static class ReportFailedHandovers
+{
+    public static RuleResult Plan(ClusterView view) => RuleResult.Join(
+        from set in view.Observation.Objects.StatefulSets.Where(view.IsOurs)
+        let history = FailoverHistory.Of(set)
+        where history.Last is { EpochBefore: not null, HasFailed: false }
+        select Plan(view, set, history, history.Last!));
+
+    static RuleResult Plan(ClusterView view, V1StatefulSet set, FailoverHistory history, FailoverNote handover)
+    {
+        // A master with a newer epoch may have handed over, and been elected again since.
+        if (view.Observation.At - handover.At > FailoverHistory.Memory
+            || view.Find(handover.Master) is not { Server.IsMaster: true } master
+            || master.Server.Myself.ConfigEpoch > handover.EpochBefore
+            || view.Find(handover.Candidate) is { Server.IsMaster: true })
+        {
+            return RuleResult.Nothing;
+        }
+
+        var candidate = view.Find(handover.Candidate)?.ToString() ?? GoneNodes.PodOf(view, handover.Candidate);
+        var subject = $"the handover from {master} to {candidate ?? "its replica"}";
+        if (handover.Latest(view) + HandoverLimits.Duration + TimeSpan.FromSeconds(1) > view.Observation.At)
+        {
+            var wait = new Wait("HandingOver", $"{subject} is under way", view.GossipInterval) { IsLocal = true };
+            return RuleResult.Of(wait);
+        }
+
+        var notes = FailoverHistory.Annotation.To([.. history.Notes.SkipLast(1), handover with { HasFailed = true }]);
+        var message = $"{subject} timed out. {master} is still the master and has lost no write, but it may have "
+            + $"held writes back for {HandoverLimits.Duration.TotalSeconds:0} s. The logs of both pods give the cause";
+        var step = new ChangeStatefulSet(ObjectReference.Of(set), [notes], $"record that {subject} has failed")
+        {
+            ResourceVersion = set.Metadata.ResourceVersion,
+            Outcome = StepOutcome.Done("HandoverFailed", message) with { IsWarning = true },
+        };
+        return RuleResult.Of([step]);
+    }
+}
