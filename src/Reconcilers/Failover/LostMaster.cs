@@ -23,6 +23,15 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     /// <summary>A master that has run for longer is empty because a user emptied it.</summary>
     static readonly TimeSpan JustStarted = TimeSpan.FromMinutes(1);
 
+    /// <summary>A gate that waits for longer than this waits for a person.</summary>
+    static readonly TimeSpan LongestGate = TimeSpan.FromMinutes(4);
+
+    /// <summary>A pod whose containers are not created in this time may have lost its disk.</summary>
+    static readonly TimeSpan LongestCreation = TimeSpan.FromMinutes(10);
+
+    /// <summary>The kubelet takes about five minutes for this many restarts.</summary>
+    const int MostRestarts = 5;
+
     /// <summary>The master itself if it restarted without its keys; null if it does not answer.</summary>
     public Member? Returned { get; init; }
 
@@ -36,6 +45,15 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     /// Whether it is starting, or will start when its last pod is gone, with all the data that it had.
     /// </summary>
     public bool IsStarting { get; init; }
+
+    /// <summary>
+    /// Its pod, if that still has its volume and a node to run on; otherwise null. The master can then return with all
+    /// its keys, so nobody is advised to promote a replica that lacks some.
+    /// </summary>
+    public PodObservation? ReturningPod { get; init; }
+
+    /// <summary>Whether its pod has been trying to start for so long that it may never do so.</summary>
+    public bool IsOverdue { get; init; }
 
     /// <summary>Whether it was importing its first slots. Redis elects no replica of such a master.</summary>
     public bool HadNoSlot { get; init; }
@@ -95,6 +113,8 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
             Trace = trace,
             EndedAt = pod is not null && trace!.IsIn(pod) ? EndOf(pod.Container) : null,
             IsStarting = trace is not null && StartsWithItsData(view, trace, pod),
+            ReturningPod = pod is not null && CanReturn(view, trace!, pod) ? pod : null,
+            IsOverdue = pod is not null && HasTriedForLong(view, trace!, pod),
         };
     }
 
@@ -109,6 +129,23 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
         // Without a volume an append-only file lasts as long as the pod.
         return RedisConfig.IsAppendOnly(view.Spec) && pod is { IsStarting: true } && pod.Uid == trace.PodUid;
     }
+
+    static bool CanReturn(ClusterView view, NodeTrace trace, PodObservation pod)
+    {
+        var seen = view.Observation;
+        var hasItsVolume = view.HasVolume(pod)
+            && seen.ClaimOf(pod.Name)?.Metadata is { DeletionTimestamp: null } claim
+            && (pod.Uid == trace.PodUid || claim.CreationTimestamp?.AddSeconds(1) < pod.Pod.Metadata.CreationTimestamp);
+        var hasNode = pod.Host.Length > 0
+            ? seen.Host(pod.Host) is { IsReady: true }
+            : seen.VolumePlaces.GetValueOrDefault(pod.Name)?.Required is null;
+        return hasItsVolume && hasNode && pod.Server is null && !HasTriedForLong(view, trace, pod);
+    }
+
+    static bool HasTriedForLong(ClusterView view, NodeTrace trace, PodObservation pod) =>
+        (pod.IsAtGate && view.Observation.At - pod.StartedAt > LongestGate)
+        || (pod.NeverStarted && view.Observation.At - pod.Pod.Metadata.CreationTimestamp > LongestCreation)
+        || (pod.HasEnded && pod.Restarts - (pod.Uid == trace.PodUid ? trace.Restarts : 0) >= MostRestarts);
 
     static DateTimeOffset? EndOf(V1ContainerStatus? container) =>
         (container?.State?.Terminated ?? container?.LastState?.Terminated)?.FinishedAt;

@@ -198,12 +198,17 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     RuleResult PromoteStale(Member best)
     {
         var lack = string.Join(", ", _obstacles);
-        if (lost.IsStarting)
+        if (lost.ReturningPod?.StartProblem is { } problem)
         {
-            return Await(
-                "AwaitingMaster",
-                $"{Loss}, and {lack}. {lost.Name} is starting with its data: wait for it. "
-                    + $"To serve its slots at once, without what only it has, {HowToPromote(best)}");
+            return RuleResult.Refuse(
+                "StaleReplica",
+                $"{Loss}, and {lack}. The volume of {lost.Name} has the keys, but the pod does not start "
+                    + $"({problem.Reason}: {problem.Message}): correct that");
+        }
+
+        if (lost is { IsStarting: true, IsOverdue: false } or { ReturningPod: not null })
+        {
+            return Await("AwaitingMaster", $"{Loss}, and {lack}. {lost.Name} is starting with its data: wait for it");
         }
 
         if (view.Spec.Storage is not null)
@@ -265,6 +270,11 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
 
     string HowToProceed(Member replica)
     {
+        if (lost.ReturningPod is not null && ReplicaFitness.FindMissingData(view, lost, replica) is { } lack)
+        {
+            return $"Wait for {lost.Name}, whose volume has the keys: {lack}";
+        }
+
         var host = lost.Trace?.Host ?? view.Observation.Pods.FirstOrDefault(pod => pod.Name == lost.Trace?.Pod)?.Host;
         var age = NodeFate.EndsWithin(view).TotalSeconds;
         var wait = lost.Fate.IsProvenInTime

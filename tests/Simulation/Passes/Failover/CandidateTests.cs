@@ -62,7 +62,54 @@ public sealed class CandidateTests
 
         Assert.Empty(world.Failovers);
         Assert.Equal("StaleReplica", world.Condition("Stalled").Reason);
-        Assert.Contains($"kubectl exec -n default {replica} -c redis -- redis-cli CLUSTER FAILOVER TAKEOVER", world.Condition("Stalled").Message, StringComparison.Ordinal);
+        Assert.Contains($"{master} has the keys, but the pod does not start", world.Condition("Stalled").Message);
+        Assert.DoesNotContain("TAKEOVER", world.Condition("Ready").Message);
+
+        world.Delete<V1PersistentVolumeClaim>($"data-{master}");
+        world.Run(5);
+
+        Assert.Empty(world.Failovers);
+        Assert.Contains(
+            $"kubectl exec -n default {replica} -c redis -- redis-cli CLUSTER FAILOVER TAKEOVER",
+            world.Condition("Stalled").Message);
+    }
+
+    [Fact]
+    public void A_takeover_is_advised_once_the_master_has_not_started_for_ten_minutes()
+    {
+        var (world, master, _) = Restarted();
+        world.LongestPause = 10;
+        world.Cordon();
+        world.Delete<V1Pod>(master, grace: 0);
+
+        world.Run(620);
+
+        Assert.Contains("CLUSTER FAILOVER TAKEOVER", world.Condition("Stalled").Message);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void No_takeover_is_advised_while_a_cluster_starts_on_its_kept_volumes(int shards)
+    {
+        var world = ClusterCase.Formed(shards, change: ClusterCase.WithVolumes);
+        var master = world.Master(0).Name;
+        world.Delete<RedisCluster>(ClusterCase.Key.Name, "Background");
+        world.WaitUntil(() => world.Caches.Pods.List().Count == 0, within: 180);
+        world.Create(ClusterCase.NewCluster(shards, change: ClusterCase.WithVolumes));
+        var messages = new List<string?>();
+        world.Kubernetes.Caches.Clusters.AddHandler((_, after) =>
+            messages.AddRange(after?.Status?.Conditions.Select(condition => condition.Message) ?? []));
+
+        // The master's pod runs, but the operator gets no answer from it yet.
+        world.RunUntil(() => world.Servers.Any(server => server.Name == master));
+        world.CutOff(world.Server(master));
+        world.Run(10);
+        world.Network.MendAll();
+        world.Settle();
+
+        Assert.DoesNotContain(messages, message => message?.Contains("TAKEOVER", StringComparison.Ordinal) == true);
+        world.AssertWhole(shards, 1);
     }
 
     /// <summary>What is about to be over by itself is nobody's decision, and wakes nobody up.</summary>
@@ -98,7 +145,7 @@ public sealed class CandidateTests
         if (hasVolumes)
         {
             Assert.Contains($"{replica.Name} lacks the last ", world.Condition("Reconciling").Message, StringComparison.Ordinal);
-            Assert.Contains($"{replica.Name} -c redis -- redis-cli CLUSTER FAILOVER TAKEOVER", world.Condition("Reconciling").Message, StringComparison.Ordinal);
+            Assert.DoesNotContain("TAKEOVER", world.Condition("Reconciling").Message);
         }
     }
 
