@@ -135,6 +135,7 @@ public static class Rules
 
         // Such a replica may be out of sync, so it cannot wait for a healthy cluster.
         ReplaceMisledReplicas.Plan,
+        RepairRoles.Plan,
         ReplacePodsWithoutModules.Plan,
         WaitForNewGate.Plan,
 

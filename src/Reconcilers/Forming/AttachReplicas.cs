@@ -65,6 +65,12 @@ public static class AttachReplicas
             return RuleResult.Of(new Wait("Meeting", message, view.GossipInterval));
         }
 
+        if (member.Server.HoldsKeys && (member.Server.HasRoleMismatch || member.Server.IsDetachedCopyOf(master.Server)))
+        {
+            var message = $"{member} has to be replaced before it can be a replica of {master}";
+            return RuleResult.Of(new Wait("Synchronizing", message, view.GossipInterval));
+        }
+
         if (member.Server is { IsMaster: true, HoldsKeys: true })
         {
             var message = $"{member} owns no slot but holds keys, which it would discard as a replica of {master}: "

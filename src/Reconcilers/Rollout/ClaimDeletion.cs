@@ -100,6 +100,9 @@ public enum DeletionCause
     /// <summary>Its replica should run where the volume cannot be mounted.</summary>
     Move,
 
+    /// <summary>See <see cref="RepairRoles"/>.</summary>
+    RoleMismatch,
+
     /// <summary>Its shard or replica was removed.</summary>
     Scaling,
 

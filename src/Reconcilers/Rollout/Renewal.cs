@@ -16,6 +16,7 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
         DeletionCause.Deletion => $"PVC {Claim!.Metadata.Name} is being deleted",
         DeletionCause.Loss => $"no node is left that can mount PVC {Claim!.Metadata.Name}",
         DeletionCause.Move => MoveReplicas.Reason,
+        DeletionCause.RoleMismatch => $"{Pod.Name} takes itself for a master, but is a copy of another",
         _ => "spec.storage has changed",
     };
 

@@ -57,6 +57,20 @@ public sealed record ServerObservation(
 
     public bool IsMaster => Myself.IsMaster;
 
+    /// <summary>Whether it replicates another server, although it is a master in the cluster.</summary>
+    public bool HasRoleMismatch => IsMaster && Info.IsReplica;
+
+    /// <summary>
+    /// Whether it has stopped replicating that master, and has had no write since. Its keys are then an earlier state
+    /// of the master's.
+    /// </summary>
+    public bool IsDetachedCopyOf(ServerObservation master) =>
+        IsMaster
+        && Info is { IsMaster: true, FormerReplicationId: { } former }
+        && former == master.Info.ReplicationId
+        && Info.MasterOffset == Info.FormerReplicationEnd - 1
+        && Info.MasterOffset <= master.Info.MasterOffset;
+
     public SlotSet Slots => Myself.Slots;
 
     /// <summary>The port for gossip on which it listens. It may announce a port of its Service instead.</summary>
