@@ -120,6 +120,7 @@ public static class Rules
         RemoveModules.Plan,
 
         // Before other replacements, which must not create further pods from a template that has failed.
+        RollBackStorage.Plan,
         RollBackUpdate.Plan,
 
         // Pods that do not run are replaced at once, as nobody is disturbed. All other replacements wait for a healthy

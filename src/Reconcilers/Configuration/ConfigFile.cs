@@ -46,7 +46,7 @@ public static class ConfigFile
         var config = ConfigState.Of(view);
         foreach (var (name, value) in config.LiveValues)
         {
-            if (name == MemoryLimit.Directive && KeptVolumes.KeepFileUnlimited(view))
+            if ((name == MemoryLimit.Directive && KeptVolumes.KeepFileUnlimited(view)) || config.AwaitsVolumes(name))
             {
                 continue;
             }

@@ -141,6 +141,15 @@ public sealed class ConfigState
         _ => ComesWithVolumes(name),
     };
 
+    /// <summary>
+    /// Whether the directive stays out of the file until a StatefulSet creates volumes. If adding them is refused, a
+    /// restarted pod must not write an append-only file to its node's disk.
+    /// </summary>
+    public bool AwaitsVolumes(string name) => ComesWithVolumes(name)
+        && _view.Observation.Objects.StatefulSets
+            .Concat(SavedStatefulSet.All(_view.Observation).Select(saved => saved.Set))
+            .All(set => VolumeClaims.TemplateOf(set) is null);
+
     /// <summary>Whether servers take the directive only when they start.</summary>
     public bool IsFixed(string name) => _fixed.Contains(name);
 

@@ -49,6 +49,10 @@ public static class ShardNotes
     public static readonly Annotation<string> Update =
         new("slotwise.dev/update", Carrier.StatefulSet, Lasts.WithObject, Codecs.Text);
 
+    /// <summary>In a shard without replicas: the stamp of the pod that served when the template was changed.</summary>
+    public static readonly Annotation<string> WorkingTemplate =
+        new("slotwise.dev/working-template", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Text);
+
     /// <summary>The stamp of the pod template, and a hash of what the API server made of that.</summary>
     public static readonly Annotation<(string Stamp, string Hash)?> SeenTemplate =
         new("slotwise.dev/seen-template", Carrier.StatefulSet, Lasts.WithObject, Codecs.TwoWords);

@@ -25,6 +25,9 @@ public sealed record FailedUpdate(string Stamp, long Generation, int Attempts, D
     public static TimeSpan DelayAfter(int attempts) => TimeSpan.FromSeconds(
         Math.Min(FirstRetry.TotalSeconds * Math.Pow(Backoff, attempts - 1), LongestRetry.TotalSeconds));
 
+    /// <summary>Without a replica, each retry would take the shard down again.</summary>
+    public static bool IsRetriedInTime(ClusterView view) => view.Spec.ReplicasPerShard > 0;
+
     /// <summary>The failures of the template that the spec asks for, on any shard.</summary>
     public static IEnumerable<FailedUpdate> AllOf(ClusterView view) =>
         from shard in RollState.Of(view).Shards
@@ -34,13 +37,14 @@ public sealed record FailedUpdate(string Stamp, long Generation, int Attempts, D
 
     /// <summary>The failure for which no pod may get the wanted template now; null if there is none.</summary>
     public static FailedUpdate? Of(ClusterView view) => view.GetOrDerive(nameof(FailedUpdate), view =>
-        InvalidSpec.Of(view).Count > 0 ? null : AllOf(view).FirstOrDefault(one => one.HoldsAt(view.Observation.At)));
+        InvalidSpec.Of(view).Count > 0 ? null : AllOf(view).FirstOrDefault(one => one.Holds(view)));
 
     public override string ToString() =>
         $"{Stamp} {Generation} {Attempts} {(At is null ? Permanent : Codecs.RoundedTime.Format(At))} "
         + $"{Cause.Reason} {Cause.Message}";
 
-    bool HoldsAt(DateTimeOffset now) => At is null || now - At < DelayAfter(Attempts);
+    bool Holds(ClusterView view) =>
+        At is null || !IsRetriedInTime(view) || view.Observation.At - At < DelayAfter(Attempts);
 
     static FailedUpdate? Parse(string text) =>
         text.Split(' ', 6) is [var stamp, var number, var count, var time, var reason, var message]

@@ -78,6 +78,7 @@ public sealed record ReplaceStatefulSet(
         var outdated = VolumeChange.FindOutdated(view, shard.Shard).Select(claim => claim.Metadata.Uid!).ToList();
         var notes = shard.Set.Metadata.With(
             ShardNotes.OutdatedClaims.To(outdated is [] ? null : outdated),
+            StorageChoice.Former.To(FindFormerStorage(view, shard)),
             ShardNotes.Update.To(shard.IsDue ? shard.Reason : ShardNotes.Update.Read(shard.Set)));
         var step = new ReplaceStatefulSet(
             shard.Set with { Metadata = notes },
@@ -93,6 +94,12 @@ public sealed record ReplaceStatefulSet(
         };
         return RuleResult.Of([step]);
     }
+
+    /// <summary>A change that is corrected half-way keeps the storage from before its start.</summary>
+    static StorageChoice? FindFormerStorage(ClusterView view, ShardRoll shard) =>
+        VolumeChange.HasBegun(view, shard.Shard) ? StorageChoice.Former.Read(shard.Set)
+        : shard.Outdated.Count > 0 ? StorageChoice.Of(shard.Set)
+        : null;
 
     /// <summary>Volumes that were provisioned by hand need no StorageClass object, and a revert must work.</summary>
     static string? FindNewClass(ClusterView view, string? name) =>

@@ -179,7 +179,7 @@ public static class ReplaceStuckPods
         AgeOf(view, pod) > Provisioning
         && (!NodeWait.Covers(pod.Pod, view.Observation.At) || AdviseOnAffinity(view, shard, pod).Length > 0);
 
-    static string AdviseOnClaim(ClusterView view, PodObservation pod) =>
+    internal static string AdviseOnClaim(ClusterView view, PodObservation pod) =>
         view.Observation.ClaimOf(pod.Name) is { Status.Phase: not "Bound" } claim
             ? $"PVC {claim.Metadata.Name} has no volume, and spec.storage.storageClassName is "
                 + $"{view.Spec.Storage?.StorageClassName ?? "not set"}. "

@@ -6,19 +6,22 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Gives a StatefulSet the template of a working pod again, from the revisions that Kubernetes keeps. The failure is
+/// Gives a StatefulSet its last working pod template again, from the revisions that Kubernetes keeps. The failure is
 /// recorded first, so that no reconcile applies the failed template again after a crash.
 /// </summary>
 /// <param name="Desired">The StatefulSet, apart from its template.</param>
 /// <param name="Observed">Its metadata. A StatefulSet that has changed since is left alone.</param>
-/// <param name="Working">A pod of the template to return to.</param>
+/// <param name="Working">The template to return to, as far as it is known. Its stamp finds the revision.</param>
 /// <param name="Failure">Why.</param>
-public sealed record RestoreTemplate(V1StatefulSet Desired, V1ObjectMeta Observed, V1Pod Working, FailedUpdate Failure)
-    : IObjectStep
+public sealed record RestoreTemplate(
+    V1StatefulSet Desired,
+    V1ObjectMeta Observed,
+    V1PodTemplateSpec Working,
+    FailedUpdate Failure) : IObjectStep
 {
     public const string Reason = "rollback of a failed update";
 
-    public string Description => $"roll the pod template of StatefulSet {Set} back to that of {Working.Metadata.Name}";
+    public string Description => $"roll the pod template of StatefulSet {Set} back";
 
     ObjectReference Set => ObjectReference.Of(Observed);
 
@@ -28,7 +31,7 @@ public sealed record RestoreTemplate(V1StatefulSet Desired, V1ObjectMeta Observe
         {
             if (await FindTemplateAsync(api, cancellationToken) is not { } template)
             {
-                return Refuse("Kubernetes has no revision with that template");
+                return Refuse("Kubernetes has no revision with the last working template");
             }
 
             var note = NoteChanges.Patch([FailedUpdate.Annotation.To(Failure)], Observed.ResourceVersion);
@@ -55,8 +58,7 @@ public sealed record RestoreTemplate(V1StatefulSet Desired, V1ObjectMeta Observe
 
     public void Project(ProjectedCluster cluster)
     {
-        var template = new V1PodTemplateSpec { Metadata = Working.Metadata, Spec = Working.Spec };
-        cluster.Objects.Apply(Desired with { Spec = Desired.Spec! with { Template = template } });
+        cluster.Objects.Apply(Desired with { Spec = Desired.Spec! with { Template = Working } });
         cluster.Objects.Note<V1StatefulSet>(Set.Name, FailedUpdate.Annotation.To(Failure));
     }
 

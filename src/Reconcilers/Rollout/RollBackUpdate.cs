@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
@@ -10,17 +11,8 @@ namespace Slotwise.Reconcilers.Rollout;
 /// </summary>
 public static class RollBackUpdate
 {
-    /// <summary>A registry may be down for a moment, and a Secret may be applied after the cluster.</summary>
-    static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-
-    /// <summary>For a pod that reports no problem. A pull or the attachment of a volume can take minutes.</summary>
-    static readonly TimeSpan PatienceWithCreation = TimeSpan.FromMinutes(10);
-
-    /// <summary>The same while the shard loses another pod.</summary>
-    static readonly TimeSpan UrgentPatienceWithCreation = TimeSpan.FromMinutes(1);
-
-    /// <summary>A server that has run may have crashed for a reason that passes.</summary>
-    const int ManyRestarts = 3;
+    static readonly string HowToRetry =
+        $"To try the same update again, change the annotation {RedisClusterAnnotations.Restart}";
 
     public static RuleResult Plan(ClusterView view) =>
         view.Spec.Update.Paused || !view.Observation.WasFormed || InvalidSpec.Of(view).Count > 0
@@ -35,18 +27,31 @@ public static class RollBackUpdate
             return [new ChangeStatefulSet(ObjectReference.Of(shard.Set), [FailedUpdate.Annotation.Removal], purpose)];
         }
 
+        // A template that has served must not be rolled back when a later pod of it fails.
+        var hasWorkingTemplate = ShardNotes.WorkingTemplate.IsOn(shard.Set);
+        if (hasWorkingTemplate && shard.IsTemplateCurrent && RollState.Of(view).HasStarted(shard.Stamp))
+        {
+            var purpose = $"forget the former pod template of shard {shard.Shard}";
+            var removal = ShardNotes.WorkingTemplate.Removal;
+            return [new ChangeStatefulSet(ObjectReference.Of(shard.Set), [removal], purpose)];
+        }
+
         if (shard.LiveStamp != shard.Stamp)
         {
             var isRolledBack = FailedUpdate.Annotation.IsOn(shard.Set) && FailedUpdate.Of(view) is not null;
             return isRolledBack && shard.IsTemplateObserved ? ReplaceCanaries(view, shard) : [];
         }
 
-        return shard.IsDue
+        return (shard.IsDue || hasWorkingTemplate)
             && (FailedUpdate.Of(view) ?? FindFailure(view, shard)) is { } failure
-            && FindWorkingPod(view, shard) is { } working
-                ? [new RestoreTemplate(RollSteps.BuildSet(view, shard), shard.Set.Metadata, working.Pod, failure)]
+            && (FindRunningTemplate(view, shard) ?? FindRecordedTemplate(shard)) is { } working
+                ? [new RestoreTemplate(RollSteps.BuildSet(view, shard), shard.Set.Metadata, working, failure)]
                 : [];
     }
+
+    /// <summary>Whether a server of the template answers, and no other container of its pod fails to start.</summary>
+    static bool Works(ClusterView view, string? stamp) => RollState.Of(view).HasStarted(stamp)
+        && RollState.Of(view).MadeFrom(stamp).Any(member => member.Pod.StartProblem is null);
 
     static bool IsObsolete(ClusterView view, ShardRoll shard) =>
         FailedUpdate.Annotation.Read(shard.Set) is not { } failure
@@ -63,7 +68,9 @@ public static class RollBackUpdate
 
     /// <summary>The former template may start no pod either, as when its image was removed.</summary>
     static bool HasRollbackFailed(ClusterView view, ShardRoll shard, DateTimeOffset since) => shard.Pods.Any(pod =>
-        !shard.IsCurrent(pod) && pod.Pod.Metadata.CreationTimestamp >= since && HasFailed(view, pod, isUrgent: false));
+        !shard.IsCurrent(pod)
+        && pod.Pod.Metadata.CreationTimestamp >= since
+        && CanaryFailure.HasFailed(view, shard, pod, isUrgent: false));
 
     static FailedUpdate? FindFailure(ClusterView view, ShardRoll shard)
     {
@@ -71,74 +78,76 @@ public static class RollBackUpdate
         var attempts = FailedUpdate.AllOf(view).Sum(earlier => earlier.Attempts) + 1;
         if (RefuseImage.Refuse(view) is { } refusal)
         {
-            var retry = $"To try the same image again, change the annotation {RedisClusterAnnotations.Restart}";
-            var cause = refusal with { Message = $"{refusal.Message}. The update is rolled back. {retry}" };
+            var cause = refusal with { Message = $"{refusal.Message}. The update is rolled back. {HowToRetry}" };
             return new(shard.Stamp!, generation, attempts, At: null, cause);
         }
 
-        if (RollState.Of(view).HasStarted(shard.Stamp) || FindFailedCanary(view, shard) is not { } canary)
+        if (Works(view, shard.Stamp) || FindFailedCanary(view, shard) is not { } canary)
         {
             return null;
         }
 
-        var problem = canary.RanOutOfMemory
-            ? $"{MemoryKill.Words}: {MemoryKill.Remedy}"
-            : $"did not start: {canary.StartProblem?.Message ?? "its containers were never created"}";
-        var message = $"{canary.Name} was replaced ({shard.Reason}) and {problem}. The update is rolled back, and is "
-            + $"retried at {Codecs.RoundedTime.Format(now + FailedUpdate.DelayAfter(attempts))}. "
-            + "Correct the spec, or revert the change";
-        var reason = canary.StartProblem?.Reason ?? "ContainerCreating";
-        return new(shard.Stamp!, generation, attempts, now, new(reason, message));
+        var retryAt = Codecs.RoundedTime.Format(now + FailedUpdate.DelayAfter(attempts));
+        var message = $"{CanaryFailure.Describe(shard, canary)}. The update is rolled back"
+            + (FailedUpdate.IsRetriedInTime(view) ? $", and is retried at {retryAt}" : $". {HowToRetry}")
+            + ". Correct the spec, or revert the change";
+        return new(shard.Stamp!, generation, attempts, now, new(CanaryFailure.ReasonOf(canary), message));
     }
 
     /// <summary>
-    /// A master that is being deleted waits for a replica only for its grace period. A canary that has run without a
-    /// master beside it may have rewritten the shard's only files in a newer format, so it keeps its image. One that is
-    /// about to get another volume may start with that.
+    /// A canary that has served without an older master beside it may have rewritten the shard's only files in a
+    /// newer format, so it keeps its image. One that is about to get another volume may start with that.
     /// </summary>
     static PodObservation? FindFailedCanary(ClusterView view, ShardRoll shard) => (
         from pod in shard.Pods
-        where shard.IsCurrent(pod) && shard.RenewalOf(pod) is null
-        where pod.NeverStarted || view.MasterOf(shard.Shard) is not null
-        let isUrgent = shard.LacksPods || shard.Pods.Any(other => other != pod && other.IsTerminating)
-        where HasFailed(view, pod, isUrgent)
+        where shard.IsCurrent(pod) && shard.RenewalOf(pod) is null && !RollBackStorage.IsCanary(view, shard, pod)
+        let mayHaveWritten = pod.IsRunning || shard.HasServed(pod)
+        where !mayHaveWritten || (view.MasterOf(shard.Shard) is { } master && !shard.IsCurrent(master.Pod))
+        where CanaryFailure.HasFailed(view, shard, pod)
         select pod).FirstOrDefault();
 
-    static bool HasFailed(ClusterView view, PodObservation pod, bool isUrgent)
-    {
-        // The wait for a node does not count against the pull that follows it.
-        var age = view.Observation.At - (NodeWait.EndOf(pod.Pod) ?? pod.Pod.Metadata.CreationTimestamp);
-        var isInitializing = pod.Pod.Status?.InitContainerStatuses?.Any(one => one.State?.Running is not null) == true;
-        return pod switch
-        {
-            { IsTerminating: true } => false,
-            { StartProblem: null } => pod is { NeverStarted: true, Host.Length: > 0 } && !isInitializing
-                && age > (isUrgent ? UrgentPatienceWithCreation : PatienceWithCreation),
-            { Host.Length: 0 } => age > Patience && (isUrgent || !NodeWait.Covers(pod.Pod, view.Observation.At)),
-            _ => isUrgent || (age > Patience && (pod.NeverStarted || pod.Restarts >= ManyRestarts)),
-        };
-    }
-
     /// <summary>
-    /// A master with another template, preferably that of the shard itself. A template without a volume does not fit
-    /// a StatefulSet that has got claims.
+    /// Returns the template of a master that has another one, preferably of the shard's own master. A template without
+    /// a volume does not fit a StatefulSet that has got claims.
     /// </summary>
-    static PodObservation? FindWorkingPod(ClusterView view, ShardRoll shard) => (
+    static V1PodTemplateSpec? FindRunningTemplate(ClusterView view, ShardRoll shard) => (
         from master in view.Masters
         where !master.Server.Slots.IsEmpty
         orderby master.Shard == shard.Shard descending, shard.Stamps.Of(master.Pod.Pod.Metadata) == shard.Stamp
         select master.Pod).FirstOrDefault() is { } pod
         && shard.Stamps.Of(pod.Pod.Metadata) is { } stamp && stamp != shard.Stamp
         && pod.LacksVolume == (VolumeClaims.TemplateOf(shard.Set) is null)
-            ? pod
+            ? new() { Metadata = pod.Pod.Metadata, Spec = pod.Pod.Spec }
+            : null;
+
+    /// <summary>The canary may have replaced the cluster's only pod. Only the stamp of its template is known.</summary>
+    static V1PodTemplateSpec? FindRecordedTemplate(ShardRoll shard) =>
+        ShardNotes.WorkingTemplate.Read(shard.Set) is { } stamp && stamp != shard.Stamp
+            ? shard.Set.Spec!.Template with { Metadata = shard.Pattern.Metadata!.With(PodNotes.Template.To(stamp)) }
             : null;
 
     static IEnumerable<IStep> ReplaceCanaries(ClusterView view, ShardRoll shard) =>
         from pod in shard.Pods
         where shard.Stamps.Of(pod.Pod.Metadata) == shard.Stamp
         where pod is { IsTerminating: false, IsBeingRestored: false }
-        where view.MasterOf(shard.Shard) is { } master
-            ? master.Pod != pod
-            : !pod.IsRunning && ReplaceStuckPods.HasNothingToLose(view, shard, pod)
-        select RollSteps.Replace(view, shard, pod) with { Reason = RestoreTemplate.Reason };
+        from step in ReplaceCanary(view, shard, pod)
+        select step;
+
+    /// <summary>A canary whose server runs may be needed by a master that is being deleted, or be the master.</summary>
+    static IEnumerable<IStep> ReplaceCanary(ClusterView view, ShardRoll shard, PodObservation canary)
+    {
+        var master = view.MasterOf(shard.Shard);
+        if (master?.Pod == canary)
+        {
+            // Only a server of the same version can take over from the canary and then be copied by its successor.
+            var successors = view.MembersOf(shard.Shard).Where(member =>
+                member.Pod.IsReady && RequestedHandovers.FindObjection(master, member) is null);
+            return RollSteps.HandOver(view, shard, master, successors).Steps;
+        }
+
+        var isSafe = master is null
+            ? !canary.IsRunning && ReplaceStuckPods.HasNothingToLose(view, shard, canary)
+            : !master.Pod.IsTerminating || canary.Server is not { IsInSync: true };
+        return isSafe ? [RollSteps.Replace(view, shard, canary) with { Reason = RestoreTemplate.Reason }] : [];
+    }
 }

@@ -46,8 +46,13 @@ public static class RollSteps
     {
         var live = shard.Set.Spec!;
         var wanted = StatefulSets.Build(view.Observation.Cluster, shard.Shard);
+        var working = PodTemplates.StampOf(view.MasterOf(shard.Shard)?.Pod.Pod.Metadata)
+            ?? ShardNotes.WorkingTemplate.Read(shard.Set);
         return wanted with
         {
+            Metadata = view.Spec.ReplicasPerShard == 0 && working is not null
+                ? wanted.Metadata.With(ShardNotes.WorkingTemplate.To(working))
+                : wanted.Metadata,
             Spec = wanted.Spec! with
             {
                 Replicas = live.Replicas,

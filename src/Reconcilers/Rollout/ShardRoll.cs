@@ -76,6 +76,10 @@ public sealed record ShardRoll(
             ?? RollReason.Unknown
         : RollReason.Describe(DiskRequest.Without(Set.Spec!.Template, Pattern), Pattern));
 
+    /// <summary>Whether the pod's server answers, or has ever been recorded as a member.</summary>
+    public bool HasServed(PodObservation pod) =>
+        pod.Server is not null || MemberNote.ReadAll(Set).Any(note => note.PodUid == pod.Uid);
+
     public Renewal? RenewalOf(PodObservation pod) => Renewals.FirstOrDefault(renewal => renewal.Pod.Uid == pod.Uid);
 }
 

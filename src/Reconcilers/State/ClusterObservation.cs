@@ -204,8 +204,11 @@ public sealed record ClusterObservation
     // ---- look-ups
 
     /// <summary>The same servers and objects under another version of the resource.</summary>
-    public ClusterObservation Under(RedisCluster resource) =>
-        this with { Cluster = AutoscaledShards.ApplyTo(resource, Objects), AskedShards = resource.Spec.Shards };
+    public ClusterObservation Under(RedisCluster resource) => this with
+    {
+        Cluster = FailedStorage.ApplyTo(AutoscaledShards.ApplyTo(resource, Objects), Objects, At),
+        AskedShards = resource.Spec.Shards,
+    };
 
     public ClusterObservation WithAllHosts(Lazy<IReadOnlyList<V1Node>> hosts) => this with
     {

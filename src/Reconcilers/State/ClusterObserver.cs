@@ -50,6 +50,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var objects = caches.Read(key);
         var askedShards = cluster.Spec.Shards;
         cluster = AutoscaledShards.ApplyTo(cluster, objects);
+        cluster = FailedStorage.ApplyTo(cluster, objects, time.GetUtcNow());
         cluster = ClusterPorts.WithBusInUse(cluster, objects.StatefulSets, objects.ConfigMaps);
         var secret = ClusterObservation.FindCredentials(cluster, objects);
         var credentials = Credentials.ForOperator(secret);

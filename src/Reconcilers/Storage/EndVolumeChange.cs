@@ -12,8 +12,8 @@ public static class EndVolumeChange
     [
         .. from shard in RollState.Of(view).Shards
            let listed = ShardNotes.OutdatedClaims.Read(shard.Set)
-           where listed is not null && !shard.IsDue
-           from step in Plan(view, shard, listed)
+           where (listed is not null || StorageChoice.Former.IsOn(shard.Set)) && !shard.IsDue
+           from step in Plan(view, shard, listed ?? [])
            select step,
     ]);
 
@@ -24,7 +24,8 @@ public static class EndVolumeChange
         if (left.Count == 0)
         {
             var purpose = $"record that shard {shard.Shard} has no more volumes to replace";
-            return [new ChangeStatefulSet(ObjectReference.Of(shard.Set), [ShardNotes.OutdatedClaims.Removal], purpose)];
+            NoteChange[] removals = [ShardNotes.OutdatedClaims.Removal, StorageChoice.Former.Removal];
+            return [new ChangeStatefulSet(ObjectReference.Of(shard.Set), removals, purpose)];
         }
 
         var isInMemory = view.Spec.Storage is null && view.Observation.PodsOf(shard.Shard).All(pod => pod.LacksVolume);

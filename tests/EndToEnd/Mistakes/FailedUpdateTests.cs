@@ -37,4 +37,62 @@ public sealed class FailedUpdateTests(KubernetesFixture kubernetes) : EndToEndTe
             "get", "pods", "-l", cluster.Selector, "-o", "jsonpath={range .items[*]}{.spec.containers[0].image} "
             + "{.metadata.deletionTimestamp}{.status.containerStatuses[0].ready} {end}");
     }
+
+    [Fact]
+    [Trait("Suite", "Cluster")]
+    public async Task Kubectl_wait_returns_only_when_every_server_has_the_new_setting()
+    {
+        var ns = await CreateNamespaceAsync("wait");
+        var cluster = ns.Cluster("orders");
+        await cluster.ApplyAsync(1, 1);
+        await WaitAsync("120s");
+
+        await cluster.ChangeAsync("""  "config": {"maxmemory-polcy": "allkeys-lru"}  """);
+        await EventuallyAsync("the setting is refused", async () =>
+            (await cluster.ConditionsAsync()).GetValueOrDefault("Stalled") is { Status: "True" } ? null : "not yet");
+        await cluster.WaitUntilReadyAsync();
+        Assert.Contains("timed out", (await Assert.ThrowsAnyAsync<Exception>(() => WaitAsync("2s"))).Message);
+
+        await cluster.ChangeAsync("""  "config": {"maxmemory-polcy": null, "maxmemory-policy": "allkeys-lru"}  """);
+        await WaitAsync("120s");
+        Assert.All(await cluster.AskAllAsync("CONFIG", "GET", "maxmemory-policy"), one => Assert.Contains("lru", one));
+
+        Task WaitAsync(string timeout) =>
+            ns.KubectlAsync("wait", "rdc/orders", "--for=condition=Ready", $"--timeout={timeout}");
+    }
+
+    [Fact]
+    [Trait("Suite", "Cluster")]
+    public async Task A_master_that_is_deleted_beside_a_canary_without_a_volume_keeps_its_keys_in_memory()
+    {
+        var ns = await CreateNamespaceAsync("no-volume");
+        var cluster = ns.Cluster("orders");
+        await cluster.ApplyAsync(1, 1);
+        await cluster.WaitUntilReadyAsync();
+        await cluster.WriteKeysAsync(Keys);
+        await Kubernetes.ApplyAsync($"""
+            apiVersion: storage.k8s.io/v1
+            kind: StorageClass
+            metadata:
+              name: {ns.Name}
+            provisioner: example.com/none
+            """);
+        try
+        {
+            await cluster.ChangeAsync($$"""  "storage": {"size": "64Mi", "storageClassName": "{{ns.Name}}"}  """);
+            await EventuallyAsync("the canary has a PVC", async () => await cluster.ClaimsAsync() is [] ? "no" : null);
+
+            // Pod 0 gets the first volume, so pod 1 is the master by now.
+            await ns.KubectlAsync("delete", "pod", "orders-0-1", "--wait=false");
+
+            await cluster.WaitForConditionAsync("Stalled", "Unschedulable", "spec.storage is rolled back");
+            await cluster.WaitUntilReadyAsync();
+            Assert.Equal(Keys, await cluster.CountKeysAsync());
+            await EventuallyAsync("the PVC is gone", async () => await cluster.ClaimsAsync() is [] ? null : "no");
+        }
+        finally
+        {
+            await Kubernetes.KubectlAsync("delete", "storageclass", ns.Name);
+        }
+    }
 }

@@ -33,6 +33,7 @@ public sealed partial class ConditionsPageTests
     /// </summary>
     static readonly string[] PassedOn =
     [
+        "RollBackStorage.cs: recorded.Reason",
         "ChangeTemplate.cs: reason", "Conditions.cs: outcome.Event ?? \"Refused\"", "MasterReplacement.cs: reason",
         "NewValue.cs: failure.Reason", "RedisBackupController.cs: reason", "RestoreCluster.cs: reason",
         "ReportFollower.cs: verdict.Reason",

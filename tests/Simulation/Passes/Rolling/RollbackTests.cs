@@ -76,6 +76,55 @@ public sealed class RollbackTests
         world.AssertNoKeyLost();
     }
 
+    [Theory]
+    [InlineData(1, Roll.Missing)]
+    [InlineData(1, Older)]
+    [InlineData(3, Roll.Missing)]
+    public void A_shard_without_replicas_returns_soon_and_is_not_taken_down_again(int shards, string image)
+    {
+        var roll = new Roll(shards, 0, hasVolumes: true, spec => spec with { Image = Working });
+        var (world, before, start) = (roll.World, roll.Uids, roll.World.Simulator.Now);
+
+        roll.SetImage(image);
+        AwaitRollback(roll, before);
+        Assert.True(world.Simulator.Now - start < TimeSpan.FromMinutes(2));
+
+        before = roll.Uids;
+        world.LongestPause = 30;
+        world.Run(30 * 60);
+        Assert.Empty(roll.Replaced(before));
+        Assert.Contains("change the annotation slotwise.dev/restart", world.Condition("Stalled").Message);
+        world.AssertServed();
+    }
+
+    [Fact]
+    public void A_shard_without_replicas_keeps_a_new_image_that_runs_beside_a_failing_sidecar()
+    {
+        var roll = new Roll(1, 0, hasVolumes: true);
+        var sidecar = JsonElement.Parse($$$"""{"spec":{"containers":[{"name":"x","image":"{{{Roll.Missing}}}"}]}}""");
+
+        roll.World.Change(spec => spec with { Image = "redis:8.0", PodTemplate = sidecar });
+        roll.World.Run(200);
+
+        Assert.Equal(0, CountRollbacks(roll.World));
+        Assert.Equal("redis:8.0", PodTemplates.RedisOf(roll.World.Set("orders-0").Spec!.Template)!.Image);
+    }
+
+    [Fact]
+    public void A_shard_without_replicas_waits_for_a_node_that_an_autoscaler_may_add()
+    {
+        var roll = new Roll(1, 0, hasVolumes: true);
+        roll.World.Cordon();
+        roll.SetImage(Roll.New);
+        roll.World.Run(200);
+
+        roll.World.Cordon(isCordoned: false);
+        roll.World.Settle();
+
+        Assert.Equal(0, CountRollbacks(roll.World));
+        roll.AssertRolled(1, 0, Roll.New);
+    }
+
     [Fact]
     public void A_canary_whose_image_arrives_late_is_not_rolled_back()
     {

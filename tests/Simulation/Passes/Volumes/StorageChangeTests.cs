@@ -1,6 +1,8 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.State;
+using Slotwise.Simulation.Kubernetes.Control;
 
 namespace Slotwise.Simulation.Passes.Volumes;
 
@@ -107,6 +109,114 @@ public sealed class StorageChangeTests
         volumes.Change(after);
         volumes.AssertSettles();
         Assert.True(before != after || volumes.Deleted.Distinct().Count() <= 1);
+    }
+
+    [Theory]
+    [InlineData(null, false)]
+    [InlineData("1Gi", true)]
+    [InlineData("2Gi zonal", false)]
+    public void A_class_that_creates_no_volume_is_rolled_back_and_retried(string? before, bool dies)
+    {
+        var volumes = new VolumeCase(before);
+        var world = volumes.World;
+        if (dies)
+        {
+            world.CrashAtEveryWrite();
+        }
+
+        volumes.Change("1Gi nowhere");
+        world.RunUntil(() => world.Condition("Stalled").Status == "True", within: 120);
+        world.RunUntil(() => world.Condition("Ready").Status == "True", within: 280);
+
+        Assert.Contains("is rolled back, and is retried at", world.Condition("Stalled").Message);
+        Assert.True(world.Condition("Ready").ObservedGeneration < world.Cluster.Metadata.Generation);
+        Assert.Single(volumes.Roll.Ended.Distinct());
+        world.AssertWhole(2, 1);
+
+        // The provisioner works at the retry.
+        world.RunUntil(() => world.Servers.Count == 3, within: 400);
+        world.RunUntil(
+            () =>
+            {
+                world.Caches.Claims.List().Where(claim => claim.Status?.Phase == "Pending").ToList()
+                    .ForEach(claim => ClaimBinder.Bind(world.Kubernetes.Store, claim, host: null));
+                return world.IsSettled;
+            },
+            within: 600);
+        volumes.AssertSettles();
+        Assert.DoesNotContain(world.Caches.ConfigMaps.List(), FailedStorage.Annotation.IsOn);
+    }
+
+    [Fact]
+    public void A_master_in_memory_that_is_deleted_beside_a_canary_without_a_volume_keeps_its_keys()
+    {
+        var volumes = new VolumeCase(null, shards: 1);
+        var world = volumes.World;
+        volumes.Change("1Gi nowhere");
+        world.RunUntil(() => world.Caches.Claims.List().Count > 0);
+        var master = world.Master(0);
+
+        world.Delete<V1Pod>(master.Name);
+        world.RunUntil(() => !master.IsRunning && world.Condition("Ready").Status == "True", within: 280);
+
+        world.AssertWhole(1, 1);
+    }
+
+    [Fact]
+    public void A_change_that_a_shard_has_finished_is_not_rolled_back_while_that_shard_is_unreachable()
+    {
+        var volumes = new VolumeCase(null);
+        var world = volumes.World;
+        volumes.Change("1Gi nowhere");
+        world.RunUntil(
+            () =>
+            {
+                var pending = world.Caches.Claims.List().Where(claim => claim.Status?.Phase == "Pending").ToList();
+                pending.FindAll(claim => claim.Metadata.Name!.StartsWith("data-orders-0", StringComparison.Ordinal))
+                    .ForEach(claim => ClaimBinder.Bind(world.Kubernetes.Store, claim, host: null));
+                return pending.Exists(claim => claim.Metadata.Name == "data-orders-1-0");
+            },
+            within: 600);
+        world.Run(130);
+
+        world.Hide(world.Server("orders-0-0"));
+        world.Hide(world.Server("orders-0-1"));
+        world.Run(20);
+
+        Assert.DoesNotContain(world.Caches.ConfigMaps.List(), FailedStorage.Annotation.IsOn);
+    }
+
+    [Fact]
+    public void A_rollback_keeps_a_volume_that_has_grown_meanwhile()
+    {
+        var volumes = new VolumeCase("1Gi", shards: 1);
+        var (world, master) = (volumes.World, volumes.World.Master(0));
+        world.Tell(master, "CONFIG", "SET", "proc-title-template", "{title} volume 85% full");
+        volumes.Change("2Gi nowhere");
+        volumes.AwaitStall("Unschedulable");
+        world.Tell(master, "CONFIG", "SET", "proc-title-template", "{title}");
+
+        world.RunUntil(() => world.Condition("Ready").Status == "True", within: 280);
+
+        Assert.DoesNotContain(master.Name, volumes.Deleted);
+        Assert.All(world.Caches.Claims.List(), claim => Assert.Equal("2Gi", $"{claim.Status!.Capacity!["storage"]}"));
+    }
+
+    [Fact]
+    public void A_volume_that_takes_ninety_seconds_is_not_rolled_back()
+    {
+        var volumes = new VolumeCase("1Gi", shards: 1);
+        var world = volumes.World;
+        volumes.Change("1Gi nowhere");
+        world.Run(90);
+
+        ClaimBinder.Bind(world.Kubernetes.Store, world.Caches.Claims.List().Single(IsPending), host: null);
+        world.RunUntil(() => volumes.Deleted.Count == 2, within: 200);
+
+        Assert.Equal(2, volumes.Deleted.Distinct().Count());
+        Assert.DoesNotContain(world.Events, line => line.Contains("UpdateRolledBack", StringComparison.Ordinal));
+
+        static bool IsPending(V1PersistentVolumeClaim claim) => claim.Status?.Phase == "Pending";
     }
 
     [Theory]

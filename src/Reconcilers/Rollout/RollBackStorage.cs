@@ -1,0 +1,101 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Projection;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>
+/// Records a <see cref="FailedStorage"/> if the first pod with a new kind of volume does not start. The other rules
+/// then give that pod a volume of the former kind, so its shard has a replica again.
+/// </summary>
+public static class RollBackStorage
+{
+    public static RuleResult Plan(ClusterView view)
+    {
+        var recorded = FailedStorage.Read(view.Observation.Cluster, view.Observation.Objects);
+        if (view.Observation.At < recorded?.RetryAt)
+        {
+            return RuleResult.Refuse(recorded.Reason, recorded.Message);
+        }
+
+        if (view.ConfigMap is not { } map || InvalidSpec.Of(view).Count > 0)
+        {
+            return RuleResult.Nothing;
+        }
+
+        if (FindFailure(view, (recorded?.Attempts ?? 0) + 1) is { } failure)
+        {
+            return RuleResult.Of([new RecordFailedStorage(map.Metadata, failure)]);
+        }
+
+        return FailedStorage.Annotation.IsOn(map) && (recorded is null || HasNewVolume(view))
+            ? RuleResult.Of([new RecordFailedStorage(map.Metadata, Failure: null)])
+            : RuleResult.Nothing;
+    }
+
+    /// <summary>
+    /// Whether the pod is the first with a new kind of volume, and a rollback of the pod template could not help it.
+    /// </summary>
+    internal static bool IsCanary(ClusterView view, ShardRoll shard, PodObservation pod) =>
+        view.Spec.Storage is not null
+        && pod is { Server: null, LacksVolume: false }
+        && StorageChoice.Former.IsOn(shard.Set)
+        && shard.SetChange is null
+        && shard.RenewalOf(pod) is null
+        && VolumeChange.HasBegun(view, shard.Shard)
+        && !HasNewVolume(view)
+        && view.MasterOf(shard.Shard) is { Pod: var master }
+        && (view.Observation.ClaimOf(pod.Name)?.Status?.Phase != "Bound"
+            || master.LacksVolume
+            || shard.Stamps.Of(master.Pod.Metadata) == shard.Stamps.Of(pod.Pod.Metadata));
+
+    /// <summary>
+    /// Whether a shard has finished the change, or a server has run on a new volume. That server need not answer now:
+    /// a rollback would give up volumes that may hold the only copy.
+    /// </summary>
+    static bool HasNewVolume(ClusterView view) => RollState.Of(view).Shards.Any(shard => shard.SetChange is null
+        && (!VolumeChange.HasBegun(view, shard.Shard)
+            || shard.Pods.Any(pod => !pod.LacksVolume && shard.RenewalOf(pod) is null && shard.HasServed(pod))));
+
+    /// <summary>Volumes that have grown meanwhile must not count as too large.</summary>
+    static StorageChoice AtPresentSize(StorageChoice former, ShardRoll shard) =>
+        shard.Renewals.Max(renewal => VolumeClaims.RequestOf(renewal.Claim)) is var largest && largest > former.Size
+            ? former with { Size = largest }
+            : former;
+
+    static FailedStorage? FindFailure(ClusterView view, int attempts) => (
+        from shard in RollState.Of(view).Shards
+        let former = StorageChoice.Former.Read(shard.Set)
+        where !view.Spec.Update.Paused && former is not null && former != StorageChoice.Of(shard.Set)
+        from pod in shard.Pods
+        where IsCanary(view, shard, pod) && CanaryFailure.HasFailed(view, shard, pod)
+        let retryAt = view.Observation.At + FailedUpdate.DelayAfter(attempts)
+        let message = $"{CanaryFailure.Describe(shard, pod)}. {ReplaceStuckPods.AdviseOnClaim(view, pod)}"
+            + $"The change of spec.storage is rolled back, and is retried at {Codecs.RoundedTime.Format(retryAt)}. "
+            + "Correct the spec, or revert the change"
+        let generation = view.Observation.Cluster.Metadata.Generation ?? 0
+        let target = AtPresentSize(former, shard)
+        select new FailedStorage(generation, attempts, retryAt, target, CanaryFailure.ReasonOf(pod), message))
+        .FirstOrDefault();
+}
+
+/// <summary>Writes or removes the <see cref="FailedStorage"/>, unless the ConfigMap has changed meanwhile.</summary>
+public sealed record RecordFailedStorage(V1ObjectMeta Map, FailedStorage? Failure) : IObjectStep
+{
+    public string Description => $"{(Failure is null ? "forget" : "roll back")} the failed change of spec.storage";
+
+    public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    {
+        var metadata = NoteChanges.Patch([FailedStorage.Annotation.To(Failure)], Map.ResourceVersion);
+        await ObjectReference.Of(Map).PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
+        return Failure is null
+            ? new(StepResult.Done, Description)
+            : StepOutcome.Done("UpdateRolledBack", Failure.Message) with { IsWarning = true };
+    }
+
+    public void Project(ProjectedCluster cluster) =>
+        cluster.Objects.Note<V1ConfigMap>(Map.Name!, FailedStorage.Annotation.To(Failure));
+
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
+}
