@@ -80,7 +80,9 @@ public sealed class FailedUpdateTests(KubernetesFixture kubernetes) : EndToEndTe
         try
         {
             await cluster.ChangeAsync($$"""  "storage": {"size": "64Mi", "storageClassName": "{{ns.Name}}"}  """);
-            await EventuallyAsync("the canary has a PVC", async () => await cluster.ClaimsAsync() is [] ? "no" : null);
+            await EventuallyAsync("the canary waits for its volume", async () =>
+                await ns.KubectlAsync("get", "pods", "--field-selector=status.phase=Pending", "-o", "name") is var pods
+                && pods.Contains("orders-0-0") ? null : "it does not");
 
             // Pod 0 gets the first volume, so pod 1 is the master by now.
             await ns.KubectlAsync("delete", "pod", "orders-0-1", "--wait=false");
@@ -88,7 +90,9 @@ public sealed class FailedUpdateTests(KubernetesFixture kubernetes) : EndToEndTe
             await cluster.WaitForConditionAsync("Stalled", "Unschedulable", "spec.storage is rolled back");
             await cluster.WaitUntilReadyAsync();
             Assert.Equal(Keys, await cluster.CountKeysAsync());
-            await EventuallyAsync("the PVC is gone", async () => await cluster.ClaimsAsync() is [] ? null : "no");
+
+            await cluster.ChangeAsync("\"storage\": null");
+            await EventuallyAsync("no PVC is left", async () => await cluster.ClaimsAsync() is [] ? null : "no");
         }
         finally
         {

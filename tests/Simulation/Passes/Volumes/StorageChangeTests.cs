@@ -147,6 +147,23 @@ public sealed class StorageChangeTests
         Assert.DoesNotContain(world.Caches.ConfigMaps.List(), FailedStorage.Annotation.IsOn);
     }
 
+    [Theory]
+    [InlineData(null, null)]
+    [InlineData(null, "1Gi zonal")]
+    [InlineData("1Gi", "1Gi")]
+    [InlineData("1Gi", "1Gi zonal")]
+    public void A_change_that_was_rolled_back_can_be_corrected_or_reverted(string? before, string? after)
+    {
+        var volumes = new VolumeCase(before);
+        volumes.Change("1Gi nowhere");
+        volumes.AwaitStall("Unschedulable");
+        volumes.World.RunUntil(() => volumes.World.Condition("Ready").Status == "True", within: 280);
+
+        volumes.Change(after);
+
+        volumes.AssertSettles();
+    }
+
     [Fact]
     public void A_master_in_memory_that_is_deleted_beside_a_canary_without_a_volume_keeps_its_keys()
     {
