@@ -28,7 +28,7 @@ static class LocalBenchmark
             }
 
             Report.Alone("localkube up until its host is Ready", Stopwatch.GetElapsedTime(start).TotalSeconds, "s");
-            using var client = new KubernetesClient(KubernetesConfiguration.Load(kubeconfig, null, TimeProvider.System), TimeProvider.System);
+            using var client = new KubernetesApi(KubernetesConfiguration.Load(kubeconfig, null, TimeProvider.System), TimeProvider.System);
             start = Stopwatch.GetTimestamp();
             await client.CreateAsync(Set(), cancellationToken);
             while (await CountReadyAsync(client, cancellationToken) < Pods)
@@ -46,7 +46,7 @@ static class LocalBenchmark
         }
     }
 
-    static async Task<int> CountReadyAsync(KubernetesClient client, CancellationToken cancellationToken) =>
+    static async Task<int> CountReadyAsync(KubernetesApi client, CancellationToken cancellationToken) =>
         (await client.GetAsync<V1StatefulSet>("default", "many", cancellationToken)).Status?.ReadyReplicas ?? 0;
 
     static V1StatefulSet Set()

@@ -20,7 +20,7 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
     X509Certificate2? _clientCertificate;
 
     /// <summary>
-    /// Logs in, then sends a request and reads the answer within <see cref="KubernetesClient.RequestTimeout"/>.
+    /// Logs in, then sends a request and reads the answer within <see cref="KubernetesApi.RequestTimeout"/>.
     /// <paramref name="create"/> is called for each try, as a message can be sent only once.
     /// </summary>
     public Task<T> SendAsync<T>(Func<HttpRequestMessage> create, AnswerReader<T> read, CancellationToken cancellationToken) =>
@@ -28,7 +28,7 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
             async (credential, timeout, ended) =>
             {
                 using var response = await SendOnceAsync(create, credential, ended);
-                return await read(response.Content, () => timeout.CancelAfter(KubernetesClient.RequestTimeout), ended);
+                return await read(response.Content, () => timeout.CancelAfter(KubernetesApi.RequestTimeout), ended);
             },
             cancellationToken);
 
@@ -71,7 +71,7 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
         for (var attempt = 0; ; attempt++)
         {
             var credential = await CredentialAsync(cancellationToken);
-            using var timeout = new CancellationTokenSource(KubernetesClient.RequestTimeout, time);
+            using var timeout = new CancellationTokenSource(KubernetesApi.RequestTimeout, time);
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
             try
             {
@@ -165,6 +165,11 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
             request.Headers.TryAddWithoutValidation("Authorization", authorization);
         }
 
+        foreach (var (name, value) in configuration.ImpersonationHeaders)
+        {
+            request.Headers.TryAddWithoutValidation(name, value);
+        }
+
         var response = await ClientFor(credential).SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
         measure.Code = response.StatusCode;
         if (response.IsSuccessStatusCode || response.StatusCode == HttpStatusCode.SwitchingProtocols)
@@ -186,7 +191,9 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
         {
             if (_client is null || !Equals(_clientCertificate?.Thumbprint, credential.Certificate?.Thumbprint))
             {
-                _client = new HttpClient(ServerConnection.CreateHandler(configuration, credential.Certificate)) { Timeout = Timeout.InfiniteTimeSpan };
+                var handler = new SocketsHttpHandler();
+                ServerConnection.Configure(handler, configuration, credential);
+                _client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
                 _clientCertificate = credential.Certificate;
             }
 

@@ -4,27 +4,28 @@ using Slotwise.Kubernetes.Configuration;
 
 namespace Slotwise.Kubernetes.Client;
 
+/// <summary>Configures the connections to the API server: TLS, the proxy and the detection of dead peers.</summary>
 public static class ServerConnection
 {
-    public static SocketsHttpHandler CreateHandler(KubernetesConfiguration configuration, X509Certificate2? certificate)
+    public static void Configure(
+        SocketsHttpHandler handler, KubernetesConfiguration configuration, Credential credential)
     {
-        var handler = new SocketsHttpHandler
-        {
-            ConnectTimeout = TimeSpan.FromSeconds(10),
-            EnableMultipleHttp2Connections = true,
+        handler.ConnectTimeout = TimeSpan.FromSeconds(10);
+        handler.EnableMultipleHttp2Connections = true;
 
-            // A watch may be silent for minutes: without pings a dead connection looks alive. Both times together leave
-            // a leader time to renew its lease over another connection.
-            KeepAlivePingDelay = TimeSpan.FromSeconds(3),
-            KeepAlivePingTimeout = TimeSpan.FromSeconds(4),
-            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-            PooledConnectionIdleTimeout = TimeSpan.FromMinutes(2),
-            AutomaticDecompression = System.Net.DecompressionMethods.GZip,
-            AllowAutoRedirect = false, // a redirect would carry the credential elsewhere
-            UseCookies = false,
-            Proxy = configuration.Proxy,
-            UseProxy = configuration.Proxy is not null,
-        };
+        // A watch may be idle for minutes, and without pings a dead connection looks alive. Both times together leave
+        // a leader time to renew its lease over another connection.
+        handler.KeepAlivePingDelay = TimeSpan.FromSeconds(3);
+        handler.KeepAlivePingTimeout = TimeSpan.FromSeconds(4);
+        handler.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
+        handler.PooledConnectionIdleTimeout = TimeSpan.FromMinutes(2);
+        handler.AutomaticDecompression = System.Net.DecompressionMethods.GZip;
+        handler.AllowAutoRedirect = false; // A redirect would carry the credential elsewhere.
+        handler.UseCookies = false;
+        handler.Proxy = configuration.Proxy;
+        handler.UseProxy = configuration.Proxy is not null;
+
+        var certificate = credential.Certificate;
         handler.SslOptions = new SslClientAuthenticationOptions
         {
             ClientCertificates = certificate is null ? null : [certificate],
@@ -40,7 +41,5 @@ public static class ServerConnection
         {
             ServerTrust.Apply(handler.SslOptions, authorities);
         }
-
-        return handler;
     }
 }

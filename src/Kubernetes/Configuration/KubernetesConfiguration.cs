@@ -30,6 +30,9 @@ public sealed record KubernetesConfiguration
 
     public required ICredentialSource Credentials { get; init; }
 
+    /// <summary>The <c>Impersonate-*</c> headers that every request carries.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> ImpersonationHeaders { get; init; } = [];
+
     /// <summary>
     /// Takes the first that is there, as kubectl does: the file given, the files of <c>KUBECONFIG</c>, the pod's
     /// service account, <c>~/.kube/config</c>. Without a context, the file's current one counts.

@@ -113,7 +113,9 @@ sealed class OidcLogin
                 Proxy = EnvironmentProxy.For(address, _places.Variable),
                 Credentials = new StaticCredentials(Credential.None),
             };
-            using var http = new HttpClient(ServerConnection.CreateHandler(connection, certificate: null)) { Timeout = RequestTimeout };
+            using var handler = new SocketsHttpHandler();
+            ServerConnection.Configure(handler, connection, Credential.None);
+            using var http = new HttpClient(handler) { Timeout = RequestTimeout };
             try
             {
                 using var response = await http.SendAsync(request);

@@ -26,7 +26,7 @@ static class CrdCommand
         kubernetes.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
-            using var api = result.GetValue(apply) ? new KubernetesClient(kubernetes.Load(result), TimeProvider.System) : null;
+            using var api = result.GetValue(apply) ? new KubernetesApi(kubernetes.Load(result), TimeProvider.System) : null;
             foreach (var (index, kind) in ResourceKind.All.Index())
             {
                 await result.InvocationConfiguration.Output.WriteAsync(api is null
@@ -38,7 +38,7 @@ static class CrdCommand
     }
 
     /// <summary>An older definition would make the API server drop the fields that it does not know from every RedisCluster.</summary>
-    static async Task<string> ApplyAsync(KubernetesClient api, ResourceKind kind, CancellationToken cancellationToken)
+    static async Task<string> ApplyAsync(KubernetesApi api, ResourceKind kind, CancellationToken cancellationToken)
     {
         var ours = KubernetesYaml.Read(kind.ReadDefinition()).Deserialize(V1Definition.JsonTypeInfo)!;
         V1Definition? live = null;

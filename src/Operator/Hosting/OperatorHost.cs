@@ -15,10 +15,10 @@ static partial class OperatorHost
         NativeHeap.StopAddingArenas();
         using var loggers = LoggerFactory.Create(logging => LogOutput.Configure(logging, options.LogLevel, isTerminal: !Console.IsOutputRedirected));
         using var telemetry = OperatorTelemetry.Start(isScraped: options.MetricsPort > 0, TimeProvider.System);
-        using var kubernetes = new KubernetesClient(options.Kubernetes, TimeProvider.System, loggers.CreateLogger<KubernetesClient>());
+        using var kubernetes = new KubernetesApi(options.Kubernetes, TimeProvider.System, loggers.CreateLogger<KubernetesApi>());
 
         // By itself, as renewing the lease must not wait until a hundred writes have passed a slow webhook.
-        using var elections = new KubernetesClient(options.Kubernetes, TimeProvider.System, loggers.CreateLogger<KubernetesClient>());
+        using var elections = new KubernetesApi(options.Kubernetes, TimeProvider.System, loggers.CreateLogger<KubernetesApi>());
 
         // Before anything else starts: a mistake in the kubeconfig is one line for the user, not a log. A pod waits for the server instead: with every end its kubelet would leave
         // more time until the next start, up to five minutes.

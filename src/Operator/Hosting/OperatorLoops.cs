@@ -20,7 +20,7 @@ namespace Slotwise.Operator.Hosting;
 /// and the writer of events.
 /// </summary>
 sealed partial class OperatorLoops(
-    OperatorOptions options, KubernetesClient kubernetes, KubernetesClient elections, OperatorHealth health, OperatorTelemetry? telemetry, ILoggerFactory loggers, TimeProvider time)
+    OperatorOptions options, KubernetesApi kubernetes, KubernetesApi elections, OperatorHealth health, OperatorTelemetry? telemetry, ILoggerFactory loggers, TimeProvider time)
 {
     const string LeaseName = "slotwise";
 

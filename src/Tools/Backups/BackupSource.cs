@@ -12,7 +12,7 @@ namespace Slotwise.Tools.Backups;
 sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptions where) : IAsyncDisposable
 {
     (LiveApi Api, string Namespace)? _kubernetes;
-    KubernetesClient? _writer;
+    KubernetesApi? _writer;
     StorePod? _pod;
     IStore? _store;
 
@@ -26,7 +26,7 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
 
     public string Namespace => (_kubernetes ??= Locate()).Namespace;
 
-    public KubernetesClient Writer => _writer ??= Api.OpenForWriting();
+    public KubernetesApi Writer => _writer ??= Api.OpenForWriting();
 
     public static bool IsUrl(string text) => text.Contains("://", StringComparison.Ordinal);
 

@@ -5,7 +5,7 @@ using Slotwise.Kubernetes.Client;
 namespace Slotwise.Tools.Backups;
 
 /// <summary>Runs scripts in a container, as kubectl exec does. A message's first byte names its channel.</summary>
-sealed class PodShell(KubernetesClient api, NamespacedName pod, string container)
+sealed class PodShell(KubernetesApi api, NamespacedName pod, string container)
 {
     const byte Input = 0;
     const byte Output = 1;

@@ -6,7 +6,7 @@ using Slotwise.Kubernetes.Client;
 namespace Slotwise.Tools.Backups;
 
 /// <summary>Replays in a pod of the cluster's own image. The pod is made when it is first needed.</summary>
-sealed class ReplayPod(KubernetesClient api, RedisCluster cluster) : IReplayHost, IAsyncDisposable
+sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, IAsyncDisposable
 {
     const string Folder = $"{JobObjects.LoaderDirectory}/{SidecarHost.FolderName}";
 

@@ -13,7 +13,7 @@ namespace Slotwise.Tools.Backups;
 /// A pod like a Job's, which lends its store to this terminal through a port-forward. A terminal cannot mount a PVC,
 /// and seldom has a Job's network and identity.
 /// </summary>
-sealed class StorePod(KubernetesClient api, NamedStore named) : IAsyncDisposable
+sealed class StorePod(KubernetesApi api, NamedStore named) : IAsyncDisposable
 {
     const string Listening = "listening on port ";
 

@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Backups;
 
 /// <summary>A pod that reaches a store for this terminal, and lasts until this object ends.</summary>
 /// <param name="role">A part of its name.</param>
-sealed class TerminalPod(KubernetesClient api, NamedStore named, string role) : IAsyncDisposable
+sealed class TerminalPod(KubernetesApi api, NamedStore named, string role) : IAsyncDisposable
 {
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
 

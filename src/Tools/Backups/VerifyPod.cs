@@ -33,7 +33,7 @@ static class VerifyPod
     }
 
     public static async Task<VerifiedSecond> RunAsync(
-        KubernetesClient api, NamedStore named, JobSource source, CancellationToken token)
+        KubernetesApi api, NamedStore named, JobSource source, CancellationToken token)
     {
         await using var pod = new TerminalPod(api, named, "verify");
         var cluster = await api.GetAsync<RedisCluster>(named.Namespace, named.Cluster, token);

@@ -180,7 +180,7 @@ sealed class Bundle(LiveApi api, Visit visit)
     }
 
     /// <summary>Null for what cannot be read.</summary>
-    async Task<T?> TryAsync<T>(string what, Func<KubernetesClient, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+    async Task<T?> TryAsync<T>(string what, Func<KubernetesApi, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
         where T : class
     {
         try

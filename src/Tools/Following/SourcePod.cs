@@ -12,7 +12,7 @@ static class SourcePod
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
 
     public static async Task<PodAnswer> RunAsync(
-        KubernetesClient api, RedisCluster cluster, string image, string[] arguments, CancellationToken token)
+        KubernetesApi api, RedisCluster cluster, string image, string[] arguments, CancellationToken token)
     {
         var (ns, name) = NamespacedName.Of(cluster);
         var task = new FollowTask(ns, name, Run: "", cluster.Spec.Follow!);

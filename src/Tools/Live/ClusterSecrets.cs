@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Live;
 /// <param name="kubernetes">The API server.</param>
 /// <param name="resource">The cluster.</param>
 /// <param name="tls">How to encrypt; null to read that from the Secrets.</param>
-sealed class ClusterSecrets(KubernetesClient kubernetes, RedisCluster resource, RedisTls? tls)
+sealed class ClusterSecrets(KubernetesApi kubernetes, RedisCluster resource, RedisTls? tls)
 {
     readonly NamespacedName _name = NamespacedName.Of(resource);
 

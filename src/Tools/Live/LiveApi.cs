@@ -12,10 +12,10 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
     static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
     /// <summary>For requests that may take long.</summary>
-    public KubernetesClient Client { get; } = new(configuration, TimeProvider.System) { IsDryRun = true };
+    public KubernetesApi Client { get; } = new(configuration, TimeProvider.System) { IsDryRun = true };
 
     /// <summary>A client whose writes are no dry runs.</summary>
-    public KubernetesClient OpenForWriting() => new(configuration, TimeProvider.System);
+    public KubernetesApi OpenForWriting() => new(configuration, TimeProvider.System);
 
     /// <exception cref="UserErrorException">There is no such cluster.</exception>
     public async Task<RedisCluster> GetClusterAsync(NamespacedName name, CancellationToken cancellationToken)
@@ -71,7 +71,7 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
 
     /// <summary>Any other request.</summary>
     /// <exception cref="UserErrorException">No answer came in time.</exception>
-    public async Task<T> AskAsync<T>(Func<KubernetesClient, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+    public async Task<T> AskAsync<T>(Func<KubernetesApi, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
     {
         // A login may need a person at a browser, and is not the server's time.
         await configuration.Credentials.GetAsync(cancellationToken);

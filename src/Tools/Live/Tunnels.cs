@@ -7,7 +7,7 @@ namespace Slotwise.Tools.Live;
 /// Connects to ports of pods, and keeps tunnels that have become free. A new one passes the API server, a kubelet and a
 /// container runtime, and <c>redis-cli -c</c> connects anew at every redirection.
 /// </summary>
-sealed class Tunnels(KubernetesClient kubernetes, string ns) : IDisposable
+sealed class Tunnels(KubernetesApi kubernetes, string ns) : IDisposable
 {
     const int MostFree = 128;
 

@@ -84,7 +84,7 @@ static class SourceOutlook
     }
 
     /// <summary>The image gets the source's password, so none is chosen where pods with the label disagree.</summary>
-    public static async Task<string?> FindImageAsync(KubernetesClient api, string? ns, CancellationToken token)
+    public static async Task<string?> FindImageAsync(KubernetesApi api, string? ns, CancellationToken token)
     {
         try
         {

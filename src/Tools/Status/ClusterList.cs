@@ -9,7 +9,7 @@ static class ClusterList
     /// <param name="ns">Null for all namespaces.</param>
     public static async Task<string> ReadAsync(KubernetesConfiguration configuration, string? ns, CancellationToken cancellationToken)
     {
-        using var kubernetes = new KubernetesClient(configuration, TimeProvider.System);
+        using var kubernetes = new KubernetesApi(configuration, TimeProvider.System);
         try
         {
             var clusters = (await kubernetes.ListAsync<RedisCluster>(ns, new ListOptions { Limit = null }, cancellationToken)).Items;

@@ -46,7 +46,9 @@ public sealed class KubernetesFixture : IAsyncLifetime
     {
         _context = await KubectlAsync("config", "current-context");
         var credential = await Configuration.Credentials.GetAsync(TestContext.Current.CancellationToken);
-        _reader = new HttpClient(ServerConnection.CreateHandler(Configuration, credential.Certificate)) { Timeout = TimeSpan.FromSeconds(30) };
+        var handler = new SocketsHttpHandler();
+        ServerConnection.Configure(handler, Configuration, credential);
+        _reader = new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(30) };
         if (credential.Authorization is { } authorization)
         {
             _reader.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", authorization);

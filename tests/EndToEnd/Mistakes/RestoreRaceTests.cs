@@ -11,7 +11,7 @@ public sealed class RestoreRaceTests(KubernetesFixture kubernetes) : EndToEndTes
     public async Task A_field_can_be_removed_from_an_object_that_was_restored_right_before_its_first_apply()
     {
         var ns = await CreateEmptyNamespaceAsync("race");
-        using var api = new KubernetesClient(Kubernetes.Configuration, TimeProvider.System);
+        using var api = new KubernetesApi(Kubernetes.Configuration, TimeProvider.System);
         var applier = new ObjectApplier(api);
         await ns.KubectlAsync("create", "configmap", "restored", "--from-literal=stays=1", "--from-literal=goes=1");
         await ns.KubectlAsync("label", "configmap/restored", "velero.io/restore-name=first");

@@ -26,7 +26,7 @@ sealed class WalkRun : IAsyncDisposable
     readonly TestCluster _cluster;
     readonly Journal _journal = new();
     readonly Wishes _wishes = new();
-    readonly KubernetesClient _api;
+    readonly KubernetesApi _api;
     RunningProgram? _operator;
     TimeSpan? _operatorStarted;
     RunningProgram? _load;
@@ -38,7 +38,7 @@ sealed class WalkRun : IAsyncDisposable
         _kubernetes = kubernetes;
         _namespace = ns;
         _cluster = ns.Cluster("walk") with { Image = Walk.Image };
-        _api = new KubernetesClient(kubernetes.Configuration, TimeProvider.System);
+        _api = new KubernetesApi(kubernetes.Configuration, TimeProvider.System);
     }
 
     public async Task RunAsync(bool watchesSilence)

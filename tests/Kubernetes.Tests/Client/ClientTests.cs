@@ -31,7 +31,7 @@ public sealed class ClientTests
     {
         await using var server = await ApiServer.StartAsync();
         server.Answer = context => context.JsonAsync("""{"gitVersion":"v1.34.1"}""");
-        using var client = new Kubernetes.Client.KubernetesClient(server.Configuration with { Server = new Uri(server.Address, "k8s/clusters/c-1/") }, TimeProvider.System);
+        using var client = new Kubernetes.Client.KubernetesApi(server.Configuration with { Server = new Uri(server.Address, "k8s/clusters/c-1/") }, TimeProvider.System);
 
         Assert.Equal("v1.34.1", (await client.GetVersionAsync(None)).GitVersion);
         Assert.Equal(["GET /k8s/clusters/c-1/version"], server.Requests);
@@ -313,7 +313,7 @@ public sealed class ClientTests
             arrived.TrySetResult();
             await Task.Delay(Timeout.Infinite, context.RequestAborted);
         };
-        using var client = new Kubernetes.Client.KubernetesClient(server.Configuration, time);
+        using var client = new Kubernetes.Client.KubernetesApi(server.Configuration, time);
         var get = client.GetAsync<V1ConfigMap>("shop", "a", None);
         await arrived.Task;
 
@@ -334,7 +334,7 @@ public sealed class ClientTests
         server.Answer = context => context.JsonAsync(context.Request.Headers.Authorization == "Bearer new" ? Answers.ConfigMap("a", "1") : "{}", context.Request.Headers.Authorization == "Bearer new" ? 200 : 401);
         var logins = new Queue<TaskCompletionSource<(Credential, DateTimeOffset?)>>([new(), new()]);
         var begun = new Queue<TaskCompletionSource<(Credential, DateTimeOffset?)>>(logins);
-        using var client = new Kubernetes.Client.KubernetesClient(server.Configuration with { Credentials = new LoginCredentials(() => begun.Dequeue().Task, time) }, time);
+        using var client = new Kubernetes.Client.KubernetesApi(server.Configuration with { Credentials = new LoginCredentials(() => begun.Dequeue().Task, time) }, time);
         var get = client.GetAsync<V1ConfigMap>("shop", "a", None);
 
         foreach (var token in new[] { "old", "new" })

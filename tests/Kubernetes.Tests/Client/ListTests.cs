@@ -100,7 +100,7 @@ public sealed class ListTests
                 await next.WaitAsync(context.RequestAborted);
             }
         };
-        using var client = new KubernetesClient(server.Configuration, time);
+        using var client = new KubernetesApi(server.Configuration, time);
         var list = client.ListAsync<V1ConfigMap>(
             "shop",
             new ListOptions(),

@@ -65,8 +65,8 @@ public sealed class TlsTests
     public async Task Trusts_only_the_authority_given()
     {
         await using var server = await ApiServer.StartAsync(TestCertificates.Loopback);
-        using var stranger = new KubernetesClient(server.Configuration with { CertificateAuthorities = [TestCertificates.CreateAuthority("another")] }, TimeProvider.System);
-        using var system = new KubernetesClient(server.Configuration with { CertificateAuthorities = null }, TimeProvider.System);
+        using var stranger = new KubernetesApi(server.Configuration with { CertificateAuthorities = [TestCertificates.CreateAuthority("another")] }, TimeProvider.System);
+        using var system = new KubernetesApi(server.Configuration with { CertificateAuthorities = null }, TimeProvider.System);
 
         var exception = await Assert.ThrowsAsync<KubernetesUnreachableException>(() => stranger.GetVersionAsync(None));
         await Assert.ThrowsAsync<KubernetesUnreachableException>(() => system.GetVersionAsync(None));
@@ -96,8 +96,8 @@ public sealed class TlsTests
         await using var server = await ApiServer.StartAsync(certificate, intermediates: sent);
         await using var impostor = await ApiServer.StartAsync(certificateOfAnotherHost, intermediates: sent);
         server.Answer = impostor.Answer = context => context.JsonAsync("{}");
-        using var client = new KubernetesClient(server.Configuration with { CertificateAuthorities = authorities }, TimeProvider.System);
-        using var deceived = new KubernetesClient(impostor.Configuration with { CertificateAuthorities = authorities }, TimeProvider.System);
+        using var client = new KubernetesApi(server.Configuration with { CertificateAuthorities = authorities }, TimeProvider.System);
+        using var deceived = new KubernetesApi(impostor.Configuration with { CertificateAuthorities = authorities }, TimeProvider.System);
 
         await client.GetVersionAsync(None);
 
@@ -118,7 +118,7 @@ public sealed class TlsTests
 
         foreach (X509Certificate2Collection bundle in new X509Certificate2Collection[] { [old, current, next], [next, old, current], [current, next, old] })
         {
-            using var client = new KubernetesClient(server.Configuration with { CertificateAuthorities = bundle }, TimeProvider.System);
+            using var client = new KubernetesApi(server.Configuration with { CertificateAuthorities = bundle }, TimeProvider.System);
             await client.GetVersionAsync(None);
         }
     }
@@ -133,7 +133,7 @@ public sealed class TlsTests
         using var intermediate = TestCertificates.CreateIntermediate(impostor, "intermediate");
         using var certificate = TestCertificates.Issue(withIntermediate ? intermediate : impostor, "server", names => names.AddIpAddress(IPAddress.Loopback));
         await using var server = await ApiServer.StartAsync(certificate, intermediates: withIntermediate ? [intermediate] : null);
-        using var client = new KubernetesClient(server.Configuration with { CertificateAuthorities = [anchor] }, TimeProvider.System);
+        using var client = new KubernetesApi(server.Configuration with { CertificateAuthorities = [anchor] }, TimeProvider.System);
 
         await Assert.ThrowsAsync<KubernetesUnreachableException>(() => client.GetVersionAsync(None));
     }
@@ -145,7 +145,7 @@ public sealed class TlsTests
         using var certificate = TestCertificates.Issue(expired, "server", names => names.AddIpAddress(IPAddress.Loopback));
         await using var server = await ApiServer.StartAsync(certificate);
         server.Answer = context => context.JsonAsync("{}");
-        using var client = new KubernetesClient(server.Configuration with { CertificateAuthorities = [expired] }, TimeProvider.System);
+        using var client = new KubernetesApi(server.Configuration with { CertificateAuthorities = [expired] }, TimeProvider.System);
 
         var refusal = await Assert.ThrowsAsync<KubernetesUnreachableException>(() => client.GetVersionAsync(None));
 
@@ -159,8 +159,8 @@ public sealed class TlsTests
         await using var server = await ApiServer.StartAsync(other);
         server.Answer = context => context.JsonAsync("{}");
         using var byAddress = server.CreateClient();
-        using var byName = new KubernetesClient(server.Configuration with { TlsServerName = "api.test" }, TimeProvider.System);
-        using var byAnotherName = new KubernetesClient(server.Configuration with { TlsServerName = "db.test" }, TimeProvider.System);
+        using var byName = new KubernetesApi(server.Configuration with { TlsServerName = "api.test" }, TimeProvider.System);
+        using var byAnotherName = new KubernetesApi(server.Configuration with { TlsServerName = "db.test" }, TimeProvider.System);
 
         await Assert.ThrowsAsync<KubernetesUnreachableException>(() => byAddress.GetVersionAsync(None));
         await Assert.ThrowsAsync<KubernetesUnreachableException>(() => byAnotherName.GetVersionAsync(None));
@@ -184,7 +184,7 @@ public sealed class TlsTests
         using var selfSigned = TestCertificates.CreateAuthority("nobody");
         await using var server = await ApiServer.StartAsync(selfSigned);
         server.Answer = context => context.JsonAsync("{}");
-        using var client = new KubernetesClient(server.Configuration with { CertificateAuthorities = null, SkipTlsVerify = true }, TimeProvider.System);
+        using var client = new KubernetesApi(server.Configuration with { CertificateAuthorities = null, SkipTlsVerify = true }, TimeProvider.System);
 
         await client.GetVersionAsync(None);
     }
@@ -195,7 +195,7 @@ public sealed class TlsTests
         using var mine = TestCertificates.Issue(TestCertificates.Authority, "me", _ => { });
         await using var server = await ApiServer.StartAsync(TestCertificates.Loopback);
         server.Answer = context => context.JsonAsync($$"""{"gitVersion":"{{context.Connection.ClientCertificate?.Subject}}"}""");
-        using var client = new KubernetesClient(server.Configuration with { Credentials = new StaticCredentials(new Credential(null, mine)) }, TimeProvider.System);
+        using var client = new KubernetesApi(server.Configuration with { Credentials = new StaticCredentials(new Credential(null, mine)) }, TimeProvider.System);
 
         Assert.Equal("CN=me", (await client.GetVersionAsync(None)).GitVersion);
     }
@@ -217,7 +217,7 @@ public sealed class TlsTests
                 return token == "Bearer new" ? context.JsonAsync(Answers.ConfigMap("a", "1")) : context.StatusAsync(401, "Unauthorized", "Unauthorized");
             };
             var credentials = new TokenFileCredentials(file, null, TimeProvider.System);
-            using var client = new KubernetesClient(server.Configuration with { Credentials = credentials }, TimeProvider.System);
+            using var client = new KubernetesApi(server.Configuration with { Credentials = credentials }, TimeProvider.System);
             var map = new V1ConfigMap { Metadata = new V1ObjectMeta { Name = "a", NamespaceProperty = "shop" } };
 
             await client.CreateAsync(map, None);

@@ -147,7 +147,7 @@ public sealed class WatchTests
             await context.SendAsync(Answers.Bookmark("11"));
             await Task.Delay(Timeout.Infinite, context.RequestAborted);
         };
-        using var client = new KubernetesClient(server.Configuration, time);
+        using var client = new KubernetesApi(server.Configuration, time);
         await using var watch = client.WatchAsync<V1ConfigMap>("shop", From10, CancellationToken.None).GetAsyncEnumerator();
         Assert.True(await watch.MoveNextAsync());
         var next = watch.MoveNextAsync().AsTask();
@@ -178,7 +178,7 @@ public sealed class WatchTests
         await gone.Task.WaitAsync(TimeSpan.FromSeconds(10));
     }
 
-    static async Task<List<string>> ReadAllAsync(KubernetesClient client, List<string>? seen = null, CancellationToken cancellationToken = default)
+    static async Task<List<string>> ReadAllAsync(KubernetesApi client, List<string>? seen = null, CancellationToken cancellationToken = default)
     {
         seen ??= [];
         await foreach (var change in client.WatchAsync<V1ConfigMap>("shop", From10, cancellationToken))

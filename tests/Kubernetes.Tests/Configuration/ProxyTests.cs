@@ -88,7 +88,7 @@ public sealed class ProxyTests
                 clusters: [{name: c, cluster: {server: "http://api.test", proxy-url: PROXY}}]
                 """.Replace("PROXY", byKubeconfig ? address : "", StringComparison.Ordinal));
             var places = new ConfigurationPlaces(name => !byKubeconfig && name == "HTTP_PROXY" ? address : null, "", "", new LoginTerminal(false, false, TextWriter.Null), new FakeTimeProvider());
-            using var client = new KubernetesClient(KubernetesConfiguration.Load(file, null, places), TimeProvider.System);
+            using var client = new KubernetesApi(KubernetesConfiguration.Load(file, null, places), TimeProvider.System);
 
             Assert.Equal("api.test", (await client.GetVersionAsync(CancellationToken.None)).GitVersion);
             Assert.Equal("Basic bWU6cEBzcw==", header);

@@ -81,7 +81,7 @@ public sealed class ApiServer : IAsyncDisposable
         return server;
     }
 
-    public KubernetesClient CreateClient() => new(Configuration, TimeProvider.System);
+    public KubernetesApi CreateClient() => new(Configuration, TimeProvider.System);
 
     public async ValueTask DisposeAsync()
     {

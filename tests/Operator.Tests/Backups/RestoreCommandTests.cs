@@ -118,7 +118,7 @@ public sealed class RestoreCommandTests
         await using var server = await ApiServer.StartAsync();
         server.Answer = answer;
         var configuration = KubernetesConfiguration.Load(server.Kubeconfig, null, TimeProvider.System);
-        using var api = new KubernetesClient(configuration, TimeProvider.System);
+        using var api = new KubernetesApi(configuration, TimeProvider.System);
         await using var said = new StringWriter();
         var command = new OrderedRestore(api, said, TimeProvider.System) { Answers = terminal };
         var wanted = new RedisRestore

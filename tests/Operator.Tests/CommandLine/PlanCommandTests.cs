@@ -105,7 +105,7 @@ public sealed class PlanCommandTests
         var watch = Stopwatch.StartNew();
 
         AssertOneLine(await planning, "does not answer");
-        Assert.True(watch.Elapsed < Kubernetes.Client.KubernetesClient.RequestTimeout, $"{watch.Elapsed}");
+        Assert.True(watch.Elapsed < Kubernetes.Client.KubernetesApi.RequestTimeout, $"{watch.Elapsed}");
     }
 
     [Theory]

@@ -30,7 +30,7 @@ public sealed class SecondKindTests : ILoggerProvider, ILogger, IEntityControlle
         server.OnRequest = _seen.Enqueue;
         server.Answer = List;
         var configuration = KubernetesConfiguration.Load(server.Kubeconfig, null, TimeProvider.System);
-        using var api = new KubernetesClient(configuration, TimeProvider.System);
+        using var api = new KubernetesApi(configuration, TimeProvider.System);
         using var loggers = new LoggerFactory([this]);
         using var stop = new CancellationTokenSource();
         var health = new OperatorHealth();

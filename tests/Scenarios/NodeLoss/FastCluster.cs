@@ -14,12 +14,12 @@ sealed class FastCluster : IAsyncDisposable
 {
     static readonly TimeSpan HealsWithin = TimeSpan.FromSeconds(150);
 
-    readonly KubernetesClient _api;
+    readonly KubernetesApi _api;
 
     public FastCluster(KubernetesFixture kubernetes, TestNamespace ns)
     {
         kubernetes.SkipUnlessLocal("nodes that can be cut off");
-        _api = new KubernetesClient(kubernetes.Configuration, TimeProvider.System);
+        _api = new KubernetesApi(kubernetes.Configuration, TimeProvider.System);
         Local = LocalCluster.Find(kubeconfig: null);
         Faults = new Faults(kubernetes, ns, _api, new Suspects());
         Resource = Environment.GetEnvironmentVariable("SERVER") is { Length: > 0 } image

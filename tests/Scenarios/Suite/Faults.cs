@@ -8,7 +8,7 @@ using Slotwise.Redis;
 namespace Slotwise.Scenarios.Suite;
 
 /// <summary>What can be done to the pods of a cluster and to the hosts they run on. What outlives the pods is undone at the end of the run.</summary>
-sealed class Faults(KubernetesFixture kubernetes, TestNamespace ns, KubernetesClient api, Suspects suspects) : IAsyncDisposable
+sealed class Faults(KubernetesFixture kubernetes, TestNamespace ns, KubernetesApi api, Suspects suspects) : IAsyncDisposable
 {
     const string OutOfService = "node.kubernetes.io/out-of-service";
 

@@ -26,7 +26,7 @@ sealed class ScenarioRun : IAsyncDisposable
     static readonly TimeSpan WritesAfterwards = TimeSpan.FromSeconds(1);
     static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(300);
 
-    readonly KubernetesClient _api;
+    readonly KubernetesApi _api;
     readonly OperatorLife _operator;
     readonly ScenarioCase _case;
     readonly Suspects _suspects = new();
@@ -37,7 +37,7 @@ sealed class ScenarioRun : IAsyncDisposable
     {
         Kubernetes = kubernetes;
         Namespace = ns;
-        _api = new KubernetesClient(kubernetes.Configuration, TimeProvider.System);
+        _api = new KubernetesApi(kubernetes.Configuration, TimeProvider.System);
         _operator = new OperatorLife(ns);
         _case = what;
         Faults = new Faults(kubernetes, ns, _api, _suspects);

@@ -228,7 +228,7 @@ public sealed partial class RunWorld
     bool AfterWrite(Process process, ObjectWrite write)
     {
         // Events are told one after the other: one that nobody answered holds up the others for as long as a request may take.
-        var isBelated = write.Kind == "Event" && Simulator.Now - CalmAt <= KubernetesClient.RequestTimeout;
+        var isBelated = write.Kind == "Event" && Simulator.Now - CalmAt <= KubernetesApi.RequestTimeout;
         if (write.Kind != "Lease" && !isBelated)
         {
             NoteWrite($"{write.Verb} {write.Kind} {write.ObjectName}{(write is { Verb: "patch", IsReport: false } ? $" {write.Body?.ToJsonString()}" : "")}", write.IsReport);

@@ -132,7 +132,7 @@ public sealed class ApiClient : IKubernetesApi
         }
 
         asked.GivesUp = _server.World.Simulator.After(
-            KubernetesClient.RequestTimeout, () => asked.Fail(new KubernetesUnreachableException($"no answer within {KubernetesClient.RequestTimeout.TotalSeconds} s")));
+            KubernetesApi.RequestTimeout, () => asked.Fail(new KubernetesUnreachableException($"no answer within {KubernetesApi.RequestTimeout.TotalSeconds} s")));
         var fault = _server.Choose?.Invoke(request);
         _server.World.Simulator.After(_server.Draw(_server.World.Delays.Request), () => Arrive(request, fault, effect, asked));
         return asked.Task;

@@ -12,8 +12,8 @@ namespace Slotwise.Kubernetes.Client;
 /// <see cref="IKubernetesApi"/> over HTTP. At most <see cref="MaxRequestsInFlight"/> requests run at a time beside
 /// watches, and each try takes at most <see cref="RequestTimeout"/>. Creations and lease writes are never repeated.
 /// </summary>
-public sealed class KubernetesClient(
-    KubernetesConfiguration configuration, TimeProvider time, ILogger<KubernetesClient>? logger = null)
+public sealed class KubernetesApi(
+    KubernetesConfiguration configuration, TimeProvider time, ILogger<KubernetesApi>? logger = null)
     : IKubernetesApi, IDisposable
 {
     public const int MaxRequestsInFlight = 20;
@@ -21,7 +21,7 @@ public sealed class KubernetesClient(
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
     readonly ApiTransport _transport = new(configuration, time);
-    readonly ILogger _logger = logger ?? NullLogger<KubernetesClient>.Instance;
+    readonly ILogger _logger = logger ?? NullLogger<KubernetesApi>.Instance;
     readonly ResiliencePipeline _retry = RequestRetry.Create(time);
     readonly SemaphoreSlim _inFlight = new(MaxRequestsInFlight);
     readonly SemaphoreSlim _largeEvents = new(2);
