@@ -11,8 +11,6 @@ namespace Slotwise.Kubernetes.Client;
 /// </summary>
 public sealed class ForwardedStream(WebSocket socket) : DuplexStream
 {
-    internal const string Protocol = "v4.channel.k8s.io";
-
     const byte Data = 0;
     const int PortLength = 2;
     const int LongestError = 1024;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -108,7 +109,8 @@ public sealed class KubernetesApi(
     {
         var call = new Call(HttpMethod.Get, RequestUri.Watch<T>(ns, options), Repeatable: false);
 
-        using var response = await _transport.OpenAsync(call.ToMessage, cancellationToken);
+        using var response = await _transport.OpenAsync(
+            (client, credential, token) => client.SendAsync(call.ToMessage(), credential, token), cancellationToken);
 
         // the server closes the watch in time; if it does not, we do
         using var overdue = new CancellationTokenSource(options.Timeout + RequestTimeout, time);
@@ -167,7 +169,7 @@ public sealed class KubernetesApi(
     public async Task DeleteAsync<T>(string? ns, string name, DeleteOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
-        var body = JsonSerializer.SerializeToUtf8Bytes(DeleteBody.Of(options), ClientJson.Default.DeleteBody);
+        var body = DeletionBodies.ForDelete(options);
         var call = new Call(HttpMethod.Delete, RequestUri.Object<T>(ns, name), Repeatable: true, body, "application/json");
         var attempts = 0;
         try
@@ -188,7 +190,7 @@ public sealed class KubernetesApi(
 
     public async Task EvictAsync(string ns, string pod, DeleteOptions options, CancellationToken cancellationToken)
     {
-        var body = JsonSerializer.SerializeToUtf8Bytes(EvictionBody.Of(ns, pod, options), ClientJson.Default.EvictionBody);
+        var body = DeletionBodies.ForEviction(ns, pod, options);
 
         // never repeated: a 429 means a spent disruption budget, and the caller decides anew
         await SendAsync(new Call(HttpMethod.Post, RequestUri.Object<V1Pod>(ns, pod, "eviction"), Repeatable: false, body, "application/json"), cancellationToken);
@@ -202,28 +204,20 @@ public sealed class KubernetesApi(
     }
 
     /// <summary>Connects to a port of a pod through the API server, as <c>kubectl port-forward</c> does.</summary>
-    public async Task<ForwardedStream> ForwardAsync(string ns, string pod, int port, CancellationToken cancellationToken) =>
-        new(await _transport.OpenWebSocketAsync($"{RequestUri.Object<V1Pod>(ns, pod, "portforward")}?ports={port}", ForwardedStream.Protocol, cancellationToken));
+    public async Task<ForwardedStream> ForwardAsync(
+        string ns, string pod, int port, CancellationToken cancellationToken) =>
+        new(await _transport.OpenAsync(
+            (client, credential, token) => client.ForwardAsync(ns, pod, port, credential, token), cancellationToken));
 
-    /// <summary>Opens a way to the ports of a pod on which SPDY is spoken. An API server before 1.31 answers 400.</summary>
-    public Task<System.Net.WebSockets.WebSocket> OpenTunnelAsync(string ns, string pod, CancellationToken cancellationToken) =>
-        _transport.OpenWebSocketAsync(RequestUri.Object<V1Pod>(ns, pod, "portforward"), "SPDY/3.1+portforward.k8s.io", cancellationToken);
+    /// <summary>Opens a tunnel to a pod's ports that carries SPDY. An API server before 1.31 answers 400.</summary>
+    public Task<WebSocket> OpenTunnelAsync(string ns, string pod, CancellationToken cancellationToken) =>
+        _transport.OpenAsync(
+            (client, credential, token) => client.OpenTunnelAsync(ns, pod, credential, token), cancellationToken);
 
     /// <summary>Starts a command in a container, as <c>kubectl exec</c> does.</summary>
-    public Task<System.Net.WebSockets.WebSocket> OpenExecAsync(
-        NamespacedName pod,
-        string container,
-        string[] command,
-        bool hasInput,
-        bool hasTerminal,
-        CancellationToken cancellationToken)
-    {
-        var words = string.Concat(command.Select(word => $"&command={Uri.EscapeDataString(word)}"));
-        var errors = hasTerminal ? "tty" : "stderr";
-        var query = $"container={container}&stdout=true&{errors}=true{(hasInput ? "&stdin=true" : "")}{words}";
-        var path = RequestUri.Object<V1Pod>(pod.Namespace, pod.Name, "exec");
-        return _transport.OpenWebSocketAsync($"{path}?{query}", ForwardedStream.Protocol, cancellationToken);
-    }
+    public Task<WebSocket> OpenExecAsync(NamespacedName pod, ExecRequest exec, CancellationToken cancellationToken) =>
+        _transport.OpenAsync(
+            (client, credential, token) => client.ExecAsync(pod, exec, credential, token), cancellationToken);
 
     public void Dispose()
     {

@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
 using Slotwise.Kubernetes.Configuration;
 
 namespace Slotwise.Kubernetes.Client;

@@ -18,8 +18,8 @@ sealed class PodShell(KubernetesApi api, NamespacedName pod, string container)
     /// <exception cref="IOException">The script has failed, or its end is unknown.</exception>
     public async Task RunAsync(string script, Stream? input, Stream output, CancellationToken token)
     {
-        using var socket = await api.OpenExecAsync(
-            pod, container, ["sh", "-c", script], input is not null, hasTerminal: false, token);
+        var exec = new ExecRequest(container, ["sh", "-c", script], HasInput: input is not null, HasTerminal: false);
+        using var socket = await api.OpenExecAsync(pod, exec, token);
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(token);
         var sending = SendAsync(input ?? Stream.Null, socket, silence);
         try

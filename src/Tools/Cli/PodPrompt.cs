@@ -1,4 +1,5 @@
 using System.Text;
+using Slotwise.Kubernetes.Client;
 using Slotwise.Redis.Sizes;
 using Slotwise.Tools.Live;
 using Slotwise.Tools.Status;
@@ -53,8 +54,8 @@ static class PodPrompt
         var isTerminal = !Console.IsInputRedirected && !Console.IsOutputRedirected;
         try
         {
-            using var socket = await api.Client.OpenExecAsync(
-                cluster with { Name = host.Name }, ClusterNames.RedisContainer, command, true, isTerminal, token);
+            var exec = new ExecRequest(ClusterNames.RedisContainer, command, HasInput: true, isTerminal);
+            using var socket = await api.Client.OpenExecAsync(cluster with { Name = host.Name }, exec, token);
             return await new RemoteTerminal(socket, isTerminal).RunAsync(Encode(login?.Password ?? ""), token);
         }
         catch (KubernetesApiException error) when (error.IsForbidden)

@@ -76,6 +76,7 @@ public sealed class ApiServer : IAsyncDisposable
         }));
         var app = builder.Build();
         var server = new ApiServer(app, certificate);
+        app.UseWebSockets();
         app.Run(server.HandleAsync);
         await app.StartAsync();
         return server;
