@@ -43,15 +43,22 @@ public sealed record ElectionLinks(
     {
         try
         {
-            var (replies, _) =
-                await context.ExecuteAsync(server.Server, _ => null, [ClusterCommands.PendingLinks], cancellationToken);
+            var replies = await SendAsync(ClusterCommands.PendingLinks);
+            if (replies is [{ ErrorCode: "NOPERM" }])
+            {
+                await GuardRights.GrantAsync(SendAsync);
+                replies = await SendAsync(ClusterCommands.PendingLinks);
+            }
 
-            // The ACL rules of earlier releases deny the command until they are updated.
+            // A server that still refuses the command must not block every handover.
             return replies is not [var links] ? null : links.IsError ? [] : ClusterCommands.PendingLinks.Read(links);
         }
         catch (RedisException)
         {
             return null;
         }
+
+        async Task<IReadOnlyList<RespValue>?> SendAsync(RedisCommand command) =>
+            (await context.ExecuteAsync(server.Server, _ => null, [command], cancellationToken)).Replies;
     }
 }

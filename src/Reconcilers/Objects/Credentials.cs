@@ -36,9 +36,9 @@ public static class Credentials
     /// <summary>The key of the Secret with the generated password of clients.</summary>
     public const string ClientPasswordKey = "password";
 
-    /// <summary>The part of the operator's rules that the memory guard needs, and earlier releases lack.</summary>
+    /// <summary>The operator's permissions that the guards and handovers need, and earlier releases lack.</summary>
     public const string GuardRules =
-        $"+wait +client|kill +client|pause +client|list {Spared} +memory|purge +script|flush";
+        $"+wait +client|kill +client|pause +client|list {Spared} +memory|purge +script|flush +cluster|links";
 
     /// <summary>Lets a connection exempt itself from <c>maxmemory-clients</c>.</summary>
     const string Spared = "+client|no-evict";

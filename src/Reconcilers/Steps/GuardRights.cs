@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>A server that an earlier release has started refuses the commands with which guards hold writes.</summary>
+/// <summary>Grants <see cref="Credentials.GuardRules"/> on a server that an earlier release has started.</summary>
 static class GuardRights
 {
     public static async Task GrantAsync(Func<RedisCommand, Task<IReadOnlyList<RespValue>?>> send)

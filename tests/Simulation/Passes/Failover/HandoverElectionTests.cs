@@ -1,5 +1,6 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Passes.Rolling;
 using Slotwise.Simulation.Redis.Bus;
 using Slotwise.Simulation.Redis.Server;
@@ -33,6 +34,22 @@ public sealed class HandoverElectionTests
         world.Settle();
         Assert.Equal([""], world.Failovers);
         Assert.DoesNotContain(world.Events, IsFailure);
+    }
+
+    [Fact]
+    public void It_also_waits_on_servers_that_an_earlier_release_has_started()
+    {
+        var world = ClusterCase.Formed(change: Patient);
+        var (master, replica) = (world.Master(0), world.Replica(0));
+        world.Tell(master, "ACL", "SETUSER", Credentials.OperatorUser, "-cluster|links");
+        var link = HangLink(master, replica);
+
+        Request(world, replica);
+        world.Run(8);
+        Assert.Empty(world.Failovers);
+
+        link.Node!.Link = null;
+        world.RunUntil(() => replica.View.IsMaster, within: 4);
     }
 
     [Fact]

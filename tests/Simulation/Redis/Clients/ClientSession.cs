@@ -140,6 +140,11 @@ sealed class ClientSession(ServerProcess server)
             }
         }
 
+        if (name == "CLUSTER LINKS" && server.Users?.DeniesByName(User, "cluster|links") == true)
+        {
+            return RespValue.Error("NOPERM this user has no permissions to run the 'cluster|links' command");
+        }
+
         if (name == "SET" && server.Users?.HasRule(User, "-@write") == true)
         {
             return RespValue.Error("NOPERM this user has no permissions to run the 'set' command");

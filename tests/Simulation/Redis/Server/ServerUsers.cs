@@ -54,6 +54,10 @@ public sealed class ServerUsers
     public bool AllowsAcl(string name, string command) =>
         _users.GetValueOrDefault(name) is { } user && (user.Rules.Contains("+@all") || user.Rules.Contains($"+{command.Replace(' ', '|').ToLowerInvariant()}"));
 
+    /// <summary>Whether the last rule that names the command denies it.</summary>
+    public bool DeniesByName(string name, string command) =>
+        _users.GetValueOrDefault(name)?.Rules.LastOrDefault(rule => rule[1..] == command) is ['-', ..];
+
     public bool IsOn(string name) => _users.GetValueOrDefault(name) is { IsOn: true };
 
     public bool HasRule(string name, string rule) => _users.GetValueOrDefault(name)?.Rules.Contains(rule) == true;
