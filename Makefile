@@ -17,7 +17,7 @@ SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
 	capacity bench-history bench-import bench-shards bench-resp bench-copy full-and-busy release rehearsal endurance \
-	placement bench-top bench-sizing memory cgroup-v2
+	placement bench-top bench-regression bench-sizing memory cgroup-v2
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
 	@echo 'With KUBECONFIG set, the demo, single suites and benchmarks use that cluster instead of a local one.'
@@ -165,6 +165,13 @@ soak: ## scaling while servers stall (TRIES=100)
 bench-ready: ## time to Ready
 	@build/compile.sh bench/Bench
 	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench ready
+
+bench-regression: RELEASE ?= efe4e315
+bench-regression: ## Ready, failover, the CLI's start and memory, beside a release (RELEASE=COMMIT)
+	@build/compile.sh bench/Bench
+	@[ -x dist/$(RELEASE)/program/slotwise ] || { mkdir -p dist/$(RELEASE) && git archive $(RELEASE) | tar -x -C dist/$(RELEASE) \
+		&& dist/$(RELEASE)/build/program.sh dist/$(RELEASE)/program; }
+	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench regression dist/$(RELEASE)/program/slotwise
 
 bench-scale: ## time to scale
 	@build/compile.sh bench/Bench

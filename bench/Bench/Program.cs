@@ -15,6 +15,7 @@ using Slotwise.Bench.Moves;
 using Slotwise.Bench.OnCluster;
 using Slotwise.Bench.Outage;
 using Slotwise.Bench.Ready;
+using Slotwise.Bench.Regression;
 using Slotwise.Bench.Resp;
 using Slotwise.Bench.Scale;
 using Slotwise.Bench.Sizing;
@@ -67,6 +68,8 @@ switch (args)
         return 0;
     case ["ready"]:
         return await OnClusterAsync(ReadyBenchmark.RunAsync);
+    case ["regression", var released]:
+        return await OnClusterAsync(token => RegressionBenchmark.RunAsync(released, token));
     case ["scale"]:
         return await OnClusterAsync(ScaleBenchmark.RunAsync);
     case ["copy"]:
@@ -156,7 +159,7 @@ switch (args)
             + "|copy [hex|text|link|link-packed|large|hot|unfragmented]|top [cost|shards|keys]"
             + "|forward|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]|size [MB]]"
             + "|moves [empty|keys|many|big|packing|jobs [PRODUCT VERSION KEYS RUNS]]"
-            + "|outage [cut|handover] [RUNS]|outage zone|addresses|local|resp|sizing");
+            + "|outage [cut|handover] [RUNS]|outage zone|addresses|local|resp|sizing|regression PROGRAM");
         return 2;
 }
 

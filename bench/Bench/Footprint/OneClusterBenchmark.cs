@@ -42,7 +42,7 @@ static class OneClusterBenchmark
     }
 
     /// <summary>The token of an account that may read metrics for as long as the namespace exists.</summary>
-    static async Task<string> CreateScraperAsync(BenchNamespace home, CancellationToken cancellationToken)
+    internal static async Task<string> CreateScraperAsync(BenchNamespace home, CancellationToken cancellationToken)
     {
         var owner = await home.Api.CoreV1.ReadNamespaceAsync(BenchNamespace.Name, cancellationToken: cancellationToken);
         var binding = new V1ClusterRoleBinding

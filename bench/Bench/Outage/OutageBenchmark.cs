@@ -82,6 +82,18 @@ static class OutageBenchmark
         Task DeleteAsync(IMeasuredCluster side, int shard) => DeleteMasterAsync(side, shard, stop);
     }
 
+    /// <summary>Kills the master of each shard once, and returns how long its writer waited.</summary>
+    internal static async Task<List<TimeSpan>> KillEachMasterAsync(OperatedCluster cluster, CancellationToken stop)
+    {
+        var (waits, turns) = (new List<TimeSpan>(), new ShardTurns(Shards));
+        for (var shard = 0; shard < Shards; shard++)
+        {
+            waits.Add(await MeasureAsync(cluster, turns, shard, (side, hit) => KillMasterAsync(side, hit, stop), stop));
+        }
+
+        return waits;
+    }
+
     /// <summary>A rolling restart hands over once in each shard.</summary>
     static async Task<List<TimeSpan>> RestartAsync(OperatedCluster ours, int runs, CancellationToken cancellationToken)
     {
