@@ -1,4 +1,6 @@
 using System.Runtime.ExceptionServices;
+using Polly;
+using Polly.Retry;
 
 namespace Slotwise.Data;
 
@@ -57,19 +59,22 @@ static class Workers
     }
 
     /// <summary>Repeats work that a failover or a store's outage has interrupted.</summary>
-    public static async Task<T> RetryAsync<T>(Func<Task<T>> work, TransferProgress progress, CancellationToken token)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
+    public static Task<T> RetryAsync<T>(Func<Task<T>> work, TransferProgress progress, CancellationToken token) =>
+        CreateRetry(progress, TimeProvider.System).ExecuteAsync(_ => new ValueTask<T>(work()), token).AsTask();
+
+    /// <summary>The pipeline waits 1, 4 and 9 seconds, and shows each failure as the phase of the transfer.</summary>
+    public static ResiliencePipeline CreateRetry(TransferProgress progress, TimeProvider time) =>
+        new ResiliencePipelineBuilder { TimeProvider = time }
+            .AddRetry(new RetryStrategyOptions
             {
-                return await work();
-            }
-            catch (TransferException error) when (error.MayPass && attempt < Attempts)
-            {
-                progress.Begin($"trying again, after: {error.Message}");
-                await Task.Delay(TimeSpan.FromSeconds(attempt * attempt), token);
-            }
-        }
-    }
+                ShouldHandle = new PredicateBuilder().Handle<TransferException>(error => error.MayPass),
+                MaxRetryAttempts = Attempts - 1,
+                DelayGenerator = retry => new(TimeSpan.FromSeconds(Math.Pow(retry.AttemptNumber + 1, 2))),
+                OnRetry = retry =>
+                {
+                    progress.Begin($"trying again, after: {retry.Outcome.Exception!.Message}");
+                    return ValueTask.CompletedTask;
+                },
+            })
+            .Build();
 }

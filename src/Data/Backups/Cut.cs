@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using Polly;
+using Polly.Retry;
 using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Backups;
@@ -18,6 +20,16 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
     static readonly RedisCommand Pause = new("CLIENT", "PAUSE", PauseMilliseconds, "WRITE");
     static readonly RedisCommand Unpause = new("CLIENT", "UNPAUSE");
 
+    /// <summary>Repeats the cut while its copies are of different moments.</summary>
+    static readonly ResiliencePipeline<bool> InexactRetry = new ResiliencePipelineBuilder<bool>()
+        .AddRetry(new RetryStrategyOptions<bool>
+        {
+            ShouldHandle = new PredicateBuilder<bool>().HandleResult(isExact => !isExact),
+            MaxRetryAttempts = Attempts - 1,
+            Delay = TimeSpan.Zero,
+        })
+        .Build();
+
     /// <summary>The server that copies each shard.</summary>
     public IReadOnlyList<Server> Sources { get; } = [.. cluster.Shards.Select(CopySources.Choose)];
 
@@ -33,16 +45,9 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
 
     public async Task MakeAsync()
     {
-        var isForked = false;
-        for (var attempt = 0; attempt < Attempts && cluster.Shards.Count > 1 && !isForked; attempt++)
-        {
-            await AwaitSourcesAsync();
-            var busy = await FindBusyAsync(attempt);
-            await PrepareAsync();
-            WhyInexact = await TryInPauseAsync(busy);
-            isForked = WhyInexact is null;
-        }
-
+        var attempt = 0;
+        var isForked = cluster.Shards.Count > 1
+            && await InexactRetry.ExecuteAsync(_ => TryExactAsync(attempt++), token);
         if (!isForked)
         {
             await PrepareAsync();
@@ -55,6 +60,15 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
     public void Dispose() => Array.ForEach(Snapshots, snapshot => snapshot.Dispose());
 
     static (string?, long) PlaceOf(RedisInfo info) => (info.ReplicationId, info.MasterOffset);
+
+    async ValueTask<bool> TryExactAsync(int attempt)
+    {
+        await AwaitSourcesAsync();
+        var busy = await FindBusyAsync(attempt);
+        await PrepareAsync();
+        WhyInexact = await TryInPauseAsync(busy);
+        return WhyInexact is null;
+    }
 
     Task AwaitSourcesAsync()
     {

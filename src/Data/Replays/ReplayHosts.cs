@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using Polly;
+using Polly.Retry;
 
 namespace Slotwise.Data.Replays;
 
@@ -9,6 +11,16 @@ static class ReplayHosts
     public static readonly TimeSpan EndsWithin = TimeSpan.FromHours(6);
 
     const int MostPorts = 3;
+
+    /// <summary>A port that was free here may be taken where the server starts. Each run chooses new ports.</summary>
+    static readonly ResiliencePipeline PortRetry = new ResiliencePipelineBuilder()
+        .AddRetry(new RetryStrategyOptions
+        {
+            ShouldHandle = new PredicateBuilder().Handle<IOException>(error => error.Message == ReplayLog.PortTaken),
+            MaxRetryAttempts = MostPorts - 1,
+            Delay = TimeSpan.Zero,
+        })
+        .Build();
 
     /// <param name="name">What is replayed, for the message.</param>
     /// <param name="remedy">What else helps, for the message.</param>
@@ -27,7 +39,7 @@ static class ReplayHosts
             limit.CancelAfter(EndsWithin);
             try
             {
-                return WithFreePort(() => run(host, limit.Token));
+                return PortRetry.Execute(() => run(host, limit.Token));
             }
             catch (OperationCanceledException) when (limit.IsCancellationRequested && !token.IsCancellationRequested)
             {
@@ -51,21 +63,5 @@ static class ReplayHosts
         using var free = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         free.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         return ((IPEndPoint)free.LocalEndPoint!).Port;
-    }
-
-    /// <summary>A port that was free here may be taken when, or where, the server starts.</summary>
-    static T WithFreePort<T>(Func<T> run)
-    {
-        for (var ports = 1; ; ports++)
-        {
-            try
-            {
-                return run();
-            }
-            catch (IOException error) when (error.Message == ReplayLog.PortTaken && ports < MostPorts)
-            {
-                // The next run draws other ports.
-            }
-        }
     }
 }

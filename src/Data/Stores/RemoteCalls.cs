@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Polly;
+using Polly.Retry;
 
 namespace Slotwise.Data.Stores;
 
@@ -21,6 +23,9 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
     double _firstSeconds = 15;
 
     public StoreLogin? Login { get; init; }
+
+    /// <summary>The clock for the delays between attempts, and for the time after which none begins.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Reads by ranges, so no connection has to outlast a slow reader.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Read(IRangeStore store, StoredFile file, CancellationToken token)
@@ -58,19 +63,25 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
     T Repeat<T>(
         string what, Func<CancellationToken, Task<T>> call, TimeSpan first, TimeSpan longest, CancellationToken token)
     {
-        var spent = Stopwatch.StartNew();
-        for (var attempt = 1; ; attempt++)
-        {
-            try
+        var started = Time.GetTimestamp();
+        var pipeline = new ResiliencePipelineBuilder { TimeProvider = Time }
+            .AddRetry(new RetryStrategyOptions
             {
+                ShouldHandle = new PredicateBuilder()
+                    .Handle<TransferException>(error => error.MayPass && Time.GetElapsedTime(started) < longest),
+                MaxRetryAttempts = Attempts - 1,
+                DelayGenerator = retry => new(TimeSpan.FromMilliseconds(100 * Math.Pow(retry.AttemptNumber + 1, 2))),
+            })
+            .Build();
+        var attempts = 0;
+        return pipeline.Execute(
+            _ =>
+            {
+                var timeout = ++attempts == 1 ? first : longest;
                 LogIn(token);
-                return Attempt(what, call, attempt == 1 ? first : longest, token);
-            }
-            catch (TransferException error) when (error.MayPass && attempt < Attempts && spent.Elapsed < longest)
-            {
-                SystemPorts.Instance.Sleep(TimeSpan.FromMilliseconds(100 * attempt * attempt), token);
-            }
-        }
+                return Attempt(what, call, timeout, token);
+            },
+            token);
     }
 
     /// <summary>Apart from the request, so that the store is not blamed. The libraries cache the answer.</summary>

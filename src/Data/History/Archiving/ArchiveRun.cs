@@ -218,16 +218,11 @@ sealed class ArchiveRun : IDisposable
 
     void Upload(CancellationToken end)
     {
-        while (_spool.AwaitOldest(end) is { } segment)
+        var retry = new ArchiveRetry(_context.Ports, _context.Limits.RetriesAfter, end);
+        while (_spool.AwaitOldest(end) is { } segment
+            && retry.Run(() => _context.Troubles.Try(ArchivePart.Store, () => _keeper.Store(segment, end))))
         {
-            if (_context.Troubles.Try(ArchivePart.Store, () => _keeper.Store(segment, end)))
-            {
-                _spool.RemoveOldest();
-            }
-            else
-            {
-                _context.Ports.Rest(_context.Limits.RetriesAfter, end);
-            }
+            _spool.RemoveOldest();
         }
 
         if (!end.IsCancellationRequested)

@@ -77,15 +77,13 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
     IndexKeeper? Begin(ArchiveContext context, CancellationToken token)
     {
         IndexKeeper? keeper = null;
-        for (; !token.IsCancellationRequested; Ports.Rest(Limits.RetriesAfter, token))
+        var hasBegun = new ArchiveRetry(Ports, Limits.RetriesAfter, token).Run(() =>
+            _troubles.Try(ArchivePart.Samples, context.Sampler.Prepare)
+            && _troubles.Try(ArchivePart.Store, () => keeper = IndexKeeper.Open(context, token)));
+        if (hasBegun)
         {
-            if (_troubles.Try(ArchivePart.Samples, context.Sampler.Prepare)
-                && _troubles.Try(ArchivePart.Store, () => keeper = IndexKeeper.Open(context, token)))
-            {
-                // A predecessor that still runs may have stored a later sample meanwhile.
-                _troubles.Try(ArchivePart.Samples, context.Sampler.Prepare);
-                break;
-            }
+            // A predecessor that still runs may have stored a later sample meanwhile.
+            _troubles.Try(ArchivePart.Samples, context.Sampler.Prepare);
         }
 
         return keeper;

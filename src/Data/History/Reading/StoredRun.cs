@@ -1,3 +1,5 @@
+using Polly;
+using Polly.Retry;
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.History.Format;
 using Slotwise.Data.Stores;
@@ -16,21 +18,30 @@ sealed record StoredRun(IReadOnlyList<ListedIndex> Files, HistoryIndex? Index, T
 
     public static List<StoredRun> ReadAll(IStore store, Func<ListedIndex, bool> isWanted, CancellationToken token)
     {
-        for (var attempt = 1; ; attempt++)
-        {
-            var runs = store.List(HistoryNames.Indexes, token).Select(HistoryNames.ParseIndex).OfType<ListedIndex>()
-                .Where(isWanted)
-                .OrderBy(file => file.Number)
-                .ToLookup(file => (file.Owner, file.Run));
-            try
+        var runs = ListRuns();
+        var pipeline = new ResiliencePipelineBuilder()
+            .AddRetry(new RetryStrategyOptions
             {
-                return [.. runs.Select(files => Read(store, [.. files], token))];
-            }
-            catch (TransferException error) when (error.Reason == Failure.StoreRefused && attempt < Attempts)
-            {
-                // An archiver may have replaced its index since the listing.
-            }
-        }
+                ShouldHandle = new PredicateBuilder()
+                    .Handle<TransferException>(error => error.Reason == Failure.StoreRefused),
+                MaxRetryAttempts = Attempts - 1,
+                Delay = TimeSpan.Zero,
+
+                // An archiver may have replaced its index since the listing. A listing that fails is not retried.
+                OnRetry = _ =>
+                {
+                    runs = ListRuns();
+                    return ValueTask.CompletedTask;
+                },
+            })
+            .Build();
+        return pipeline.Execute(() => runs.Select(files => Read(store, [.. files], token)).ToList());
+
+        ILookup<(BackupOwner, string), ListedIndex> ListRuns() => store.List(HistoryNames.Indexes, token)
+            .Select(HistoryNames.ParseIndex).OfType<ListedIndex>()
+            .Where(isWanted)
+            .OrderBy(file => file.Number)
+            .ToLookup(file => (file.Owner, file.Run));
     }
 
     /// <summary>The index of the run that wrote last, with what the others offer; null without any.</summary>

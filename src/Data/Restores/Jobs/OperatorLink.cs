@@ -1,3 +1,5 @@
+using Polly;
+using Polly.Retry;
 using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Jobs;
@@ -15,24 +17,19 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
     /// <summary>Until it is cancelled, and through failovers.</summary>
     public async Task KeepSignallingAsync(Func<string> describeProgress, CancellationToken token)
     {
-        while (true)
-        {
-            try
-            {
-                await using var cluster = await ConnectAsync(token);
-                for (var first = cluster.Shards[0]; ; await ports.DelayAsync(LooksEvery, token))
-                {
-                    var signal = Signal with { Progress = describeProgress() };
-                    await first.Master.RunAsync(new("CLIENT", "SETNAME", signal.ToName()), token);
-                    await first.AssertUnchangedAsync(token);
-                }
-            }
-            catch (TransferException)
+        var pipeline = new ResiliencePipelineBuilder()
+            .AddRetry(new RetryStrategyOptions
             {
                 // The work itself reports what is wrong with the cluster.
-                await ports.DelayAsync(LooksEvery, token);
-            }
-        }
+                ShouldHandle = new PredicateBuilder().Handle<TransferException>(),
+                MaxRetryAttempts = int.MaxValue,
+
+                // The ports own the clock, so they do the waiting.
+                Delay = TimeSpan.Zero,
+                OnRetry = _ => new(ports.DelayAsync(LooksEvery, token)),
+            })
+            .Build();
+        await pipeline.ExecuteAsync(_ => SignalAsync(describeProgress, token), token);
     }
 
     public Task<ConnectedCluster> ConnectAsync(CancellationToken token) =>
@@ -60,6 +57,18 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
         }
 
         return grants.MaxBy(grant => grant.Stage)!;
+    }
+
+    /// <summary>Signals over one connection, until that fails or its master changes.</summary>
+    async ValueTask SignalAsync(Func<string> describeProgress, CancellationToken token)
+    {
+        await using var cluster = await ConnectAsync(token);
+        for (var first = cluster.Shards[0]; ; await ports.DelayAsync(LooksEvery, token))
+        {
+            var signal = Signal with { Progress = describeProgress() };
+            await first.Master.RunAsync(new("CLIENT", "SETNAME", signal.ToName()), token);
+            await first.AssertUnchangedAsync(token);
+        }
     }
 
     async Task<RestoreGrant> AwaitAsync(Server server, RestoreStage stage, CancellationToken token)

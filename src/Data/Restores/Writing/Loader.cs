@@ -1,6 +1,7 @@
-using System.Diagnostics;
 using System.IO.Hashing;
 using System.Runtime.CompilerServices;
+using Polly;
+using Polly.Retry;
 using Slotwise.Data.Catalogue;
 using Slotwise.Data.Rdb;
 using Slotwise.Data.Servers;
@@ -17,6 +18,9 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
 {
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(5);
     static readonly TimeSpan LoadsWithin = TimeSpan.FromHours(1);
+
+    /// <summary>The clock for the wait until the server has started.</summary>
+    internal TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Ends the server, so that its pod can end.</summary>
     public async Task StopAsync(CancellationToken token)
@@ -173,19 +177,21 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         }
     }
 
-    async Task<Server> ConnectAsync(CancellationToken token)
+    /// <summary>Retries until the server has started, as its node may still be pulling the image.</summary>
+    internal async Task<Server> ConnectAsync(CancellationToken token)
     {
-        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(200, token))
-        {
-            try
+        var started = Time.GetTimestamp();
+        var pipeline = new ResiliencePipelineBuilder { TimeProvider = Time }
+            .AddRetry(new RetryStrategyOptions
             {
-                return await Server.ConnectAsync(Address, SystemPorts.Instance, token);
-            }
-            catch (TransferException) when (waited.Elapsed < StartsWithin)
-            {
-                // Its image may still be on its way.
-            }
-        }
+                ShouldHandle = new PredicateBuilder()
+                    .Handle<TransferException>(_ => Time.GetElapsedTime(started) < StartsWithin),
+                MaxRetryAttempts = int.MaxValue,
+                Delay = TimeSpan.FromMilliseconds(200),
+            })
+            .Build();
+        return await pipeline.ExecuteAsync(
+            async _ => await Server.ConnectAsync(Address, SystemPorts.Instance, token), token);
     }
 
     /// <returns>A checksum of the file.</returns>
