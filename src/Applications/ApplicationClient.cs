@@ -11,9 +11,6 @@ public sealed class ApplicationClient : IAsyncDisposable
 {
     const int MostAtOnce = 1000;
 
-    static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(5);
-    static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(100);
-
     readonly MembershipWatch _watch;
     readonly TimeSpan _timeout;
     long _redirects;
@@ -69,24 +66,16 @@ public sealed class ApplicationClient : IAsyncDisposable
         RedisCommand command, RedisCallOptions options, CancellationToken cancellationToken = default)
     {
         var start = Stopwatch.GetTimestamp();
-        for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
+        cancellationToken.ThrowIfCancellationRequested();
+
+        // The first attempt runs outside the retry pipeline, which would allocate for every command.
+        var attempt = await AttemptAsync(command, options).WaitAsync(cancellationToken);
+        if (attempt.MayPass)
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            var attempt = await AttemptAsync(command, options).WaitAsync(cancellationToken);
-            if (attempt.Failure is null)
-            {
-                return (attempt.Reply, attempt.Server.Endpoint);
-            }
-
-            var mayRepeat = attempt.MayPass && (options.IsIdempotent || !attempt.IsUncertain);
-            if (!mayRepeat || Stopwatch.GetElapsedTime(start) + pause >= _timeout)
-            {
-                throw attempt.Failure;
-            }
-
-            options = options with { ReadFrom = ReadFrom.Master };
-            await Task.Delay(pause, cancellationToken);
+            attempt = await RetryAsync(attempt, command, options, start, cancellationToken);
         }
+
+        return attempt.Failure is null ? (attempt.Reply, attempt.Server.Endpoint) : throw attempt.Failure;
     }
 
     /// <summary>
@@ -108,6 +97,19 @@ public sealed class ApplicationClient : IAsyncDisposable
         {
             return RespValue.Error(refusal.Message);
         }
+    }
+
+    /// <summary>Retries go to the master, as the replica may be what has failed.</summary>
+    Task<Attempt> RetryAsync(
+        Attempt first, RedisCommand command, RedisCallOptions options, long start, CancellationToken cancellationToken)
+    {
+        var ofMaster = options with { ReadFrom = ReadFrom.Master };
+        return CommandRetry.RunAsync(
+            first,
+            () => AttemptAsync(command, ofMaster).WaitAsync(cancellationToken),
+            options.IsIdempotent,
+            () => _timeout - Stopwatch.GetElapsedTime(start),
+            cancellationToken);
     }
 
     async Task<Attempt> AttemptAsync(RedisCommand command, RedisCallOptions options)

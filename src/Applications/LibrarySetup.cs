@@ -1,3 +1,6 @@
+using Polly;
+using Polly.Retry;
+
 namespace Slotwise.Applications;
 
 /// <summary>How StackExchange.Redis is set up and connected.</summary>
@@ -20,13 +23,31 @@ static class LibrarySetup
     /// The library waits its whole timeout for a member that is down. So it gets little time at first, and more only if
     /// no member has answered. It connects to the others later.
     /// </summary>
-    public static async Task<(Library.ConnectionMultiplexer Redis, MemberTunnel Tunnel)> ConnectAsync(
+    public static async Task<Connection> ConnectAsync(
         Membership membership, Dialer dialer, RedisConnectionOptions options, CancellationToken cancellationToken)
     {
         var longestDial = options.ConnectTimeout + (3 * options.CommandTimeout);
-        for (var wait = FirstWait; ; wait *= 4)
+        var wait = FirstWait;
+        var pipeline = new ResiliencePipelineBuilder<Connection?>()
+            .AddRetry(new RetryStrategyOptions<Connection?>
+            {
+                ShouldHandle = new PredicateBuilder<Connection?>()
+                    .HandleResult(connection => connection is null && wait < longestDial),
+                MaxRetryAttempts = int.MaxValue,
+                Delay = TimeSpan.Zero,
+                OnRetry = _ =>
+                {
+                    wait *= 4;
+                    return ValueTask.CompletedTask;
+                },
+            })
+            .Build();
+        return await pipeline.ExecuteAsync(_ => TryConnectAsync(), cancellationToken)
+            ?? throw new RedisTimeoutException(membership.Members[0].Endpoint, "not connected");
+
+        // The result is null if the time was too short. It throws if the dial has failed for every member.
+        async ValueTask<Connection?> TryConnectAsync()
         {
-            cancellationToken.ThrowIfCancellationRequested();
             var tunnel = new MemberTunnel(membership, dialer);
             var settings = Settings(membership, tunnel, wait, options.CommandTimeout);
             settings.CommandMap = dialer.MayEcho ? Commands : CommandsWithoutEcho;
@@ -35,15 +56,12 @@ static class LibrarySetup
             if (redis.IsConnected && (routesBySlot || !membership.HasSlots || membership.Members.Count == 1))
             {
                 settings.ConnectTimeout = (int)longestDial.TotalMilliseconds;
-                return (redis, tunnel);
+                return new Connection(redis, tunnel);
             }
 
             await redis.DisposeAsync();
             tunnel.Close();
-            if (tunnel.Failure is not null || wait >= longestDial)
-            {
-                throw tunnel.Failure ?? new RedisTimeoutException(membership.Members[0].Endpoint, "not connected");
-            }
+            return tunnel.Failure is { } failure ? throw failure : null;
         }
     }
 
@@ -69,4 +87,6 @@ static class LibrarySetup
             HeartbeatInterval = TimeSpan.FromMilliseconds(100),
             ReconnectRetryPolicy = new Library.LinearRetry(100),
         };
+
+    public sealed record Connection(Library.ConnectionMultiplexer Redis, MemberTunnel Tunnel);
 }

@@ -1,3 +1,6 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
 using Slotwise.Applications;
 
 namespace Slotwise.Redis.Tests.Applications;
@@ -141,6 +144,53 @@ public sealed class ApplicationClientTests
         await direct.ExecuteAsync(ClusterCommands.AddSlotsRange(SlotPartition.Split(1)[0]));
 
         Assert.Equal(RespValue.Integer(1), await counting);
+    }
+
+    [Fact]
+    public async Task A_command_is_repeated_with_growing_delays_until_its_timeout()
+    {
+        await using var server = await RedisServer.StartAsync();
+        await using var direct = await server.ConnectAsync();
+        await using var client =
+            await ApplicationClient.ConnectAsync([server.Endpoint], null, new() { Timeout = TimeSpan.FromSeconds(2) });
+        var took = Stopwatch.StartNew();
+
+        var refusal = await Assert.ThrowsAsync<RedisServerException>(() => client.ExecuteAsync(Count));
+
+        Assert.Equal("CLUSTERDOWN", refusal.Code);
+        Assert.True(took.Elapsed >= TimeSpan.FromSeconds(1.9), $"it gave up after {took.Elapsed}");
+
+        // The delays of 5, 10, 20, 40, 80 and then 100 ms allow 24 attempts. A busy machine makes fewer.
+        var calls = (await direct.ExecuteAsync(ServerCommands.Info("commandstats")))["cmdstat_incr"];
+        Assert.InRange(int.Parse(calls!.Split("rejected_calls=")[1].Split(',')[0], provider: null), 2, 24);
+    }
+
+    [Theory]
+    [InlineData(2, null)]
+    [InlineData(int.MaxValue, typeof(RedisTimeoutException))]
+    public async Task Connecting_is_repeated_with_more_time_until_a_dial_times_out(int unansweredDials, Type? thrown)
+    {
+        await using var cluster = await FormedCluster.StartAsync(1);
+        using var unresponsive = new TcpListener(IPAddress.Loopback, 0);
+        unresponsive.Start();
+        var elsewhere = new RedisEndpoint("127.0.0.1", ((IPEndPoint)unresponsive.LocalEndpoint).Port);
+
+        // Dial 0 discovers the cluster, and the library makes the later ones.
+        var dials = -1;
+        var options = new ApplicationClientOptions
+        {
+            Connection = new() { ConnectTimeout = TimeSpan.FromSeconds(1), CommandTimeout = TimeSpan.FromSeconds(3) },
+            Remap = announced =>
+                Interlocked.Increment(ref dials) is > 0 and var dial && dial <= unansweredDials ? elsewhere : announced,
+        };
+
+        var error = await Record.ExceptionAsync(async () =>
+        {
+            await using var client = await ApplicationClient.ConnectAsync([cluster[0].Endpoint], null, options);
+            Assert.Equal(RespValue.Integer(1), await client.ExecuteAsync(Count));
+        });
+
+        Assert.Equal(thrown, error?.GetType());
     }
 
     [Fact]

@@ -1,0 +1,50 @@
+using Polly;
+using Polly.Retry;
+
+namespace Slotwise.Applications;
+
+/// <summary>
+/// Repeats a command after 5 ms, and doubles that delay up to 100 ms. All commands share one pipeline, as thousands of
+/// them fail together during a failover.
+/// </summary>
+static class CommandRetry
+{
+    const double FirstDelayMilliseconds = 5;
+    const double LongestDelayMilliseconds = 100;
+
+    static readonly ResiliencePipeline<Result> Pipeline = new ResiliencePipelineBuilder<Result>()
+        .AddRetry(new RetryStrategyOptions<Result>
+        {
+            ShouldHandle = retry => new(
+                retry.Outcome.Result is { MayRepeat: true } result && Delay(retry.AttemptNumber) < result.TimeLeft),
+            MaxRetryAttempts = int.MaxValue,
+            DelayGenerator = retry => new(Delay(retry.AttemptNumber)),
+        })
+        .Build();
+
+    /// <param name="first">The attempt that has already failed. The pipeline takes it as its own first one.</param>
+    /// <param name="timeLeft">The time until the caller's timeout. No delay reaches beyond it.</param>
+    /// <returns>The last attempt, which may have failed too.</returns>
+    public static async Task<Attempt> RunAsync(
+        Attempt first,
+        Func<Task<Attempt>> repeat,
+        bool isIdempotent,
+        Func<TimeSpan> timeLeft,
+        CancellationToken cancellationToken)
+    {
+        var attempts = 0;
+        var last = await Pipeline.ExecuteAsync(
+            async _ =>
+            {
+                var attempt = ++attempts == 1 ? first : await repeat();
+                return new Result(attempt, attempt.MayPass && (isIdempotent || !attempt.IsUncertain), timeLeft());
+            },
+            cancellationToken);
+        return last.Attempt;
+    }
+
+    static TimeSpan Delay(int retries) =>
+        TimeSpan.FromMilliseconds(Math.Min(FirstDelayMilliseconds * Math.Pow(2, retries), LongestDelayMilliseconds));
+
+    sealed record Result(Attempt Attempt, bool MayRepeat, TimeSpan TimeLeft);
+}
