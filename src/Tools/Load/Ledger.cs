@@ -1,3 +1,5 @@
+using Polly;
+using Polly.Retry;
 using Slotwise.Applications;
 
 namespace Slotwise.Tools.Load;
@@ -19,6 +21,7 @@ sealed class Ledger
     readonly TimeProvider _time;
     readonly LedgerTally _tally;
     readonly IReadOnlyList<LedgerCell>[] _writers;
+    readonly ResiliencePipeline<bool> _checkRetry;
 
     public Ledger(ILedgerClient client, LedgerOptions options, TimeProvider time)
     {
@@ -26,6 +29,14 @@ sealed class Ledger
         _options = options;
         _time = time;
         _tally = new LedgerTally(time);
+        _checkRetry = new ResiliencePipelineBuilder<bool> { TimeProvider = time }
+            .AddRetry(new RetryStrategyOptions<bool>
+            {
+                ShouldHandle = new PredicateBuilder<bool>().HandleResult(isComplete => !isComplete),
+                MaxRetryAttempts = int.MaxValue,
+                Delay = BetweenTries,
+            })
+            .Build();
         _writers = [.. Enumerable.Range(0, options.Writers).Select(writer =>
             LedgerLayout.Build(options.Prefix, writer, (options.Keys / options.Writers) + (writer < options.Keys % options.Writers ? 1 : 0)))];
     }
@@ -40,18 +51,28 @@ sealed class Ledger
     public Task CheckAsync(CancellationToken giveUp) => Task.WhenAll(_writers.Select(async cells =>
     {
         await Task.Yield();
-        foreach (var cell in cells.Where(cell => cell.IsWritten))
-        {
-            while (!await TryCheckAsync(cell, ReadFrom.Master, giveUp))
-            {
-                if (giveUp.IsCancellationRequested)
-                {
-                    _tally.Unchecked();
-                    break;
-                }
+        var next = 0;
 
-                await Task.Delay(BetweenTries, _time, CancellationToken.None);
+        // The pipeline does not get the token, as the remaining values must still be counted after a cancellation.
+        await _checkRetry.ExecuteAsync(_ => TryCheckRestAsync(), CancellationToken.None);
+
+        // An attempt stops at the first value that it cannot read, and the next attempt resumes there.
+        async ValueTask<bool> TryCheckRestAsync()
+        {
+            for (; next < cells.Count; next++)
+            {
+                if (cells[next].IsWritten && !await TryCheckAsync(cells[next], ReadFrom.Master, giveUp))
+                {
+                    if (!giveUp.IsCancellationRequested)
+                    {
+                        return false;
+                    }
+
+                    _tally.Unchecked();
+                }
             }
+
+            return true;
         }
     }));
 

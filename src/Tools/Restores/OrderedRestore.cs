@@ -1,3 +1,5 @@
+using Polly;
+using Polly.Retry;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Tools.Backups;
@@ -132,25 +134,33 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
     async Task<RedisRestoreStatus> ReadAsync(RedisRestore restore, CancellationToken token)
     {
         var (ns, name) = NamespacedName.Of(restore);
-        for (var began = time.GetUtcNow(); ; await Task.Delay(LooksEvery, time, token))
+        var began = time.GetUtcNow();
+        var pipeline = new ResiliencePipelineBuilder { TimeProvider = time }
+            .AddRetry(new RetryStrategyOptions
+            {
+                ShouldHandle = new PredicateBuilder()
+                    .Handle<Exception>(error => MayPass(error) && time.GetUtcNow() - began <= AnswersWithin),
+                MaxRetryAttempts = int.MaxValue,
+                Delay = LooksEvery,
+            })
+            .Build();
+        try
         {
-            try
-            {
-                return (await api.GetAsync<RedisRestore>(ns, name, token)).Status ?? new();
-            }
-            catch (KubernetesApiException error) when (error.IsNotFound)
-            {
-                throw new UserErrorException(
-                    $"RedisRestore {name} was deleted: see slotwise status {restore.Spec.Cluster} -n {ns}", error);
-            }
-            catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
-            {
-                if (error is KubernetesApiException { IsForbidden: true } || time.GetUtcNow() - began > AnswersWithin)
-                {
-                    throw new UserErrorException($"{ErrorText.TryDescribe(error)}. {Leave(restore)}", error);
-                }
-            }
+            var read = await pipeline.ExecuteAsync(async _ => await api.GetAsync<RedisRestore>(ns, name, token), token);
+            return read.Status ?? new();
         }
+        catch (KubernetesApiException error) when (error.IsNotFound)
+        {
+            throw new UserErrorException(
+                $"RedisRestore {name} was deleted: see slotwise status {restore.Spec.Cluster} -n {ns}", error);
+        }
+        catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
+        {
+            throw new UserErrorException($"{ErrorText.TryDescribe(error)}. {Leave(restore)}", error);
+        }
+
+        static bool MayPass(Exception error) =>
+            error is KubernetesUnreachableException or KubernetesApiException { IsNotFound: false, IsForbidden: false };
     }
 
     async Task ApproveAsync(RedisRestore restore, RedisRestoreStatus status, CancellationToken token)

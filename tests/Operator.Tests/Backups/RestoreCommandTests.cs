@@ -4,6 +4,7 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Client;
 using Slotwise.Kubernetes.Configuration;
 using Slotwise.Kubernetes.Stored;
+using Slotwise.Testing;
 using Slotwise.Tools.Restores;
 
 namespace Slotwise.Operator.Tests.Backups;
@@ -103,6 +104,41 @@ public sealed class RestoreCommandTests
         Assert.Equal(writes, string.Join(' ', _writes));
     }
 
+    /// <summary>The client does not repeat a request with these codes, so each GET is one of the command.</summary>
+    [Theory]
+    [InlineData(501, 3, 4, "Completed")]
+    [InlineData(501, int.MaxValue, 122, "RedisRestore r may go on")]
+    [InlineData(403, int.MaxValue, 1, "RedisRestore r may go on")]
+    [InlineData(404, int.MaxValue, 1, "RedisRestore r was deleted")]
+    public async Task An_outage_of_the_API_server_is_outlasted_for_a_minute(
+        int code, int failures, int expectedReads, string words)
+    {
+        var time = new FakeTimeProvider();
+        var reads = 0;
+        _isApproved = true;
+
+        var ordering = OrderAsync(RestoreMode.Exact, FailOrAnswerAsync, terminal: null, default, time);
+        while (!ordering.IsCompleted)
+        {
+            time.FireNext();
+            await Task.Delay(1);
+        }
+
+        Assert.Contains(words, await ordering);
+        Assert.Equal((expectedReads, (expectedReads - 1) * 0.5), (reads, time.Elapsed.TotalSeconds));
+
+        Task FailOrAnswerAsync(HttpContext call)
+        {
+            if (call.Request.Method != "GET" || ++reads > failures)
+            {
+                return AnswerAsync(call, 0);
+            }
+
+            call.Response.StatusCode = code;
+            return Task.CompletedTask;
+        }
+    }
+
     [Fact]
     public void Orders_of_one_second_have_different_names_that_fit_a_label()
     {
@@ -113,14 +149,18 @@ public sealed class RestoreCommandTests
     }
 
     static async Task<string> OrderAsync(
-        RestoreMode mode, Func<HttpContext, Task> answer, TextReader? terminal, CancellationToken token)
+        RestoreMode mode,
+        Func<HttpContext, Task> answer,
+        TextReader? terminal,
+        CancellationToken token,
+        TimeProvider? time = null)
     {
         await using var server = await ApiServer.StartAsync();
         server.Answer = answer;
         var configuration = KubernetesConfiguration.Load(server.Kubeconfig, null, TimeProvider.System);
         using var api = new KubernetesApi(configuration, TimeProvider.System);
         await using var said = new StringWriter();
-        var command = new OrderedRestore(api, said, TimeProvider.System) { Answers = terminal };
+        var command = new OrderedRestore(api, said, time ?? TimeProvider.System) { Answers = terminal };
         var wanted = new RedisRestore
         {
             Metadata = new() { Name = "r", NamespaceProperty = "shop" },

@@ -346,6 +346,35 @@ public sealed class LedgerTests
         Assert.True(_ledger.Report is { IsClean: false, Lost: 0, Unchecked: > Keys });
     }
 
+    [Fact]
+    public async Task The_final_check_resumes_at_the_value_that_it_could_not_read()
+    {
+        await WriteAsync(500);
+        var before = _ledger.Report.Checked;
+        await _ledger.CheckAsync(TestContext.Current.CancellationToken);
+        var values = _ledger.Report.Checked - before;
+        var (began, firstRefused) = (_time.Elapsed, _client.Reads + 10);
+        _client.OnRead = (_, _) =>
+        {
+            if (_client.Reads >= firstRefused && _client.Reads < firstRefused + 5)
+            {
+                throw new RedisServerException("CLUSTERDOWN The cluster is down");
+            }
+        };
+
+        var checking = _ledger.CheckAsync(TestContext.Current.CancellationToken);
+        while (!checking.IsCompleted)
+        {
+            _time.FireNext();
+            await Task.Yield();
+        }
+
+        await checking;
+        Assert.Equal(TimeSpan.FromSeconds(1), _time.Elapsed - began);
+        Assert.Equal(before + (2 * values), _ledger.Report.Checked);
+        Assert.True(_ledger.Report is { IsClean: true, ErrorCount: 5 });
+    }
+
     Ledger NewLedger(ReadFrom from) =>
         new(_client, new LedgerOptions { Prefix = "ledger", Keys = Keys, Writers = 1, ReadFrom = from }, _time);
 
