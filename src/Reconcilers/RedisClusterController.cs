@@ -2,13 +2,9 @@ using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
 using Slotwise.Reconcilers.Autoscaling;
-using Slotwise.Reconcilers.Failover;
-using Slotwise.Reconcilers.Fencing;
 using Slotwise.Reconcilers.Following;
-using Slotwise.Reconcilers.Memory;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
-using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
@@ -73,21 +69,12 @@ public sealed partial class RedisClusterController(
     /// <summary>Where each pass leaves the metrics of its cluster; null if nobody reads them.</summary>
     public IFigureStore? Figures { get; init; }
 
-    /// <summary>Null where only single passes run.</summary>
-    public FenceWatch? Fences { get; init; }
-
-    /// <summary>Null where only single passes run.</summary>
-    public MemoryGuard? Memory { get; init; }
-
-    /// <summary>Null where only single passes run.</summary>
-    public Heartbeats? Heartbeats { get; init; }
-
-    /// <summary>Null where only single passes run.</summary>
-    public SuccessorWatch? Successors { get; init; }
+    /// <summary>The background watchers. The list is empty where only single reconciles run.</summary>
+    public ClusterWatchers Watchers { get; init; } = new([]);
 
     public async Task<ReconcileResult> ReconcileAsync(NamespacedName key, CancellationToken cancellationToken)
     {
-        Heartbeats?.Stop(key);
+        Watchers.BeforeReconcile(key);
 
         // Kubernetes deletes what a deleted cluster owned, by its owner references.
         if (caches.Clusters.Get(key) is not { Metadata.DeletionTimestamp: null } cached)
@@ -97,9 +84,7 @@ public sealed partial class RedisClusterController(
             Results.Forget(key);
             observer.Forget(key);
             Figures?.Forget(key);
-            Fences?.Forget(key);
-            Memory?.Forget(key);
-            Successors?.Forget(key);
+            Watchers.Forget(key);
             return new ReconcileResult(await _dismissal.DismissAsync(key, cancellationToken) ? AfterFailure : null);
         }
 
@@ -112,17 +97,15 @@ public sealed partial class RedisClusterController(
         var lasting = Results.Of(observation.Cluster);
         observation = await VolumePlaces.AddToAsync(observation, lasting, kubernetes, time);
         var view = new ClusterView(await OtherAutoscalers.AddToAsync(observation, lasting, kubernetes, time), lasting);
-        Fences?.Follow(view);
-        Memory?.Follow(view);
+        Watchers.BeforePlan(view);
         var plan = _plan(view);
         var refused = _refusals.StillRefused(cluster, plan.Steps);
         var steps = plan.Steps.Where(step => !refused.Any(refusal => refusal.Step == step));
         var context = new StepContext(observation, kubernetes, redis, passwords, time)
         {
-            TryLiftFencesAsync = servers =>
-                Fences?.TryLiftAsync(key, servers, cancellationToken) ?? Task.FromResult(true),
+            TryLiftFencesAsync = servers => Watchers.TryPrepareInterruptionAsync(key, servers, cancellationToken),
         };
-        await (Successors?.FollowAsync(view, plan.Steps, context) ?? Task.CompletedTask);
+        await Watchers.BeforeStepsAsync(view, plan.Steps, context);
         var outcomes = await StepExecutor.ExecuteAsync([.. steps], context, cancellationToken);
         AnnounceStarts(observation);
         Announce(cluster, outcomes, _refusals.Remember(cluster, refused, outcomes));
@@ -132,7 +115,7 @@ public sealed partial class RedisClusterController(
         Figures?.Keep(key, ClusterFigures.After(Figures.Find(key), view, status, ends));
         var reportAgain = await ReportAsync(view, plan, status, cancellationToken);
         measure.Conclude(plan, ends);
-        Heartbeats?.Start(view);
+        Watchers.AfterReconcile(view);
         var lookAgain = dismissesAgain ? AfterFailure : LookAgain(key, plan, [.. refused, .. outcomes]);
         lookAgain = UsageWatch.FindInterval(view) is { } interval && interval < lookAgain ? interval : lookAgain;
         lookAgain = WorkerFiles.FindInterval(view) is { } telling && telling < lookAgain ? telling : lookAgain;
@@ -156,10 +139,7 @@ public sealed partial class RedisClusterController(
     async Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         using var span = PassMeasure.StartObserving();
-        var observation = await observer.ObserveAsync(cluster, cancellationToken);
-
-        // Afterwards, as the guard reports a delay of copies before it sets one.
-        return Memory is null ? observation : observation with { Memory = Memory.TakeReport(observation.Key) };
+        return Watchers.AddFindings(await observer.ObserveAsync(cluster, cancellationToken));
     }
 
     static TimeSpan LookAgain(

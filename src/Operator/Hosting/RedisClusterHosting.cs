@@ -2,9 +2,6 @@ using Microsoft.Extensions.Logging;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Reconcilers;
-using Slotwise.Reconcilers.Failover;
-using Slotwise.Reconcilers.Fencing;
-using Slotwise.Reconcilers.Memory;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
 
@@ -20,21 +17,17 @@ static class RedisClusterHosting
         var gateways = new GatewayObserver(caches, routes, image.TryFind);
         var observer = new ClusterObserver(caches, redis, time) { Gateways = gateways, Jobs = jobs, Place = place };
         var passwords = new RandomPasswordSource();
-        var fences = new FenceWatch(new(caches, api, redis, passwords, events, time, log));
-        var memory = new MemoryGuard(redis, time);
-        var heartbeats = new Heartbeats(redis, time);
+        var watchers = new ClusterWatchers(caches, api, redis, passwords, events, time, log);
         var passes = new RedisClusterController(caches, observer, api, redis, passwords, events, time, log)
         {
             Figures = telemetry?.Clusters,
-            Fences = fences,
-            Memory = memory,
-            Successors = new(),
-            Heartbeats = heartbeats,
+            Watchers = watchers,
         };
         var controller = new Controller<RedisCluster>(
             passes, RedisClusterController.Options, time, loggers.CreateLogger<Controller<RedisCluster>>());
         informers.Attach(controller);
-        heartbeats.Missed = memory.Changed = routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
+        watchers.ReconcileRequested += cluster => controller.Queue.Add(cluster);
+        routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
         jobs.Changed += cluster => controller.Queue.Add(cluster);
 
         // A kubelet tells a second later that a process ended, and clients wait for a new master.
@@ -45,10 +38,12 @@ static class RedisClusterHosting
                 controller.Queue.Add(cluster);
             }
         };
-        return new HostedKind(nameof(RedisCluster), informers.All, controller.Queue, fences.Beside(controller.RunAsync))
+        var run = watchers.Beside(controller.RunAsync);
+        return new HostedKind(nameof(RedisCluster), informers.All, controller.Queue, run)
         {
             EndAsync = () => Task.WhenAll(
-                passes.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None), memory.FinishAsync()),
+                passes.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None),
+                watchers.FinishAsync()),
         };
     }
 }

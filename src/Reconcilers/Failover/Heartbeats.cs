@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Failover;
 
@@ -6,7 +7,8 @@ namespace Slotwise.Reconcilers.Failover;
 /// Pings the masters between passes, and starts a pass when one falls silent. A node that loses its power closes no
 /// connection, and Kubernetes reports it only after most of a minute.
 /// </summary>
-public sealed class Heartbeats(IRedisNodes redis, TimeProvider time)
+/// <param name="onMissed">Receives the cluster with a master that does not answer.</param>
+public sealed class Heartbeats(IRedisNodes redis, TimeProvider time, Action<NamespacedName> onMissed) : IClusterWatcher
 {
     /// <summary>All masters share this many pings, so that a large fleet costs little processor time.</summary>
     const double PingsPerSecond = 100;
@@ -19,11 +21,10 @@ public sealed class Heartbeats(IRedisNodes redis, TimeProvider time)
     readonly SortedDictionary<NamespacedName, Beat> _beats = [];
     int _masters;
 
-    /// <summary>Gets the cluster with a master that does not answer.</summary>
-    public Action<NamespacedName>? Missed { get; set; }
+    /// <summary>Stops the pings, as the reconcile needs the same connections.</summary>
+    public void BeforeReconcile(NamespacedName key) => Forget(key);
 
-    /// <summary>For the end of a pass.</summary>
-    public void Start(ClusterView view)
+    public void AfterReconcile(ClusterView view)
     {
         var key = view.Observation.Key;
         var login = Credentials.ForOperator(view.Observation.CredentialsSecret);
@@ -37,8 +38,7 @@ public sealed class Heartbeats(IRedisNodes redis, TimeProvider time)
         }
     }
 
-    /// <summary>For the beginning of a pass, which needs the same connections.</summary>
-    public void Stop(NamespacedName key)
+    public void Forget(NamespacedName key)
     {
         lock (_lock)
         {
@@ -59,7 +59,7 @@ public sealed class Heartbeats(IRedisNodes redis, TimeProvider time)
         }
         catch (RedisException)
         {
-            Missed?.Invoke(key);
+            onMissed(key);
         }
     }
 

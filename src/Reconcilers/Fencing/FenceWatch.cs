@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Fencing;
 
@@ -6,7 +7,7 @@ namespace Slotwise.Reconcilers.Fencing;
 /// Keeps the fences of all clusters that have them. It runs beside the passes, as a pass can take seconds and a
 /// settled cluster gets one a minute. Without such a cluster it sleeps.
 /// </summary>
-public sealed class FenceWatch(FencePorts ports)
+public sealed class FenceWatch(FencePorts ports) : IClusterWatcher
 {
     internal static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
@@ -17,7 +18,6 @@ public sealed class FenceWatch(FencePorts ports)
     readonly SortedDictionary<string, Watched> _clusters = new(StringComparer.Ordinal);
     TaskCompletionSource _needed = new();
 
-    /// <summary>The same work, with the watch beside it until it has ended.</summary>
     public Func<CancellationToken, Task> Beside(Func<CancellationToken, Task> work) => async cancellationToken =>
     {
         var working = work(cancellationToken);
@@ -35,8 +35,7 @@ public sealed class FenceWatch(FencePorts ports)
         await working;
     };
 
-    /// <summary>Takes the pods and the spec from a pass.</summary>
-    public void Follow(ClusterView view)
+    public void BeforePlan(ClusterView view)
     {
         var key = view.Observation.Key;
         if (!FenceNote.AreKept(view))
@@ -73,8 +72,8 @@ public sealed class FenceWatch(FencePorts ports)
 
     /// <summary>Lifts the fences of these servers' shards, and keeps them lifted for some seconds.</summary>
     /// <returns>False if a fence still stands.</returns>
-    public async Task<bool> TryLiftAsync(
-        NamespacedName key, IReadOnlyList<ServerReference> servers, CancellationToken token)
+    public async Task<bool> TryPrepareInterruptionAsync(
+        NamespacedName key, IReadOnlyList<ServerReference> servers, CancellationToken cancellationToken)
     {
         for (var began = ports.Time.GetTimestamp(); ports.Time.GetElapsedTime(began) < LiftsWithin;)
         {
@@ -83,7 +82,7 @@ public sealed class FenceWatch(FencePorts ports)
                 return true;
             }
 
-            await Task.Delay(Tick, ports.Time, token);
+            await Task.Delay(Tick, ports.Time, cancellationToken);
         }
 
         return !Hold(key, servers).Exists(fence => fence.Stands);

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Memory;
 
@@ -6,7 +7,8 @@ namespace Slotwise.Reconcilers.Memory;
 /// Keeps every server within its container's memory limit, whatever consumes the memory (law 22). It runs beside the
 /// reconciles, as writes can exhaust the headroom in less than a second.
 /// </summary>
-public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time)
+/// <param name="onChange">Receives the cluster whose report has changed.</param>
+public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time, Action<NamespacedName> onChange) : IClusterWatcher
 {
     /// <summary>Calm shards share this many looks, so that a large fleet costs little processor time.</summary>
     const double CalmLooksPerSecond = 100;
@@ -18,11 +20,7 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time)
     readonly SortedDictionary<string, GuardedCluster> _clusters = new(StringComparer.Ordinal);
     int _shards;
 
-    /// <summary>Gets the cluster whose report has changed.</summary>
-    public Action<NamespacedName>? Changed { get; set; }
-
-    /// <summary>Takes the pods and their limits from a pass.</summary>
-    public void Follow(ClusterView view)
+    public void BeforePlan(ClusterView view)
     {
         SortedDictionary<int, GuardedShard?> shards = [];
         foreach (var shard in view.Observation.Pods.Select(pod => pod.Shard).Distinct())
@@ -42,16 +40,20 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time)
         }
     }
 
-    /// <summary>Each intervention is in one report only.</summary>
-    public MemoryReport TakeReport(NamespacedName key)
+    /// <summary>
+    /// Adds the guard's report. Each intervention is in one report only. The report must be newer than the servers'
+    /// answers, as the guard reports a delay of copies before it sets one.
+    /// </summary>
+    public ClusterObservation AddFindings(ClusterObservation observation)
     {
         lock (_lock)
         {
-            return _clusters.GetValueOrDefault($"{key}")?.TakeReport() ?? MemoryReport.None;
+            var report = _clusters.GetValueOrDefault($"{observation.Key}")?.TakeReport();
+            return observation with { Memory = report ?? MemoryReport.None };
         }
     }
 
-    /// <summary>For an operator that is asked to end: it guards running forks while its successor starts.</summary>
+    /// <summary>Keeps guarding running forks while the next operator starts.</summary>
     public async Task FinishAsync()
     {
         for (var began = time.GetTimestamp(); IsNeeded() && time.GetElapsedTime(began) < FinishesWithin;)
@@ -86,7 +88,7 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time)
             running?.Guard.Follow(shard);
             if (running is null && shard is not null)
             {
-                var guard = new ShardGuard(index, shard, redis, time, CalmLook, () => Changed?.Invoke(key));
+                var guard = new ShardGuard(index, shard, redis, time, CalmLook, () => onChange(key));
                 Replace(cluster, index, new Running(guard, guard.RunAsync()));
             }
             else if (running is not null && (shard is null || running.Loop.IsCompleted))

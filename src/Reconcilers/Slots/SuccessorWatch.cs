@@ -7,13 +7,13 @@ namespace Slotwise.Reconcilers.Slots;
 /// Gives each replica a <see cref="SuccessorGuard"/> while slots leave its master. The guards run beside the passes, as
 /// a pass that waits for a silent master can end after the failover.
 /// </summary>
-public sealed class SuccessorWatch
+public sealed class SuccessorWatch : IClusterWatcher
 {
     readonly Lock _lock = new();
     readonly SortedDictionary<NamespacedName, Watched> _clusters = [];
 
     /// <summary>Ends once the replicas of lost masters are held, so that the pass may promote them.</summary>
-    public async Task FollowAsync(ClusterView view, IEnumerable<IStep> steps, StepContext context)
+    public async Task BeforeStepsAsync(ClusterView view, IReadOnlyList<IStep> steps, StepContext context)
     {
         var (earlier, running) = Replace(view.Observation.Key, Watched.Nothing);
         var moves = OpenMove.Find(view, steps, earlier);

@@ -7,9 +7,6 @@ using Slotwise.Kubernetes.Events;
 using Slotwise.Kubernetes.LeaderElection;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers;
-using Slotwise.Reconcilers.Failover;
-using Slotwise.Reconcilers.Fencing;
-using Slotwise.Reconcilers.Memory;
 using Slotwise.Reconcilers.State;
 using Slotwise.Simulation.Containers;
 using Slotwise.Simulation.Kubernetes;
@@ -111,24 +108,20 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
             Place = jobs is null ? null : Place,
         };
         var passwords = new SeededPasswords(random);
-        var fences = new FenceWatch(new(informers.Caches, api, redis, passwords, events, time, log));
-        var memory = new MemoryGuard(redis, time);
-        var heartbeats = new Heartbeats(redis, time);
+        var watchers = new ClusterWatchers(informers.Caches, api, redis, passwords, events, time, log);
         var reconciler = new RedisClusterController(
             informers.Caches, observer, api, redis, passwords, events, time, new TraceLog<RedisClusterController>(log),
             world.Plan)
         {
-            Fences = fences,
-            Memory = memory,
-            Successors = new(),
-            Heartbeats = heartbeats,
+            Watchers = watchers,
         };
         using var controller = new Controller<RedisCluster>(reconciler, RedisClusterController.Options, time, log);
         informers.Attach(controller);
-        heartbeats.Missed = memory.Changed = routes.Changed = cluster => controller.Queue.Add(cluster);
+        watchers.ReconcileRequested += cluster => controller.Queue.Add(cluster);
+        routes.Changed = cluster => controller.Queue.Add(cluster);
         using var recording = new CancellationTokenSource();
         var recorder = world.WritesEvents ? events.RunAsync(recording.Token) : Task.CompletedTask;
-        var work = fences.Beside(controller.RunAsync);
+        var work = watchers.Beside(controller.RunAsync);
         using var backups = jobs is null ? null : HostBackups(jobs);
         using var restores = world.HasRestores ? HostRestores(jobs!) : null;
         var ofJobs = restores is null ? jobs?.All : [.. jobs!.All, .. jobs.OfRestores];

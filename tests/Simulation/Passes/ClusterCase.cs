@@ -124,6 +124,9 @@ sealed partial class ClusterCase
     /// <summary>The modes of all failovers that the operator asked for, in order; a handover has none.</summary>
     public IEnumerable<string> Failovers => Commands.Where(seen => seen.Command.Name == "CLUSTER FAILOVER").Select(seen => seen.Command.ArgumentText(2));
 
+    /// <summary>The watchers that each reconcile calls.</summary>
+    public ClusterWatchers Watchers { get; set; } = new([]);
+
     /// <summary>From now on the operator's process ends at every write that it makes, right before the first of each kind and right after the next.</summary>
     public void CrashAtEveryWrite() => _deaths = new SortedSet<string>(StringComparer.Ordinal);
 
@@ -166,6 +169,7 @@ sealed partial class ClusterCase
             }))
         {
             Results = _results,
+            Watchers = Watchers,
         };
         Task<ReconcileResult>? pass = null;
         var ended = new TaskCompletionSource();
