@@ -15,8 +15,6 @@ sealed class SuccessorGuard
 
     static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(250);
 
-    static readonly TimeSpan MarksWithin = TimeSpan.FromSeconds(3);
-
     /// <summary>A pause also holds back what the master sends, so the replica must hear nothing from it.</summary>
     static readonly TimeSpan LeastSilence = TimeSpan.FromSeconds(2);
 
@@ -97,7 +95,7 @@ sealed class SuccessorGuard
             {
                 Stop();
                 var owned = marks.Select(mark => mark with { Slots = mark.Slots.Intersect(myself.Slots) });
-                await Task.WhenAll(owned.Select(MarkAsync));
+                await Task.WhenAll(owned.Select(mark => MarkRetry.RunAsync(() => TryMarkAsync(mark), Context.Time)));
             }
         }
         catch (RedisException)
@@ -106,26 +104,22 @@ sealed class SuccessorGuard
         }
     }
 
-    /// <summary>A server refuses the mark until it has heard of the target's promotion.</summary>
-    async Task MarkAsync(RedirectMove mark)
+    /// <returns>False if the mark has failed. The server's writes then stay paused for the next attempt.</returns>
+    async Task<bool> TryMarkAsync(RedirectMove mark)
     {
-        for (var began = Context.Time.GetTimestamp(); Context.Time.GetElapsedTime(began) < MarksWithin;)
+        try
         {
-            try
+            if ((await mark.ExecuteAsync(Context, default)).Result != StepResult.Failed)
             {
-                if ((await mark.ExecuteAsync(Context, default)).Result != StepResult.Failed)
-                {
-                    return;
-                }
-
-                await Context.ExecuteAsync(Successor.Server, _ => null, [Pause], default);
-            }
-            catch (RedisException)
-            {
-                // What is left after the last try goes to OpenSlots.
+                return true;
             }
 
-            await Task.Delay(LooksEvery, Context.Time);
+            await Context.ExecuteAsync(Successor.Server, _ => null, [Pause], default);
+            return false;
+        }
+        catch (RedisException)
+        {
+            return false;
         }
     }
 
