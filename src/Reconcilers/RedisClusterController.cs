@@ -174,8 +174,10 @@ public sealed partial class RedisClusterController(
 
     void AnnounceInterventions(ClusterObservation observation)
     {
-        foreach (var (reason, note) in observation.Memory.Interventions.Select(MemoryConditions.Describe))
+        foreach (var intervention in observation.Memory.Interventions)
         {
+            var (reason, note) = MemoryConditions.Describe(intervention);
+            using var scope = logger.BeginPodScope(observation.Key, intervention.Pod);
             LogRefusal(note);
             events.Record(observation.Cluster, EventType.Warning, reason, "Report", note);
         }
@@ -187,8 +189,9 @@ public sealed partial class RedisClusterController(
         IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes,
         IReadOnlyList<StepOutcome> newRefusals)
     {
-        foreach (var (_, outcome) in outcomes)
+        foreach (var (step, outcome) in outcomes)
         {
+            using var scope = logger.BeginStepScope(NamespacedName.Of(cluster), step.Label);
             switch (outcome.Result)
             {
                 case StepResult.Done when outcome.Event is { } reason:

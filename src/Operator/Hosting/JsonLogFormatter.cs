@@ -7,7 +7,10 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace Slotwise.Operator.Hosting;
 
-/// <summary>A log entry as one line of JSON: time, level, category and message, then what it is about (namespace, name, reconcileId), then the error.</summary>
+/// <summary>
+/// Writes a log entry as one line of JSON: time, level, category and message, then the values of its scopes, such as
+/// the cluster and the step, then the error.
+/// </summary>
 sealed class JsonLogFormatter(TimeProvider time) : ConsoleFormatter(FormatterName)
 {
     public const string FormatterName = "slotwise-json";

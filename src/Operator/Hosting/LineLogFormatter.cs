@@ -12,7 +12,9 @@ sealed class LineLogFormatter(TimeProvider time) : ConsoleFormatter(FormatterNam
     public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
         var subject = LogSubject.Read(scopeProvider);
-        var cluster = subject.TryGetValue("name", out var name) ? $"{subject.GetValueOrDefault("namespace")}/{name}: " : "";
+        var cluster = subject.TryGetValue("name", out var name) && !NamesCluster(logEntry.State)
+            ? $"{subject.GetValueOrDefault("namespace")}/{name}: "
+            : "";
         var message = logEntry.Formatter(logEntry.State, logEntry.Exception);
         textWriter.WriteLine($"{time.GetLocalNow():HH:mm:ss.fff} {LogSubject.LevelName(logEntry.LogLevel),-11} {cluster}{message}");
         if (logEntry.Exception is { } error)
@@ -20,4 +22,8 @@ sealed class LineLogFormatter(TimeProvider time) : ConsoleFormatter(FormatterNam
             textWriter.WriteLine(error);
         }
     }
+
+    /// <summary>Whether the message's template has the placeholder <c>{Cluster}</c>, so needs no prefix.</summary>
+    static bool NamesCluster(object? state) =>
+        state is IEnumerable<KeyValuePair<string, object?>> values && values.Any(value => value.Key == "Cluster");
 }

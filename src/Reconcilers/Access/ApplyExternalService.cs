@@ -13,6 +13,8 @@ public sealed record ApplyExternalService(V1Service Desired, string Target, stri
     /// <summary>No repair of a server waits for it.</summary>
     public int Stage => Stages.Last;
 
+    public StepLabel Label => new("apply-external-service", Desired.Metadata.Name);
+
     public string Description => $"apply Service {Desired.Metadata.Name}";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

@@ -11,6 +11,8 @@ public sealed record RemoveGateway(RedisCluster Cluster) : IObjectStep
 
     public int Stage => Stages.Last;
 
+    public StepLabel Label => new("remove-gateway");
+
     public string Description => $"delete Deployment {Name} with its Secret and its budget";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

@@ -93,6 +93,8 @@ public sealed record AnnounceAddress(ServerReference Server, string? Service, in
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 
+    public StepLabel Label => new("announce-address", Server.Pod);
+
     public string Description => $"have {Server} announce the address of its {(Service is null ? "pod" : "Service")}";
 
     public static AnnounceAddress Of(Member member, string? service) =>

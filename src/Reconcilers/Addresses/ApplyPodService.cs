@@ -18,6 +18,8 @@ public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : IOb
     /// <summary>No repair waits for it, and a quota has room for the cluster's two main Services first.</summary>
     public int Stage => Stages.Last;
 
+    public StepLabel Label => new("apply-pod-service", Desired.Metadata.Name);
+
     public string Description => $"apply Service {Desired.Metadata.Name}";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

@@ -10,6 +10,8 @@ public sealed record NoteShards(V1ObjectMeta Map, AutoscaledShards? Note, string
     /// <summary>The figures of a decision; null where the number stays.</summary>
     public string? Reason { get; init; }
 
+    public StepLabel Label => new("record-autoscaling");
+
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var metadata = NoteChanges.Patch([AutoscaledShards.Annotation.To(Note)], Map.ResourceVersion);

@@ -8,6 +8,8 @@ namespace Slotwise.Reconcilers.Backups;
 /// </summary>
 public sealed record EndFailedPod(ObjectReference Pod) : IObjectStep, IRepair
 {
+    public StepLabel Label => new("delete-failed-job-pod");
+
     public string Description => $"end the sidecars of pod {Pod}";
 
     public static bool IsNeeded(V1Pod pod) =>
@@ -25,6 +27,8 @@ public sealed record EndFailedPod(ObjectReference Pod) : IObjectStep, IRepair
 /// <summary>Notes on a RedisBackup how it has ended.</summary>
 public sealed record NoteResult(ObjectReference Backup, JobReport Report) : IObjectStep, IRepair
 {
+    public StepLabel Label => new("record-backup-result");
+
     public string Description => $"record on RedisBackup {Backup}: {Report.Reason}";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

@@ -7,6 +7,8 @@ namespace Slotwise.Reconcilers.Backups;
 /// <summary>Deletes the archiver's objects. Its files stay in the store.</summary>
 public sealed record RemoveArchiver(RedisCluster Cluster) : IObjectStep
 {
+    public StepLabel Label => new("remove-archiver");
+
     public string Description => $"delete Deployment {Name} with its Secret and NetworkPolicy";
 
     string Name => ArchiverObjects.NameOf(Cluster.Metadata.Name!);

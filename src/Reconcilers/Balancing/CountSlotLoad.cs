@@ -13,6 +13,8 @@ public sealed record CountSlotLoad(ServerReference Server) : IStep
 {
     public IReadOnlyList<ServerReference> Servers => [];
 
+    public StepLabel Label => new("measure-slot-load", Server.Pod);
+
     public string Description => $"set {SlotStats.Directive} on {Server}";
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(

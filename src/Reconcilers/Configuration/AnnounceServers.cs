@@ -62,6 +62,8 @@ public sealed record Announce(ServerReference Server, string Directive, string V
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 
+    public StepLabel Label => new("announce-server", Server.Pod);
+
     public string Description => $"set {Directive} of {Server} to {Value}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -24,6 +24,8 @@ public sealed record ConfigureServers(
 
     public int Stage => Stages.Redis;
 
+    public StepLabel Label => new("configure-servers", Changes.SelectMany(change => change.Servers));
+
     public string Description => $"set {Names(Changes)} on running servers";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

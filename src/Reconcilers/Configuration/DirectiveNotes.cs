@@ -116,6 +116,8 @@ public sealed record DirectiveReading(string Value, IReadOnlyList<string> Readin
 /// <param name="Purpose">What was learnt, for people.</param>
 public sealed record ChangeDirectiveNotes(ObjectReference Map, DirectiveNotes Notes, string Purpose) : IObjectStep
 {
+    public StepLabel Label => new("record-settings");
+
     public string Description => Purpose;
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

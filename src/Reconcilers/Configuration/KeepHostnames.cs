@@ -46,6 +46,8 @@ public sealed record LookForLettuce(IReadOnlyList<ServerReference> Masters, Obje
 
     public IReadOnlyList<ServerReference> Servers => [];
 
+    public StepLabel Label => new("detect-lettuce", Masters);
+
     public string Description => "find out whether a client needs hostnames";
 
     /// <summary>

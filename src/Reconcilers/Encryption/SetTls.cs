@@ -16,6 +16,8 @@ public sealed record SetTls(
 
     public int Stage => Stages.Redis;
 
+    public StepLabel Label => new("set-tls", Server.Pod);
+
     public string Description => $"have {Server} change TLS";
 
     /// <summary>Gives a server the certificate and the roots that it should offer now.</summary>

@@ -17,6 +17,8 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
     /// <summary>False for a change that has begun, which has to end soon.</summary>
     public bool CanWait { get; init; }
 
+    public StepLabel Label => new("switch-links", Servers);
+
     public string Description => $"have the links of {Plural.Of(Servers.Count, "server")} be {To}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

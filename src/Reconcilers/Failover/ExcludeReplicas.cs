@@ -115,6 +115,8 @@ public sealed record ForbidElection(ServerReference Replica, string Reason, bool
 {
     public IReadOnlyList<ServerReference> Servers => [Replica];
 
+    public StepLabel Label => new("forbid-election", Replica.Pod);
+
     public string Description => $"have {Replica} not be elected, as {Reason}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
@@ -145,6 +147,8 @@ public sealed record ForbidElection(ServerReference Replica, string Reason, bool
 public sealed record AllowElection(string Namespace, ServerReference Server) : IStep
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
+
+    public StepLabel Label => new("allow-election", Server.Pod);
 
     public string Description => $"let {Server} be elected again";
 

@@ -36,6 +36,8 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
 
     public bool StartsElection => true;
 
+    public StepLabel Label => new("handover", Candidate.Server.Pod);
+
     public string Description => $"have {Candidate} take over from {Master}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>

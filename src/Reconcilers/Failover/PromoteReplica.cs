@@ -81,6 +81,8 @@ public sealed record PromoteReplica(
     public IReadOnlyList<ServerReference> Servers =>
         Returned is null ? [Candidate.Server] : [Candidate.Server, Returned.Server];
 
+    public StepLabel Label => new("promote-replica", Candidate.Server.Pod);
+
     public string Description => $"promote {Candidate} in place of {MasterName}";
 
     RedisCommand[] Questions => MayReturn

@@ -14,6 +14,8 @@ public sealed record RequestedHandover(HandoverRequest Request, Handover Handove
 
     public bool StartsElection => true;
 
+    public StepLabel Label => new("requested-handover", Handover.Label.Targets);
+
     public string Description => Handover.Description;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -76,7 +76,7 @@ public static class SpreadMasters
     }
 
     static ChangeStatefulSet Note(V1StatefulSet set, CrowdedMasters? note, string purpose) =>
-        new(ObjectReference.Of(set), [CrowdedMasters.Annotation.To(note)], purpose);
+        new(ObjectReference.Of(set), [CrowdedMasters.Annotation.To(note)], purpose) { IsClusterWide = true };
 
     /// <summary>Short, as it is noted, and different for other masters.</summary>
     static string Fingerprint(IEnumerable<Member> masters)

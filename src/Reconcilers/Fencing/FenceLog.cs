@@ -8,11 +8,13 @@ namespace Slotwise.Reconcilers.Fencing;
 /// <summary>Logs what became of an action on a fence, and records it as an event.</summary>
 static partial class FenceLog
 {
-    public static void Announce(this FencePorts ports, ClusterObservation observation, StepOutcome outcome)
+    public static void Announce(
+        this FencePorts ports, ClusterObservation observation, FenceAction action, StepOutcome outcome)
     {
         var level = outcome.Result == StepResult.Failed ? LogLevel.Warning
             : outcome.Event is null ? LogLevel.Debug
             : LogLevel.Information;
+        using var scope = ports.Logger.BeginStepScope(observation.Key, new(NameOf(action.Change), action.Server.Pod));
         Log(ports.Logger, level, observation.Key, outcome.Message);
         if (outcome.Event is { } reason)
         {
@@ -20,6 +22,15 @@ static partial class FenceLog
             ports.Events.Record(observation.Cluster, type, reason, reason, outcome.Message);
         }
     }
+
+    static string NameOf(FenceChange change) => change switch
+    {
+        FenceChange.Raise => "raise-fence",
+        FenceChange.Note => "record-fence",
+        FenceChange.Lift => "lift-fence",
+        FenceChange.ClearReplica => "clear-replica-fence",
+        _ => "replace-fenced-master",
+    };
 
     [LoggerMessage(Message = "{Cluster}: {Change}")]
     static partial void Log(ILogger logger, LogLevel level, NamespacedName cluster, string change);

@@ -130,7 +130,7 @@ sealed class ShardFence(int shard, FencePorts ports)
         var isDone = outcome.Result == StepResult.Done;
         _lostLiftAt = steps.IsLiftUnderWay ? Time.GetTimestamp() : _lostLiftAt;
         _replaced = isDone && action.Change == FenceChange.ReplaceMaster ? action.Server : _replaced;
-        ports.Announce(seen, outcome);
+        ports.Announce(seen, action, outcome);
 
         // Until the probes have seen the result. What keeps failing is tried once a second.
         await Task.Delay(FenceWatch.Tick * (isDone ? 3 : Math.Min(_failures++, 10)), Time, stopping);

@@ -14,6 +14,8 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
 {
     public IReadOnlyList<ServerReference> Servers => [Master];
 
+    public StepLabel Label => new("mark-catch-up", Master.Pod);
+
     public string Description => $"mark on {Master} that a restore of the source arrives";
 
     public static RuleResult Plan(ClusterView view)

@@ -12,6 +12,8 @@ namespace Slotwise.Reconcilers.Following;
 /// </summary>
 public sealed record MarkHandover(V1ConfigMap Desired) : IObjectStep, IQuietRepair
 {
+    public StepLabel Label => new("record-switchover");
+
     public string Description => $"record on ConfigMap {Desired.Metadata.Name} whether clients may write";
 
     public static RuleResult Plan(ClusterView view)

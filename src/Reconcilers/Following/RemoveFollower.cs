@@ -7,6 +7,8 @@ namespace Slotwise.Reconcilers.Following;
 /// <summary>Deletes the follower's Deployment, and then its Secret, which tells of it.</summary>
 public sealed record RemoveFollower(RedisCluster Cluster) : IObjectStep
 {
+    public StepLabel Label => new("remove-follower");
+
     public string Description => $"delete Deployment {Name} with its Secret";
 
     string Name => FollowerObjects.NameOf(Cluster.Metadata.Name!);

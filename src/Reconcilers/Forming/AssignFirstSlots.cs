@@ -198,6 +198,8 @@ public sealed record AssignSlots(ServerReference Master, SlotSet Slots, long? Ep
 {
     public IReadOnlyList<ServerReference> Servers => [Master];
 
+    public StepLabel Label => new("assign-slots", Master.Pod);
+
     public string Description => $"assign slots {Slots} to {Master}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

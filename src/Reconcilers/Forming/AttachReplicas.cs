@@ -158,6 +158,8 @@ public sealed record FollowMaster(
 
     public IReadOnlyList<ServerReference> Servers => [Replica];
 
+    public StepLabel Label => new("attach-replica", Replica.Pod);
+
     public string Description => $"make {Replica} a replica of {Master}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

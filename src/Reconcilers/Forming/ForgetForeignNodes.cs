@@ -84,6 +84,8 @@ public sealed record LeaveForeignMaster(ServerReference Server, NodeId Intruder)
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 
+    public StepLabel Label => new("leave-foreign-master", Server.Pod);
+
     public string Description => $"have {Server} take its slots back from server {Intruder} of another cluster";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -16,6 +16,8 @@ public sealed record ForgetNodes(ServerReference Server, IReadOnlyList<NodeId> N
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 
+    public StepLabel Label => new("forget-servers", Server.Pod);
+
     public string Description => $"have {Server} forget {string.Join(", ", Nodes)}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

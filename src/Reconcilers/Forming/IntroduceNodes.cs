@@ -128,6 +128,8 @@ public sealed record MeetNodes(ServerReference Sender, IReadOnlyList<Peer> Peers
 {
     public IReadOnlyList<ServerReference> Servers => [Sender];
 
+    public StepLabel Label => new("meet-servers", Sender.Pod);
+
     public string Description => $"have {Sender} meet {string.Join(", ", Peers.Select(peer => peer.Server.Pod))}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -40,6 +40,8 @@ public sealed record SearchForUse(
 
     public int Stage => Stages.Redis;
 
+    public StepLabel Label => new("search-module-keys", Masters.Select(master => master.Server));
+
     public string Description => $"search the masters for keys of {string.Join(", ", Files)}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

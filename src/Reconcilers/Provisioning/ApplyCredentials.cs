@@ -33,6 +33,8 @@ public sealed record ApplyCredentials(
 
     public int Stage => Stages.Mounted;
 
+    public StepLabel Label => new("apply-credentials");
+
     public string Description => $"apply Secret {ClusterNames.CredentialsSecret(Cluster.Metadata.Name!)}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -87,6 +87,8 @@ public static class KeepServersInService
 /// <summary>Gives a pod the label of those whose servers serve, or takes the label off.</summary>
 public sealed record MarkServingPod(ObjectReference Pod, bool IsServing) : IObjectStep, IQuietRepair
 {
+    public StepLabel Label => new("mark-serving-pod", Pod.Name);
+
     public string Description => IsServing
         ? $"label {Pod} as serving"
         : $"take the label {ClusterMetadata.ServingLabel} off {Pod}";

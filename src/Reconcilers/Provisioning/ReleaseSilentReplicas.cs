@@ -47,6 +47,8 @@ public static class ReleaseSilentReplicas
 /// <param name="Master">The name of the pod that waits for the next replica.</param>
 public sealed record ReleasePod(ObjectReference Pod, string Master) : IObjectStep, IRepair
 {
+    public StepLabel Label => new("release-pod", Pod.Name);
+
     public string Description => $"make way for the successor of {Pod}, which is deleted and does not end";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

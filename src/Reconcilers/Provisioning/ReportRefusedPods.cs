@@ -42,6 +42,8 @@ public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffs
 
     public int Stage => Stages.Last;
 
+    public StepLabel Label => new("check-pod-admission", Pod.Name);
+
     public string Description => $"ask the API server whether it admits {Pod.Name}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -10,6 +10,8 @@ public sealed record RemoveHalfMark(ServerReference Master) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Master];
 
+    public StepLabel Label => new("remove-restore-mark", Master.Pod);
+
     public string Description => $"remove the mark of half a restore from {Master}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>

@@ -34,6 +34,8 @@ public sealed record ChangeTemplate(
 
     public IReadOnlyList<ServerReference> Servers => [];
 
+    public StepLabel Label => new("change-template", Set.Name);
+
     public string Description => $"change the pod template of StatefulSet {Set}: {Reason}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

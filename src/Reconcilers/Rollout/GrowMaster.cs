@@ -12,6 +12,8 @@ public sealed record GrowMaster(ObjectReference Pod, V1ResourceRequirements Reso
 {
     const string Memory = "memory";
 
+    public StepLabel Label => new("grow-master", Pod.Name);
+
     public string Description => $"raise the memory limit of {Pod} in place";
 
     /// <summary>Null if the new limit does not suffice, cannot be had in place, or has been asked for.</summary>

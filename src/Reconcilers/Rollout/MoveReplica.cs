@@ -11,6 +11,8 @@ public sealed record MoveReplica(ChangeStatefulSet Note, ReplacePod Replacement,
 {
     public IReadOnlyList<ServerReference> Servers => Replacement.Servers;
 
+    public StepLabel Label => new("move-replica", Replacement.Name);
+
     public string Description => Replacement.Description;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

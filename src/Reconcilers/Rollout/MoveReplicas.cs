@@ -147,7 +147,10 @@ public static class MoveReplicas
         VolumeClaims.FollowedItsPod(claim) && VolumeClaims.RequestOf(claim) <= VolumeClaims.SizeOf(shard.Set);
 
     static ChangeStatefulSet Note(V1StatefulSet set, MoveNote? note) =>
-        new(ObjectReference.Of(set), [MoveNote.Annotation.To(note)], "record whether a replica is to move");
+        new(ObjectReference.Of(set), [MoveNote.Annotation.To(note)], "record whether a replica is to move")
+        {
+            IsClusterWide = true,
+        };
 }
 
 /// <param name="Risk">The cluster's risk before the move.</param>

@@ -79,6 +79,8 @@ public sealed record RepairRole(ReplacePod Replacement, long? DetachedAt = null)
 
     public IReadOnlyList<ServerReference> Servers => Replacement.Servers;
 
+    public StepLabel Label => new("repair-role", Replacement.Name);
+
     public string Description => Replacement.Description;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

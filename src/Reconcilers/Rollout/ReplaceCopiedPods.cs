@@ -57,6 +57,8 @@ public sealed record EndCopiedPod(ObjectReference Pod) : IObjectStep, IRepair
     /// <summary>After the ConfigMap, which has the original's bus port.</summary>
     public int Stage => Stages.Last;
 
+    public StepLabel Label => new("delete-copied-pod", Pod.Name);
+
     public string Description => $"replace {Pod}, which was made for another cluster";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

@@ -52,6 +52,8 @@ public sealed record ReplacePod(
 
     public int Stage => Stages.Redis;
 
+    public StepLabel Label => new("replace-pod", Name);
+
     public string Description => $"replace {Name}{WithClaim}: {Reason}";
 
     string WithClaim => Claim is null ? "" : " with its volume";

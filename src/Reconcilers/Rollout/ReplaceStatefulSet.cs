@@ -43,6 +43,8 @@ public sealed record ReplaceStatefulSet(
 
     public int Stage => Stages.Last;
 
+    public StepLabel Label => new("replace-statefulset", Live.Metadata.Name);
+
     public string Description => $"recreate StatefulSet {Set}: {Purpose}";
 
     ObjectReference Set => ObjectReference.Of(Live);

@@ -16,6 +16,8 @@ public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceR
 
     public IReadOnlyList<ServerReference> Servers => [];
 
+    public StepLabel Label => new("resize-pod", Pod.Name);
+
     public string Description => $"resize pod {Pod} in place";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
@@ -82,6 +84,8 @@ public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceR
 /// <summary>Gives a resized pod its new stamp, or notes why it could not be resized.</summary>
 public sealed record EndResize(ObjectReference Pod, ResizeNote Note) : IObjectStep
 {
+    public StepLabel Label => new("finish-resize", Pod.Name);
+
     public string Description => $"record how the resize of {Pod} ended";
 
     NoteChange[] Notes => Note.Failure is null

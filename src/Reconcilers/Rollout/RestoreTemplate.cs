@@ -21,6 +21,8 @@ public sealed record RestoreTemplate(
 {
     public const string Reason = "rollback of a failed update";
 
+    public StepLabel Label => new("roll-back-template", Observed.Name);
+
     public string Description => $"roll the pod template of StatefulSet {Set} back";
 
     ObjectReference Set => ObjectReference.Of(Observed);

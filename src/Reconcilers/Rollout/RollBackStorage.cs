@@ -83,6 +83,8 @@ public static class RollBackStorage
 /// <summary>Writes or removes the <see cref="FailedStorage"/>, unless the ConfigMap has changed meanwhile.</summary>
 public sealed record RecordFailedStorage(V1ObjectMeta Map, FailedStorage? Failure) : IObjectStep
 {
+    public StepLabel Label => new("record-failed-storage");
+
     public string Description => $"{(Failure is null ? "forget" : "roll back")} the failed change of spec.storage";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

@@ -13,6 +13,8 @@ public sealed record CancelMoves(NodeReference Server, IReadOnlyList<SlotMoveJob
 
     public int Stage => Stages.Reshaping;
 
+    public StepLabel Label => new("cancel-slot-moves", Server.Server.Pod);
+
     public string Description => $"cancel slot migrations of {Server}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

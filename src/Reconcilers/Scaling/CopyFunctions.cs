@@ -21,6 +21,8 @@ public sealed record CopyFunctions(NodeReference From, NodeReference To) : IStep
 
     public int Stage => Stages.Reshaping;
 
+    public StepLabel Label => new("copy-functions", To.Server.Pod);
+
     public string Description => $"copy functions from {From} to {To}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

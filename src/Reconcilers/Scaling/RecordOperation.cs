@@ -45,19 +45,21 @@ public static class RecordOperation
         {
             notes.Add(Operation.Annotation.To(new(kind, view.Observation.At)));
             notes.Add(MovePace.Begin(view, plan));
-            steps.Add(new ChangeStatefulSet(set, notes, Announce(view, plan, kind)) { Event = kind.ToString() });
+            steps.Add(Record(Announce(view, plan, kind)) with { Event = kind.ToString() });
         }
         else if (plan is { Kind: null, Operation: not null } && view.IsFormed)
         {
             notes.Add(Operation.Annotation.Removal);
-            steps.Add(new ChangeStatefulSet(set, notes, Conclude(view, plan)) { Event = "Balanced" });
+            steps.Add(Record(Conclude(view, plan)) with { Event = "Balanced" });
         }
         else if (notes.Count > 0)
         {
-            steps.Add(new ChangeStatefulSet(set, notes, "record where slots go, or how long they took"));
+            steps.Add(Record("record where slots go, or how long they took"));
         }
 
         return RuleResult.Of(steps);
+
+        ChangeStatefulSet Record(string purpose) => new(set, notes, purpose) { IsClusterWide = true };
     }
 
     static string Announce(ClusterView view, SlotPlan plan, OperationKind kind)

@@ -21,6 +21,8 @@ public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<NodeRefe
 
     public int Stage => Stages.Redis;
 
+    public StepLabel Label => new("remove-pods", Change.Set.Name);
+
     public string Description => Change.Description;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -18,6 +18,8 @@ public sealed record WatchMoves(IReadOnlyList<WatchedJob> Jobs, TimeSpan Interva
 
     public int Stage => Stages.Reshaping;
 
+    public StepLabel Label => new("watch-slot-moves", Servers);
+
     public string Description => "watch the slot migrations";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -11,6 +11,8 @@ public sealed record CloseSlots(ServerReference Server, SlotSet Slots) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 
+    public StepLabel Label => new("close-slots", Server.Pod);
+
     public string Description => $"close slots {Slots} on {Server}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

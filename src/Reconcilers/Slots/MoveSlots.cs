@@ -68,6 +68,8 @@ public sealed record MoveSlots(
 
     public bool MovesSlots => true;
 
+    public StepLabel Label => new("move-slots", Source.Server.Pod);
+
     public string Description => $"move {Plural.Of(Slots.Count, "slot")} from {Source} to {Target}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

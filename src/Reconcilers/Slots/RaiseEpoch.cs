@@ -21,6 +21,8 @@ public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, S
 
     public IReadOnlyList<ServerReference> Servers => [Master];
 
+    public StepLabel Label => new("raise-epoch", Master.Pod);
+
     public string Description => $"raise the epoch of {Master}";
 
     /// <summary>Whether a server follows the master and takes it for failed, and so may be elected soon.</summary>

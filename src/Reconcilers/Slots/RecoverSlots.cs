@@ -20,6 +20,8 @@ public sealed record RecoverSlots(ServerReference Master, SlotSet Slots, SlotSet
 
     public IReadOnlyList<ServerReference> Servers => [Master];
 
+    public StepLabel Label => new("recover-slots", Master.Pod);
+
     public string Description => IsLoss
         ? $"give slots {Slots}, whose keys are lost, to {Master}"
         : $"give slots {Slots}, which no master claims, to {Master}";

@@ -25,6 +25,8 @@ public sealed record RedirectMove(ServerReference Server, SlotSet Slots, NodeRef
 
     public IReadOnlyList<ServerReference> Servers => [Server];
 
+    public StepLabel Label => new("redirect-slot-move", Server.Pod);
+
     public string Description => IsOwner
         ? $"have {Server} migrate slots {Slots} to {Peer}"
         : $"have {Server} import slots {Slots} from {Peer}";

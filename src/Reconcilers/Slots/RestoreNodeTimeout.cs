@@ -27,6 +27,8 @@ public sealed record RestoreNodeTimeout(
     /// <summary>Before the steps on Redis nodes, one of which may raise the timeout again.</summary>
     public int Stage => Stages.Objects;
 
+    public StepLabel Label => new("restore-node-timeout", Set.Name);
+
     public string Description => "restore cluster-node-timeout, which was raised for the move of a large key";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

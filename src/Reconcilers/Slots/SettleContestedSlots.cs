@@ -116,6 +116,8 @@ public sealed record GiveUpSlots(ServerReference Server, SlotSet Slots) : IRepai
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 
+    public StepLabel Label => new("release-slots", Server.Pod);
+
     public string Description => $"have {Server} give up slots {Slots}, which another master owns";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

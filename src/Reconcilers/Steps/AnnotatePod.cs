@@ -10,6 +10,8 @@ public sealed record AnnotatePod(ObjectReference Pod, NoteChange Note, string De
     /// <summary>Not worth a line in a plan.</summary>
     static readonly StoredValue[] Routine = [FileRequest.Files, FileRequest.Credentials, FailedStart.Annotation];
 
+    public StepLabel Label => new("annotate-pod", Pod.Name);
+
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         await Pod.NoteAsync<V1Pod>(api, Note, cancellationToken);

@@ -20,6 +20,8 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
 
     public int Stage => Desired is V1ConfigMap or V1Secret ? Stages.Mounted : Stages.Objects;
 
+    public StepLabel Label => new("apply-object", Desired.Metadata.Name);
+
     public string Description => $"apply {Desired.Kind} {Desired.Metadata.Name}";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

@@ -14,6 +14,8 @@ public sealed record ChangeClaim(
     /// <summary>Labels to remove.</summary>
     public IReadOnlyList<string> Unlabel { get; init; } = [];
 
+    public StepLabel Label => new("annotate-pvc", Claim.Name);
+
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var labels = Unlabel.Select(label => KeyValuePair.Create<string, JsonNode?>(label, null));

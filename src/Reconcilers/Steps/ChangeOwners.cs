@@ -18,6 +18,8 @@ public sealed record ChangeOwners<T>(
     string Description) : IObjectStep
     where T : KubernetesObject<T>, IKubernetesObject<T>
 {
+    public StepLabel Label => new("change-owners", Observed.Name);
+
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         await ObjectReference.Of(Observed).PatchAsync<T>(api, Metadata(), spec: null, cancellationToken);

@@ -29,7 +29,12 @@ public sealed record ChangeStatefulSet(
     /// <summary>What a success reports in place of <see cref="Description"/> and <see cref="Event"/>.</summary>
     public StepOutcome? Outcome { get; init; }
 
+    /// <summary>Whether the annotations describe the whole cluster, so that the log names no shard.</summary>
+    public bool IsClusterWide { get; init; }
+
     public int Stage { get; init; } = Stages.Objects;
+
+    public StepLabel Label => new("change-statefulset", IsClusterWide ? [] : [Set.Name]);
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {

@@ -14,6 +14,8 @@ public sealed record DeleteObject<T>(string Namespace, string Name, string Uid) 
 
     public int Stage => IsLast ? Stages.Last : Stages.Objects;
 
+    public StepLabel Label => new("delete-object", Name);
+
     public string Description => $"delete {Kind} {Name}";
 
     static string Kind => KubernetesKind.Of<T>().Kind;

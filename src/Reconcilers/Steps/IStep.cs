@@ -31,6 +31,9 @@ public interface IStep
     /// <summary>Whether it starts a handover. A plan has one at most, as each master votes once in an epoch.</summary>
     bool StartsElection => false;
 
+    /// <summary>Its name and its targets, for the fields of its log entries.</summary>
+    StepLabel Label { get; }
+
     /// <summary>What it does, in words that follow "could not".</summary>
     string Description { get; }
 

@@ -4,6 +4,8 @@ namespace Slotwise.Reconcilers.Steps;
 public sealed record CreateOnce<T>(T Desired) : IObjectStep, IRepair
     where T : class, IKubernetesObject<T>
 {
+    public StepLabel Label => new("create-object");
+
     public string Description => $"create {Desired.Kind} {Desired.Metadata.Name}";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
@@ -23,6 +25,8 @@ public sealed record CreateOnce<T>(T Desired) : IObjectStep, IRepair
 /// <summary>Deletes a Job with its pods, which Kubernetes would leave running by default.</summary>
 public sealed record RemoveJob(ObjectReference Job) : IObjectStep, IRepair
 {
+    public StepLabel Label => new("delete-job");
+
     public string Description => $"delete Job {Job}";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

@@ -11,6 +11,8 @@ public sealed record TakeOverObject<T>(
     V1ObjectMeta Observed, V1OwnerReference Owner, IReadOnlyList<string> Annotations) : IObjectStep, IRepair
     where T : KubernetesObject<T>, IKubernetesObject<T>
 {
+    public StepLabel Label => new("adopt-object", Observed.Name);
+
     public string Description => $"take over {Name}";
 
     string Name => $"{KubernetesKind.Of<T>().Kind} {Observed.Name}";

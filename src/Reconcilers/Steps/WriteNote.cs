@@ -7,6 +7,8 @@ public sealed record WriteNote<T>(ObjectReference Target, NoteChange Note, strin
     : IObjectStep, IQuietRepair
     where T : KubernetesObject<T>, IKubernetesObject<T>
 {
+    public StepLabel Label => new("annotate-object", Target.Name);
+
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         await Target.NoteAsync<T>(api, Note, cancellationToken);

@@ -161,6 +161,8 @@ public sealed record GrowClaims(IReadOnlyList<ObjectReference> Claims, Quantity 
 {
     public bool IsAutomatic { get; init; }
 
+    public StepLabel Label => new("grow-pvcs", Claims.Select(claim => claim.Name));
+
     public string Description => Claims.Count == 1
         ? $"grow PVC {Claims[0]} to {Size}"
         : $"grow {Claims.Count} PVCs to {Size}";

@@ -22,6 +22,8 @@ public sealed record LabelClaim(ObjectReference Claim, JsonObject Patch) : IObje
 {
     const string What = "the labels and annotations";
 
+    public StepLabel Label => new("label-pvc", Claim.Name);
+
     public string Description => $"change {What} of PVC {Claim}";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

@@ -73,6 +73,8 @@ public static class RecreateStatefulSets
 /// </param>
 public sealed record ForgetSavedSet(IKubernetesObject Holder, ObjectReference? Set) : IObjectStep, IQuietRepair
 {
+    public StepLabel Label => new("forget-saved-statefulset", Set?.Name);
+
     public string Description => $"remove the saved StatefulSet from {Holder.Kind} {Holder.Metadata.Name}";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

@@ -13,6 +13,8 @@ public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, Aof
 
     public int Stage => Stages.Redis;
 
+    public StepLabel Label => new("rewrite-aof", Server.Pod);
+
     public string Description => $"rewrite the append-only file of {Server}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

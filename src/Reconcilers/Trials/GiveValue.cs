@@ -21,6 +21,8 @@ public sealed record GiveValue(NoteTrials Note, NodeReference Server, IStep Give
 
     public int Stage => Stages.Redis;
 
+    public StepLabel Label => new("start-canary", Server.Server.Pod);
+
     public string Description => $"try {Trial.Field} on {Server}";
 
     Trial Trial => Note.After.Running!;

@@ -26,6 +26,8 @@ public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNot
             Resource = view.Observation.Cluster.Metadata,
         };
 
+    public StepLabel Label => new("record-canaries");
+
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var live = await api.GetAsync<V1ConfigMap>(Map.Namespace, Map.Name, cancellationToken);

@@ -21,6 +21,8 @@ public sealed record PassTrial(ServerReference Server, string Process, NoteTrial
 
     public int Stage => Stages.Redis;
 
+    public StepLabel Label => new("pass-canary", Server.Pod);
+
     public string Description => Passed.Description;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>

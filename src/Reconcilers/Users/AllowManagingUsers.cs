@@ -16,6 +16,8 @@ public sealed record AllowManagingUsers(ServerReference Server, AclUser Operator
 
     public int Stage => Stages.Redis;
 
+    public StepLabel Label => new("allow-managing-users", Server.Pod);
+
     public string Description => $"let the operator manage the users of {Server}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

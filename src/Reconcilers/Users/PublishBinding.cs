@@ -122,6 +122,8 @@ public sealed record ApplyBinding(V1Secret Desired, string ClusterUid, string Us
 {
     static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
+    public StepLabel Label => new("apply-binding");
+
     public string Description => $"apply Secret {Desired.Metadata.Name}";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

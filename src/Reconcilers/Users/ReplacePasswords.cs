@@ -154,6 +154,8 @@ public sealed record SetOwnPasswords(ServerReference Server, IReadOnlyList<OwnLo
     /// <summary>It names no server, so that it keeps no other step from this one.</summary>
     public int Stage => Stages.Redis;
 
+    public StepLabel Label => new("set-own-passwords", Server.Pod);
+
     public string Description => $"set the passwords of {string.Join(", ", Logins)} on {Server}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -26,6 +26,8 @@ public sealed record SetUsers(
 
     public int Stage => Stages.Redis;
 
+    public StepLabel Label => new("set-users", Changes.SelectMany(change => change.Servers).Concat(WithSurplus));
+
     public string Description => $"set the users {Names} on running servers";
 
     string Names => string.Join(", ", Changes.Select(change => change.User.Name).Concat(Surplus));

@@ -31,13 +31,20 @@ public sealed class LogFormatterTests
     public void A_line_begins_with_time_and_level_and_names_the_cluster() =>
         Assert.Matches(@"^\d\d:\d\d:00\.000 information shop/orders: made x\n$", Write(new LineLogFormatter(Time), "made x", null));
 
-    static string Write(ConsoleFormatter formatter, string message, Exception? error)
+    [Fact]
+    public void A_line_whose_template_names_the_cluster_gets_no_prefix() => Assert.EndsWith(
+        "information shop/orders: made x\n",
+        Write(new LineLogFormatter(Time), "shop/orders: made x", null, [new("Cluster", "shop/orders")]));
+
+    static string Write(
+        ConsoleFormatter formatter, string message, Exception? error, KeyValuePair<string, object?>[]? values = null)
     {
         var scopes = new LoggerExternalScopeProvider();
         using var outer = scopes.Push((KeyValuePair<string, object>[])[new("namespace", "shop"), new("name", "outer")]);
         using var inner = scopes.Push((KeyValuePair<string, object>[])[new("name", "orders")]);
         using var writer = new StringWriter();
-        formatter.Write(new LogEntry<string>(LogLevel.Information, "Slotwise.Test", 7, message, error, (state, _) => state), scopes, writer);
+        var entry = new LogEntry<object?>(LogLevel.Information, "Slotwise.Test", 7, values, error, (_, _) => message);
+        formatter.Write(entry, scopes, writer);
         return writer.ToString();
     }
 }

@@ -113,6 +113,8 @@ public sealed class PlanBuilderTests
     /// <summary>A step on the servers of some pods; on Kubernetes objects alone where there are none.</summary>
     record Step(string Description, params string[] Pods) : IRepair
     {
+        public StepLabel Label => new("test");
+
         public IReadOnlyList<ServerReference> Servers =>
             [.. Pods.Select(pod => new ServerReference(pod, $"{pod}-uid", new RedisEndpoint(pod, 6379)))];
 

@@ -97,6 +97,8 @@ public sealed class RefusedStepsTests
 
     sealed record Ask(string Description, bool AsksServer) : IRepair
     {
+        public StepLabel Label => new("test");
+
         public IReadOnlyList<ServerReference> Servers => AsksServer ? [null!] : [];
 
         public int Stage => Stages.Redis;

@@ -11,6 +11,8 @@ sealed record MeetAddress(ServerReference Sender, string Address, int BusPort) :
 {
     public IReadOnlyList<ServerReference> Servers => [Sender];
 
+    public StepLabel Label => new("meet-address", Sender.Pod);
+
     public string Description => string.Create(CultureInfo.InvariantCulture, $"have {Sender} meet {Address}");
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Api;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
@@ -26,6 +27,9 @@ public sealed record OperatorWorld
 
     /// <summary>Gets every line of the operator's log.</summary>
     public Action<string>? Logged { get; init; }
+
+    /// <summary>Receives the operator's log with its scopes, at all levels.</summary>
+    public ILogger? Logger { get; init; }
 
     /// <summary>Whether one leads at a time. Without, two work side by side.</summary>
     public bool ElectsLeaders { get; init; }

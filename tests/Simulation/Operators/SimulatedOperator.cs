@@ -94,7 +94,7 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
         api = world.WrapApi?.Invoke(process, api) ?? api;
         var redis = world.ConnectRedis(process, Address);
         var random = new Random(_random.Next());
-        var log = new TraceLog(world.Simulator, name, world.Logged);
+        var log = new TraceLog(world.Simulator, name, world.Logged, world.Logger);
         using var stop = new CancellationTokenSource();
         _stop = stop.Cancel;
         var informers = new ClusterInformers(api, [], time, random, log);

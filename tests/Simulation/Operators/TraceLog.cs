@@ -4,16 +4,18 @@ using Slotwise.Simulation.Clock;
 namespace Slotwise.Simulation.Operators;
 
 /// <summary>What the operator logs about changes and troubles goes into the trace.</summary>
-sealed class TraceLog(Simulator simulator, string who, Action<string>? logged = null) : ILogger
+/// <param name="copy">Also receives every entry and scope, at all levels.</param>
+sealed class TraceLog(Simulator simulator, string who, Action<string>? logged = null, ILogger? copy = null) : ILogger
 {
     public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
+        where TState : notnull => copy?.BeginScope(state);
 
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information || copy is not null;
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (IsEnabled(logLevel))
+        copy?.Log(logLevel, eventId, state, exception, formatter);
+        if (logLevel >= LogLevel.Information)
         {
             logged?.Invoke($"{formatter(state, exception)} {exception?.Message}");
             simulator.Trace.Add(who, exception is null ? formatter(state, exception) : $"{formatter(state, exception)} {exception.GetType().Name}");
@@ -25,7 +27,7 @@ sealed class TraceLog(Simulator simulator, string who, Action<string>? logged = 
 sealed class TraceLog<T>(TraceLog log) : ILogger<T>
 {
     public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
+        where TState : notnull => log.BeginScope(state);
 
     public bool IsEnabled(LogLevel logLevel) => log.IsEnabled(logLevel);
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
@@ -124,6 +125,9 @@ sealed partial class ClusterCase
     /// <summary>The modes of all failovers that the operator asked for, in order; a handover has none.</summary>
     public IEnumerable<string> Failovers => Commands.Where(seen => seen.Command.Name == "CLUSTER FAILOVER").Select(seen => seen.Command.ArgumentText(2));
 
+    /// <summary>Receives the log of each reconcile, with its scopes.</summary>
+    public ILogger? Logger { get; set; }
+
     /// <summary>The watchers that each reconcile calls.</summary>
     public ClusterWatchers Watchers { get; set; } = new([]);
 
@@ -139,7 +143,7 @@ sealed partial class ClusterCase
         process.Time.WallClockError = ClockError;
         var nodes = Redis.NodesFor(Operator);
         process.Ended += nodes.Close;
-        var log = new TraceLog(Simulator, Operator);
+        var log = new TraceLog(Simulator, Operator, copy: Logger);
         var api = new WatchedApi(Kubernetes.Api.Connect(process, Operator), BeforeWrite, AfterWrite)
         {
             IsFirstRelease = IsFirstRelease,

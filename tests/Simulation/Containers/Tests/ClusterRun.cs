@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Extensions.Logging;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Simulation.Clock;
@@ -12,7 +13,7 @@ namespace Slotwise.Simulation.Containers.Tests;
 /// <summary>A cluster of simulated servers in a simulated Kubernetes, with an operator.</summary>
 sealed class ClusterRun
 {
-    public ClusterRun(ulong seed = 1, int hosts = 3)
+    public ClusterRun(ulong seed = 1, int hosts = 3, ILogger? logger = null)
     {
         Simulator = new Simulator(seed);
         Simulator.Trace.IsKept = true;
@@ -26,6 +27,7 @@ sealed class ClusterRun
             {
                 Simulator = Simulator,
                 Kubernetes = Kubernetes,
+                Logger = logger,
                 ConnectRedis = (process, address) =>
                 {
                     var nodes = Redis.NodesFor(address);

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Models;
@@ -12,11 +13,12 @@ using Slotwise.Simulation.World;
 namespace Slotwise.Simulation.Passes.Fencing;
 
 /// <summary>A cluster with nodeLoss: Fast. Every 5 ms of a wait, no shard may have two writers.</summary>
-sealed class FencedRun(ulong seed = 1)
+sealed class FencedRun(ulong seed = 1, ILogger? logger = null)
 {
     const double Step = 0.005;
 
-    public ClusterRun World { get; } = new(seed) { NodeTimeout = 15000, NodeLoss = NodeLossPolicy.Fast };
+    public ClusterRun World { get; } =
+        new(seed, logger: logger) { NodeTimeout = 15000, NodeLoss = NodeLossPolicy.Fast };
 
     public string Operator => World.Operator.Address;
 

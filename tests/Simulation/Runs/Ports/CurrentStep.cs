@@ -37,6 +37,8 @@ public static class CurrentStep
 
         public int Stage => Step.Stage;
 
+        public StepLabel Label => Step.Label;
+
         public string Description => Step.Description;
 
         public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
