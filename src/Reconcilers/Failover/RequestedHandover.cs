@@ -25,6 +25,12 @@ public sealed record RequestedHandover(HandoverRequest Request, Handover Handove
             return postponed;
         }
 
+        // This precedes the removal of the request, which must outlast a fence that cannot be lifted yet.
+        if (!await context.TryLiftFencesAsync(Servers))
+        {
+            return StepOutcome.FenceStands(this);
+        }
+
         if (!await Request.TryTakeAsync(context.Kubernetes, cancellationToken))
         {
             return StepOutcome.Skipped($"pod {Handover.Candidate} has changed meanwhile");

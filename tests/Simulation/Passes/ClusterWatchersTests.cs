@@ -39,26 +39,20 @@ public sealed class ClusterWatchersTests
     }
 
     [Fact]
-    public void A_handover_starts_only_if_every_watcher_is_prepared()
+    public void A_requested_handover_waits_until_every_watcher_is_prepared()
     {
         var objector = new Recorder("a", _calls) { Objects = true };
         var world = Watched(objector, new Recorder("b", _calls));
         var replica = world.Replica(0);
 
-        Request();
+        var now = HandoverRequest.ValueAt(world.Simulator.Time.GetUtcNow());
+        var patch = $$"""{ "metadata": { "annotations": { "slotwise.dev/take-over": "{{now}}" } } }""";
+        world.Patch<V1Pod>(replica.Name, patch);
         world.RunUntil(() => _calls.Contains("b is asked"));
         Assert.Empty(world.Failovers);
 
         objector.Objects = false;
-        Request();
         world.RunUntil(() => replica.View.IsMaster);
-
-        void Request()
-        {
-            var now = HandoverRequest.ValueAt(world.Simulator.Time.GetUtcNow());
-            var patch = $$"""{ "metadata": { "annotations": { "slotwise.dev/take-over": "{{now}}" } } }""";
-            world.Patch<V1Pod>(replica.Name, patch);
-        }
     }
 
     [Fact]
