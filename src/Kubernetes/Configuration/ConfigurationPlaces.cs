@@ -5,7 +5,9 @@ sealed record ConfigurationPlaces(Func<string, string?> Variable, string HomeDir
 {
     public static ConfigurationPlaces OfThisProcess(TimeProvider time) => new(
         Environment.GetEnvironmentVariable,
-        Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
+
+        // Without this option, a missing home directory becomes "", and the current directory would take its place.
+        Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify),
         "/var/run/secrets/kubernetes.io/serviceaccount",
         LoginTerminal.OfThisProcess,
         time);

@@ -9,26 +9,56 @@ sealed class Kubeconfig
     readonly SortedDictionary<string, KubeconfigSection> _users = new(StringComparer.Ordinal);
     readonly SortedDictionary<string, KubeconfigSection> _contexts = new(StringComparer.Ordinal);
     readonly string _files;
+    readonly KubernetesConfigurationException? _noFileError;
     string? _currentContext;
 
-    Kubeconfig(string files) => _files = files;
-
-    /// <summary>Of the files in <c>KUBECONFIG</c> one is enough; any other file must exist.</summary>
-    public static Kubeconfig Read(IReadOnlyList<string> files, bool mustExist)
+    /// <param name="noFileError">If it is given, missing files are skipped, and it reports that all are missing.</param>
+    Kubeconfig(string[] files, KubernetesConfigurationException? noFileError)
     {
-        var merged = new Kubeconfig(string.Join(Path.PathSeparator, files));
-        var found = files.Where(file => mustExist || File.Exists(file)).ToList();
-        found.ForEach(merged.Add);
-        return found.Count > 0
-            ? merged
-            : throw new KubernetesConfigurationException($"KUBECONFIG={merged._files}: no such file");
+        _files = string.Join(Path.PathSeparator, files);
+        var found = files.Where(file => noFileError is null || Path.Exists(file)).ToList();
+        found.ForEach(Add);
+        _noFileError = found.Count == 0 ? noFileError : null;
     }
 
-    public KubernetesConfiguration Resolve(string? contextName, ConfigurationPlaces places)
+    /// <summary>Only a file that is given by its path must exist, because a pod needs no kubeconfig.</summary>
+    public static Kubeconfig Find(string? path, ConfigurationPlaces places)
     {
-        contextName ??= _currentContext
-            ?? throw new KubernetesConfigurationException($"kubeconfig {_files}: current-context is not set; give one of: {Names(_contexts)}");
-        var context = Find(_contexts, contextName, "contexts", "the context asked for");
+        if (!string.IsNullOrEmpty(path))
+        {
+            return new Kubeconfig([path], noFileError: null);
+        }
+
+        if (places.Variable("KUBECONFIG") is { Length: > 0 } list)
+        {
+            var files = list.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
+            return new Kubeconfig(files, new($"KUBECONFIG={list}: no such file"));
+        }
+
+        var file = Path.Combine(places.HomeDirectory, ".kube", "config");
+        var message = $"no Kubernetes cluster is configured: there is no {file}; "
+            + "give --kubeconfig FILE or set KUBECONFIG";
+        return new Kubeconfig([file], new(message) { IsAbsent = true });
+    }
+
+    /// <summary>Returns the named context, or else the current one, or null if there is neither.</summary>
+    public KubeconfigSection? SelectContext(string? name)
+    {
+        name = string.IsNullOrEmpty(name) ? _currentContext : name;
+        return name is null ? null : Find(_contexts, name, "contexts", "the context asked for");
+    }
+
+    public bool HasServer(KubeconfigSection? context) =>
+        context?.Text("cluster") is { } name && _clusters.GetValueOrDefault(name)?.Text("server") is not null;
+
+    public KubernetesConfiguration Resolve(KubeconfigSection? context, ConfigurationPlaces places)
+    {
+        if (context is null)
+        {
+            throw _noFileError
+                ?? new($"kubeconfig {_files}: current-context is not set; give one of: {Names(_contexts)}");
+        }
+
         var origin = $"kubeconfig {context.File}: {context.Field}";
         var clusterName = context.Text("cluster") ?? throw context.Wrong("cluster", "is not set");
         var cluster = Find(_clusters, clusterName, "clusters", $"{origin}.cluster");
@@ -46,8 +76,7 @@ sealed class Kubeconfig
         return new KubernetesConfiguration
         {
             Server = server,
-            Namespace = context.Text("namespace") ?? "default",
-            Source = $"kubeconfig {context.File}, context {contextName}",
+            Source = $"kubeconfig {context.File}, context {context.Name}",
             CertificateAuthorities = authorities is { } pem ? PemCertificates.ReadAuthorities(pem.Pem, pem.Origin) : null,
             SkipTlsVerify = skipVerify,
             TlsServerName = cluster.Text("tls-server-name"),
@@ -71,14 +100,16 @@ sealed class Kubeconfig
     KubeconfigSection Find(SortedDictionary<string, KubeconfigSection> sections, string name, string list, string askedBy) =>
         sections.TryGetValue(name, out var section)
             ? section
-            : throw new KubernetesConfigurationException($"{askedBy}, \"{name}\", is not in {list} of kubeconfig {_files}; there are: {Names(sections)}");
+            : throw _noFileError ?? new(
+                $"{askedBy}, \"{name}\", is not in {list} of kubeconfig {_files}; there are: {Names(sections)}");
 
     void Add(string file)
     {
         JsonNode? root;
         try
         {
-            root = KubernetesYaml.Read(File.ReadAllText(file));
+            // kubectl ignores all documents after the first.
+            root = KubernetesYaml.ReadAll(File.ReadAllText(file)) is [var first, ..] ? first : null;
         }
         catch (KubernetesYamlException exception)
         {
@@ -127,7 +158,7 @@ sealed class Kubeconfig
 
             var name = entry["name"]!.GetValue<string>();
             var section = new KubeconfigSection(entry[field] as JsonObject ?? [], file, $"{list}[{name}].{field}");
-            target.TryAdd(name, section);
+            target.TryAdd(name, section with { Name = name });
         }
     }
 }

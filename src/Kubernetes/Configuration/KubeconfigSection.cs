@@ -5,6 +5,9 @@ namespace Slotwise.Kubernetes.Configuration;
 /// <summary>One cluster, user or context of a kubeconfig, with its place for messages.</summary>
 sealed record KubeconfigSection(JsonObject Body, string File, string Field)
 {
+    /// <summary>The name of the cluster, user or context. A nested section has none.</summary>
+    public string? Name { get; init; }
+
     /// <summary>Null if it is missing or empty.</summary>
     public string? Text(string name) => Body[name]?.GetValueKind() switch
     {

@@ -34,37 +34,47 @@ public sealed record KubernetesConfiguration
     public IReadOnlyList<KeyValuePair<string, string>> ImpersonationHeaders { get; init; } = [];
 
     /// <summary>
-    /// Takes the first that is there, as kubectl does: the file given, the files of <c>KUBECONFIG</c>, the pod's
-    /// service account, <c>~/.kube/config</c>. Without a context, the file's current one counts.
+    /// Finds the cluster as kubectl does. It reads the given file, or else the files of <c>KUBECONFIG</c>, or else
+    /// <c>~/.kube/config</c>. A pod's service account applies only if that kubeconfig selects no server.
     /// </summary>
     public static KubernetesConfiguration Load(string? kubeconfigPath, string? context, TimeProvider time) =>
         Load(kubeconfigPath, context, ConfigurationPlaces.OfThisProcess(time));
 
     internal static KubernetesConfiguration Load(string? kubeconfigPath, string? context, ConfigurationPlaces places)
     {
-        if (kubeconfigPath is not null)
+        var kubeconfig = Kubeconfig.Find(kubeconfigPath, places);
+        var selected = kubeconfig.SelectContext(context);
+        var configuration = !kubeconfig.HasServer(selected) && InCluster.TryRead(places, out var inCluster)
+            ? inCluster
+            : kubeconfig.Resolve(selected, places);
+        return configuration with { Namespace = selected?.Text("namespace") ?? PodNamespace(places) ?? "default" };
+    }
+
+    /// <summary>Returns null outside a pod. kubectl uses this namespace even for the server of a kubeconfig.</summary>
+    static string? PodNamespace(ConfigurationPlaces places)
+    {
+        var isPod = !string.IsNullOrEmpty(places.Variable("KUBERNETES_SERVICE_HOST"))
+            && !string.IsNullOrEmpty(places.Variable("KUBERNETES_SERVICE_PORT"))
+            && File.Exists(Path.Combine(places.ServiceAccountDirectory, "token"));
+        if (!isPod)
         {
-            return Kubeconfig.Read([kubeconfigPath], mustExist: true).Resolve(context, places);
+            return null;
         }
 
-        if (places.Variable("KUBECONFIG") is { Length: > 0 } list)
+        if (places.Variable("POD_NAMESPACE") is { Length: > 0 } variable)
         {
-            return Kubeconfig.Read(list.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries), mustExist: false).Resolve(context, places);
+            return variable;
         }
 
-        if (context is null && InCluster.TryRead(places, out var inCluster))
+        try
         {
-            return inCluster;
+            var text = File.ReadAllText(Path.Combine(places.ServiceAccountDirectory, "namespace")).Trim();
+            return text.Length > 0 ? text : null;
         }
-
-        var file = Path.Combine(places.HomeDirectory, ".kube", "config");
-        return File.Exists(file)
-            ? Kubeconfig.Read([file], mustExist: true).Resolve(context, places)
-            : throw new KubernetesConfigurationException(
-                $"no Kubernetes cluster is configured: there is no {file}; give --kubeconfig FILE or set KUBECONFIG")
-            {
-                IsAbsent = true,
-            };
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
     }
 }
 

@@ -7,7 +7,7 @@ sealed class KubernetesOptions
 {
     readonly Option<string?> _kubeconfig = new("--kubeconfig")
     {
-        Description = "The kubeconfig file [default: KUBECONFIG, the pod's service account, ~/.kube/config]",
+        Description = "The kubeconfig file [default: KUBECONFIG, ~/.kube/config, the pod's service account]",
         HelpName = "FILE",
     };
 

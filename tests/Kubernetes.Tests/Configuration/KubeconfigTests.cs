@@ -149,11 +149,13 @@ public sealed class KubeconfigTests : IDisposable
 
         Assert.Equal("flag", KubernetesConfiguration.Load(File_("flag"), null, all).Server.Host);
         Assert.Equal("variable", KubernetesConfiguration.Load(null, null, all).Server.Host);
-        Assert.Equal("https://[fd00::1]/", KubernetesConfiguration.Load(null, null, inPod).Server.AbsoluteUri);
-        Assert.Equal("ours", KubernetesConfiguration.Load(null, null, inPod).Namespace);
+        Assert.Equal("home", KubernetesConfiguration.Load(null, null, inPod).Server.Host);
         Assert.Equal("home", KubernetesConfiguration.Load(null, null, bare).Server.Host);
 
         File.Delete(File_("home/.kube/config"));
+        Assert.Equal("https://[fd00::1]/", KubernetesConfiguration.Load(null, null, inPod).Server.AbsoluteUri);
+        Assert.Equal("ours", KubernetesConfiguration.Load(null, null, inPod).Namespace);
+        Assert.True(KubernetesConfiguration.Load(null, null, inPod).IsInCluster);
         var exception = Assert.Throws<KubernetesConfigurationException>(() => KubernetesConfiguration.Load(null, null, bare));
         Assert.Equal($"no Kubernetes cluster is configured: there is no {File_("home/.kube/config")}; give --kubeconfig FILE or set KUBECONFIG", exception.Message);
         exception = Assert.Throws<KubernetesConfigurationException>(() => KubernetesConfiguration.Load(null, null, Places(("KUBECONFIG", "/no/a:/no/b"))));
