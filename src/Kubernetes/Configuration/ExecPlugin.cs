@@ -18,7 +18,11 @@ sealed record ExecPlugin
 
     public required string ApiVersion { get; init; }
 
+    /// <summary>A full path, or a name to look up in <c>PATH</c>.</summary>
     public required string Command { get; init; }
+
+    /// <summary>Reads our own environment. A <c>PATH</c> in <see cref="Variables"/> does not affect the lookup.</summary>
+    public required Func<string, string?> OwnVariable { get; init; }
 
     public required IReadOnlyList<string> Arguments { get; init; }
 
@@ -66,7 +70,7 @@ sealed record ExecPlugin
 
     Process Start()
     {
-        var start = new ProcessStartInfo(Command, Arguments)
+        var start = new ProcessStartInfo(FindProgram(), Arguments)
         {
             RedirectStandardInput = !IsInteractive,
             RedirectStandardOutput = true,
@@ -90,9 +94,26 @@ sealed record ExecPlugin
         }
         catch (Win32Exception exception)
         {
-            throw Failed(exception.Message + (InstallHint is null ? "" : $"; {FirstLine(InstallHint)}"));
+            throw NotInstalled(exception.Message);
         }
     }
+
+    string FindProgram()
+    {
+        if (Path.IsPathRooted(Command))
+        {
+            return Command;
+        }
+
+        var program = ProgramPath.Find(Command, OwnVariable)
+            ?? throw NotInstalled("it is not in PATH; install it, or give its full path");
+        return Path.IsPathRooted(program)
+            ? program
+            : throw Failed($"PATH finds it relative to the current directory, as \"{program}\"; give its full path");
+    }
+
+    KubernetesConfigurationException NotInstalled(string why) =>
+        Failed(InstallHint is null ? why : $"{why}; {FirstLine(InstallHint)}");
 
     // What the plugin printed is never quoted: it may be a secret.
     (Credential Credential, DateTimeOffset? Expires) Parse(string output)

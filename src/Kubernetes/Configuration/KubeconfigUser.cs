@@ -24,7 +24,7 @@ static class KubeconfigUser
 
         if (user.Section("exec") is { } exec)
         {
-            var plugin = ReadPlugin(exec, cluster, places.Terminal);
+            var plugin = ReadPlugin(exec, cluster, places);
             return new LoginCredentials(() => plugin.RunAsync(places.Time), places.Time);
         }
 
@@ -60,8 +60,9 @@ static class KubeconfigUser
         var name => throw provider.Wrong("name", $"\"{name}\" is not known, neither here nor to kubectl; \"oidc\" is, and exec takes any login plugin"),
     };
 
-    static ExecPlugin ReadPlugin(KubeconfigSection exec, KubeconfigSection cluster, LoginTerminal terminal)
+    static ExecPlugin ReadPlugin(KubeconfigSection exec, KubeconfigSection cluster, ConfigurationPlaces places)
     {
+        var terminal = places.Terminal;
         var version = exec.Text("apiVersion") ?? throw exec.Wrong("apiVersion", "is not set");
         if (version is not ("client.authentication.k8s.io/v1" or "client.authentication.k8s.io/v1beta1"))
         {
@@ -73,7 +74,8 @@ static class KubeconfigUser
         {
             Field = $"kubeconfig {exec.File}: {exec.Field}",
             ApiVersion = version,
-            Command = command.Contains('/', StringComparison.Ordinal) ? exec.FilePath("command")! : command,
+            Command = Path.GetFileName(command) == command ? command : exec.FilePath("command")!,
+            OwnVariable = places.Variable,
             Arguments = [.. List(exec, "args").Select((argument, i) => argument?.ToString() ?? throw exec.Wrong($"args[{i}]", "is empty"))],
             Variables = [.. List(exec, "env").Select((variable, i) => Variable(exec, variable, i))],
             InstallHint = exec.Text("installHint"),
