@@ -24,11 +24,11 @@ public static class ServerConnection
         handler.Proxy = configuration.Proxy;
         handler.UseProxy = configuration.Proxy is not null;
 
-        var certificate = credential.Certificate;
         handler.SslOptions = new SslClientAuthenticationOptions
         {
-            ClientCertificates = certificate is null ? null : [certificate],
-            LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => certificate,
+            ClientCertificateContext = credential.Certificate is { } certificate
+                ? SslStreamCertificateContext.Create(certificate, credential.Intermediates, offline: true)
+                : null,
         };
         if (configuration.SkipTlsVerify)
         {

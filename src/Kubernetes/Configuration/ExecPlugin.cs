@@ -130,16 +130,17 @@ sealed record ExecPlugin
             var token = status?["token"]?.GetValue<string>();
             var certificate = status?["clientCertificateData"]?.GetValue<string>();
             var key = status?["clientKeyData"]?.GetValue<string>();
-            if (string.IsNullOrEmpty(token) && certificate is null)
+            if (string.IsNullOrEmpty(token) && string.IsNullOrEmpty(certificate))
             {
                 throw Failed("its ExecCredential has neither a token nor a client certificate");
             }
 
-            var pair = certificate is null ? null : PemCertificates.ReadClient(certificate, "the plugin's clientCertificateData", key ?? "", "its clientKeyData");
+            var credential = string.IsNullOrEmpty(certificate) ? Credential.None : PemCertificates.ReadClient(
+                certificate, "the plugin's clientCertificateData", key ?? "", "its clientKeyData");
             var expires = status?["expirationTimestamp"]?.GetValue<string>() is { } text
                 ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal)
                 : (DateTimeOffset?)null;
-            return (new Credential(string.IsNullOrEmpty(token) ? null : $"Bearer {token}", pair), expires);
+            return (credential with { Authorization = string.IsNullOrEmpty(token) ? null : $"Bearer {token}" }, expires);
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException)
         {

@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 
 namespace Slotwise.Kubernetes.Configuration;
 
@@ -17,6 +16,9 @@ public sealed record Credential(string? Authorization, X509Certificate2? Certifi
 {
     public static readonly Credential None = new(null, null);
 
+    /// <summary>The CA certificates that are sent after <see cref="Certificate"/>.</summary>
+    public X509Certificate2Collection? Intermediates { get; init; }
+
     /// <summary>Without the secrets.</summary>
     public override string ToString() => $"credential with{(Authorization is null ? "out" : "")} header, with{(Certificate is null ? "out" : "")} certificate";
 }
@@ -24,12 +26,6 @@ public sealed record Credential(string? Authorization, X509Certificate2? Certifi
 /// <summary>A token, a password or a certificate that stands in the kubeconfig and cannot become newer.</summary>
 sealed class StaticCredentials(Credential credential) : ICredentialSource
 {
-    public static StaticCredentials OfToken(string token, X509Certificate2? certificate) =>
-        new(new Credential($"Bearer {token}", certificate));
-
-    public static StaticCredentials OfPassword(string username, string password, X509Certificate2? certificate) =>
-        new(new Credential($"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{username}:{password}"))}", certificate));
-
     public ValueTask<Credential> GetAsync(CancellationToken cancellationToken) => ValueTask.FromResult(credential);
 
     public bool Renew(Credential refused) => false;

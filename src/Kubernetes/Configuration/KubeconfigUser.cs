@@ -1,7 +1,11 @@
-using System.Security.Cryptography.X509Certificates;
+using System.Text;
 
 namespace Slotwise.Kubernetes.Configuration;
 
+/// <summary>
+/// Chooses among a user's credentials as kubectl does. A client certificate is always sent. The header comes from the
+/// token file, the token, the password or the auth provider, in this order. A plugin runs only if there is nothing else.
+/// </summary>
 static class KubeconfigUser
 {
     public static ICredentialSource Read(KubeconfigSection user, KubeconfigSection cluster, ConfigurationPlaces places)
@@ -12,47 +16,52 @@ static class KubeconfigUser
         }
 
         var certificate = ReadCertificate(user);
+        var token = user.Text("token") is { } text ? certificate with { Authorization = $"Bearer {text}" } : null;
         if (user.FilePath("tokenFile") is { } tokenFile)
         {
-            return new TokenFileCredentials(tokenFile, certificate, places.Time);
+            var file = new TokenFileCredentials(tokenFile, certificate.Certificate, places.Time);
+            return new KubeconfigTokenFile(file, token ?? certificate);
         }
 
-        if (user.Text("token") is { } token)
+        if (token is not null)
         {
-            return StaticCredentials.OfToken(token, certificate);
+            return new StaticCredentials(token);
         }
 
-        if (user.Section("exec") is { } exec)
+        if (user.Text("username") is { } username)
+        {
+            return new StaticCredentials(certificate with { Authorization = Basic(username, user.Text("password")) });
+        }
+
+        if (certificate.Certificate is null && user.Section("exec") is { } exec)
         {
             var plugin = ReadPlugin(exec, cluster, places);
             return new LoginCredentials(() => plugin.RunAsync(places.Time), places.Time);
         }
 
-        if (user.Section("auth-provider") is { } provider)
+        return user.Section("auth-provider") is { } provider
+            ? new LoginCredentials(ReadProvider(provider, certificate, places).RunAsync, places.Time)
+            : new StaticCredentials(certificate);
+    }
+
+    static string Basic(string username, string? password) =>
+        $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{username}:{password}"))}";
+
+    /// <summary>Like kubectl, this ignores a key without a certificate.</summary>
+    static Credential ReadCertificate(KubeconfigSection user)
+    {
+        if (user.Pem("client-certificate-data", "client-certificate") is not { } certificate)
         {
-            var login = ReadProvider(provider, certificate, places);
-            return new LoginCredentials(login.RunAsync, places.Time);
+            return Credential.None;
         }
 
-        return user.Text("username") is { } username
-            ? StaticCredentials.OfPassword(username, user.Text("password") ?? "", certificate)
-            : new StaticCredentials(new Credential(null, certificate));
+        var key = user.Pem("client-key-data", "client-key")
+            ?? throw user.Wrong("client-key", "is not set although client-certificate is");
+        return PemCertificates.ReadClient(certificate.Pem, certificate.Origin, key.Pem, key.Origin);
     }
 
-    static X509Certificate2? ReadCertificate(KubeconfigSection user)
-    {
-        var certificate = user.Pem("client-certificate-data", "client-certificate");
-        var key = user.Pem("client-key-data", "client-key");
-        return (certificate, key) switch
-        {
-            (null, null) => null,
-            ({ } c, { } k) => PemCertificates.ReadClient(c.Pem, c.Origin, k.Pem, k.Origin),
-            (null, _) => throw user.Wrong("client-certificate", "is not set although client-key is"),
-            (_, null) => throw user.Wrong("client-key", "is not set although client-certificate is"),
-        };
-    }
-
-    static OidcLogin ReadProvider(KubeconfigSection provider, X509Certificate2? certificate, ConfigurationPlaces places) => provider.Text("name") switch
+    static OidcLogin ReadProvider(
+        KubeconfigSection provider, Credential certificate, ConfigurationPlaces places) => provider.Text("name") switch
     {
         "oidc" => new OidcLogin(provider.Section("config") ?? throw provider.Wrong("config", "is not set"), certificate, places),
         "gcp" => throw provider.Wrong("name", "\"gcp\" is gone from Kubernetes since 1.26; install gke-gcloud-auth-plugin and run: gcloud container clusters get-credentials CLUSTER"),
@@ -118,12 +127,17 @@ static class KubeconfigUser
 
         if (cluster.Pem("certificate-authority-data", "certificate-authority") is { } authority)
         {
-            info["certificate-authority-data"] = Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(authority.Pem));
+            info["certificate-authority-data"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(authority.Pem));
         }
 
         if (cluster.Text("proxy-url") is { } proxy)
         {
             info["proxy-url"] = proxy;
+        }
+
+        if (cluster.Flag("disable-compression"))
+        {
+            info["disable-compression"] = true;
         }
 
         // what only this cluster needs, such as an audience

@@ -19,14 +19,14 @@ sealed class OidcLogin
 
     readonly KubeconfigSection _config;
     readonly ConfigurationPlaces _places;
-    readonly X509Certificate2? _clientCertificate;
+    readonly Credential _clientCertificate;
     readonly Uri _issuer;
     readonly string _clientId;
     readonly X509Certificate2Collection? _authorities;
     string? _idToken;
     string? _refreshToken;
 
-    public OidcLogin(KubeconfigSection config, X509Certificate2? clientCertificate, ConfigurationPlaces places)
+    public OidcLogin(KubeconfigSection config, Credential clientCertificate, ConfigurationPlaces places)
     {
         _config = config;
         _places = places;
@@ -48,7 +48,7 @@ sealed class OidcLogin
             await RefreshAsync();
         }
 
-        return (new Credential($"Bearer {_idToken}", _clientCertificate), ExpiryOf(_idToken!));
+        return (_clientCertificate with { Authorization = $"Bearer {_idToken}" }, ExpiryOf(_idToken!));
     }
 
     async Task RefreshAsync()

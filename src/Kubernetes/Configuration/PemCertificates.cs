@@ -21,15 +21,22 @@ static class PemCertificates
         return certificates.Count > 0 ? certificates : throw new KubernetesConfigurationException($"{origin} holds no PEM certificate");
     }
 
-    /// <summary>A certificate with its RSA or EC key, in PKCS #1, SEC 1 or PKCS #8 form.</summary>
-    public static X509Certificate2 ReadClient(string certificatePem, string certificateOrigin, string keyPem, string keyOrigin)
+    /// <summary>Reads a chain, and its first certificate's RSA or EC key in PKCS #1, SEC 1 or PKCS #8 form.</summary>
+    public static Credential ReadClient(string chainPem, string certificateOrigin, string keyPem, string keyOrigin)
     {
         try
         {
-            var certificate = X509Certificate2.CreateFromPem(certificatePem, keyPem);
-            return OperatingSystem.IsWindows()
-                ? X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null) // Schannel cannot use a key that lives in memory only
-                : certificate;
+            var certificate = X509Certificate2.CreateFromPem(chainPem, keyPem);
+            if (OperatingSystem.IsWindows())
+            {
+                // Schannel cannot use a key that exists only in memory.
+                certificate = X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
+            }
+
+            var intermediates = new X509Certificate2Collection();
+            intermediates.ImportFromPem(chainPem);
+            intermediates.RemoveAt(0);
+            return new Credential(null, certificate) { Intermediates = intermediates };
         }
         catch (Exception exception) when (exception is CryptographicException or ArgumentException)
         {

@@ -97,7 +97,6 @@ public sealed class KubeconfigTests : IDisposable
         { Config("{}", ", insecure-skip-tls-verify: maybe"), "kubeconfig {0}: clusters[east].cluster.insecure-skip-tls-verify is neither true nor false" },
         { Config("{token: 12345}"), "kubeconfig {0}: users[me].user.token is a Number, not a text; quote it" },
         { Config("{client-certificate-data: eA==}"), "kubeconfig {0}: users[me].user.client-key is not set although client-certificate is" },
-        { Config("{client-key-data: eA==}"), "kubeconfig {0}: users[me].user.client-certificate is not set although client-key is" },
         { Config("{client-key-data: c2VjcmV0, client-certificate-data: eA==}"), "kubeconfig {0}: users[me].user.client-certificate-data and kubeconfig {0}: users[me].user.client-key-data are not a PEM certificate and its private key: " },
         { Config("{auth-provider: {name: gcp}}"), "kubeconfig {0}: users[me].user.auth-provider.name \"gcp\" is gone from Kubernetes since 1.26; install gke-gcloud-auth-plugin and run: gcloud container clusters get-credentials CLUSTER" },
         { Config("{auth-provider: {name: azure}}"), "kubeconfig {0}: users[me].user.auth-provider.name \"azure\" is gone from Kubernetes since 1.26; install kubelogin and run: kubelogin convert-kubeconfig" },
