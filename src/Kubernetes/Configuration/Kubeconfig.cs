@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Slotwise.Kubernetes.Configuration;
 
 /// <summary>
@@ -62,7 +64,24 @@ sealed class Kubeconfig
         var origin = $"kubeconfig {context.File}: {context.Field}";
         var clusterName = context.Text("cluster") ?? throw context.Wrong("cluster", "is not set");
         var cluster = Find(_clusters, clusterName, "clusters", $"{origin}.cluster");
-        var user = context.Text("user") is { } userName ? Find(_users, userName, "users", $"{origin}.user") : null;
+        var server = cluster.Text("server") is { } address ? ReadServer(cluster, address) : null;
+
+        // kubectl sends no credentials without TLS, so the user does not have to exist then.
+        var isPlain = server?.Scheme == Uri.UriSchemeHttp;
+        var user = context.Text("user") is not { } userName ? null
+            : isPlain ? _users.GetValueOrDefault(userName)
+            : Find(_users, userName, "users", $"{origin}.user");
+        var configuration = new KubernetesConfiguration
+        {
+            Server = server ?? throw cluster.Wrong("server", "is not set"),
+            Source = $"kubeconfig {context.File}, context {context.Name}",
+            Proxy = ReadProxy(cluster) ?? EnvironmentProxy.For(server, places.Variable),
+            Credentials = new StaticCredentials(Credential.None),
+        };
+        if (isPlain)
+        {
+            return configuration;
+        }
 
         var authorities = cluster.Pem("certificate-authority-data", "certificate-authority");
         var skipVerify = cluster.Flag("insecure-skip-tls-verify");
@@ -72,27 +91,33 @@ sealed class Kubeconfig
                 "insecure-skip-tls-verify", "is true although a CA certificate is given; remove one of them");
         }
 
-        var server = Server(cluster);
-        return new KubernetesConfiguration
+        return configuration with
         {
-            Server = server,
-            Source = $"kubeconfig {context.File}, context {context.Name}",
-            CertificateAuthorities = authorities is { } pem ? PemCertificates.ReadAuthorities(pem.Pem, pem.Origin) : null,
+            CertificateAuthorities = authorities is var (pem, place) ? PemCertificates.ReadAuthorities(pem, place) : null,
             SkipTlsVerify = skipVerify,
             TlsServerName = cluster.Text("tls-server-name"),
-            Proxy = cluster.Text("proxy-url") is not { } proxy ? EnvironmentProxy.For(server, places.Variable)
-                : EnvironmentProxy.Parse(proxy) ?? throw cluster.Wrong("proxy-url", "is not an address such as http://10.0.0.1:3128, https://... or socks5://..."),
-            Credentials = user is null ? new StaticCredentials(Credential.None) : KubeconfigUser.Read(user, cluster, places),
+            Credentials = user is null ? configuration.Credentials : KubeconfigUser.Read(user, cluster, places),
         };
     }
 
-    static Uri Server(KubeconfigSection cluster)
+    /// <summary>Like kubectl, this takes a bare host for HTTP, and drops a query and repeated slashes.</summary>
+    static Uri ReadServer(KubeconfigSection cluster, string text)
     {
-        var text = cluster.Text("server") ?? throw cluster.Wrong("server", "is not set");
-        return Uri.TryCreate(text, UriKind.Absolute, out var server) && server.Scheme is "https" or "http"
-            ? server
-            : throw cluster.Wrong("server", $"\"{text}\" is not an address such as https://10.0.0.1:6443");
+        var hasScheme = text.Contains("://", StringComparison.Ordinal);
+        if (!Uri.TryCreate(hasScheme ? text : $"http://{text}", UriKind.Absolute, out var server)
+            || server.Scheme is not ("https" or "http")
+            || (!hasScheme && server.AbsolutePath != "/"))
+        {
+            throw cluster.Wrong("server", $"\"{text}\" is not an address such as https://10.0.0.1:6443");
+        }
+
+        var path = string.Join('/', server.AbsolutePath.Split('/', StringSplitOptions.RemoveEmptyEntries));
+        return new Uri($"{server.GetLeftPart(UriPartial.Authority)}/{path}");
     }
+
+    static IWebProxy? ReadProxy(KubeconfigSection cluster) =>
+        cluster.Text("proxy-url") is not { } address ? null : EnvironmentProxy.Parse(address) ?? throw cluster.Wrong(
+            "proxy-url", "is not an address such as http://10.0.0.1:3128, https://... or socks5://...");
 
     static string Names(SortedDictionary<string, KubeconfigSection> sections) =>
         sections.Count == 0 ? "(there are none)" : string.Join(", ", sections.Keys);

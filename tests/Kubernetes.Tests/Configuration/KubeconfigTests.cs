@@ -89,7 +89,7 @@ public sealed class KubeconfigTests : IDisposable
         { "{current-context: a, contexts: [{name: a}]}", "kubeconfig {0}: contexts[a].context.cluster is not set" },
         { "{current-context: a, contexts: [{name: a, context: {cluster: c}}], clusters: [{name: d}]}", "kubeconfig {0}: contexts[a].context.cluster, \"c\", is not in clusters of kubeconfig {0}; there are: d" },
         { "{current-context: a, contexts: [{name: a, context: {cluster: c, user: u}}], clusters: [{name: c}]}", "kubeconfig {0}: contexts[a].context.user, \"u\", is not in users of kubeconfig {0}; there are: (there are none)" },
-        { Config("{}").Replace("https://10.0.0.1:6443/base", "10.0.0.1:6443", StringComparison.Ordinal), "kubeconfig {0}: clusters[east].cluster.server \"10.0.0.1:6443\" is not an address such as https://10.0.0.1:6443" },
+        { Config("{}").Replace("https://10.0.0.1:6443/base", "10.0.0.1:6443/base", StringComparison.Ordinal), "kubeconfig {0}: clusters[east].cluster.server \"10.0.0.1:6443/base\" is not an address such as https://10.0.0.1:6443" },
         { Config("{}", ", proxy-url: 'ftp://me:secret@p'"), "kubeconfig {0}: clusters[east].cluster.proxy-url is not an address such as http://10.0.0.1:3128, https://... or socks5://..." },
         { Config("{}", ", certificate-authority-data: '%%'"), "kubeconfig {0}: clusters[east].cluster.certificate-authority-data is not base64" },
         { Config("{}", ", certificate-authority-data: eA=="), "kubeconfig {0}: clusters[east].cluster.certificate-authority-data holds no PEM certificate" },
@@ -166,11 +166,11 @@ public sealed class KubeconfigTests : IDisposable
     {
         Write("a/config", "{current-context: x, users: [{name: u, user: {tokenFile: token}}]}");
         Write("a/token", "first");
-        Write("b/config", "{current-context: y, users: [{name: u, user: {token: second}}], contexts: [{name: x, context: {cluster: c, user: u}}], clusters: [{name: c, cluster: {server: 'http://b'}}]}");
+        Write("b/config", "{current-context: y, users: [{name: u, user: {token: second}}], contexts: [{name: x, context: {cluster: c, user: u}}], clusters: [{name: c, cluster: {server: 'https://b'}}]}");
 
         var configuration = KubernetesConfiguration.Load(null, null, Places(("KUBECONFIG", $"{File_("none")}:{File_("a/config")}:{File_("b/config")}")));
 
-        Assert.Equal("http://b/", configuration.Server.AbsoluteUri);
+        Assert.Equal("https://b/", configuration.Server.AbsoluteUri);
         Assert.Equal("Bearer first", (await configuration.Credentials.GetAsync(default)).Authorization);
     }
 
