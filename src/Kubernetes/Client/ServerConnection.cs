@@ -23,6 +23,8 @@ public static class ServerConnection
         handler.UseCookies = false;
         handler.Proxy = configuration.Proxy;
         handler.UseProxy = configuration.Proxy is not null;
+        handler.RequestHeaderEncodingSelector = (name, _) =>
+            name.StartsWith("Impersonate-", StringComparison.OrdinalIgnoreCase) ? new HeaderLines(name) : null;
 
         handler.SslOptions = new SslClientAuthenticationOptions
         {

@@ -77,6 +77,7 @@ sealed class Kubeconfig
             Source = $"kubeconfig {context.File}, context {context.Name}",
             Proxy = ReadProxy(cluster) ?? EnvironmentProxy.For(server, places.Variable),
             Credentials = new StaticCredentials(Credential.None),
+            ImpersonationHeaders = user is null ? [] : Impersonation.ReadHeaders(user),
         };
         if (isPlain)
         {

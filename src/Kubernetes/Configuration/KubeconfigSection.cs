@@ -30,6 +30,13 @@ sealed record KubeconfigSection(JsonObject Body, string File, string Field)
         _ => throw Wrong(name, "is not a mapping"),
     };
 
+    public JsonArray List(string name) => Body[name] switch
+    {
+        null => [],
+        JsonArray list => list,
+        _ => throw Wrong(name, "is not a list"),
+    };
+
     /// <summary>A file's full path: relative ones start at the kubeconfig's own directory.</summary>
     public string? FilePath(string name) =>
         Text(name) is { } path ? Path.GetFullPath(path, Path.GetDirectoryName(Path.GetFullPath(File))!) : null;

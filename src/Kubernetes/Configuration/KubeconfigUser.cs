@@ -10,11 +10,6 @@ static class KubeconfigUser
 {
     public static ICredentialSource Read(KubeconfigSection user, KubeconfigSection cluster, ConfigurationPlaces places)
     {
-        if (user.Body["as"] is not null)
-        {
-            throw user.Wrong("as", "(impersonation) is not supported; use a user with the RBAC permissions needed");
-        }
-
         var certificate = ReadCertificate(user);
         var token = user.Text("token") is { } text ? certificate with { Authorization = $"Bearer {text}" } : null;
         if (user.FilePath("tokenFile") is { } tokenFile)
@@ -85,8 +80,8 @@ static class KubeconfigUser
             ApiVersion = version,
             Command = Path.GetFileName(command) == command ? command : exec.FilePath("command")!,
             OwnVariable = places.Variable,
-            Arguments = [.. List(exec, "args").Select((argument, i) => argument?.ToString() ?? throw exec.Wrong($"args[{i}]", "is empty"))],
-            Variables = [.. List(exec, "env").Select((variable, i) => Variable(exec, variable, i))],
+            Arguments = [.. exec.List("args").Select((argument, i) => argument?.ToString() ?? throw exec.Wrong($"args[{i}]", "is empty"))],
+            Variables = [.. exec.List("env").Select((variable, i) => Variable(exec, variable, i))],
             InstallHint = exec.Text("installHint"),
             Cluster = exec.Flag("provideClusterInfo") ? ClusterInfo(cluster) : null,
             Terminal = terminal,
@@ -99,13 +94,6 @@ static class KubeconfigUser
             },
         };
     }
-
-    static JsonArray List(KubeconfigSection section, string name) => section.Body[name] switch
-    {
-        null => [],
-        JsonArray list => list,
-        _ => throw section.Wrong(name, "is not a list"),
-    };
 
     static KeyValuePair<string, string> Variable(KubeconfigSection exec, JsonNode? variable, int index) =>
         variable is JsonObject body && body["name"] is { } name
@@ -141,7 +129,7 @@ static class KubeconfigUser
         }
 
         // what only this cluster needs, such as an audience
-        var extension = List(cluster, "extensions").OfType<JsonObject>().FirstOrDefault(extension => extension["name"]?.ToString() == "client.authentication.k8s.io/exec");
+        var extension = cluster.List("extensions").OfType<JsonObject>().FirstOrDefault(extension => extension["name"]?.ToString() == "client.authentication.k8s.io/exec");
         if (extension?["extension"] is { } config)
         {
             info["config"] = config.DeepClone();

@@ -30,7 +30,10 @@ public sealed record KubernetesConfiguration
 
     public required ICredentialSource Credentials { get; init; }
 
-    /// <summary>The <c>Impersonate-*</c> headers that every request carries.</summary>
+    /// <summary>
+    /// The <c>Impersonate-*</c> headers that every request carries. Each name occurs once, and
+    /// <see cref="HeaderLines.Separator"/> joins its values.
+    /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> ImpersonationHeaders { get; init; } = [];
 
     /// <summary>

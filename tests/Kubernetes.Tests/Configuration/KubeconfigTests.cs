@@ -104,9 +104,19 @@ public sealed class KubeconfigTests : IDisposable
         { Config("{auth-provider: {name: oidc}}"), "kubeconfig {0}: users[me].user.auth-provider.config is not set" },
         { Config("{auth-provider: {name: oidc, config: {idp-issuer-url: accounts}}}"), "kubeconfig {0}: users[me].user.auth-provider.config.idp-issuer-url \"accounts\" is not an address such as https://accounts.example.com" },
         { Config("{auth-provider: {name: oidc, config: {idp-issuer-url: 'https://a'}}}"), "kubeconfig {0}: users[me].user.auth-provider.config.client-id is not set" },
-        { Config("{as: admin}"),
-        "kubeconfig {0}: users[me].user.as (impersonation) is not supported; "
-        + "use a user with the RBAC permissions needed" },
+        {
+            Config("{as-groups: [ops]}"),
+            "kubeconfig {0}: users[me].user.as is not set although as-uid, as-groups or as-user-extra is; name the user"
+        },
+        { Config("{as: a, as-groups: ops}"), "kubeconfig {0}: users[me].user.as-groups is not a list" },
+        {
+            Config("{as: a, as-user-extra: {team: [7]}}"),
+            "kubeconfig {0}: users[me].user.as-user-extra.team[0] is 7, not a text; quote it"
+        },
+        {
+            Config("{as: a, as-groups: [\"a\\nb\"]}"),
+            "kubeconfig {0}: users[me].user.as-groups[0] \"a\\nb\" has a control character; remove it"
+        },
         { Config("{exec: {command: x}}"), "kubeconfig {0}: users[me].user.exec.apiVersion is not set" },
         { Config("{exec: {command: x, apiVersion: client.authentication.k8s.io/v1alpha1}}"), "kubeconfig {0}: users[me].user.exec.apiVersion \"client.authentication.k8s.io/v1alpha1\" is not supported; client.authentication.k8s.io/v1 and v1beta1 are" },
         { Config("{exec: {apiVersion: client.authentication.k8s.io/v1}}"), "kubeconfig {0}: users[me].user.exec.command is not set" },
