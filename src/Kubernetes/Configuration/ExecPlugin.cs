@@ -21,7 +21,7 @@ sealed record ExecPlugin
     /// <summary>A full path, or a name to look up in <c>PATH</c>.</summary>
     public required string Command { get; init; }
 
-    /// <summary>Reads our own environment. A <c>PATH</c> in <see cref="Variables"/> does not affect the lookup.</summary>
+    /// <summary>Reads our own environment, as the <c>PATH</c> of <see cref="Variables"/> does not count.</summary>
     public required Func<string, string?> OwnVariable { get; init; }
 
     public required IReadOnlyList<string> Arguments { get; init; }
@@ -120,8 +120,10 @@ sealed record ExecPlugin
     {
         try
         {
-            var answer = JsonNode.Parse(output) as JsonObject;
-            if (answer?["kind"]?.ToString() != "ExecCredential" || answer["apiVersion"]?.ToString() != ApiVersion)
+            var isJson = output.TrimStart().StartsWith('{');
+            var answer = (isJson ? JsonNode.Parse(output) : KubernetesYaml.Read(output)) as JsonObject;
+            if (answer?["apiVersion"]?.ToString() != ApiVersion
+                || answer["kind"]?.ToString() is not (null or "ExecCredential"))
             {
                 throw Failed($"it printed no ExecCredential of {ApiVersion}");
             }
@@ -140,9 +142,11 @@ sealed record ExecPlugin
             var expires = status?["expirationTimestamp"]?.GetValue<string>() is { } text
                 ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal)
                 : (DateTimeOffset?)null;
-            return (credential with { Authorization = string.IsNullOrEmpty(token) ? null : $"Bearer {token}" }, expires);
+            var authorization = string.IsNullOrEmpty(token) ? null : $"Bearer {token}";
+            return (credential with { Authorization = authorization }, expires);
         }
-        catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException)
+        catch (Exception exception)
+            when (exception is JsonException or KubernetesYamlException or InvalidOperationException or FormatException)
         {
             throw Failed($"it printed no ExecCredential of {ApiVersion}");
         }

@@ -14,7 +14,7 @@ sealed class Kubeconfig
     readonly KubernetesConfigurationException? _noFileError;
     string? _currentContext;
 
-    /// <param name="noFileError">If it is given, missing files are skipped, and it reports that all are missing.</param>
+    /// <param name="noFileError">The error to report if all files are missing. Without it, each must exist.</param>
     Kubeconfig(string[] files, KubernetesConfigurationException? noFileError)
     {
         _files = string.Join(Path.PathSeparator, files);
@@ -50,8 +50,13 @@ sealed class Kubeconfig
         return name is null ? null : Find(_contexts, name, "contexts", "the context asked for");
     }
 
-    public bool HasServer(KubeconfigSection? context) =>
-        context?.Text("cluster") is { } name && _clusters.GetValueOrDefault(name)?.Text("server") is not null;
+    /// <summary>kubectl uses a pod's account only if the context has no server, proxy or impersonation.</summary>
+    public bool AllowsServiceAccount(KubeconfigSection? context)
+    {
+        var cluster = _clusters.GetValueOrDefault(context?.Text("cluster") ?? "");
+        var user = _users.GetValueOrDefault(context?.Text("user") ?? "");
+        return (cluster?.Text("server") ?? cluster?.Text("proxy-url") ?? user?.Text("as")) is null;
+    }
 
     public KubernetesConfiguration Resolve(KubeconfigSection? context, ConfigurationPlaces places)
     {
@@ -71,19 +76,26 @@ sealed class Kubeconfig
         var user = context.Text("user") is not { } userName ? null
             : isPlain ? _users.GetValueOrDefault(userName)
             : Find(_users, userName, "users", $"{origin}.user");
-        var configuration = new KubernetesConfiguration
+        if (server is null)
         {
-            Server = server ?? throw cluster.Wrong("server", "is not set"),
-            Source = $"kubeconfig {context.File}, context {context.Name}",
-            Proxy = ReadProxy(cluster) ?? EnvironmentProxy.For(server, places.Variable),
-            Credentials = new StaticCredentials(Credential.None),
-            ImpersonationHeaders = user is null ? [] : Impersonation.ReadHeaders(user),
-        };
-        if (isPlain)
-        {
-            return configuration;
+            throw cluster.Wrong("server", "is not set");
         }
 
+        var configuration = new KubernetesConfiguration
+        {
+            Server = Clean(server),
+            Source = $"kubeconfig {context.File}, context {context.Name}",
+            Proxy = ReadProxy(cluster) ?? EnvironmentProxy.For(server, places.Variable),
+            Credentials = server.UserInfo.Length > 0 ? KubeconfigUser.ReadAddress(server.UserInfo, user)
+                : user is null || isPlain ? new StaticCredentials(Credential.None)
+                : KubeconfigUser.Read(user, cluster, places),
+            ImpersonationHeaders = user is null ? [] : Impersonation.ReadHeaders(user),
+        };
+        return isPlain ? configuration : WithTls(configuration, cluster);
+    }
+
+    static KubernetesConfiguration WithTls(KubernetesConfiguration configuration, KubeconfigSection cluster)
+    {
         var authorities = cluster.Pem("certificate-authority-data", "certificate-authority");
         var skipVerify = cluster.Flag("insecure-skip-tls-verify");
         if (skipVerify && authorities is not null)
@@ -94,26 +106,28 @@ sealed class Kubeconfig
 
         return configuration with
         {
-            CertificateAuthorities = authorities is var (pem, place) ? PemCertificates.ReadAuthorities(pem, place) : null,
+            CertificateAuthorities = authorities is { } ca ? PemCertificates.ReadAuthorities(ca.Pem, ca.Origin) : null,
             SkipTlsVerify = skipVerify,
             TlsServerName = cluster.Text("tls-server-name"),
-            Credentials = user is null ? configuration.Credentials : KubeconfigUser.Read(user, cluster, places),
         };
     }
 
-    /// <summary>Like kubectl, this takes a bare host for HTTP, and drops a query and repeated slashes.</summary>
+    /// <summary>Like kubectl, this takes a host without a scheme for plain HTTP.</summary>
     static Uri ReadServer(KubeconfigSection cluster, string text)
     {
         var hasScheme = text.Contains("://", StringComparison.Ordinal);
-        if (!Uri.TryCreate(hasScheme ? text : $"http://{text}", UriKind.Absolute, out var server)
-            || server.Scheme is not ("https" or "http")
-            || (!hasScheme && server.AbsolutePath != "/"))
-        {
-            throw cluster.Wrong("server", $"\"{text}\" is not an address such as https://10.0.0.1:6443");
-        }
+        return Uri.TryCreate(hasScheme ? text : $"http://{text}", UriKind.Absolute, out var server)
+            && server.Scheme is "https" or "http"
+            && (hasScheme || server.AbsolutePath == "/")
+            ? server
+            : throw cluster.Wrong("server", $"\"{text}\" is not an address such as https://10.0.0.1:6443");
+    }
 
+    /// <summary>Drops a password, a query, a fragment and empty path segments.</summary>
+    static Uri Clean(Uri server)
+    {
         var path = string.Join('/', server.AbsolutePath.Split('/', StringSplitOptions.RemoveEmptyEntries));
-        return new Uri($"{server.GetLeftPart(UriPartial.Authority)}/{path}");
+        return new Uri($"{server.Scheme}://{server.Authority}/{path}");
     }
 
     static IWebProxy? ReadProxy(KubeconfigSection cluster) =>

@@ -4,7 +4,8 @@ namespace Slotwise.Kubernetes.Configuration;
 
 /// <summary>
 /// Chooses among a user's credentials as kubectl does. A client certificate is always sent. The header comes from the
-/// token file, the token, the password or the auth provider, in this order. A plugin runs only if there is nothing else.
+/// token file, the token, the password or the auth provider, in this order. A plugin runs only without a certificate,
+/// token or password.
 /// </summary>
 static class KubeconfigUser
 {
@@ -37,6 +38,14 @@ static class KubeconfigUser
         return user.Section("auth-provider") is { } provider
             ? new LoginCredentials(ReadProvider(provider, certificate, places).RunAsync, places.Time)
             : new StaticCredentials(certificate);
+    }
+
+    /// <summary>Reads the <c>name:password</c> of a server's address, which replaces any other header.</summary>
+    public static ICredentialSource ReadAddress(string userInfo, KubeconfigSection? user)
+    {
+        var parts = userInfo.Split(':', 2).Select(Uri.UnescapeDataString).ToList();
+        var certificate = user is null ? Credential.None : ReadCertificate(user);
+        return new StaticCredentials(certificate with { Authorization = Basic(parts[0], parts.ElementAtOrDefault(1)) });
     }
 
     static string Basic(string username, string? password) =>
@@ -80,7 +89,7 @@ static class KubeconfigUser
             ApiVersion = version,
             Command = Path.GetFileName(command) == command ? command : exec.FilePath("command")!,
             OwnVariable = places.Variable,
-            Arguments = [.. exec.List("args").Select((argument, i) => argument?.ToString() ?? throw exec.Wrong($"args[{i}]", "is empty"))],
+            Arguments = [.. exec.List("args").Select(argument => argument?.ToString() ?? "")],
             Variables = [.. exec.List("env").Select((variable, i) => Variable(exec, variable, i))],
             InstallHint = exec.Text("installHint"),
             Cluster = exec.Flag("provideClusterInfo") ? ClusterInfo(cluster) : null,
@@ -128,13 +137,10 @@ static class KubeconfigUser
             info["disable-compression"] = true;
         }
 
-        // what only this cluster needs, such as an audience
-        var extension = cluster.List("extensions").OfType<JsonObject>().FirstOrDefault(extension => extension["name"]?.ToString() == "client.authentication.k8s.io/exec");
-        if (extension?["extension"] is { } config)
-        {
-            info["config"] = config.DeepClone();
-        }
-
+        // This extension holds settings for the plugin that belong to the cluster, such as an audience.
+        var extension = cluster.List("extensions").OfType<JsonObject>()
+            .FirstOrDefault(extension => extension["name"]?.ToString() == "client.authentication.k8s.io/exec");
+        info["config"] = extension?["extension"]?.DeepClone();
         return info;
     }
 }

@@ -47,7 +47,7 @@ public sealed record KubernetesConfiguration
     {
         var kubeconfig = Kubeconfig.Find(kubeconfigPath, places);
         var selected = kubeconfig.SelectContext(context);
-        var configuration = !kubeconfig.HasServer(selected) && InCluster.TryRead(places, out var inCluster)
+        var configuration = kubeconfig.AllowsServiceAccount(selected) && InCluster.TryRead(places, out var inCluster)
             ? inCluster
             : kubeconfig.Resolve(selected, places);
         return configuration with { Namespace = selected?.Text("namespace") ?? PodNamespace(places) ?? "default" };

@@ -250,7 +250,7 @@ public sealed class KubeconfigTests : IDisposable
 
         await source.GetAsync(default);
 
-        Assert.Equal("""{"kind":"ExecCredential","apiVersion":"client.authentication.k8s.io/v1","spec":{"interactive":false,"cluster":{"server":"https://10.0.0.1:6443/base"}}}""", File.ReadAllText(File_("info")));
+        Assert.Equal("""{"kind":"ExecCredential","apiVersion":"client.authentication.k8s.io/v1","spec":{"interactive":false,"cluster":{"server":"https://10.0.0.1:6443/base","config":null}}}""", File.ReadAllText(File_("info")));
     }
 
     [Fact]
