@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using Slotwise.Kubernetes.Configuration;
 
@@ -6,6 +7,12 @@ namespace Slotwise.Kubernetes.Client;
 /// <summary>Configures the connections to the API server: TLS, the proxy and the detection of dead peers.</summary>
 public static class ServerConnection
 {
+    /// <summary>Requests must use this version, as .NET can repeat a header only in HTTP/1.1.</summary>
+    public static Version VersionFor(KubernetesConfiguration configuration) =>
+        configuration.ImpersonationHeaders.Any(header => header.Value.Contains(HeaderLines.Separator))
+            ? HttpVersion.Version11
+            : HttpVersion.Version20;
+
     public static void Configure(
         SocketsHttpHandler handler, KubernetesConfiguration configuration, Credential credential)
     {
@@ -18,7 +25,7 @@ public static class ServerConnection
         handler.KeepAlivePingTimeout = TimeSpan.FromSeconds(4);
         handler.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
         handler.PooledConnectionIdleTimeout = TimeSpan.FromMinutes(2);
-        handler.AutomaticDecompression = System.Net.DecompressionMethods.GZip;
+        handler.AutomaticDecompression = DecompressionMethods.GZip;
         handler.AllowAutoRedirect = false; // A redirect would carry the credential elsewhere.
         handler.UseCookies = false;
         handler.Proxy = configuration.Proxy;

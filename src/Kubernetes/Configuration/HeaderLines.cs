@@ -9,7 +9,7 @@ namespace Slotwise.Kubernetes.Configuration;
 sealed class HeaderLines(string name) : Encoding
 {
     /// <summary>Separates the values in the text that is given to .NET. No valid header contains it.</summary>
-    public const string Separator = "\u001f";
+    public const char Separator = '\u001f';
 
     public override int GetByteCount(char[] chars, int index, int count) =>
         UTF8.GetByteCount(Expand(new string(chars, index, count)));
@@ -17,7 +17,7 @@ sealed class HeaderLines(string name) : Encoding
     public override int GetBytes(char[] chars, int charIndex, int charCount, byte[] bytes, int byteIndex) =>
         UTF8.GetBytes(Expand(new string(chars, charIndex, charCount)), bytes.AsSpan(byteIndex));
 
-    public override int GetMaxByteCount(int charCount) => charCount * UTF8.GetByteCount(Expand(Separator));
+    public override int GetMaxByteCount(int charCount) => charCount * UTF8.GetByteCount(Expand($"{Separator}"));
 
     public override int GetCharCount(byte[] bytes, int index, int count) => throw new NotSupportedException();
 
@@ -26,5 +26,5 @@ sealed class HeaderLines(string name) : Encoding
 
     public override int GetMaxCharCount(int byteCount) => throw new NotSupportedException();
 
-    string Expand(string values) => values.Replace(Separator, $"\r\n{name}: ", StringComparison.Ordinal);
+    string Expand(string values) => string.Join($"\r\n{name}: ", values.Split(Separator));
 }

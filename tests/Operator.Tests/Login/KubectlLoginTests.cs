@@ -91,6 +91,9 @@ public sealed class KubectlLoginTests
             "http1, Bearer t, extra-scopes=a|b, group=dev|öps, user=her, in default",
             c => c.Config(
                 "token: t, as: her, as-groups: [dev, öps], as-user-extra: {scopes: [a, b]}", c.Cluster("http1"))),
+        ["several groups also reach a server that offers HTTP/2"] = (
+            "east, Bearer t, group=dev|ops, user=her, in default",
+            c => c.Config("token: t, as: her, as-groups: [dev, ops]")),
         ["groups without a user are an error"] = (Refused, c => c.Config("token: t, as-groups: [dev]")),
 
         ["plain HTTP carries impersonation, but no credentials"] = ("plain, user=her, in default", c => c
