@@ -64,14 +64,23 @@ static class KubeconfigUser
         return PemCertificates.ReadClient(certificate.Pem, certificate.Origin, key.Pem, key.Origin);
     }
 
-    static OidcLogin ReadProvider(
-        KubeconfigSection provider, Credential certificate, ConfigurationPlaces places) => provider.Text("name") switch
-    {
-        "oidc" => new OidcLogin(provider.Section("config") ?? throw provider.Wrong("config", "is not set"), certificate, places),
-        "gcp" => throw provider.Wrong("name", "\"gcp\" is gone from Kubernetes since 1.26; install gke-gcloud-auth-plugin and run: gcloud container clusters get-credentials CLUSTER"),
-        "azure" => throw provider.Wrong("name", "\"azure\" is gone from Kubernetes since 1.26; install kubelogin and run: kubelogin convert-kubeconfig"),
-        var name => throw provider.Wrong("name", $"\"{name}\" is not known, neither here nor to kubectl; \"oidc\" is, and exec takes any login plugin"),
-    };
+    static OidcLogin ReadProvider(KubeconfigSection provider, Credential certificate, ConfigurationPlaces places) =>
+        provider.Text("name") switch
+        {
+            "oidc" => new OidcLogin(
+                provider.Section("config") ?? throw provider.Wrong("config", "is not set"), certificate, places),
+            "gcp" => throw provider.Wrong(
+                "name",
+                "\"gcp\" is gone from Kubernetes since 1.26; install gke-gcloud-auth-plugin and run: "
+                + "gcloud container clusters get-credentials CLUSTER"),
+            "azure" => throw provider.Wrong(
+                "name",
+                "\"azure\" is gone from Kubernetes since 1.26; install kubelogin and run: "
+                + "kubelogin convert-kubeconfig"),
+            var name => throw provider.Wrong(
+                "name",
+                $"\"{name}\" is not known, neither here nor to kubectl; \"oidc\" is, and exec takes any login plugin"),
+        };
 
     static ExecPlugin ReadPlugin(KubeconfigSection exec, KubeconfigSection cluster, ConfigurationPlaces places)
     {

@@ -40,15 +40,7 @@ public sealed class KubectlLoginTests
             .Config(Aws.Replace("aws", "login-plugin")).Plugin("work/login-plugin", TokenStatus("checkout"))),
         ["a plugin in a relative entry of PATH does not run"] = (Refused, c => c
             .Config(Aws).Plugin("work/aws", TokenStatus("checkout")).Set("PATH", $":{c.Variables["PATH"]}")),
-        ["the lookup skips what cannot run, and the plugin's own PATH"] = (Usual, c =>
-        {
-            var variable = $"{{name: PATH, value: '{c.PathOf("own")}:/usr/bin:/bin'}}";
-            c.Config($"exec: {{apiVersion: {V1Beta1}, command: aws, env: [{variable}]}}")
-                .Plugin("bin/aws", TokenStatus("t")).Plugin("own/aws", TokenStatus("own"))
-                .Write("text/aws", "").Write("folder/aws/file", "").Write("link/file", "")
-                .Set("PATH", $"{c.PathOf("text")}:{c.PathOf("folder")}:{c.PathOf("link")}:{c.Variables["PATH"]}");
-            File.CreateSymbolicLink(c.PathOf("link/aws"), "missing");
-        }),
+        ["the lookup skips what cannot run, and the plugin's own PATH"] = (Usual, ArrangeDecoysInPath),
         ["a plugin's relative path starts at the kubeconfig"] = (Usual, c => c
             .Config(Aws.Replace("aws", "tools/aws"))
             .Plugin("home/.kube/tools/aws", TokenStatus("t")).Plugin("work/tools/aws", TokenStatus("checkout"))),
@@ -117,7 +109,7 @@ public sealed class KubectlLoginTests
     /// <summary>The deliberate differences, which docs/cli.md lists.</summary>
     static readonly Dictionary<string, (string Kubectl, string Slotwise, Action<LoginCase> Arrange)> Differences = new()
     {
-        ["no server is configured"] = ("plain/fallback, in default", Refused, _ => { }),
+        ["no server is configured"] = ("plain/fallback, in default", Refused, c => c.Write(HomeConfig, "")),
         ["the user has no credentials"] = (Refused, "east, in default", c => c.Config(user: "")),
         ["the user has a token and a password"] = (Refused, Usual, c => c.Config("token: t, username: me")),
         ["a certificate is given as data and as a file"] = (Refused, Usual, c => c
@@ -152,5 +144,15 @@ public sealed class KubectlLoginTests
         Differences[name].Arrange(login);
 
         await login.AssertLoginsAsync(Differences[name].Kubectl, Differences[name].Slotwise);
+    }
+
+    static void ArrangeDecoysInPath(LoginCase c)
+    {
+        var variable = $"{{name: PATH, value: '{c.PathOf("own")}:/usr/bin:/bin'}}";
+        c.Config($"exec: {{apiVersion: {V1Beta1}, command: aws, env: [{variable}]}}")
+            .Plugin("bin/aws", TokenStatus("t")).Plugin("own/aws", TokenStatus("own"))
+            .Write("text/aws", "").Write("folder/aws/file", "").Write("link/file", "")
+            .Set("PATH", $"{c.PathOf("text")}:{c.PathOf("folder")}:{c.PathOf("link")}:{c.Variables["PATH"]}");
+        File.CreateSymbolicLink(c.PathOf("link/aws"), "missing");
     }
 }

@@ -12,7 +12,7 @@ public sealed class PodLoginTests
 
     static readonly Dictionary<string, (string Login, Action<LoginCase> Arrange)> Cases = new()
     {
-        ["without a kubeconfig, the service account applies"] = (Account, _ => { }),
+        ["without a kubeconfig, the service account applies"] = (Account, c => c.Set("HOME", "/nonexistent")),
         ["the home directory goes before the service account"] = ("east, Bearer t, in shop", c => c
             .Config(context: "namespace: shop")),
         ["a context without a namespace takes the pod's"] = ("east, Bearer t, in pod", c => c.Config()),
