@@ -1,7 +1,5 @@
-using System.Net;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Slotwise.Kubernetes.Configuration;
 
 namespace Slotwise.Kubernetes.Client;
@@ -15,9 +13,13 @@ sealed class LibraryClient : k8s.Kubernetes
     const string ChannelProtocol = k8s.WebSocketProtocol.V4BinaryWebsocketProtocol;
     const string TunnelProtocol = "SPDY/3.1+portforward.k8s.io";
 
+    readonly Version _httpVersion;
+
     public LibraryClient(KubernetesConfiguration configuration, Credential credential, TimeProvider time)
         : base(Configure(configuration, credential), new ResponseHandler(configuration.Server, time))
     {
+        _httpVersion = ServerConnection.VersionFor(configuration);
+
         // Default headers also reach WebSockets, for which the library ignores its own TlsServerName.
         HttpClient.DefaultRequestHeaders.Host = configuration.TlsServerName;
         foreach (var (name, value) in configuration.ImpersonationHeaders)
@@ -32,7 +34,7 @@ sealed class LibraryClient : k8s.Kubernetes
     public async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, Credential credential, CancellationToken cancellationToken)
     {
-        request.Version = HttpVersion.Version20;
+        request.Version = _httpVersion;
         request.Headers.Accept.ParseAdd("application/json");
         return await SendRequestRaw("", Complete(request, credential), cancellationToken);
     }
@@ -118,9 +120,6 @@ sealed class LibraryClient : k8s.Kubernetes
     /// <summary>Opens WebSockets with the same TLS settings, proxy and errors as other requests.</summary>
     sealed class SharedHandlerBuilder(HttpClient client) : k8s.WebSocketBuilder
     {
-        /// <summary>The handler has the certificate, and ClientWebSocket refuses to get it a second time.</summary>
-        public override k8s.WebSocketBuilder AddClientCertificate(X509Certificate2 certificate) => this;
-
         public override async Task<WebSocket> BuildAndConnectAsync(Uri uri, CancellationToken cancellationToken)
         {
             try

@@ -10,7 +10,13 @@ sealed record ConfigurationPlaces(Func<string, string?> Variable, string HomeDir
         Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify),
         "/var/run/secrets/kubernetes.io/serviceaccount",
         LoginTerminal.OfThisProcess,
-        time);
+        time)
+    {
+        LoadServiceAccount = InCluster.LoadServiceAccount,
+    };
+
+    /// <summary>Returns null outside a pod.</summary>
+    public Func<k8s.KubernetesClientConfiguration?> LoadServiceAccount { get; init; } = () => null;
 }
 
 /// <summary>

@@ -1,38 +1,55 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
+using k8s.Authentication;
 
 namespace Slotwise.Kubernetes.Configuration;
 
-/// <summary>A pod's service account. The cluster's own API server is never behind a proxy.</summary>
+/// <summary>Logs in with the pod's service account. The cluster's own API server is never behind a proxy.</summary>
 static class InCluster
 {
-    public static bool TryRead(ConfigurationPlaces places, [NotNullWhen(true)] out KubernetesConfiguration? configuration)
+    /// <summary>Reads the service account of this process with the library. Returns null outside a pod.</summary>
+    public static k8s.KubernetesClientConfiguration? LoadServiceAccount()
     {
-        configuration = null;
-        var host = places.Variable("KUBERNETES_SERVICE_HOST");
-        var port = places.Variable("KUBERNETES_SERVICE_PORT");
-        var token = Path.Combine(places.ServiceAccountDirectory, "token");
-        if (string.IsNullOrEmpty(host) || string.IsNullOrEmpty(port) || !File.Exists(token))
+        try
         {
-            return false;
-        }
+            if (!k8s.KubernetesClientConfiguration.IsInCluster())
+            {
+                return null;
+            }
 
-        var address = $"https://{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{port}";
-        if (!Uri.TryCreate(address, UriKind.Absolute, out var server))
-        {
-            throw new KubernetesConfigurationException($"KUBERNETES_SERVICE_HOST \"{host}\" and KUBERNETES_SERVICE_PORT \"{port}\" are no address");
-        }
+            var account = k8s.KubernetesClientConfiguration.InClusterConfig();
 
-        var authorities = Path.Combine(places.ServiceAccountDirectory, "ca.crt");
-        var ns = Path.Combine(places.ServiceAccountDirectory, "namespace");
-        configuration = new KubernetesConfiguration
+            // The library does not validate the address.
+            account.Host = new Uri(account.Host).AbsoluteUri;
+            return account;
+        }
+        catch (Exception error) when (error is FormatException or OverflowException or ArgumentException)
         {
-            Server = server,
+            var host = Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST");
+            var port = Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_PORT");
+            throw new KubernetesConfigurationException(
+                $"KUBERNETES_SERVICE_HOST \"{host}\" and KUBERNETES_SERVICE_PORT \"{port}\" are no address", error);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            throw new KubernetesConfigurationException(
+                $"the pod's service account cannot be read: {error.Message}; check its volume", error);
+        }
+    }
+
+    public static bool TryRead(
+        ConfigurationPlaces places, [NotNullWhen(true)] out KubernetesConfiguration? configuration)
+    {
+        configuration = places.LoadServiceAccount() is not { } account ? null : new KubernetesConfiguration
+        {
+            Server = new Uri(account.Host),
             Source = "the pod's service account",
             IsInCluster = true,
-            Namespace = File.Exists(ns) ? File.ReadAllText(ns).Trim() : "default",
-            CertificateAuthorities = File.Exists(authorities) ? PemCertificates.ReadAuthorities(File.ReadAllText(authorities), authorities) : null,
-            Credentials = new TokenFileCredentials(token, certificate: null, places.Time),
+            CertificateAuthorities = account.SslCaCerts,
+            Credentials = new ServiceAccountCredentials(
+                account.TokenProvider,
+                reopen: () => new TokenFileAuth(Path.Combine(places.ServiceAccountDirectory, "token"))),
         };
-        return true;
+        return configuration is not null;
     }
 }

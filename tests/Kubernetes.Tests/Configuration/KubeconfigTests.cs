@@ -153,7 +153,10 @@ public sealed class KubeconfigTests : IDisposable
         Write("sa/token", "t");
         Write("sa/namespace", "ours\n");
         var bare = Places();
-        var inPod = Places(("KUBERNETES_SERVICE_HOST", "fd00::1"), ("KUBERNETES_SERVICE_PORT", "443"));
+        var inPod = Places(("KUBERNETES_SERVICE_HOST", "fd00::1"), ("KUBERNETES_SERVICE_PORT", "443")) with
+        {
+            LoadServiceAccount = () => new() { Host = "https://[fd00::1]:443/" },
+        };
         var all = Places(("KUBERNETES_SERVICE_HOST", "10.1.1.1"), ("KUBERNETES_SERVICE_PORT", "443"), ("KUBECONFIG", File_("variable")));
 
         Assert.Equal("flag", KubernetesConfiguration.Load(File_("flag"), null, all).Server.Host);
