@@ -51,6 +51,8 @@ sealed class SlotwiseProcess : IDisposable
         return await process.EndAsync();
     }
 
+    public int Id => _process.Id;
+
     public bool IsRunning => !_process.HasExited;
 
     public Task WaitForErrorAsync(string words) =>

@@ -1,38 +1,55 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Slotwise.Gateway;
-using Slotwise.Tools.CommandLine;
+using Slotwise.Operator.Hosting.Http;
 
 namespace Slotwise.Operator.Hosting;
 
-/// <summary>The process around a gateway: its logs, its health, and how it ends.</summary>
+/// <summary>Builds and runs the host of <c>slotwise gateway</c>.</summary>
 static class GatewayHost
 {
-    /// <returns>The exit code: 0 when it was asked to end.</returns>
+    /// <returns>The exit code: 0 after a requested shutdown, and 1 after a failure.</returns>
     public static async Task<int> RunAsync(GatewayOptions options, int healthPort, CancellationToken cancellationToken)
     {
-        using var loggers = LoggerFactory.Create(logging => LogOutput.Configure(logging, LogLevel.Information, isTerminal: !Console.IsOutputRedirected));
-        var log = new GatewayLog(loggers.CreateLogger("Slotwise.Gateway"));
-        var health = new OperatorHealth();
-        await using var probes = healthPort > 0 ? await HealthServer.StartAsync(health, healthPort) : null;
-        using var gateway = new GatewayServer(options, health.WaitingFor, log);
-        log.Starting(ProgramVersion.Text, options.SettingsFile);
+        var host = CommandHost.CreateBuilder(LogLevel.Information, HealthEndpoints.OnPort(healthPort))
+            .ConfigureServices(services => AddGateway(services, options))
+            .Build();
         try
         {
-            await gateway.RunAsync(cancellationToken);
+            await host.StartCommandAsync();
+            return await WaitForExitAsync(host, cancellationToken);
         }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        finally
         {
-            // It never had settings.
+            await host.DisposeAsync();
         }
-#pragma warning disable CA1031 // a new process is the only recovery there is to maintain
+    }
+
+    static void AddGateway(IServiceCollection services, GatewayOptions options)
+    {
+        services.AddParsedOptions(options);
+        services.AddSingleton(provider =>
+            new GatewayLog(provider.GetRequiredService<ILoggerFactory>().CreateLogger("Slotwise.Gateway")));
+        services.AddHostedService<GatewayService>();
+    }
+
+    static async Task<int> WaitForExitAsync(IHost host, CancellationToken cancellationToken)
+    {
+        var log = host.Services.GetRequiredService<GatewayLog>();
+        await host.WaitForShutdownAsync(cancellationToken);
+        try
+        {
+            await host.WaitForServicesAsync(cancellationToken);
+            log.Ended();
+            return 0;
+        }
+#pragma warning disable CA1031 // Every failure exits the process, because a restart is the only recovery.
         catch (Exception error)
 #pragma warning restore CA1031
         {
             log.Failed(error);
             return 1;
         }
-
-        log.Ended();
-        return 0;
     }
 }

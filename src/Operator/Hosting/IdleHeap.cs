@@ -1,25 +1,28 @@
+using Microsoft.Extensions.Hosting;
+
 namespace Slotwise.Operator.Hosting;
 
 /// <summary>
-/// Gives the memory of a small heap back to the system. The collector would otherwise let an idle operator fill tens of megabytes with garbage, and keep them.
-/// A large heap is left to the collector: to compact it takes long enough to delay a failover.
+/// Periodically returns the free memory of a small heap to the system. An idle operator would otherwise keep tens of
+/// megabytes of garbage. A large heap is left to the collector, because compacting it could delay a failover.
 /// </summary>
-static class IdleHeap
+sealed class IdleHeap(TimeProvider time) : BackgroundService
 {
-    /// <summary>Compacted in some ten milliseconds.</summary>
+    /// <summary>A heap of this size is compacted in tens of milliseconds.</summary>
     const long Small = 32 << 20;
 
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(20);
 
-    /// <summary>Trims until disposed.</summary>
-    public static ITimer StartTrimming(TimeProvider time) => time.CreateTimer(_ => Trim(), null, Interval, Interval);
-
-    static void Trim()
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (GC.GetTotalMemory(forceFullCollection: false) < Small)
+        using var timer = new PeriodicTimer(Interval, time);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-            NativeHeap.Trim();
+            if (GC.GetTotalMemory(forceFullCollection: false) < Small)
+            {
+                GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+                NativeHeap.Trim();
+            }
         }
     }
 }

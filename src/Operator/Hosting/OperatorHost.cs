@@ -1,66 +1,89 @@
-using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Slotwise.Kubernetes.Client;
-using Slotwise.Operator.Telemetry;
+using Slotwise.Kubernetes.Configuration;
+using Slotwise.Kubernetes.LeaderElection;
+using Slotwise.Operator.Hosting.Http;
 using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Operator.Hosting;
 
-/// <summary>The process around the operator: its logs, its health, its metrics, and how it ends.</summary>
-static partial class OperatorHost
+/// <summary>Builds and runs the host of <c>slotwise run</c>.</summary>
+static class OperatorHost
 {
-    /// <summary>Runs until cancelled or until a loop fails.</summary>
-    /// <returns>The exit code: 0 when it was asked to end.</returns>
-    public static async Task<int> RunAsync(OperatorOptions options, CancellationToken cancellationToken)
+    public static IHostBuilder CreateBuilder(OperatorOptions options) => CommandHost
+        .CreateBuilder(
+            options.LogLevel,
+            HealthEndpoints.OnPort(options.HealthPort),
+            MetricsEndpoint.OnPort(options.MetricsPort, options.AuthenticatesScrapers))
+        .ConfigureServices(services => services.AddOperator(options));
+
+    public static Task<int> RunAsync(OperatorOptions options, CancellationToken cancellationToken)
     {
         NativeHeap.StopAddingArenas();
-        using var loggers = LoggerFactory.Create(logging => LogOutput.Configure(logging, options.LogLevel, isTerminal: !Console.IsOutputRedirected));
-        using var telemetry = OperatorTelemetry.Start(isScraped: options.MetricsPort > 0, TimeProvider.System);
-        using var kubernetes = new KubernetesApi(options.Kubernetes, TimeProvider.System, loggers.CreateLogger<KubernetesApi>());
+        return RunAsync(CreateBuilder(options).Build(), cancellationToken);
+    }
 
-        // By itself, as renewing the lease must not wait until a hundred writes have passed a slow webhook.
-        using var elections = new KubernetesApi(options.Kubernetes, TimeProvider.System, loggers.CreateLogger<KubernetesApi>());
-
-        // Before anything else starts: a mistake in the kubeconfig is one line for the user, not a log. A pod waits for the server instead: with every end its kubelet would leave
-        // more time until the next start, up to five minutes.
-        if (!options.Kubernetes.IsInCluster)
-        {
-            await kubernetes.GetVersionAsync(cancellationToken);
-        }
-
-        var health = new OperatorHealth();
-        await using var server = options.HealthPort > 0 ? await HealthServer.StartAsync(health, options.HealthPort) : null;
-        using var scrapers = options.AuthenticatesScrapers ? new ScraperCheck(kubernetes, TimeProvider.System) : null;
-        await using var metrics = options.MetricsPort > 0 ? await MetricsServer.StartAsync(telemetry!.Metrics, options.MetricsPort, scrapers) : null;
-        await using var trimming = IdleHeap.StartTrimming(TimeProvider.System);
-        var logger = loggers.CreateLogger("Slotwise.Operator");
-        LogStarting(logger, ProgramVersion.Text, options.Scope, options.Kubernetes.Server);
+    /// <summary>
+    /// Runs the host until the token is cancelled or a service fails, and disposes it. After a lost lease the host is
+    /// left running, so the process must exit.
+    /// </summary>
+    /// <returns>The exit code: 0 after a requested shutdown, and 1 after a failure.</returns>
+    public static async Task<int> RunAsync(IHost host, CancellationToken cancellationToken)
+    {
+        var log = host.Services.GetRequiredService<OperatorLog>();
+        var hasLostLease = false;
         try
         {
-            await new OperatorLoops(options, kubernetes, elections, health, telemetry, loggers, TimeProvider.System).RunAsync(cancellationToken);
-            LogEnded(logger);
-            return 0;
+            await CheckKubeconfigAsync(host.Services, cancellationToken);
+            await host.StartCommandAsync();
+            return await WaitForExitAsync(host, log, cancellationToken);
         }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        catch (LeadershipLostException error)
         {
-            LogEnded(logger);
-            return 0;
-        }
-#pragma warning disable CA1031 // whatever a loop throws ends the process: a new one is the only recovery there is to maintain
-        catch (Exception error)
-#pragma warning restore CA1031
-        {
-            var line = ErrorText.TryDescribe(error);
-            LogFailed(logger, line is null ? error : null, line ?? error.Message);
+            // Another process may lead already, so this one exits without waiting for any service or request.
+            hasLostLease = true;
+            log.Failed(null, error.Message);
+            LogOutput.Close(host.Services);
             return 1;
+        }
+        finally
+        {
+            if (!hasLostLease)
+            {
+                await host.DisposeAsync();
+            }
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "slotwise {Version} looks after {Scope} of {Server}")]
-    static partial void LogStarting(ILogger logger, string version, string scope, Uri server);
+    /// <summary>
+    /// Contacts the API server first, so that a wrong kubeconfig gives one error line instead of a log. A pod skips
+    /// this and waits for the server, because the kubelet delays each restart further, up to five minutes.
+    /// </summary>
+    static async Task CheckKubeconfigAsync(IServiceProvider services, CancellationToken cancellationToken)
+    {
+        if (!services.GetRequiredService<KubernetesConfiguration>().IsInCluster)
+        {
+            await services.GetRequiredService<KubernetesApi>().GetVersionAsync(cancellationToken);
+        }
+    }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Ended as asked")]
-    static partial void LogEnded(ILogger logger);
-
-    [LoggerMessage(Level = LogLevel.Critical, Message = "Ending: {Reason}")]
-    static partial void LogFailed(ILogger logger, Exception? error, string reason);
+    static async Task<int> WaitForExitAsync(IHost host, OperatorLog log, CancellationToken cancellationToken)
+    {
+        var shutdown = host.WaitForShutdownAsync(cancellationToken);
+        try
+        {
+            await host.WaitForServicesAsync(cancellationToken);
+            await shutdown;
+            log.Ended();
+            return 0;
+        }
+        catch (Exception error) when (error is not LeadershipLostException)
+        {
+            await shutdown;
+            var line = ErrorText.TryDescribe(error);
+            log.Failed(line is null ? error : null, line ?? error.Message);
+            return 1;
+        }
+    }
 }

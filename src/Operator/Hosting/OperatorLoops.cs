@@ -1,13 +1,7 @@
-using System.Net;
-using System.Security.Cryptography;
-using Microsoft.Extensions.Logging;
-using Slotwise.Entities;
-using Slotwise.Kubernetes.Api;
-using Slotwise.Kubernetes.Client;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using Slotwise.Kubernetes.Controllers;
-using Slotwise.Kubernetes.Events;
 using Slotwise.Kubernetes.LeaderElection;
-using Slotwise.Kubernetes.Models;
 using Slotwise.Operator.Telemetry;
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.State;
@@ -16,27 +10,28 @@ using Slotwise.Tools.CommandLine;
 namespace Slotwise.Operator.Hosting;
 
 /// <summary>
-/// What runs in the operator: the informers, also on a standby; the controllers, once their copies are complete and, if asked for, the lease is held;
-/// and the writer of events.
+/// Runs the informers and controllers of all kinds. Informers also run on a standby. Controllers start once their
+/// caches are synced and, with leader election, this process holds the lease.
 /// </summary>
-sealed partial class OperatorLoops(
-    OperatorOptions options, KubernetesApi kubernetes, KubernetesApi elections, OperatorHealth health, OperatorTelemetry? telemetry, ILoggerFactory loggers, TimeProvider time)
+sealed class OperatorLoops(
+    IOptions<OperatorOptions> options,
+    ApiDiscovery discovery,
+    Func<OperatorPlace, KindServices> createServices,
+    IReadOnlyList<Func<KindServices, HostedKind>> kindFactories,
+    OperatorHealth health,
+    OperatorLog log,
+    TimeProvider time,
+    LeaderElector? elector = null,
+    OperatorTelemetry? telemetry = null) : BackgroundService
 {
-    const string LeaseName = "slotwise";
+    /// <summary>The time to finish reconciles and release the lease. Kubernetes kills the pod after 30 s.</summary>
+    static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(25);
 
-    /// <summary>How long passes in flight may take to end, the return of the lease included; Kubernetes kills after 30 s.</summary>
-    static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(25);
-
-    /// <summary>A pass that did not even end when it was cancelled.</summary>
+    /// <summary>A reconcile that runs this long has ignored its cancellation.</summary>
     static readonly TimeSpan Stuck = RedisClusterController.Options.PassTimeout!.Value * 2;
 
-    static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(1);
-    static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(30);
-
-    /// <summary>Tells this process from all others, also from an earlier one of the same pod.</summary>
-    readonly string _identity = $"{Environment.MachineName}_{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
-
-    readonly ILogger _logger = loggers.CreateLogger("Slotwise.Operator");
+    static readonly TimeSpan FirstReport = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// Only the first kind decides about readiness. After an upgrade of the image alone, a newer kind lacks its CRD or
@@ -45,60 +40,33 @@ sealed partial class OperatorLoops(
     public static readonly IReadOnlyList<Func<KindServices, HostedKind>> AllKinds =
         [RedisClusterHosting.Host, RedisBackupHosting.Host, RedisRestoreHosting.Host];
 
-    public IReadOnlyList<Func<KindServices, HostedKind>> Kinds { get; init; } = AllKinds;
-
-    /// <summary>Runs until cancelled, then lets passes in flight end and gives the lease back.</summary>
-    /// <exception cref="LeadershipLostException">Somebody else leads.</exception>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <exception cref="LeadershipLostException">Another process may lead now.</exception>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var place = await WaitForApiAsync(cancellationToken);
-        var events = new EventRecorder(kubernetes, "slotwise", _identity, time, loggers.CreateLogger<EventRecorder>());
-        await using var redis = new RedisConnectionPool(new() { Name = WriteBar.OperatorName, IsSpared = true });
-        using var routes = new RouteChecks(time);
-        var services = new KindServices(options, place, kubernetes, redis, routes, events, telemetry, loggers, time);
-        var kinds = Kinds.Select(host => host(services)).ToList();
+        log.Starting(ProgramVersion.Text, options.Value.Scope, options.Value.Kubernetes.Server);
+        var services = createServices(await discovery.WaitForApiAsync(stoppingToken));
+        var kinds = kindFactories.Select(create => create(services)).ToList();
         health.Running(kinds[0].Informers, () => FindFault(kinds.Max(kind => kind.Queue.LongestRunning)));
-        var running = new ControllerHost(
-            [.. kinds.SelectMany(kind => kind.Informers)], leading => LeadAsync(kinds, leading), BuildElector())
-            .RunAsync(cancellationToken);
-        using var recording = new CancellationTokenSource();
-        var recorder = events.RunAsync(recording.Token);
-        var isDeposed = false;
-        try
-        {
-            await await Task.WhenAny(running, recorder).WaitAsync(cancellationToken);
+        var informers = kinds.SelectMany(kind => kind.Informers).ToList();
+        var running = new ControllerHost(informers, token => LeadAsync(kinds, token), elector).RunAsync(stoppingToken);
 
-            // A standby has nothing to finish and may end before this wait notices that it was asked to.
-            if (!cancellationToken.IsCancellationRequested)
-            {
-                throw new InvalidOperationException("a loop ended though nobody asked it to");
-            }
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        await running.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!stoppingToken.IsCancellationRequested)
         {
-            await EndAsync(Task.WhenAll([running, .. kinds.Select(kind => kind.EndAsync())]));
+            await running;
+            throw new InvalidOperationException("a loop ended though nobody asked it to");
         }
-        catch (LeadershipLostException)
-        {
-            // Somebody else leads, or is about to: whatever is still under way here has to end with the process, at once.
-            isDeposed = true;
-            throw;
-        }
-        finally
-        {
-            // After the last passes, which still have something to tell.
-            await recording.CancelAsync();
-            await (isDeposed ? Task.CompletedTask : recorder);
-        }
+
+        await DrainAsync(running, kinds);
     }
 
     async Task LeadAsync(List<HostedKind> kinds, CancellationToken cancellationToken)
     {
         telemetry?.Queue = kinds[0].Queue;
-        using var reports = time.CreateTimer(_ => ReportMissing(kinds.Skip(1)), null, 2 * FirstRetry, LongestRetry);
-        await foreach (var ended in Task.WhenEach(kinds.Select(kind => kind.RunAsync(cancellationToken))))
+        using var reports = time.CreateTimer(_ => ReportMissing(kinds.Skip(1)), null, FirstReport, ReportInterval);
+        await foreach (var stopped in Task.WhenEach(kinds.Select(kind => kind.RunAsync(cancellationToken))))
         {
-            await ended;
+            await stopped;
         }
     }
 
@@ -108,81 +76,39 @@ sealed partial class OperatorLoops(
         {
             if (kind.Informers.FirstOrDefault(one => one is { HasSynced: false, Trouble: not null }) is { } behind)
             {
-                LogMissing(_logger, kind.Name, behind.Name, behind.Trouble!);
+                log.Missing(kind.Name, behind.Name, behind.Trouble!);
             }
         }
     }
 
-    LeaderElector? BuildElector() => options.LeaderElect
-        ? new LeaderElector(elections, new NamespacedName(options.LeaderElectionNamespace, LeaseName), _identity, time, Random.Shared, loggers.CreateLogger<LeaderElector>())
-        : null;
-
-    async Task EndAsync(Task running)
+    async Task DrainAsync(Task running, IEnumerable<HostedKind> kinds)
     {
         try
         {
-            await running.WaitAsync(EndsWithin, time);
+            await FinishAsync().WaitAsync(DrainTimeout, time);
         }
         catch (TimeoutException)
         {
-            // Every step can be abandoned at any instant; whoever comes next looks at what is there.
-            LogAbandoned(_logger, EndsWithin.TotalSeconds);
+            // Every step can be interrupted safely, because the next leader starts from the state that it observes.
+            log.Abandoned(DrainTimeout.TotalSeconds);
+        }
+
+        async Task FinishAsync()
+        {
+            var cleanup = Task.WhenAll(kinds.Select(kind => kind.EndAsync()));
+            try
+            {
+                await running;
+            }
+            catch (OperationCanceledException)
+            {
+                // The controllers have stopped as requested.
+            }
+
+            await cleanup;
         }
     }
 
     static string? FindFault(TimeSpan longest) =>
         longest > Stuck ? $"a reconcile has been running for {(int)longest.TotalSeconds} s" : null;
-
-    /// <summary>An operator that is installed a moment before its CRD waits for it, instead of ending again and again.</summary>
-    async Task<OperatorPlace> WaitForApiAsync(CancellationToken cancellationToken)
-    {
-        var ns = options.Namespaces.Count == 0 ? null : options.Namespaces[0];
-        for (var pause = FirstRetry; ; pause = pause * 2 < LongestRetry ? pause * 2 : LongestRetry)
-        {
-            try
-            {
-                await kubernetes.ListAsync<RedisCluster>(ns, new ListOptions { Limit = 1 }, cancellationToken);
-                var isOpenShift = await kubernetes.HasGroupAsync("security.openshift.io", cancellationToken);
-                var isInPod = Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is { Length: > 0 };
-                return new OperatorPlace(options.Kubernetes.Namespace, isOpenShift)
-                {
-                    Pod = isInPod ? await FindOwnPodAsync(cancellationToken) : null,
-                };
-            }
-            catch (KubernetesApiException error) when (ErrorText.IsKindUnknown(error))
-            {
-                health.WaitingFor(ErrorText.NotInstalled);
-                LogWaiting(_logger, ErrorText.NotInstalled, pause.TotalSeconds);
-            }
-            catch (Exception error) when (error is KubernetesUnreachableException or KubernetesApiException { Code: >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests })
-            {
-                health.WaitingFor(error.Message);
-                LogWaiting(_logger, error.Message, pause.TotalSeconds);
-            }
-
-            await Task.Delay(pause, time, cancellationToken);
-        }
-    }
-
-    async Task<V1Pod?> FindOwnPodAsync(CancellationToken token)
-    {
-        try
-        {
-            return await kubernetes.GetAsync<V1Pod>(options.Kubernetes.Namespace, Environment.MachineName, token);
-        }
-        catch (KubernetesApiException error) when (error.IsNotFound || error.IsForbidden)
-        {
-            return null;
-        }
-    }
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "No {Kind} is looked after, as {Objects} cannot be listed "
-        + "({Trouble}): install the CRDs and roles of this release, by helm upgrade or kubectl apply -k config")]
-    static partial void LogMissing(ILogger logger, string kind, string objects, string trouble);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Reason}; looking again in {Seconds} s")]
-    static partial void LogWaiting(ILogger logger, string reason, double seconds);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Reconciles did not end within {Seconds} s and are abandoned")]
-    static partial void LogAbandoned(ILogger logger, double seconds);
 }

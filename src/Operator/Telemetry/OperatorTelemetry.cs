@@ -26,8 +26,9 @@ sealed class OperatorTelemetry : IDisposable
     readonly Meter _meter = new("Slotwise.Operator");
     readonly TracerProvider? _traces;
 
-    OperatorTelemetry(bool isScraped, bool sendsMetrics, bool sendsTraces, TimeProvider time)
+    public OperatorTelemetry(bool isScraped, TimeProvider time)
     {
+        var (sendsMetrics, sendsTraces) = ReadExporters();
         Clusters = new ClusterMetrics(time);
         _meter.CreateObservableGauge("slotwise.build.info", () => new Measurement<int>(1, new KeyValuePair<string, object?>("version", ProgramVersion.Text)), null, "Always 1.");
         _meter.CreateObservableGauge("slotwise.leader", () => Queue is null ? 0 : 1, null, "1 while this process looks after the clusters.");
@@ -65,13 +66,9 @@ sealed class OperatorTelemetry : IDisposable
     /// <summary>The queue of passes while this process leads; else null.</summary>
     public WorkQueue<NamespacedName>? Queue { get; set; }
 
-    /// <summary>Null if nobody would read it.</summary>
+    /// <summary>Whether a scraper or a collector would read the telemetry.</summary>
     /// <exception cref="UserErrorException">An endpoint is no URL.</exception>
-    public static OperatorTelemetry? Start(bool isScraped, TimeProvider time)
-    {
-        var (both, metrics, traces) = (IsSet(Endpoint), IsSet(MetricsEndpoint), IsSet(TracesEndpoint));
-        return isScraped || both || metrics || traces ? new OperatorTelemetry(isScraped, both || metrics, both || traces, time) : null;
-    }
+    public static bool HasReader(bool isScraped) => ReadExporters() is not (false, false) || isScraped;
 
     public void Dispose()
     {
@@ -81,6 +78,12 @@ sealed class OperatorTelemetry : IDisposable
         Metrics.Dispose();
         Clusters.Dispose();
         _meter.Dispose();
+    }
+
+    static (bool Metrics, bool Traces) ReadExporters()
+    {
+        var (both, metrics, traces) = (IsSet(Endpoint), IsSet(MetricsEndpoint), IsSet(TracesEndpoint));
+        return (both || metrics, both || traces);
     }
 
     /// <summary>The library would ignore a wrong value and send to localhost.</summary>

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Slotwise.Entities.Crd;
 using Slotwise.Kubernetes.Cache;
-using Slotwise.Kubernetes.Client;
 using Slotwise.Kubernetes.Configuration;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Models;
@@ -30,25 +31,23 @@ public sealed class SecondKindTests : ILoggerProvider, ILogger, IEntityControlle
         server.OnRequest = _seen.Enqueue;
         server.Answer = List;
         var configuration = KubernetesConfiguration.Load(server.Kubeconfig, null, TimeProvider.System);
-        using var api = new KubernetesApi(configuration, TimeProvider.System);
-        using var loggers = new LoggerFactory([this]);
-        using var stop = new CancellationTokenSource();
-        var health = new OperatorHealth();
         var options = new OperatorOptions { Kubernetes = configuration, LeaderElectionNamespace = "default" };
-        var loops = new OperatorLoops(options, api, api, health, telemetry: null, loggers, TimeProvider.System)
-        {
-            Kinds = [RedisClusterHosting.Host, HostCertificates],
-        };
+        IReadOnlyList<Func<KindServices, HostedKind>> kinds = [RedisClusterHosting.Host, HostCertificates];
+        using var host = OperatorHost.CreateBuilder(options)
+            .ConfigureLogging(logging => logging.ClearProviders().AddProvider(this))
+            .ConfigureServices(services => services.AddSingleton(kinds))
+            .Build();
+        var health = host.Services.GetRequiredService<OperatorHealth>();
 
-        var running = loops.RunAsync(stop.Token);
+        await host.StartAsync();
 
         await SeeAsync("/redisclusters/orders/status");
         await SeeAsync("No Certificate is looked after", words, "helm upgrade");
         Assert.Null(health.NotReady ?? health.Fault);
         server.Refuse = _ => null;
         await SeeAsync("a pass over shop/later");
-        await stop.CancelAsync();
-        await running;
+        await host.StopAsync();
+        await host.WaitForServicesAsync(new CancellationToken(canceled: true));
     }
 
     [Fact]

@@ -1,7 +1,10 @@
 using System.Text.RegularExpressions;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Slotwise.Entities.Tests;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Operator.Hosting;
+using Slotwise.Operator.Hosting.Http;
 using Slotwise.Operator.Telemetry;
 using Slotwise.Reconcilers.Telemetry;
 using Slotwise.Testing;
@@ -41,11 +44,14 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         Follower = new("run") { LagBytes = 18, TotalKeys = 20, CopiedKeys = 1, Recopies = 21 },
     };
 
-    readonly OperatorTelemetry _telemetry = OperatorTelemetry.Start(isScraped: true, TimeProvider.System)!;
+    readonly OperatorTelemetry _telemetry = new(isScraped: true, TimeProvider.System);
     readonly int _port = FreePort.Find();
-    IAsyncDisposable? _server;
+    IHost? _server;
 
-    public async ValueTask InitializeAsync() => _server = await MetricsServer.StartAsync(_telemetry.Metrics, _port, check: null);
+    public async ValueTask InitializeAsync() => _server = await new HostBuilder()
+        .UseHttpPorts(MetricsEndpoint.OnPort(_port, authenticates: false))
+        .ConfigureServices(services => services.AddSingleton(_telemetry).AddSingleton<IHostLifetime, CommandLifetime>())
+        .StartAsync();
 
     public async ValueTask DisposeAsync()
     {

@@ -1,0 +1,44 @@
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Slotwise.Operator.Telemetry;
+
+namespace Slotwise.Operator.Hosting.Http;
+
+/// <summary>Serves /metrics for Prometheus.</summary>
+static class MetricsEndpoint
+{
+    /// <param name="authenticates">Whether scrapers must send a token. Tokens require HTTPS.</param>
+    public static HttpPort OnPort(int port, bool authenticates) =>
+        new(port, "--metrics-port", app => Configure(app, authenticates)) { UsesTls = authenticates };
+
+    static void Configure(IApplicationBuilder app, bool authenticates)
+    {
+        var check = authenticates ? app.ApplicationServices.GetRequiredService<ScraperCheck>() : null;
+        app.Use((context, next) => AdmitAsync(context, check, next));
+        app.UseOpenTelemetryPrometheusScrapingEndpoint(
+            app.ApplicationServices.GetRequiredService<OperatorTelemetry>().Metrics,
+            predicate: _ => true,
+            path: null,
+            configureBranchedPipeline: null,
+            optionsName: null);
+    }
+
+    static async Task AdmitAsync(HttpContext context, ScraperCheck? check, RequestDelegate next)
+    {
+        if (context.Request.Path != ScraperCheck.Path)
+        {
+            await context.AnswerAsync(HttpStatusCode.NotFound, $"there is {ScraperCheck.Path}");
+        }
+        else if (check is not null
+            && await check.RefuseAsync(context.Request.Headers.Authorization, context.RequestAborted) is { } refusal)
+        {
+            await context.AnswerAsync(refusal.Code, refusal.Text);
+        }
+        else
+        {
+            await next(context);
+        }
+    }
+}
