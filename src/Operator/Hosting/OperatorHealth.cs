@@ -2,16 +2,16 @@ using Slotwise.Kubernetes.Cache;
 
 namespace Slotwise.Operator.Hosting;
 
-/// <summary>What /healthz and /readyz say. Null is well; else the reason.</summary>
+/// <summary>Holds the state that the liveness and readiness checks report.</summary>
 sealed class OperatorHealth
 {
     volatile string? _notReady = "starting";
     volatile Func<string?>? _findFault;
 
-    /// <summary>Says what is being waited for before any cache can be complete.</summary>
+    /// <summary>Sets the reason why the process is not ready, or clears it with null.</summary>
     public void WaitingFor(string? what) => _notReady = what;
 
-    /// <summary>From now on the caches decide about readiness, and <paramref name="findFault"/> about health.</summary>
+    /// <summary>From now on the caches decide readiness, and <paramref name="findFault"/> decides liveness.</summary>
     public void Running(IReadOnlyList<IInformer> informers, Func<string?> findFault)
     {
         Informers = informers;
@@ -21,10 +21,13 @@ sealed class OperatorHealth
 
     IReadOnlyList<IInformer> Informers { get; set; } = [];
 
-    /// <summary>Why the process had better be started again.</summary>
+    /// <summary>The reason to restart the process, or null.</summary>
     public string? Fault => _findFault?.Invoke();
 
-    /// <summary>Why it cannot work yet. Once complete, a cache counts as complete though the API server may be away: a restart would not help.</summary>
+    /// <summary>
+    /// The reason why the process is not ready, or null. A synced cache stays ready while the API server is
+    /// unreachable, because a restart would not help.
+    /// </summary>
     public string? NotReady => _notReady ?? (Informers.FirstOrDefault(informer => !informer.HasSynced) is { } behind
         ? $"the first list of {behind.Name} is not in yet{(behind.Trouble is { } trouble ? $": {trouble}" : "")}"
         : null);

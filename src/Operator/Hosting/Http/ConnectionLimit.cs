@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Slotwise.Operator.Hosting.Http;
 
-/// <summary>Closes new connections while a port is at its limit. Kestrel's own limit would apply to all ports.</summary>
+/// <summary>Closes new connections while a port is at its limit. Kestrel's own limit covers all ports.</summary>
 sealed class ConnectionLimit(ConnectionDelegate next, int limit)
 {
     int _open;

@@ -17,7 +17,7 @@ static class WebServer
     /// </summary>
     const int MaxTlsConnections = 100;
 
-    /// <summary>Call this before adding other hosted services, so that the server starts first and stops last.</summary>
+    /// <summary>Call this before adding other hosted services, so that the server stops last.</summary>
     public static IHostBuilder UseHttpPorts(this IHostBuilder builder, params HttpPort[] ports)
     {
         var enabled = ports.Where(port => port.Number > 0).ToList();
