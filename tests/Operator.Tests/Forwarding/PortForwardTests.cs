@@ -84,7 +84,8 @@ public sealed class PortForwardTests
         api.GoAway();
         Assert.Null(await AskAsync(_port, "WHO"));
 
-        await forward.WaitForErrorAsync("cannot reach the Kubernetes API server");
+        // Only the watch reports the recovery, and it may start after the first connection has failed.
+        await forward.WaitForErrorAsync("trying again every second");
         api.ComeBack();
         api.SetPod("sample-2-0", "10.1.0.2");
 

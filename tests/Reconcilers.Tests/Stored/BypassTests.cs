@@ -63,6 +63,8 @@ public sealed class BypassTests
         // the words of servers and of their settings
         "ClusterWriter BusProtection LastWords:2 UserState ReplacePasswords WaitForPods ReportFullServers",
         "ConfigFile:3 ConfigureServers:3 ProjectedNode ReplayLog ServerCommands",
+        // the words of Kestrel
+        "CommandHost",
         // only cut into lines, or shortened
         "JobObservation KeyLossCheck ClusterText PromoteRun OrderedRestore"));
 
