@@ -3,14 +3,14 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Masters;
 
 /// <summary>
-/// Which pod should become the first master of each shard. Masters are spread over hosts and zones from the beginning,
-/// so no handover has to spread them later.
+/// Chooses the pod that becomes the initial master of each shard. Masters are spread over nodes and zones from the
+/// start, so that no handover has to spread them later.
 /// </summary>
 public static class FirstMasters
 {
     /// <summary>
-    /// The ordinal of the pod for each wanted shard. A shard that has a master keeps it. Where several pods are
-    /// equally good, the first one leads. Pods without a host are not waited for.
+    /// Returns the ordinal of the master's pod for each shard in the spec. A shard that has a master keeps it. Among
+    /// equally good pods, the lowest ordinal wins. Pods that are not scheduled yet are ignored.
     /// </summary>
     public static IReadOnlyList<int> Of(ClusterView view) => view.GetOrDerive(nameof(FirstMasters), Choose);
 

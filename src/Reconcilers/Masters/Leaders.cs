@@ -5,10 +5,10 @@ namespace Slotwise.Reconcilers.Masters;
 public static class Leaders
 {
     /// <summary>
-    /// The master that the other nodes of a shard should follow: the one that owns slots. A shard may own none because
-    /// others own them all. Then it is the empty master with most replicas, then the one that is placed best, then the
-    /// first. So a new shard has its replicas before it gets its first slot. Null while slots are unserved, as they may
-    /// belong to a shard that seems to own none.
+    /// Returns the master that a shard's other servers should replicate: the one that owns slots. If other shards own
+    /// all slots, it is the empty master with the most replicas, then the best placed, then the lowest ordinal, so that
+    /// a new shard has its replicas before its first slot. Returns null for a shard without slots while any slot is
+    /// unserved, as that slot may belong to this shard.
     /// </summary>
     public static Member? LeaderOf(this ClusterView view, int shard)
     {

@@ -3,15 +3,15 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Masters;
 
 /// <summary>
-/// How evenly masters are spread over hosts and zones, and the next handover that spreads them better. The score
-/// counts pairs of masters on the same host and pairs in the same zone, so it changes by whole numbers, and masters
-/// that cannot be spread better keep it.
+/// Chooses the next handover that spreads masters more evenly over nodes and zones. The score counts the pairs of
+/// masters on the same node and the pairs in the same zone. It changes in whole numbers, and stays constant once the
+/// masters cannot be spread any better.
 /// </summary>
 public static class MasterSpread
 {
     /// <summary>
-    /// The next handover; null when none helps. It lowers the score, or keeps it and makes room for another that
-    /// lowers it: some placements need two handovers.
+    /// Returns the next handover; null if none helps. The handover either lowers the score (pairs of masters that share
+    /// a node or zone), or keeps it and enables a second one that lowers it: some placements need two handovers.
     /// </summary>
     public static SpreadMove? Choose(IReadOnlyList<ShardPlaces> shards)
     {
@@ -26,7 +26,7 @@ public static class MasterSpread
             : FindFirstOfTwo(shards, masters);
     }
 
-    /// <summary>The handover with the lowest change of the score; the first of equal ones.</summary>
+    /// <summary>Returns the handover that lowers the score the most; the first one if several tie.</summary>
     static (SpreadMove Move, int Change)? FindBest(IReadOnlyList<ShardPlaces> shards, MasterCounts masters, int except)
     {
         (SpreadMove Move, int Change)? best = null;
@@ -45,7 +45,7 @@ public static class MasterSpread
         return best;
     }
 
-    /// <summary>The handover that keeps the score and lets the best second one lower it.</summary>
+    /// <summary>Returns the handover that keeps the score and enables the best second handover.</summary>
     static SpreadMove? FindFirstOfTwo(IReadOnlyList<ShardPlaces> shards, MasterCounts masters)
     {
         SpreadMove? first = null;
@@ -74,7 +74,7 @@ public static class MasterSpread
         return first;
     }
 
-    /// <summary>How many masters are on each host and in each zone.</summary>
+    /// <summary>The number of masters on each node and in each zone.</summary>
     sealed class MasterCounts
     {
         readonly SortedDictionary<string, int> _hosts = new(StringComparer.Ordinal);
@@ -89,7 +89,7 @@ public static class MasterSpread
         }
 
         /// <summary>
-        /// Whether the numbers of masters differ by at most one, these places included, so that no handover helps.
+        /// Whether master counts differ by at most one, including these places, so no handover helps.
         /// </summary>
         public bool AreLevelOver(IEnumerable<MasterPlace> places)
         {
@@ -101,7 +101,9 @@ public static class MasterSpread
             return IsLevel(_hosts) && IsLevel(_zones);
         }
 
-        /// <summary>By how much the score changes when a master moves.</summary>
+        /// <summary>
+        /// Returns the change in the number of master pairs sharing a node or zone if a master moves.
+        /// </summary>
         public int ChangeOfScore(MasterPlace from, MasterPlace to) =>
             ChangeOfScore(_hosts, from.Host, to.Host) + ChangeOfScore(_zones, from.Zone, to.Zone);
 
@@ -143,7 +145,7 @@ public static class MasterSpread
 }
 
 /// <summary>Where a server runs.</summary>
-/// <param name="Host">The host; null if masters need not be spread over hosts.</param>
+/// <param name="Host">The Kubernetes node; null if masters need not be spread over nodes.</param>
 /// <param name="Zone">The zone; null if it is unknown or masters need not be spread over zones.</param>
 public readonly record struct MasterPlace(string? Host, string? Zone)
 {
@@ -156,12 +158,10 @@ public readonly record struct MasterPlace(string? Host, string? Zone)
     }
 }
 
-/// <summary>Where the master of a shard is, and where it could be.</summary>
-/// <param name="Master">The place of the master.</param>
-/// <param name="Candidates">The places of the replicas that could take over.</param>
+/// <summary>Where a shard's master runs, and where the replicas run that could take over.</summary>
 public sealed record ShardPlaces(MasterPlace Master, IReadOnlyList<MasterPlace> Candidates);
 
 /// <summary>A handover that spreads masters.</summary>
-/// <param name="Shard">The index of the shard in the list that was given.</param>
+/// <param name="Shard">The index of the shard in the list passed to <see cref="MasterSpread.Choose"/>.</param>
 /// <param name="Candidate">The index of the replica among the shard's candidates.</param>
 public readonly record struct SpreadMove(int Shard, int Candidate);

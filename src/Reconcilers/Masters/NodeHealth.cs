@@ -2,18 +2,20 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Masters;
 
-/// <summary>Whether a server does its work.</summary>
+/// <summary>Health checks for a Redis server.</summary>
 public static class NodeHealth
 {
-    /// <summary>Whether the server serves, and the kubelet calls it ready. Its exporter does not count.</summary>
+    /// <summary>Whether the server is serving and its container is ready. The exporter is ignored.</summary>
     public static bool IsReady(ClusterView view, Member member) => member.Pod.IsServerReady && IsServing(view, member);
 
-    /// <summary>Whether the server serves, and all of its pod is ready. Only then does its template work.</summary>
+    /// <summary>
+    /// Whether the server is serving and the entire pod is ready, which proves that its template works.
+    /// </summary>
     public static bool IsWhole(ClusterView view, Member member) => member.Pod.IsReady && IsServing(view, member);
 
     /// <summary>
-    /// Whether the server serves as the master of its shard or as a replica in sync with it. The kubelet may still
-    /// call the pod unready because of another container.
+    /// Whether the server is serving as the master of its shard or as a replica in sync with that master. The pod may
+    /// still be unready because of another container.
     /// </summary>
     public static bool IsServing(ClusterView view, Member member) =>
         !member.Pod.IsTerminating
@@ -31,9 +33,9 @@ public static class NodeHealth
         && !IsCutOff(view, master, member);
 
     /// <summary>
-    /// Whether the replica believes in a connection that its master no longer has, as after a partition or the loss of
-    /// a host. A replica only listens, so it notices after repl-timeout (60 s). Behind proxies a master sees other
-    /// addresses than those of the pods; then the number of its connections decides.
+    /// Whether the replica reports a link that its master no longer has, as after a partition or the loss of a node. A
+    /// replica only listens, so it notices only after repl-timeout (60 s). Behind proxies, a master does not see the
+    /// pods' addresses, so the number of its replica connections decides.
     /// </summary>
     public static bool IsCutOff(ClusterView view, Member master, Member replica) =>
         replica.Server.IsInSync

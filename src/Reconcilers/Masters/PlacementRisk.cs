@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Masters;
 
-/// <summary>How far a placement is from surviving the loss of any host or zone.</summary>
+/// <summary>Measures how far a placement of pods is from surviving the loss of any one node or zone.</summary>
 public sealed class PlacementRisk
 {
     readonly List<ShardPlaces> _shards;
@@ -15,7 +15,7 @@ public sealed class PlacementRisk
         _shards = [.. shards];
         _mostMasters = mostMasters;
 
-        // Handovers cost no copy, so they do what they can.
+        // Handovers need no full sync, so first assume all handovers that help.
         while (Measure() > 0 && MasterSpread.Choose(_shards) is var (shard, candidate))
         {
             var (master, replicas) = _shards[shard];
@@ -27,10 +27,10 @@ public sealed class PlacementRisk
         _byZone = _shards.ToLookup(shard => shard.Master.Zone);
     }
 
-    /// <summary>Counts surplus masters in each place, and shards that are in one place, after all handovers.</summary>
+    /// <summary>The excess masters per node and zone, plus the shards confined to one, after all handovers.</summary>
     public int Risk { get; }
 
-    /// <summary>The risk after one server of a shard has moved, and the best one leads that shard.</summary>
+    /// <summary>Returns the risk after one server of a shard has moved and the best placed one is its master.</summary>
     public int After(int shard, MasterPlace from, MasterPlace to)
     {
         List<MasterPlace> places = [_shards[shard].Master, .. _shards[shard].Candidates, to];

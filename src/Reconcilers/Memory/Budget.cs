@@ -2,51 +2,49 @@ namespace Slotwise.Reconcilers.Memory;
 
 public enum BudgetKind
 {
-    /// <summary>The memory of a server whose fork runs.</summary>
+    /// <summary>The memory of a server that has a running fork.</summary>
     Fork,
 
-    /// <summary>The memory of a replica that will fork for its append-only file as soon as it has its copy.</summary>
+    /// <summary>The memory of a replica that will fork to rewrite its AOF right after its full sync.</summary>
     ComingFork,
 
-    /// <summary>The master's buffer of writes for a copy, or for a replica that is behind.</summary>
+    /// <summary>The master's replication buffer, during a full sync or for a lagging replica.</summary>
     Buffer,
 
-    /// <summary>The writes that a server keeps from its append-only file while the disk syncs.</summary>
+    /// <summary>The buffer in which a server holds back AOF writes while an fsync is running.</summary>
     AofBuffer,
 
     /// <summary>The headroom of a server whose fragmentation or socket buffers are growing.</summary>
     Growth,
 }
 
-/// <summary>Memory that writes use up until some work has ended.</summary>
-/// <param name="Kind">What the memory is for.</param>
-/// <param name="Server">Whose memory it is.</param>
-/// <param name="Room">Bytes that there are.</param>
-/// <param name="Spent">Bytes that are used up.</param>
-/// <param name="Rate">Bytes that writes use up in a second, at their present pace.</param>
-/// <param name="TimeLeft">For how long the work will go on, probably.</param>
+/// <summary>An amount of memory that client writes consume until an operation, such as a fork, completes.</summary>
+/// <param name="Room">The size of the budget, in bytes.</param>
+/// <param name="Spent">The bytes already consumed.</param>
+/// <param name="Rate">The bytes per second that writes currently consume.</param>
+/// <param name="TimeLeft">The estimated time until the operation completes.</param>
 public sealed record Budget(BudgetKind Kind, ServerTrack Server, long Room, long Spent, double Rate, TimeSpan TimeLeft)
 {
-    /// <summary>The part of the room that may be used in the end. The rest is for what estimates miss.</summary>
+    /// <summary>The fraction of the budget that writes may consume. The rest covers estimation errors.</summary>
     const double Aim = 0.8;
 
-    /// <summary>The part of the room that writes may use at any pace. Most forks end within it.</summary>
+    /// <summary>The fraction of the budget that writes may consume unthrottled. Most forks need no more.</summary>
     const double FreePart = 0.6;
 
-    /// <summary>No part of so many bytes is free, as even the slowest writes may need them all.</summary>
+    /// <summary>Bytes excluded from the unthrottled part, as even the slowest writes may need them all.</summary>
     const long NeverFree = 96 << 20;
 
-    /// <summary>What writes do within this time cannot be taken back by the next decision.</summary>
+    /// <summary>The reaction time: how long writes continue before the next decision can throttle them.</summary>
     static readonly TimeSpan Reaction = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Whether the next writes may kill the server.</summary>
+    /// <summary>Whether the budget is used up, so that the next writes may get the server OOM-killed.</summary>
     public bool IsExhausted { get; init; }
 
-    /// <summary>For a fork that cannot be given up: the work that its room probably still bears.</summary>
+    /// <summary>For a fork that cannot be aborted: the estimated <c>ServerTrack.Work</c> that still fits.</summary>
     public double? WorkLeft { get; init; }
 
-    /// <summary>The factor by which writes may speed up. Below 1, they have to slow down.</summary>
-    /// <param name="failures">How many copies have failed in a row. Each makes the next one more frugal.</param>
+    /// <summary>Returns the factor by which writes may speed up. Below 1, they must be throttled.</summary>
+    /// <param name="failures">The number of consecutive failed full syncs. Each one shrinks the usable budget.</param>
     public double Leeway(int failures)
     {
         failures += Kind == BudgetKind.Fork && Server.Files.IsBehind ? 1 : 0;

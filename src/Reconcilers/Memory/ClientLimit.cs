@@ -3,25 +3,25 @@ using Slotwise.Redis.Sizes;
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// Keeps one server's <c>maxmemory-clients</c> at what it can really afford (law 23). Only the server itself is fast
-/// enough to stop a client that asks for large replies and reads none. But it also counts the fixed buffers of healthy
-/// connections, and knows nothing of its container, so no fixed value suits both.
+/// Adjusts one server's <c>maxmemory-clients</c> to the memory that is really available (law 23). Only the server is
+/// fast enough to disconnect a client that requests large replies and never reads them. But the server also counts the
+/// fixed buffers of healthy connections and does not know its container's limit, so no fixed value works.
 /// </summary>
 public sealed class ClientLimit
 {
-    /// <summary>Redis 7.0 counts 37 kB for a new connection, most of which is never resident.</summary>
+    /// <summary>Bytes allowed per new connection. Redis 7.0 counts 37 kB, most of it never resident.</summary>
     const long PerNewConnection = 40 << 10;
 
-    /// <summary>Clients keep this much, or a tenth of maxmemory, while a fork or a replica needs memory too.</summary>
+    /// <summary>Bytes (or 10% of maxmemory, if more) left to clients when a fork or replica needs memory.</summary>
     const long Reserved = 32 << 20;
 
-    /// <summary>The clients of a former master reconnect within this time of a promotion.</summary>
+    /// <summary>The time after a promotion within which the former master's clients reconnect.</summary>
     static readonly TimeSpan StormLasts = TimeSpan.FromSeconds(5);
 
-    /// <summary>A replica counts as one that clients read from for this long after its last read.</summary>
+    /// <summary>How long after its last read a replica is still considered to serve reads.</summary>
     static readonly TimeSpan ReadsLast = TimeSpan.FromMinutes(1);
 
-    /// <summary>Buffers that make a server refuse writes for this long are not those of a passing pipeline.</summary>
+    /// <summary>Client buffers that cause OOM errors for this long are not from a short-lived pipeline.</summary>
     static readonly TimeSpan LongestBlockade = TimeSpan.FromSeconds(5);
 
     static readonly string[] Subscriptions = ["pubsub_channels", "pubsub_patterns", "pubsubshard_channels"];
@@ -29,17 +29,17 @@ public sealed class ClientLimit
     (long Count, TimeSpan? At)? _reads;
     TimeSpan? _blockedSince;
 
-    /// <summary>The master's connections when this server was last seen as a replica that nobody reads from.</summary>
+    /// <summary>The master's connection count when this server was last seen as a replica without reads.</summary>
     (long Connections, TimeSpan? PromotedAt)? _expected;
 
-    /// <summary>The limit for the server, in bytes; null if its present one is close enough.</summary>
+    /// <summary>Returns the new <c>maxmemory-clients</c> in bytes; null if the current value is close enough.</summary>
     public long? FindChange(ServerTrack server, ServerTrack master, MemoryLevels levels)
     {
         var (use, arriving) = (server.Use, CountArriving(server, master) * PerNewConnection);
         var present = DirectiveText.Amount(server.Settings.GetValueOrDefault(MemoryDefaults.Clients, ""));
 
-        // Free pages that the allocator still holds may not suit the next buffer, or may be just what it needs. So they
-        // neither raise nor lower the limit.
+        // Free pages that the allocator still holds may or may not be reusable for the next buffer. The limit is
+        // therefore computed both ways, and any value between the two results is kept.
         var share = FindShare(server, levels);
         var most = Calculate(server, levels, use.Lasting, share) + arriving;
         var least = Calculate(server, levels, FindSurelyTaken(server), share) + arriving;
@@ -49,8 +49,8 @@ public sealed class ClientLimit
     }
 
     /// <summary>
-    /// The memory that a higher limit must leave alone. Right after a large buffer has displaced keys, the server has
-    /// not sampled their holes yet, and seems to have more headroom. So large buffers count as taken here.
+    /// Returns a conservative estimate of the memory in use, for raising the limit. Large client buffers count as used:
+    /// right after one has evicted keys, the server has not yet sampled the fragmentation and overstates its headroom.
     /// </summary>
     static long FindSurelyTaken(ServerTrack server)
     {
@@ -60,7 +60,7 @@ public sealed class ClientLimit
         return Math.Max(use.Lasting + use.Releasable, hasLargeBuffers ? sampled : 0);
     }
 
-    /// <summary>What large buffers may take even if that displaces keys.</summary>
+    /// <summary>Returns the bytes that large client buffers may use even if that evicts keys.</summary>
     long FindShare(ServerTrack server, MemoryLevels levels)
     {
         var (info, use, now) = (server.Info, server.Use, server.AnsweredAt!.Value);
@@ -71,10 +71,9 @@ public sealed class ClientLimit
         return now - _blockedSince >= LongestBlockade ? least : MemoryDefaults.ForClients(levels);
     }
 
-    /// <param name="server">The server.</param>
-    /// <param name="levels">Its levels.</param>
-    /// <param name="taken">The bytes of its container that buffers cannot have.</param>
-    /// <param name="share">See <see cref="FindShare"/>.</param>
+    /// <summary>Returns the value of <c>maxmemory-clients</c> for one estimate of the memory in use.</summary>
+    /// <param name="taken">The bytes of the container that are not available to client buffers.</param>
+    /// <param name="share">The bytes that large client buffers may use even if that evicts keys.</param>
     static long Calculate(ServerTrack server, MemoryLevels levels, long taken, long share)
     {
         var (info, use) = (server.Info, server.Use);
@@ -90,8 +89,9 @@ public sealed class ClientLimit
     }
 
     /// <summary>
-    /// The connections that would arrive at once after a promotion. A stalled reader could use their allowance too, and
-    /// the container may not have it. So a replica that serves reads or subscribers gets none.
+    /// Returns how many connections are expected at once after this server's promotion. Zero for a replica that serves
+    /// reads or subscribers: a stalled reader could use the extra allowance, and the container may not have that
+    /// memory.
     /// </summary>
     long CountArriving(ServerTrack server, ServerTrack master)
     {

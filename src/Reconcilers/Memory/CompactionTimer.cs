@@ -1,14 +1,14 @@
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// Decides when fragmentation has cost a shard its capacity for so long that a server should be replaced by a fresh
-/// copy. The delay grows with each replacement, in case copies do not stay compact.
+/// Decides when fragmentation has reduced a shard's capacity for so long that a server should be replaced; a full sync
+/// yields a compact copy. The delay grows with each replacement, in case new servers fragment again.
 /// </summary>
 public sealed class CompactionTimer
 {
     const int Backoff = 4;
 
-    /// <summary>A server that defragments will probably succeed, so its backoff is so many steps ahead.</summary>
+    /// <summary>Extra backoff steps for a server with <c>activedefrag</c> on, which will probably recover.</summary>
     const int DefragmentingSteps = 2;
 
     static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(30);
@@ -16,9 +16,8 @@ public sealed class CompactionTimer
 
     readonly SortedDictionary<string, PodHistory> _pods = new(StringComparer.Ordinal);
 
-    /// <summary>Whether the server should be replaced now.</summary>
-    /// <param name="server">A server that has just answered.</param>
-    /// <param name="isHarmful">Whether it is fragmented, and its shard has a lower maxmemory.</param>
+    /// <summary>Records the server's latest poll, and returns whether the server should be replaced now.</summary>
+    /// <param name="isHarmful">Whether the server is fragmented and its shard's maxmemory is lowered.</param>
     public bool Follow(ServerTrack server, bool isHarmful)
     {
         var (now, process) = (server.AnsweredAt!.Value, server.Info.RunId);
@@ -46,10 +45,12 @@ public sealed class CompactionTimer
     {
         public int Replacements { get; init; }
 
-        /// <summary>Since when this process is harmful without a break; null if it is not.</summary>
+        /// <summary>
+        /// Since when this process's fragmentation has continuously cost capacity; null if it does not.
+        /// </summary>
         public TimeSpan? Since { get; init; }
 
-        /// <summary>When a process of the pod was last harmful.</summary>
+        /// <summary>When the fragmentation of any process in this pod last cost capacity.</summary>
         public TimeSpan HarmfulAt { get; init; }
 
         public bool IsDue { get; init; }

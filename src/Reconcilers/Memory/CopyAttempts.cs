@@ -1,8 +1,8 @@
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// Counts the full copies of a shard that fail in a row. A replica asks again at once, so a copy that cannot end would
-/// otherwise keep its master forking, and its writes slow, for ever.
+/// Counts a shard's consecutive failed full syncs, for a backoff. A replica retries at once, so a sync that cannot
+/// complete would otherwise keep its master forking, and its writes throttled, indefinitely.
 /// </summary>
 public sealed class CopyAttempts
 {
@@ -10,35 +10,35 @@ public sealed class CopyAttempts
     static readonly TimeSpan LongestDelay = TimeSpan.FromMinutes(5);
     static readonly TimeSpan RememberedFor = 3 * LongestDelay;
 
-    /// <summary>A replica that lacks no more bytes than this has caught up.</summary>
+    /// <summary>The replication lag, in bytes, up to which a replica counts as caught up.</summary>
     const long CaughtUp = HandoverLimits.PlannedLag;
 
-    /// <summary>The last copy to a replica, until some replica has caught up.</summary>
+    /// <summary>The latest full sync to a replica. Cleared when a replica catches up.</summary>
     Attempt? _last;
 
     bool _isRunning;
     int _caughtUp;
 
-    /// <summary>A backup that fails must not delay the next replica.</summary>
+    /// <summary>The failed syncs to replicas only, as a failed backup must not delay the next replica.</summary>
     int _ofReplicas;
 
     TimeSpan _failedAt;
 
-    /// <summary>Copies that were given up, or that broke off under writes.</summary>
+    /// <summary>The number of consecutive full syncs that were aborted, or that failed under write load.</summary>
     public int Failures { get; private set; }
 
-    /// <summary>The copy that a replica is getting or loading; null if there is none.</summary>
+    /// <summary>The full sync that a replica is receiving or loading; null if there is none.</summary>
     public Attempt? Running => _isRunning ? _last : null;
 
-    /// <summary>How long the master waits before it forks for a replica again. A second try follows at once.</summary>
+    /// <summary>How long the master waits before its next fork for a replica. The first retry has no delay.</summary>
     public TimeSpan Delay => _ofReplicas < 2
         ? TimeSpan.Zero
         : new[] { LongestDelay, FirstDelay * Math.Pow(2, Math.Min(_ofReplicas - 2, 10)) }.Min();
 
-    /// <summary>Whether a master's line is that of a replica, not of a reader, which still lacks its copy.</summary>
+    /// <summary>Whether an INFO replication entry is a real replica (no backup or follower) still syncing.</summary>
     static bool IsUnfinished(ReplicaInfo replica) => replica is { Port: not 0, State: not "online" };
 
-    /// <summary>Whether a copy that has failed is about to be tried again.</summary>
+    /// <summary>Whether a failed full sync is about to be retried.</summary>
     public bool IsRetryDue(ServerTrack master) => _ofReplicas > 0 && !master.Info.HasFork && IsAwaited(master.Info)
         && master.AnsweredAt - _failedAt >= Delay - TimeSpan.FromSeconds(1);
 
@@ -68,13 +68,13 @@ public sealed class CopyAttempts
             _last = new Attempt(fork, master.Work - master.ForkWork, info.ResidentMemory);
         }
 
-        // A replica that has lost its link may be seen only now.
+        // Keep the minimum, as this poll may be the first to show that a replica has lost its link.
         _caughtUp = _last is null ? caughtUp : Math.Min(_caughtUp, caughtUp);
         _isRunning = isSending || replicas.Any(replica => replica.Info.IsMasterSyncInProgress && !IsAwaited(info));
     }
 
-    /// <param name="now">The time.</param>
-    /// <param name="isOfMaster">Whether the fork was the master's, and so the one for a running copy.</param>
+    /// <summary>Records that the memory guard has aborted a fork.</summary>
+    /// <param name="isOfMaster">Whether the master had forked, so that the running full sync has failed.</param>
     public void NoteGivenUp(TimeSpan now, bool isOfMaster) => NoteFailure(now, isOfMaster && Running is not null);
 
     void NoteFailure(TimeSpan now, bool isOfReplica)
@@ -87,12 +87,13 @@ public sealed class CopyAttempts
         }
     }
 
-    /// <summary>Whether a replica waits for a fork that has not begun. Nothing piles up for such a replica.</summary>
+    /// <summary>Whether a replica waits for a fork that has not started. No writes are buffered for it yet.</summary>
     static bool IsAwaited(RedisInfo master) => master.Replicas.Any(replica => replica.State == "wait_bgsave");
 
-    /// <param name="Fork">The master's process, and the number of its fork.</param>
-    /// <param name="FirstWork">The master's work when the fork began.</param>
-    /// <param name="Resident">The master's memory then.</param>
+    /// <summary>One attempt at a full sync.</summary>
+    /// <param name="Fork">The master's <c>run_id</c> and <c>total_forks</c>, which identify the fork.</param>
+    /// <param name="FirstWork">The master's <see cref="ServerTrack.Work"/> when the fork started.</param>
+    /// <param name="Resident">The master's resident memory when the fork was first seen.</param>
     public sealed record Attempt((string RunId, long Number) Fork, double FirstWork, long Resident)
     {
         public bool HasFailed { get; init; }

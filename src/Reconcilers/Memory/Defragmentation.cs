@@ -3,14 +3,14 @@ using Slotwise.Redis.Sizes;
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// Switches one server's active defragmentation on once it is needed. The setting cannot be in redis.conf, as a build
-/// without the bundled jemalloc does not start with it. It then stays on, and idles below its thresholds.
+/// Enables <c>activedefrag</c> on one server once it is needed. The setting then stays on, and is idle below its
+/// thresholds. It cannot be in redis.conf, as a build without the bundled jemalloc would not start.
 /// </summary>
 public sealed class Defragmentation
 {
     public const string Directive = "activedefrag";
 
-    /// <summary>The request may have been lost. A build that cannot defragment refuses it again.</summary>
+    /// <summary>When to repeat a CONFIG SET that may have been lost. An unsupported build just rejects it.</summary>
     static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
     (string Process, MemoryLevels Levels, TimeSpan At)? _asked;
@@ -18,10 +18,8 @@ public sealed class Defragmentation
     public static bool IsOn(IReadOnlyDictionary<string, string> settings) =>
         settings.GetValueOrDefault(Directive) == "yes";
 
-    /// <summary>The settings to send now; none if nothing is due.</summary>
-    /// <param name="server">The server.</param>
-    /// <param name="levels">Its levels.</param>
-    /// <param name="given">The names in spec.config, which stay as they are.</param>
+    /// <summary>Returns the settings to send with CONFIG SET now; empty if no change is due.</summary>
+    /// <param name="given">The directives set in spec.config, which are never overridden.</param>
     public List<KeyValuePair<string, string>> Advance(
         ServerTrack server, MemoryLevels levels, IReadOnlyCollection<string> given)
     {
@@ -38,7 +36,8 @@ public sealed class Defragmentation
         return [.. SettingsFor(levels).Where(setting => !given.Contains(setting.Key))];
     }
 
-    /// <summary>The server's own defaults begin at 100 MB, and reach 25 % of a CPU only at twice the memory.</summary>
+    /// <summary>Returns defragmentation settings that are scaled to the server's headroom.</summary>
+    /// <remarks>The defaults start at 100 MB, and reach 25% of a CPU only at 100% fragmentation.</remarks>
     static KeyValuePair<string, string>[] SettingsFor(MemoryLevels levels)
     {
         // The effort reaches its maximum at the fragmentation from which keys would be evicted.

@@ -1,41 +1,43 @@
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// Decides about one server's forks for its append-only file or its dump, once slowed writes do not suffice. No command
-/// ends such a fork, so the guard asks the watch in start.sh. The server soon forks again, and succeeds when writes
-/// have calmed down. A fork that cannot be put off any longer must end, and gets <see cref="LongPauses"/>.
+/// Decides whether one server's fork for an AOF rewrite or RDB snapshot may be aborted when throttling is not enough.
+/// No Redis command aborts such a fork, so the guard asks the memory watchdog in start.sh. The server soon retries, and
+/// succeeds once writes have slowed. A fork that cannot be postponed must complete, using <see cref="LongPauses"/>.
 /// </summary>
 public sealed class FileForks
 {
-    /// <summary>A dump grows old meanwhile, and a new replica has no file at all.</summary>
+    /// <summary>How long forks may be postponed. Meanwhile the RDB ages, and a new replica has no file.</summary>
     static readonly TimeSpan PutOffFor = TimeSpan.FromMinutes(5);
 
-    /// <summary>A file that nobody asks for again within this time is not needed.</summary>
+    /// <summary>If the server does not retry an aborted fork within this time, the file is no longer needed.</summary>
     static readonly TimeSpan RetriesWithin = TimeSpan.FromMinutes(2);
 
-    /// <summary>From there on, a volume is reported as nearly full.</summary>
+    /// <summary>The fraction of a volume above which the volume is reported as nearly full.</summary>
     const double UsablePart = 0.8;
 
     (TimeSpan First, TimeSpan Last)? _givenUp;
 
-    /// <summary>Changes with each file that is written to its end.</summary>
+    /// <summary>Identifies the latest complete files. Changes with each completed AOF rewrite or RDB save.</summary>
     (string Process, long AofBase, long SavedAt) _written;
 
-    /// <summary>False until the first rewrite after a full copy has ended, or while that is unknown.</summary>
+    /// <summary>
+    /// Whether an up-to-date AOF is known to exist. False until the rewrite after a full sync is done.
+    /// </summary>
     bool _hasAof;
 
-    /// <summary>The bytes of the server's volume; null if they are unknown.</summary>
+    /// <summary>The capacity of the server's volume in bytes; null if unknown.</summary>
     public long? Volume { get; set; }
 
     public bool PodEndsForks { get; set; }
 
-    /// <summary>Whether a fork was given up, and none has written its file since.</summary>
+    /// <summary>Whether a fork was aborted, and no later fork has completed its file.</summary>
     public bool IsBehind => _givenUp is not null;
 
-    /// <summary>The title of a server with the request to end its running fork.</summary>
+    /// <summary>Returns <c>proc-title-template</c> with a request that start.sh kill the running fork.</summary>
     /// <remarks>
-    /// A fork inherits the title, and the watch ends only a fork that lacks the request. So a request that stays
-    /// behind ends no later fork. Other readers of the title count its words, so the request adds none.
+    /// A fork inherits the title, and start.sh kills only a fork whose title lacks the request, so a leftover request
+    /// affects no later fork. The request adds no space, because other parsers of the title count its words.
     /// </remarks>
     public static string WithRequest(string title, long fork) => string.Join(
         ' ',
@@ -55,17 +57,17 @@ public sealed class FileForks
         _written = written;
     }
 
-    /// <summary>Whether the server's running fork may be given up.</summary>
+    /// <summary>Whether the server's running fork may be aborted and retried later.</summary>
     public bool CanPutOff(TimeSpan now, RedisInfo info)
     {
-        // The next attempt needs room for the keys, and for the writes beside it, which are fewer.
+        // The next rewrite needs disk space for the keys, plus the concurrent writes, which are smaller.
         var lacksRoom = info.AofSize + (2 * info.KeyMemory) > Volume * UsablePart;
         return PodEndsForks
             && now - (_givenUp?.First ?? now) < PutOffFor
             && !(info.IsRewritingAof && (lacksRoom || (info.IsMaster && !_hasAof)));
     }
 
-    /// <summary>The same, and the attempt then counts.</summary>
+    /// <summary>Returns whether the running fork may be aborted, and if so records the abort.</summary>
     public bool TryPutOff(TimeSpan now, RedisInfo info)
     {
         if (!CanPutOff(now, info))

@@ -5,10 +5,10 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Memory;
 
-/// <summary>What the memory guard sends to one server, on a connection that no pass can hold up.</summary>
+/// <summary>Sends the memory guard's commands to one server, on a connection that reconciles do not share.</summary>
 /// <remarks>
-/// Every pause ends by itself, so an operator that dies leaves no server paused. The guard never sends UNPAUSE, which
-/// would lift the pauses of backups and of users too.
+/// Every CLIENT PAUSE expires by itself, so a crashed operator leaves no server paused. The guard never sends CLIENT
+/// UNPAUSE, which would also lift the pauses of backups and of users.
 /// </remarks>
 sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCredentials login)
 {
@@ -22,7 +22,7 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
 
     static readonly RedisCommand ListReplicas = new("CLIENT", "LIST", "TYPE", "replica");
 
-    /// <summary>A server stands still while it forks.</summary>
+    /// <summary>The command timeout. It is long because a server is unresponsive during the fork call.</summary>
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
 
     IRedisNode Node => redis.Get(server.Endpoint, $"{server.PodUid}/forks", login);
@@ -30,12 +30,12 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
     public async Task<Reading> AskAsync() => Read(await SendAsync([Settings, Info]));
 
     /// <summary>
-    /// Has a master wait, take writes for a while, and pause again. The server times that while itself, by WAIT for
-    /// more replicas than there are: an operator that lacks the processor must not let writes through meanwhile.
+    /// Runs one throttling cycle on a master: finish the current pause, accept writes, pause again. The server does the
+    /// timing, by a WAIT for more replicas than exist, so that a CPU-starved operator lets no extra writes through.
     /// </summary>
-    /// <param name="rest">What is left of the present pause.</param>
-    /// <param name="open">For how long writes are taken then; zero for not at all.</param>
-    /// <param name="pause">The next pause.</param>
+    /// <param name="rest">The remaining time of the current pause.</param>
+    /// <param name="open">How long the master then accepts writes; zero to stay paused.</param>
+    /// <param name="pause">The duration of the next pause.</param>
     public async Task<Reading> PaceAsync(TimeSpan rest, TimeSpan open, TimeSpan pause)
     {
         RedisCommand[] commands = open > TimeSpan.Zero
@@ -44,8 +44,8 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         return Read(await SendAsync(commands));
     }
 
-    /// <summary>Sends a remedy. If it fails, the next answer of the server shows that it is still needed.</summary>
-    /// <returns>How many connections it has closed, or else 1; 0 if it has failed.</returns>
+    /// <summary>Sends a command that protects memory. If it fails, the next poll shows it is still needed.</summary>
+    /// <returns>The integer reply (connections closed), or 1 for any other reply; 0 on failure.</returns>
     public async Task<long> TrySendAsync(RedisCommand remedy)
     {
         try
@@ -58,7 +58,7 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         }
     }
 
-    /// <summary>Ends the connections that wait for a fork's dump, and with them the fork.</summary>
+    /// <summary>Aborts a full sync by closing the connections that wait for the RDB, which stops the fork.</summary>
     public async Task DropCopiesAsync(RedisInfo info)
     {
         var addresses = info.Replicas.Where(one => one.State != "online").Select(one => one.Ip).ToList();
@@ -72,11 +72,11 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
                select new RedisCommand("CLIENT", "KILL", "ID", fields[0]["id=".Length..]),
         ];
 
-        // Behind a proxy no address fits. Replicas in sync then continue from the backlog.
+        // Behind a proxy no address matches, so disconnect all replicas. Those in sync resume from the backlog.
         await SendAsync(kills is [] ? [new("CLIENT", "KILL", "TYPE", "replica")] : kills);
     }
 
-    /// <summary>Asks the server's pod to end the running fork, which has this number.</summary>
+    /// <summary>Requests that the pod's start.sh kill the running fork, identified by <c>total_forks</c>.</summary>
     public async Task EndForkAsync(long fork)
     {
         try
@@ -87,11 +87,11 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         }
         catch (RedisException)
         {
-            // The fork goes on, and the guard stops writes for it.
+            // The fork keeps running, so the guard will pause writes for it instead.
         }
     }
 
-    /// <returns>How many clients were disconnected.</returns>
+    /// <summary>Disconnects clients whose pipeline is stuck after a pause, and returns their number.</summary>
     public async Task<long> DropStrandedClientsAsync(StrandedClients stranded, Func<TimeSpan> now)
     {
         try
@@ -109,12 +109,12 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
-            // The server is down, or another has its address. The next poll asks again.
+            // The server is down, or another server has its address. The next poll retries.
             return 0;
         }
     }
 
-    /// <returns>How many clients were disconnected.</returns>
+    /// <summary>Disconnects the clients at these peer addresses, unless exempt, and returns their number.</summary>
     public async Task<long> DropStalledReadersAsync(List<IPEndPoint> peers)
     {
         try
@@ -129,7 +129,7 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         }
     }
 
-    /// <summary>For Valkey, where the keys stay with the source. Redis ends its migration at the first pause.</summary>
+    /// <summary>Cancels Valkey's slot migrations; the source keeps the keys. Redis cancels at any pause.</summary>
     public Task CancelMoveAsync() => SendAsync([SlotJobCommands.CancelValkeyJobs]);
 
     public Task DelayCopiesAsync(TimeSpan delay) =>
@@ -139,7 +139,7 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
 
     static RedisCommand Wait(TimeSpan time) => new("WAIT", 99, Milliseconds(time));
 
-    /// <summary>At least 1, as WAIT takes 0 for no end.</summary>
+    /// <summary>Returns at least 1, as WAIT treats a timeout of 0 as infinite.</summary>
     static long Milliseconds(TimeSpan time) => Math.Max(1, (long)time.TotalMilliseconds);
 
     async Task<long> KillAsync(IEnumerable<string> ids)
@@ -148,7 +148,7 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
         return kills is [] ? 0 : (await SendAsync(kills)).Count(reply => reply == RespValue.Integer(1));
     }
 
-    /// <summary>A server of an earlier release gets the missing permissions at the first refusal.</summary>
+    /// <summary>Sends a pipeline. On NOPERM, grants the permissions that earlier releases lack, and retries.</summary>
     async Task<IReadOnlyList<RespValue>> SendAsync(RedisCommand[] commands)
     {
         var replies = await Node.ExecuteAsync(commands, AnswerWithin, CancellationToken.None);

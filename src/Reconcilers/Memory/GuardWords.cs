@@ -3,7 +3,7 @@ using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Reconcilers.Memory;
 
-/// <summary>What the memory guard reports about throttling, and how users can avoid it.</summary>
+/// <summary>The memory guard's status messages about throttling, with advice on how to avoid it.</summary>
 static class GuardWords
 {
     public static SlowedShard OfSlowed(int shard, Budget budget) => budget.Kind switch
@@ -48,7 +48,7 @@ static class GuardWords
         $"{master.Pod} waits {delay.TotalSeconds} s before it copies its keys to a replica again, as copies keep "
         + $"failing under writes. Unless the replica's log has another cause, {Remedy(master)}");
 
-    /// <summary>The limit with which a server is not slowed even at its maxmemory, which stays as it is.</summary>
+    /// <summary>Returns advice: the memory limit that avoids throttling when the current maxmemory is full.</summary>
     static string Remedy(ServerTrack server)
     {
         var info = server.Info;

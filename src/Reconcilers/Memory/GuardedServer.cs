@@ -2,11 +2,10 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Memory;
 
-/// <summary>What the guard keeps of one pod from the last pass.</summary>
-/// <param name="Server">Where its server answers.</param>
-/// <param name="Limit">Its memory limit; null for none.</param>
-/// <param name="Volume">The bytes of its volume; null without a claim.</param>
-/// <param name="EndsForks">Whether its scripts end a fork on request.</param>
+/// <summary>What the memory guard knows about one pod from the last reconcile.</summary>
+/// <param name="Limit">The container's memory limit in bytes; null for none.</param>
+/// <param name="Volume">The volume's capacity in bytes; null without a PVC.</param>
+/// <param name="EndsForks">Whether the pod's scripts can kill a fork on request.</param>
 sealed record GuardedServer(ServerReference Server, long? Limit, long? Volume, bool EndsForks)
 {
     public static GuardedServer Of(ClusterView view, PodObservation pod) => new(

@@ -3,13 +3,12 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Memory;
 
-/// <summary>The little that the guard keeps of a shard from the last pass.</summary>
-/// <param name="AppendsOnly">Whether servers keep an append-only file.</param>
-/// <param name="Login">The operator's.</param>
+/// <summary>What the memory guard knows about one shard from the last reconcile.</summary>
+/// <param name="AppendsOnly">Whether <c>appendonly</c> is enabled.</param>
+/// <param name="Login">The operator's Redis credentials.</param>
 /// <param name="Servers">The pods that have an address.</param>
-/// <param name="BufferLimit">The bytes of writes at which the master drops a replica; null for no limit.</param>
+/// <param name="BufferLimit">The replica output buffer limit in bytes; null for no limit.</param>
 /// <param name="AwaitsReplica">Whether a replica is missing or not in sync.</param>
-/// <param name="Policy">What the spec leaves to the guard.</param>
 sealed record GuardedShard(
     bool AppendsOnly,
     RedisCredentials Login,
@@ -18,10 +17,10 @@ sealed record GuardedShard(
     bool AwaitsReplica,
     MemoryPolicy Policy)
 {
-    /// <summary>A smaller master is copied before any buffer can fill.</summary>
+    /// <summary>A master with fewer bytes than this completes a full sync before any buffer can fill.</summary>
     const long LeastMemory = 8 << 20;
 
-    /// <summary>Null if the shard has no limit of any kind, no copy is due, and no client can be stranded.</summary>
+    /// <summary>Returns null if the shard needs no guard: no memory limit, due full sync or Valkey pause bug.</summary>
     public static GuardedShard? Of(ClusterView view, int shard)
     {
         if (view.Spec.Paused || Credentials.ForOperator(view.Observation.CredentialsSecret) is not { } login)
@@ -51,7 +50,9 @@ sealed record GuardedShard(
             MemoryPolicy.Of(view));
     }
 
-    /// <summary>The smaller of the hard and the soft limit, as a copy may outlast the time of the soft one.</summary>
+    /// <summary>
+    /// Returns the lower of the replicas' hard and soft limit, as a sync may outlast the soft period.
+    /// </summary>
     static long? ReadBufferLimit(string? limits) => (limits ?? "").Split(' ').Chunk(4)
         .Where(words => words is ["slave" or "replica", _, _, _])
         .SelectMany(words => words[1..3].Select(DirectiveText.Amount))

@@ -2,10 +2,10 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Memory;
 
-/// <summary>Counts what clients of one shard have noticed of the safeguards, until events have reported it.</summary>
+/// <summary>Counts one shard's client-visible safeguards, such as disconnections, until events report them.</summary>
 sealed class Interventions
 {
-    /// <summary>Each event costs a reconcile, so those of this time are merged.</summary>
+    /// <summary>The minimum interval between events. Each costs a reconcile, so counts are batched.</summary>
     static readonly TimeSpan MergedFor = TimeSpan.FromSeconds(10);
 
     readonly Lock _lock = new();

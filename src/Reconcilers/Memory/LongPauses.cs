@@ -1,27 +1,27 @@
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// The last resort for a fork that cannot be given up. Each end of a pause lets all waiting writes through, and the
-/// room bears only so many of these rounds. The rounds are spread over the fork's time, as clients outlast several
-/// pauses of a second better than one long stop.
+/// Extends write pauses, as the last resort for a fork that cannot be aborted. Each time a pause expires, all waiting
+/// writes run (a round), and the headroom allows only a limited number of rounds. These are spread over the fork's
+/// remaining time, as clients tolerate several one-second pauses better than one long pause.
 /// </summary>
 public sealed class LongPauses
 {
-    /// <summary>A pause that would have to be only a little longer stays as it is, as later writes copy less.</summary>
+    /// <summary>A pause is not extended by less than this, as later writes copy fewer pages.</summary>
     static readonly TimeSpan Tolerance = ShardPace.Cycle * 1.5;
 
-    /// <summary>The time that a stalled fork has left grows without end.</summary>
+    /// <summary>The longest pause. Needed because a stalled fork's estimated time grows without bound.</summary>
     static readonly TimeSpan Longest = TimeSpan.FromSeconds(5);
 
     (string Process, TimeSpan At, double Work) _last;
     double _round;
     TimeSpan _roundAt;
 
-    /// <summary>The server for whose fork the present pause goes on; null if writes may pass.</summary>
+    /// <summary>The server for whose fork the current pause is extended; null if writes may resume.</summary>
     public ServerTrack? HeldFor { get; private set; }
 
-    /// <param name="master">The master, which has just answered.</param>
-    /// <param name="forks">The budgets, once writes are as slow as usual pauses can make them.</param>
+    /// <summary>Decides from the master's latest poll whether to extend the current pause.</summary>
+    /// <param name="forks">The budgets; empty until regular throttling has reached its maximum.</param>
     public void Advance(ServerTrack master, IEnumerable<Budget> forks)
     {
         var now = master.AnsweredAt!.Value;
@@ -35,7 +35,7 @@ public sealed class LongPauses
         _last = (master.Info.RunId, now, master.Work);
         var pause = now - _roundAt + Tolerance;
 
-        // One round is kept for what the estimates miss. That replaces the second by which the time is padded.
+        // Reserve one round for estimation errors. That replaces the one second of padding in TimeLeft.
         HeldFor = forks.FirstOrDefault(fork => _round > 0
             && pause < Longest
             && ((fork.WorkLeft / _round) - 1) * pause.TotalSeconds < fork.TimeLeft.TotalSeconds - 1)?.Server;

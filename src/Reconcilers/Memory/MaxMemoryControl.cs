@@ -5,49 +5,47 @@ namespace Slotwise.Reconcilers.Memory;
 /// <summary>Decides when a master's maxmemory is lowered, and when it is raised again.</summary>
 public sealed class MaxMemoryControl
 {
-    /// <summary>A server logs a warning for each lower value, so maxmemory changes in so many steps.</summary>
+    /// <summary>The number of steps in which maxmemory changes, as the server logs a warning per decrease.</summary>
     const int Steps = 64;
 
-    /// <summary>After evictions, the figures of a server seem too low until it has sampled them again.</summary>
+    /// <summary>The delay before raising maxmemory: after evictions, INFO is too low until the next sample.</summary>
     static readonly TimeSpan RaiseAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Evicted keys do not come back, so a short peak must not empty a cache. Without writes, maxmemory needs this time
-    /// for its whole fall.
+    /// How long maxmemory takes to fall through its full range when there are no writes. The fall is gradual because
+    /// evicted keys do not come back, so a short peak must not empty a cache.
     /// </summary>
     static readonly TimeSpan SlowestFall = TimeSpan.FromSeconds(16);
 
-    /// <summary>Writes are what takes new pages, so each written byte lets maxmemory fall by so many more.</summary>
+    /// <summary>The extra bytes by which maxmemory may fall per written byte, as writes allocate new pages.</summary>
     const int FallPerWrittenByte = 32;
 
     TimeSpan _neededAt;
 
-    /// <summary>When maxmemory was last lowered, or did not need to be.</summary>
+    /// <summary>When maxmemory was last lowered, or last found not to need lowering.</summary>
     TimeSpan? _fallFrom;
 
-    /// <summary>Whether the master has less than its configured maxmemory on the guard's account.</summary>
+    /// <summary>Whether the guard keeps the master's maxmemory below the configured value.</summary>
     public bool IsLowered { get; private set; }
 
-    /// <summary>The master's maxmemory, where 0 counts as the highest that the levels allow.</summary>
+    /// <summary>Returns the master's current maxmemory. For 0 (unlimited), returns the levels' maxmemory.</summary>
     public static long PresentOf(RedisInfo master, MemoryLevels levels) =>
         master.MaxMemory > 0 ? master.MaxMemory : levels.MaxMemory;
 
-    /// <summary>The value for the master; null to leave it as it is.</summary>
-    /// <param name="master">The master, which has just answered.</param>
-    /// <param name="levels">Its levels.</param>
-    /// <param name="allowed">The least that a server of the shard can afford.</param>
-    /// <param name="isPressed">Whether one is above the level from which a reconcile leaves maxmemory alone.</param>
+    /// <summary>Returns the maxmemory to set on the master; null to leave it unchanged.</summary>
+    /// <param name="allowed">The highest maxmemory that every server of the shard can afford.</param>
+    /// <param name="isPressed">Whether a server is above the level at which the guard takes over maxmemory.</param>
     public long? Advance(ServerTrack master, MemoryLevels levels, long allowed, bool isPressed)
     {
         var (info, now, step) = (master.Info, master.AnsweredAt!.Value, Math.Max(1, levels.MaxMemory / Steps));
         var present = PresentOf(info, levels);
 
-        // A cache that is left no memory for keys would refuse writes, although it has evicted everything.
+        // Leave some memory for keys, or a cache would refuse writes even after evicting everything.
         var least = info.UsedMemory - info.KeyMemory - master.Use.WriteBuffers + (2 * step);
         var wanted = InSteps(Math.Max(allowed, least));
         _neededAt = wanted <= present ? now : _neededAt;
 
-        // A lower value of other origin is a change of the spec on its way, and must not be undone.
+        // A lower value that the guard did not set is a spec change being rolled out, and must not be undone.
         IsLowered = wanted < levels.MaxMemory || ((IsLowered || isPressed) && present < levels.MaxMemory);
         if (!IsLowered || wanted >= present)
         {

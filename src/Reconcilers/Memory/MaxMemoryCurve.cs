@@ -3,21 +3,19 @@ using Slotwise.Redis.Sizes;
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// The maxmemory that one server can afford. It falls as the server's memory rises through its
-/// <see cref="MemoryLevels"/>, until evictions or refused writes stop the growth, and returns as memory is freed.
+/// Computes the maxmemory that one server can afford. The value falls as memory use rises through the
+/// <see cref="MemoryLevels"/>, until evictions or refused writes stop the growth, and recovers as memory is freed.
 /// </summary>
 public sealed class MaxMemoryCurve
 {
     (string Process, MemoryLevels Levels, long Start) _subject;
 
-    /// <summary>Set for a server that was already above the start when it was first seen.</summary>
+    /// <summary>The usage and maxmemory when first seen, if the server was already above the start level.</summary>
     (long Lasting, long MaxMemory)? _found;
 
-    /// <summary>At most the configured maxmemory.</summary>
-    /// <param name="use">What the server holds.</param>
-    /// <param name="levels">Its levels.</param>
-    /// <param name="start">The level from which maxmemory falls.</param>
-    /// <param name="present">The maxmemory that its master has now.</param>
+    /// <summary>Returns the maxmemory that the server can afford, at most the configured value.</summary>
+    /// <param name="start">The memory use above which maxmemory is lowered.</param>
+    /// <param name="present">The current maxmemory of the shard's master.</param>
     public long Follow(MemoryUse use, MemoryLevels levels, long start, long present)
     {
         var subject = (use.Info.RunId, levels, start);
@@ -29,12 +27,12 @@ public sealed class MaxMemoryCurve
             return allowed;
         }
 
-        // Such a server may have been stable for months, so only further growth costs it keys.
+        // A server first seen above the start may have been stable for months, so only further growth evicts keys.
         var top = Math.Max(levels.Top, lasting + (new ContainerMemory(lasting, levels.Limit).Room / 2));
         return Math.Clamp(Lower(maxMemory, use.Lasting, lasting, top), allowed, levels.MaxMemory);
     }
 
-    /// <summary>The fall is quadratic, so that a small excess costs few keys.</summary>
+    /// <summary>Lowers maxmemory quadratically from start to top, so that a small excess evicts few keys.</summary>
     static long Lower(long maxMemory, long lasting, long start, long top)
     {
         var excess = Math.Clamp((double)(lasting - start) / (top - start), 0, 1);

@@ -4,16 +4,16 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// Keeps every server within its container's memory limit, whatever consumes the memory (law 22). It runs beside the
-/// reconciles, as writes can exhaust the headroom in less than a second.
+/// Keeps every server within its container's memory limit, whatever consumes the memory (law 22). The guard runs in the
+/// background, independently of reconciles, as writes can exhaust the headroom in less than a second.
 /// </summary>
-/// <param name="onChange">Receives the cluster whose report has changed.</param>
+/// <param name="onChange">Called with a cluster's name when its memory report changes.</param>
 public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time, Action<NamespacedName> onChange) : IClusterWatcher
 {
-    /// <summary>Calm shards share this many looks, so that a large fleet costs little processor time.</summary>
+    /// <summary>The poll rate that all idle shards share, so that a large fleet costs little CPU.</summary>
     const double CalmLooksPerSecond = 100;
 
-    /// <summary>Less than an operator has to end.</summary>
+    /// <summary>The longest wait for running forks at shutdown; less than the operator's grace period.</summary>
     static readonly TimeSpan FinishesWithin = TimeSpan.FromSeconds(20);
 
     readonly Lock _lock = new();
@@ -41,8 +41,9 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time, Action<Nam
     }
 
     /// <summary>
-    /// Adds the guard's report. Each intervention is in one report only. The report must be newer than the servers'
-    /// answers, as the guard reports a delay of copies before it sets one.
+    /// Adds the guard's report to an observation. Each intervention appears in one report only. Call this after
+    /// querying the servers: the guard reports a full sync delay before setting it, so the report must be the newer of
+    /// the two.
     /// </summary>
     public ClusterObservation AddFindings(ClusterObservation observation)
     {
@@ -53,7 +54,7 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time, Action<Nam
         }
     }
 
-    /// <summary>Keeps guarding running forks while the next operator starts.</summary>
+    /// <summary>At shutdown, keeps guarding running forks while the next operator starts.</summary>
     public async Task FinishAsync()
     {
         for (var began = time.GetTimestamp(); IsNeeded() && time.GetElapsedTime(began) < FinishesWithin;)
@@ -70,7 +71,8 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time, Action<Nam
         }
     }
 
-    /// <summary>Passes over one cluster never overlap. A loop runs at once, so it starts outside the lock.</summary>
+    /// <summary>Starts, updates and stops the loops of a cluster's shards.</summary>
+    /// <remarks>A cluster's reconciles never overlap. A loop runs at once, so it starts outside the lock.</remarks>
     void Follow(NamespacedName key, SortedDictionary<int, GuardedShard?> wanted)
     {
         GuardedCluster? cluster;
@@ -93,7 +95,7 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time, Action<Nam
             }
             else if (running is not null && (shard is null || running.Loop.IsCompleted))
             {
-                // A loop that has failed fails this pass, and the next pass starts another.
+                // A failed loop fails this reconcile, and the next reconcile starts a new loop.
                 Replace(cluster, index, null);
                 if (running.Loop.Exception is { InnerException: { } fault })
                 {
@@ -128,7 +130,7 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time, Action<Nam
     {
         public SortedDictionary<int, Running> Shards { get; } = [];
 
-        /// <summary>The sums of loops that have ended.</summary>
+        /// <summary>The total pause time of the shard loops that have stopped.</summary>
         public TimeSpan Paused { get; set; }
 
         public int GivenUp { get; set; }

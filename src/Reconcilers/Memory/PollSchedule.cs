@@ -2,22 +2,24 @@ using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Reconcilers.Memory;
 
-/// <summary>When a shard is polled while its writes threaten nothing, and when its replicas are polled too.</summary>
-/// <param name="fleetInterval">The least interval with which all calm shards stay within their share of polls.</param>
+/// <summary>Decides how often an idle shard (one not endangered by writes) and its replicas are polled.</summary>
+/// <param name="fleetInterval">The shortest interval that keeps all idle shards within their shared poll rate.</param>
 public sealed class PollSchedule(Func<TimeSpan> fleetInterval)
 {
-    /// <summary>Bytes a second that clients may begin to write at any moment. start.sh assumes the same.</summary>
+    /// <summary>
+    /// The bytes per second that clients may start to write at any moment. start.sh assumes the same.
+    /// </summary>
     const double FullSpeed = 500e6;
 
-    /// <summary>A calm replica is polled once in so many polls of its master.</summary>
+    /// <summary>The number of polls of an idle master for each poll of its replicas.</summary>
     const int PollsPerReplicaPoll = 5;
 
-    /// <summary>A replica's limit for clients must be raised before so many more could reconnect to it.</summary>
+    /// <summary>This many new connections to the master trigger a poll, to raise the replicas' client limit.</summary>
     const int NotableConnections = 100;
 
     (int Polls, long Connections) _sinceReplicas = (PollsPerReplicaPoll, 0);
 
-    /// <summary>A second; less if writes at full speed would use up half of a full server's headroom sooner.</summary>
+    /// <summary>Returns the idle poll interval: 1 s, or less if a write burst could use half the headroom.</summary>
     public TimeSpan CalmInterval(IEnumerable<ServerTrack> servers)
     {
         var headroom = servers.Select(MemoryOf).Where(memory => memory is { IsTight: true }).Min(one => one?.Room);
@@ -25,7 +27,7 @@ public sealed class PollSchedule(Func<TimeSpan> fleetInterval)
         return TimeSpan.FromSeconds(Math.Max(seconds, fleetInterval().TotalSeconds));
     }
 
-    /// <summary>A replica holds what its master holds, so it needs few polls while the master has headroom.</summary>
+    /// <summary>Whether to poll the replicas now. They mirror the master, so rarely while it has headroom.</summary>
     public bool TryPollReplicas(ServerTrack master, IEnumerable<ServerTrack> replicas, bool awaitsReplica)
     {
         var connections = master.Info.Number("connected_clients");

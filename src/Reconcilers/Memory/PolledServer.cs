@@ -16,10 +16,10 @@ sealed class PolledServer(string pod, Interventions interventions)
 
     public GuardCommands Commands { get; set; } = null!;
 
-    /// <summary>A poll whose answer has not been taken yet.</summary>
+    /// <summary>The poll that is in flight, or whose result has not been consumed yet.</summary>
     public Task<Answer?>? Asking { get; set; }
 
-    /// <summary>Whether its last poll has failed, so that its last answer may be outdated.</summary>
+    /// <summary>Whether the server's last poll failed, so that its last result may be stale.</summary>
     public bool IsUnreachable { get; private set; }
 
     public (long Fork, TimeSpan EndsBy)? GivenUp { get; set; }
@@ -31,12 +31,14 @@ sealed class PolledServer(string pod, Interventions interventions)
         interventions.Add(Intervention.ClientBuffers, pod, Track.EvictedClients);
         if (_stalled.Follow(Track) is [_, ..] peers)
         {
-            // The answer of a busy server must not delay the next poll.
+            // Not awaited: a busy server must not delay the next poll.
             _ = DropStalledReadersAsync(peers);
         }
     }
 
-    /// <summary>The track, with the answer that has come meanwhile.</summary>
+    /// <summary>
+    /// Adds the result of a completed poll, if any, to the server's history, and returns the history.
+    /// </summary>
     public ServerTrack Take()
     {
         if (Asking is { IsCompleted: true, Result: var answer })
@@ -51,7 +53,7 @@ sealed class PolledServer(string pod, Interventions interventions)
         return Track;
     }
 
-    /// <summary>Sends remedies, unless the server still works on the previous ones.</summary>
+    /// <summary>Sends the commands in the background. Drops them if the previous ones are still in flight.</summary>
     public void Send(List<Remedy> remedies)
     {
         if (remedies is not [] && _sending.IsCompleted)
@@ -84,7 +86,7 @@ sealed class PolledServer(string pod, Interventions interventions)
     }
 }
 
-/// <param name="At">When it came.</param>
-/// <param name="Reading">What the server said.</param>
-/// <param name="MasterOffset">For a replica: the offset of its master when the question was sent.</param>
+/// <summary>The result of one poll of a server.</summary>
+/// <param name="At">When the reply arrived.</param>
+/// <param name="MasterOffset">For a replica: its master's replication offset when the poll was sent.</param>
 sealed record Answer(TimeSpan At, Reading Reading, long MasterOffset);

@@ -4,29 +4,29 @@ using Slotwise.Redis.Sizes;
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// Follows one server process through its answers to INFO, and estimates what its fork has taken. The fork tells that
-/// itself, but seconds late, and at full speed clients exhaust the room in less than one. So the writes since its last
-/// report are counted as <em>work</em>: the bytes that they can have copied.
+/// Tracks one server process through its INFO replies, and estimates its fork's copy-on-write memory. The fork reports
+/// that itself, but seconds late, and clients can exhaust the headroom in less than a second. So the writes since the
+/// last report are counted as <em>work</em>: the most bytes that they can have caused to be copied.
 /// </summary>
 public sealed class ServerTrack(string pod)
 {
-    /// <summary>A scattered write changes the pages of its value, its key and the hash table.</summary>
+    /// <summary>Bytes that one write may copy: a page each for its value, its key and the hash table.</summary>
     const int WorkPerChange = 3 * 4096;
 
-    /// <summary>A report after less work than this tells nothing about the writes.</summary>
+    /// <summary>The fewest written bytes (as work) between two fork reports that yield a meaningful cost.</summary>
     const long LeastWork = 1000 * WorkPerChange;
 
-    /// <summary>With less work, the few megabytes that every fork copies distort the cost of its writes.</summary>
+    /// <summary>The least work for a fork to be representative. Every fork copies a few megabytes anyway.</summary>
     const long LeastTypicalWork = 10 * LeastWork;
 
-    /// <summary>Rates are averaged over this time, which spans a pause and the writes after it.</summary>
+    /// <summary>The window over which rates are averaged: one pause and the writes after it.</summary>
     static readonly TimeSpan RateSpan = ShardPace.Cycle;
 
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     static readonly SortedDictionary<string, string> NoSettings = new(StringComparer.Ordinal);
 
-    /// <summary>An older answer says nothing about a server.</summary>
+    /// <summary>The age at which a server's last reply is considered stale.</summary>
     static readonly TimeSpan AnswerLasts = TimeSpan.FromSeconds(3);
 
     readonly List<Sample> _samples = [];
@@ -34,104 +34,105 @@ public sealed class ServerTrack(string pod)
 
     public string Pod => pod;
 
-    /// <summary>The memory limit of its container; null for none.</summary>
+    /// <summary>The memory limit of the server's container in bytes; null for none.</summary>
     public long? Limit { get; set; }
 
     /// <summary>The maxmemory in redis.conf; 0 for none.</summary>
     public long MaxMemory { get; set; }
 
-    /// <summary>Null without a limit.</summary>
+    /// <summary>The memory thresholds at which each remedy starts; null without a memory limit.</summary>
     public MemoryLevels? Levels => Limit is > 0 and var limit ? new MemoryLevels(limit, MaxMemory) : null;
 
-    /// <summary>What socket buffers leave of the limit.</summary>
+    /// <summary>The memory limit minus the socket buffers, which the kernel charges to the container.</summary>
     public long? ProcessLimit => Limit - Use.Sockets;
 
-    /// <summary>Whether it keeps an append-only file. A replica says no while it gets a full copy.</summary>
+    /// <summary>Whether the spec enables the AOF. INFO reports it as off during a replica's full sync.</summary>
     public bool AppendsOnly { get; set; }
 
     public FileForks Files { get; } = new();
 
-    /// <summary>Whether its fork sends the keys to another process, so that a command can end the fork.</summary>
+    /// <summary>Whether the fork serves a full sync or a slot migration, so that a command can abort it.</summary>
     public bool IsSendingKeys =>
         Info.IsForkingForSlots || (Info.IsSaving && Info.Replicas.Any(reader => reader.State != "online"));
 
-    /// <summary>A new replica forks while it catches up, so the estimate is at its worst.</summary>
+    /// <summary>Whether this is a replica whose fork has no measured copy-on-write cost yet.</summary>
+    /// <remarks>A new replica forks while it catches up, which is when the estimate is least accurate.</remarks>
     public bool IsUnmeasuredReplica => Info.IsReplica && MeasuredCost is null;
 
     public bool MustFinishFork => !IsSendingKeys && !IsUnmeasuredReplica && !Files.CanPutOff(AnsweredAt!.Value, Info);
 
-    /// <summary>Its last answer.</summary>
+    /// <summary>The server's latest INFO reply.</summary>
     public RedisInfo Info { get; private set; } = RedisInfo.Parse("");
 
-    /// <summary>The settings that came with that answer.</summary>
+    /// <summary>The CONFIG GET values from the latest poll.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; private set; } = NoSettings;
 
     public MemoryUse Use { get; private set; } = new(RedisInfo.Parse(""), Sockets: 0);
 
-    /// <summary>The clients that it has disconnected for maxmemory-clients since its previous answer.</summary>
+    /// <summary>How many clients <c>maxmemory-clients</c> has disconnected since the previous poll.</summary>
     public long EvictedClients { get; private set; }
 
-    /// <summary>When that answer came; null before the first.</summary>
+    /// <summary>When the latest INFO reply arrived; null before the first.</summary>
     public TimeSpan? AnsweredAt => _samples is [.., var last] ? last.At : null;
 
-    /// <summary>Bytes that a replica lacked of what its master had written when the replica was asked.</summary>
+    /// <summary>A replica's lag in bytes, against its master's offset when the poll was sent.</summary>
     public long Lag { get; private set; }
 
     public double Work => _samples is [.., var last] ? last.Work : 0;
 
-    /// <summary>Work a second.</summary>
+    /// <summary>The most bytes per second that the current writes could make a fork copy.</summary>
     public double WorkRate => RateOf(sample => sample.Work);
 
-    /// <summary>Bytes of writes a second.</summary>
+    /// <summary>The bytes written per second.</summary>
     public double ByteRate => RateOf(sample => sample.Bytes);
 
-    /// <summary>Bytes a second by which its memory grows beyond what its keys need.</summary>
+    /// <summary>The bytes per second by which the server's memory grows beyond what its keys need.</summary>
     /// <remarks>
-    /// Each of these figures also rises in a healthy server: as it fills, as it sends a large reply, or as keys are
-    /// deleted. They rise together only when new pages are taken although others are not full.
+    /// This is the lowest of three rates. Each also rises in a healthy server: as it fills, as it sends a large reply,
+    /// or as keys are deleted. All three rise only when new pages are allocated although others are not full.
     /// </remarks>
     public double GrowthRate =>
         Math.Min(RateOf(one => one.Wasted), Math.Min(RateOf(one => one.Lasting), RateOf(one => one.Resident)));
 
-    /// <summary>The work in one byte of writes, lately.</summary>
+    /// <summary>The most bytes that a fork could copy per byte written, based on recent writes.</summary>
     public double WorkPerByte { get; private set; } = 1;
 
-    /// <summary>The resident memory with which the running fork began; null without a fork.</summary>
+    /// <summary>The resident memory when the running fork started; null without a fork.</summary>
     public long? ForkedWith => _fork?.Resident;
 
     public TimeSpan ForkAge => AnsweredAt - _fork?.Began ?? TimeSpan.Zero;
 
-    /// <summary>Bytes that one byte of work has really copied in this fork; null until its reports tell.</summary>
-    /// <remarks>The first writes copy the most, so only those since an earlier report count.</remarks>
+    /// <summary>The ratio of actual to worst-case copy-on-write bytes in this fork; null until measured.</summary>
+    /// <remarks>The first writes copy the most, so only the writes since an earlier report count.</remarks>
     public double? MeasuredCost =>
         _fork is { Earlier: var (copied, before) } fork && fork.ReportedWork - before is >= LeastWork and var work
             ? Math.Max(0, fork.Reported - copied) / work
             : null;
 
     /// <summary>
-    /// Bytes that one byte of work copied in a fork that was complete at its last answer; null for any other answer.
-    /// A fork during which the server filled does not count, as new keys copy far less than overwritten ones.
+    /// The ratio of actual to worst-case copy-on-write bytes of a fork that the latest poll found completed; else null.
+    /// A fork during which the dataset grew is ignored, as new keys copy far less than overwritten ones.
     /// </summary>
     public double? CompletedCost { get; private set; }
 
-    /// <summary>Whether its last answer showed that a fork has exited without its result.</summary>
+    /// <summary>Whether the latest poll showed that a fork has exited without completing.</summary>
     public bool WasForkAborted { get; private set; }
 
-    /// <summary>The work since the running fork began.</summary>
+    /// <summary>The most bytes that the writes since the running fork started can have copied.</summary>
     public double ForkWork => Work - _fork?.FirstWork ?? 0;
 
-    /// <summary>Bytes that the running fork has copied at most, once the server has applied all writes.</summary>
-    /// <param name="cost">Bytes that one byte of work copies.</param>
+    /// <summary>
+    /// Estimates the running fork's copy-on-write bytes, including writes a replica has yet to apply.
+    /// </summary>
+    /// <param name="cost">The assumed ratio of actual to worst-case copied bytes.</param>
     public long EstimateCopied(double cost) => _fork is { } fork
         ? (long)Math.Min(fork.Resident, fork.Reported + ((Work - fork.ReportedWork + (Lag * WorkPerByte)) * cost))
         : 0;
 
     public bool IsCurrentAt(TimeSpan now) => now - AnsweredAt < AnswerLasts;
 
-    /// <param name="at">When the answer came.</param>
-    /// <param name="info">The answer.</param>
-    /// <param name="masterOffset">For a replica: the offset of its master when the question was sent.</param>
-    /// <param name="settings">The settings that came with it.</param>
+    /// <summary>Records the result of a poll that arrived at the given time.</summary>
+    /// <param name="masterOffset">For a replica: its master's replication offset when the poll was sent.</param>
     public void Add(
         TimeSpan at, RedisInfo info, long masterOffset = 0, IReadOnlyDictionary<string, string>? settings = null)
     {
@@ -156,19 +157,19 @@ public sealed class ServerTrack(string pod)
             : _fork is { } running && isSameFork ? WithReport(running, at)
             : WithReport(Begin(at, isSameFork ? null : before), at);
 
-        // A report is about a moment that may lie far back.
+        // Keep the samples back to the fork's last report, which may be several seconds old.
         var needed = Earlier(at - RateSpan, _fork?.ReportedAt ?? at - (2 * Second));
         _samples.RemoveRange(0, Math.Max(0, _samples.FindLastIndex(sample => sample.At <= needed)));
     }
 
-    /// <summary>Counters start anew after a dump, a full copy and CONFIG RESETSTAT, so only rises count.</summary>
+    /// <summary>Returns the next sample. Only increases count, as saves, syncs and RESETSTAT reset counters.</summary>
     Sample Next(Sample last, TimeSpan at, RedisInfo info)
     {
-        // A master without a backlog counts no offsets. The offset of a replica leaps with a full copy.
+        // A master without a backlog does not advance its offset. A replica's offset jumps with a full sync.
         var bytes = info.IsReplica && !(info.IsMasterLinkUp && Info.IsMasterLinkUp) ? 0
             : Rise(info.Number("repl_backlog_active") == 1 ? "master_repl_offset" : "total_net_input_bytes");
 
-        // What a server loads counts as changes too, and the server may fork right after the load.
+        // Loaded keys also count as changes, so skip them: the server may fork right after loading.
         var changes = Info.IsLoading ? 0
             : Rise("rdb_changes_since_last_save") + Rise("evicted_keys") + Rise("expired_keys");
         return new Sample(at, last.Work + (changes * WorkPerChange) + bytes, last.Bytes + bytes);
@@ -176,11 +177,11 @@ public sealed class ServerTrack(string pod)
         double Rise(string field) => Math.Max(0, info.Number(field) - Info.Number(field));
     }
 
-    /// <param name="exited">The fork that has exited since the previous answer; null if none has.</param>
-    /// <param name="info">The new answer.</param>
+    /// <summary>Determines whether a fork was aborted or completed, and what its writes cost.</summary>
+    /// <param name="exited">The fork that has exited since the previous poll; null if none has.</param>
     void JudgeExit(Fork? exited, RedisInfo info)
     {
-        // A fork that is aborted leaves the figure of the previous one.
+        // An aborted fork leaves the previous fork's value in this field.
         var field = Info.IsRewritingAof ? "aof_last_cow_size" : "rdb_last_cow_size";
         WasForkAborted = exited is not null && info.Number(field) == Info.Number(field);
         var isTypical = exited is { IsSeenEarly: true } && ForkWork >= LeastTypicalWork
@@ -188,8 +189,8 @@ public sealed class ServerTrack(string pod)
         CompletedCost = isTypical && !WasForkAborted ? info.Number(field) / ForkWork : null;
     }
 
-    /// <param name="at">Now.</param>
-    /// <param name="notBefore">When the server last answered without this fork.</param>
+    /// <summary>Starts tracking a fork that was first seen at the given time.</summary>
+    /// <param name="notBefore">When the server last replied without this fork.</param>
     Fork Begin(TimeSpan at, TimeSpan? notBefore)
     {
         var age = Math.Max(Info.Number("rdb_current_bgsave_time_sec"), Info.Number("aof_current_rewrite_time_sec"));
@@ -202,14 +203,14 @@ public sealed class ServerTrack(string pod)
             ReportedAt = began,
             ReportedWork = work,
 
-            // The work of a fork that was found running is a guess.
+            // For a fork that was already running, the work so far is a guess, and no baseline for the cost.
             Earlier = notBefore is null ? null : (0, Work),
         };
     }
 
     /// <summary>
-    /// A report has its age in whole seconds, so each answer narrows down when it was made. The first report comes as
-    /// the fork starts, and tells nothing about the writes around it.
+    /// Applies the copy-on-write report from the latest INFO. Its age is in whole seconds, so each poll narrows down
+    /// when it was made. The first report is made as the fork starts, and says nothing about the writes around it.
     /// </summary>
     Fork WithReport(Fork fork, TimeSpan at)
     {
@@ -240,7 +241,7 @@ public sealed class ServerTrack(string pod)
         ? (value(last) - ValueAt(last.At - RateSpan, value)) / RateSpan.TotalSeconds
         : 0;
 
-    /// <summary>On the line between two answers; before the first answer, on that between the first two.</summary>
+    /// <summary>Interpolates linearly between two samples. Before the first, extrapolates from the first two.</summary>
     double ValueAt(TimeSpan at, Func<Sample, double> value)
     {
         if (_samples.Count < 2)
@@ -259,7 +260,7 @@ public sealed class ServerTrack(string pod)
 
     static TimeSpan Later(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
-    /// <summary>The sums of work and of written bytes up to an answer, and the memory then.</summary>
+    /// <summary>The cumulative work and written bytes at one poll, and the memory use at that time.</summary>
     readonly record struct Sample(TimeSpan At, double Work, double Bytes)
     {
         public long Lasting { get; init; }
@@ -276,17 +277,19 @@ public sealed class ServerTrack(string pod)
         };
     }
 
-    /// <summary>The times are the earliest that fit the answers, so that no write is overlooked.</summary>
+    /// <summary>A running fork. Its times are the earliest that fit the polls, so that no write is missed.</summary>
     sealed record Fork(TimeSpan Began, TimeSpan SeenAt, long Resident, double FirstWork)
     {
-        /// <summary>False for a fork that an earlier operator has watched so far.</summary>
+        /// <summary>
+        /// Whether the fork was seen within 2 s of its start; false if taken over from another operator.
+        /// </summary>
         public bool IsSeenEarly => SeenAt - Began <= 2 * Second;
 
         public long KeyMemory { get; init; }
 
         public double FirstBytes { get; init; }
 
-        /// <summary>The report from its start; 0 until that has been seen.</summary>
+        /// <summary>The copy-on-write bytes that the fork reported at its start; 0 until seen.</summary>
         public long FirstReport { get; init; }
 
         public long Reported { get; init; }
@@ -295,7 +298,9 @@ public sealed class ServerTrack(string pod)
 
         public double ReportedWork { get; init; }
 
-        /// <summary>The bytes and the work of the report before; null if there is none to compare with.</summary>
+        /// <summary>
+        /// The copied bytes and the work at the previous report; null if there is none to compare with.
+        /// </summary>
         public (long Copied, double Work)? Earlier { get; init; }
     }
 }

@@ -6,24 +6,25 @@ namespace Slotwise.Reconcilers.Memory;
 /// The loop that polls the servers of one shard, and does what <see cref="ShardPressure"/> and <see cref="ShardPace"/>
 /// decide.
 /// </summary>
-/// <param name="index">The shard.</param>
-/// <param name="first">What the last pass knows of it.</param>
-/// <param name="redis">The servers.</param>
-/// <param name="time">The clock.</param>
-/// <param name="calmLook">The least time between two polls while writes threaten nothing.</param>
-/// <param name="onChange">Is called when there is something new to report.</param>
+/// <param name="first">The shard's initial state, from the last reconcile.</param>
+/// <param name="calmLook">The shortest poll interval while writes pose no risk.</param>
+/// <param name="onChange">Called when there is something new to report.</param>
 sealed class ShardGuard(
     int index, GuardedShard first, IRedisNodes redis, TimeProvider time, Func<TimeSpan> calmLook, Action onChange)
 {
-    /// <summary>Forks for append-only files come every few seconds, and the condition must not come and go.</summary>
+    /// <summary>
+    /// How long throttling stays reported, so that frequent AOF forks do not make the condition flap.
+    /// </summary>
     static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(1);
 
-    /// <summary>For a fork that cannot be given up. After that it is taken to hang, and writes go on slowly.</summary>
+    /// <summary>The longest write stop for an unabortable fork. Then it counts as hung; writes resume slowly.</summary>
     static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(30);
 
     static readonly TimeSpan ForkEndsWithin = TimeSpan.FromSeconds(2);
 
-    /// <summary>A pod that has not obeyed by then cannot, perhaps for set-proc-title.</summary>
+    /// <summary>
+    /// The time for a pod to kill a fork. After that it is assumed unable, as with set-proc-title no.
+    /// </summary>
     static readonly TimeSpan PodObeysWithin = ShardPace.Cycle * 1.5;
 
     static readonly TimeSpan ReplicaAnswersWithin = TimeSpan.FromMilliseconds(20);
@@ -42,10 +43,10 @@ sealed class ShardGuard(
     TimeSpan _exhaustedAt;
     TimeSpan _delay;
 
-    /// <summary>Why writes were slowed or a copy given up within the last minute; null if they were not.</summary>
+    /// <summary>Why writes were throttled or a fork aborted within the last minute; null if neither happened.</summary>
     public SlowedShard? Trouble { get; private set; }
 
-    /// <summary>What has lately taken the shard's headroom; null if nothing has.</summary>
+    /// <summary>What has recently consumed the shard's headroom; null if nothing has.</summary>
     public PressuredShard? Pressured { get; private set; }
 
     public Interventions Interventions { get; } = new();
@@ -54,12 +55,12 @@ sealed class ShardGuard(
 
     public int GivenUp { get; private set; }
 
-    /// <summary>Whether writes are using up some room right now.</summary>
+    /// <summary>Whether writes are currently consuming a memory budget, such as a fork's headroom.</summary>
     public bool IsNeeded => _pace.Budgets is not [];
 
     TimeSpan Now => time.GetElapsedTime(_started);
 
-    /// <param name="shard">Null ends the loop.</param>
+    /// <summary>Updates the shard's state from a reconcile. Null stops the loop.</summary>
     public void Follow(GuardedShard? shard)
     {
         var isNews = shard?.AwaitsReplica != _shard?.AwaitsReplica;
@@ -103,13 +104,13 @@ sealed class ShardGuard(
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
-            // A master that has handed over ends the connection. Its successor may fork at once.
+            // A master closes the connection after a handover. Poll again soon, as its successor may fork at once.
             _master = null;
             return IsNeeded || _pace.LookAgain is not null ? ShardPace.Cycle / 4 : null;
         }
     }
 
-    /// <returns>When to look again; null for no hurry.</returns>
+    /// <summary>Polls the shard once and acts. Returns the delay until the next poll; null if not urgent.</summary>
     async Task<TimeSpan?> LookAsync(GuardedShard shard)
     {
         Update(shard);
@@ -140,14 +141,14 @@ sealed class ShardGuard(
         await ActAsync(shard, master);
         if (StrandedClients.IsAffected(reading.Info))
         {
-            // A former master has such clients too.
+            // Check all servers, as a former master can have stranded clients too.
             others.Append(master).ToList().ForEach(server => server.DropStrandedClients(() => Now));
         }
 
         return _pace.Share < 1 ? TimeSpan.Zero : _pace.LookAgain;
     }
 
-    /// <summary>No remedy is awaited, as the answer of a busy server must not delay the next pause.</summary>
+    /// <summary>Sends the remedies without awaiting them, as a busy server must not delay the next pause.</summary>
     void Relieve(List<Remedy> remedies)
     {
         foreach (var server in _servers.Values)
@@ -163,7 +164,10 @@ sealed class ShardGuard(
         }
     }
 
-    /// <summary>A replica that loads or hangs must not delay the next pause. A later look takes its answer.</summary>
+    /// <summary>
+    /// Polls the replicas, waiting only briefly: one that loads or hangs must not delay the next pause.
+    /// </summary>
+    /// <remarks>A later poll picks up late replies.</remarks>
     async Task AskReplicasAsync(List<PolledServer> replicas, RedisInfo master)
     {
         replicas.ForEach(replica => replica.Take());
@@ -188,7 +192,9 @@ sealed class ShardGuard(
         }
     }
 
-    /// <summary>A new server is a master too, until it is attached. It is empty, and has no replicas.</summary>
+    /// <summary>
+    /// Returns the master that uses the most memory, as a new, empty server is a master until attached.
+    /// </summary>
     async Task<PolledServer?> FindMasterAsync()
     {
         var servers = _servers.Values.ToList();
@@ -245,7 +251,7 @@ sealed class ShardGuard(
         }
         else if (_pace.Share < 1)
         {
-            // The first cause stands for as long as it holds, so that the status is written once.
+            // Keep the first reported cause for as long as it applies, so that the status is written only once.
             var isOver = Trouble is null
                 || (Trouble.Cause is SlowCause.CopyGivenUp or SlowCause.Stopped
                     && _pace.Copies.Failures == 0 && Now - _exhaustedAt > ReportedFor);
@@ -253,7 +259,7 @@ sealed class ShardGuard(
         }
     }
 
-    /// <summary>False if writes must stop, as the fork goes on.</summary>
+    /// <summary>Tries to abort a server's fork. Returns false if the fork continues, so writes must stop.</summary>
     async Task<bool> TryGiveUpAsync(GuardedShard shard, ServerTrack forking)
     {
         var server = _servers.Values.First(one => one.Track == forking);
@@ -266,7 +272,7 @@ sealed class ShardGuard(
 
         if (forking.IsSendingKeys)
         {
-            // The delay comes first, as a replica asks again at once.
+            // Set the sync delay before aborting, as a replica retries at once.
             _pace.Copies.NoteGivenUp(Now, isOfMaster: info.IsMaster);
             await DelayCopiesAsync(shard, _master!);
             await (info.IsForkingForSlots ? commands.CancelMoveAsync() : commands.DropCopiesAsync(info));
@@ -274,12 +280,12 @@ sealed class ShardGuard(
         }
         else if (forking.IsUnmeasuredReplica)
         {
-            // The master is not in danger.
+            // Only this replica is at risk, not the master, so writes continue.
             return true;
         }
         else if (forking.Files.TryPutOff(Now, info))
         {
-            // A replica that waits for its disk must not delay the next pause.
+            // Not awaited: a replica that is blocked on its disk must not delay the next pause.
             _ = commands.EndForkAsync(fork);
             server.GivenUp = (fork, Now + PodObeysWithin);
         }
@@ -297,7 +303,9 @@ sealed class ShardGuard(
         return true;
     }
 
-    /// <summary>A pass gives the master its usual delay back, once the report no longer asks for this one.</summary>
+    /// <summary>
+    /// Raises the master's full sync delay as a backoff. A reconcile resets it once no longer reported.
+    /// </summary>
     async Task DelayCopiesAsync(GuardedShard shard, PolledServer master)
     {
         var delay = shard.AwaitsReplica ? _pace.Copies.Delay : TimeSpan.Zero;

@@ -3,81 +3,83 @@ using Slotwise.Redis.Sizes;
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// Decides how fast the master of one shard may take writes, from the answers of the shard's servers alone. Only
-/// writes use the memory of a fork up, and a replica gets its writes from the master. So it is always the master that
-/// pauses, whichever server forks.
+/// Decides how much to throttle writes to one shard, based only on its servers' replies. Only writes make a fork use
+/// memory, and a replica gets its writes from the master. So it is always the master that pauses, whichever server
+/// forks.
 /// </summary>
 public sealed class ShardPace
 {
-    /// <summary>A pause and the writes after it. With a server's timer of 0.1 s, no write waits for 0.5 s.</summary>
+    /// <summary>One pause plus the writes after it. Even with the server's 0.1 s timer, no write waits 0.5 s.</summary>
     public static readonly TimeSpan Cycle = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>One millisecond of a cycle, in which a server carries out the commands that have waited.</summary>
+    /// <summary>
+    /// The smallest unpaused fraction: 1 ms per cycle, in which the server runs the waiting commands.
+    /// </summary>
     const double LeastShare = 1.0 / 300;
 
     /// <summary>
-    /// The cost of writes is not known before a fork reports. They are slowed for the worst case, which is 1, but a
-    /// copy is given up only for the usual one.
+    /// The typical ratio of actual to worst-case copy-on-write bytes. Until a fork reports its real ratio, writes are
+    /// throttled for the worst case, which is 1, but the fork is aborted only if the typical ratio would exhaust
+    /// memory.
     /// </summary>
     const double UsualCost = 0.5;
 
-    /// <summary>From one cycle to the next. Clients that were idle for a moment may be back.</summary>
+    /// <summary>The largest factor by which throttling relaxes per cycle, as briefly idle clients may return.</summary>
     const double MostSpeedUp = 2;
 
-    /// <summary>Bytes a second that a fork is taken to write until it tells its progress.</summary>
+    /// <summary>The assumed bytes per second that a fork writes, until it reports its progress.</summary>
     const double UsualSpeed = 100 << 20;
 
-    /// <summary>Writes to a few keys copy nothing, but the next writes may be others.</summary>
+    /// <summary>The lowest assumed copy-on-write ratio. Hot keys copy nothing, but the workload may change.</summary>
     const double LeastCost = 1.0 / 32;
 
-    /// <summary>A replica that applies fewer bytes a second has a fault, and writes do not wait for it.</summary>
+    /// <summary>A replica that applies fewer bytes per second is faulty, and writes are not throttled for it.</summary>
     const double LeastCatchUp = 1 << 20;
 
-    /// <summary>Between two looks, writes may use one part in so many of a room.</summary>
+    /// <summary>The minimum number of polls in the time that writes would take to use up a budget.</summary>
     const int LooksPerRoom = 8;
 
     static readonly TimeSpan ShortestLook = TimeSpan.FromMilliseconds(20);
     static readonly TimeSpan AlertLook = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>After that time, a server writes its append-only file although the disk still syncs.</summary>
+    /// <summary>How long a server postpones AOF writes during an fsync before it writes anyway.</summary>
     static readonly TimeSpan LongestAofDelay = TimeSpan.FromSeconds(2);
 
     static readonly TimeSpan CostLasts = TimeSpan.FromMinutes(10);
 
-    /// <summary>Growth is throttled if it would use a server's headroom up within this time.</summary>
+    /// <summary>Writes are throttled if memory growth would use up a server's headroom within this time.</summary>
     static readonly TimeSpan GrowthHorizon = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The watch of start.sh polls every 10 ms near the limit, and needs a few polls to act.</summary>
+    /// <summary>
+    /// How long start.sh takes to kill a fork: a few of its polls, which are 10 ms apart near the limit.
+    /// </summary>
     static readonly TimeSpan WatchAbortsWithin = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The buffers for replicas, and for the slot migrations of Valkey and of Redis.</summary>
+    /// <summary>The INFO fields for the buffers of replicas, and of slot migrations on Valkey and Redis.</summary>
     static readonly string[] BufferFields =
         ["mem_clients_slaves", "mem_cluster_slot_export", "mem_cluster_slot_migration_output_buffer"];
 
     (double Value, TimeSpan At)? _cost;
 
-    /// <summary>The cost of the last complete fork, unless a later one has been aborted.</summary>
+    /// <summary>The copy-on-write ratio of the last completed fork; null if a later fork was aborted.</summary>
     (double Value, TimeSpan At)? _completedCost;
 
-    /// <summary>The part of the time in which the master takes writes; 1 while it is not paused.</summary>
+    /// <summary>The fraction of time in which the master accepts writes; 1 while it is not throttled.</summary>
     public double Share { get; private set; } = 1;
 
     public CopyAttempts Copies { get; } = new();
 
     public LongPauses LongPauses { get; } = new();
 
-    /// <summary>What writes use up right now, the tightest first.</summary>
+    /// <summary>The memory budgets that writes are consuming now, the tightest first.</summary>
     public IReadOnlyList<Budget> Budgets { get; private set; } = [];
 
-    /// <summary>When to look again at the latest; null if writes threaten nothing.</summary>
+    /// <summary>The longest delay until the next poll; null if writes pose no risk.</summary>
     public TimeSpan? LookAgain { get; private set; }
 
-    /// <summary>Takes the newest answers in.</summary>
-    /// <param name="master">The master, which has just answered.</param>
-    /// <param name="others">The other servers of the shard.</param>
-    /// <param name="bufferLimit">The bytes of writes at which the master drops a replica; null for no limit.</param>
-    /// <param name="awaitsReplica">Whether a replica is missing, so that a fork may begin at any moment.</param>
-    /// <param name="policy">What the spec leaves to the guard.</param>
+    /// <summary>Updates the budgets and the throttling from the latest polls.</summary>
+    /// <param name="bufferLimit">The replica output buffer limit in bytes; null for no limit.</param>
+    /// <param name="awaitsReplica">Whether a replica is missing, so that a fork may start at any moment.</param>
     public void Advance(
         ServerTrack master, IEnumerable<ServerTrack> others, long? bufferLimit, bool awaitsReplica, MemoryPolicy policy)
     {
@@ -106,7 +108,8 @@ public sealed class ShardPace
         LookAgain = FindLookAgain(master, bufferLimit, cost, isAlert);
     }
 
-    /// <summary>The writes may have changed since an earlier fork, so its cost counts for more.</summary>
+    /// <summary>Returns the ratio of actual to worst-case copy-on-write bytes to assume.</summary>
+    /// <remarks>An earlier fork's ratio gets a safety margin, as the workload may have changed since.</remarks>
     double LearnCost(List<ServerTrack> servers, TimeSpan now)
     {
         if (servers.Exists(server => server.WasForkAborted))
@@ -124,7 +127,7 @@ public sealed class ShardPace
             return _cost.Value.Value;
         }
 
-        // If the writes have changed, the worst outcome is then an aborted fork, so the last cost can be trusted.
+        // Trust the last cost if the pods can abort a fork in time: a changed workload then only loses that fork.
         if (_completedCost is var (known, since) && now - since < CostLasts && 2 * known < UsualCost
             && servers.TrueForAll(server => CanWatchAbort(server, servers[0])))
         {
@@ -136,12 +139,13 @@ public sealed class ShardPace
             : 1;
     }
 
-    /// <summary>Whether the pod's own watch would abort a fork in time, even if every write copied the most.</summary>
+    /// <summary>Whether start.sh would kill a fork in time, even if every write copied the maximum.</summary>
     static bool CanWatchAbort(ServerTrack server, ServerTrack master) =>
         server is { Files.PodEndsForks: true, Limit: { } limit }
         && master.WorkRate * WatchAbortsWithin.TotalSeconds <= limit - new ContainerMemory(0, limit).Ceiling;
 
-    /// <summary>Throttling lets defragmentation and evictions keep up, and delays the refusal of writes.</summary>
+    /// <summary>Returns the budget for a server whose fragmentation or socket buffers are growing fast.</summary>
+    /// <remarks>Throttling lets defragmentation and evictions keep up, and delays the refusal of writes.</remarks>
     Budget? OfGrowth(ServerTrack server, ServerTrack master, MemoryPolicy policy)
     {
         if (server is not { Levels: { } levels, Info.IsLoading: false } || server.Use.Lasting < levels.Full)
@@ -176,13 +180,13 @@ public sealed class ShardPace
             return null;
         }
 
-        // The writes that wait for the present pause will get through all at once.
+        // The writes that are blocked by the current pause will all run at once.
         var likelyCost = server.MeasuredCost ?? Math.Min(cost, UsualCost);
         var waiting = Share <= LeastShare ? RateOf(master, likelyCost) * Cycle.TotalSeconds : 0;
         var likely = growth + server.EstimateCopied(likelyCost);
         var spent = growth + server.EstimateCopied(cost);
 
-        // A fork beside no writes endangers nothing, however small its room is.
+        // A fork with almost no concurrent writes is harmless, however little headroom it has.
         var isBusy = server.ForkWork >= 1 << 20;
         var isUrgent = isBusy && server.MustFinishFork && (server.MeasuredCost is not null || likely > room / 3);
         return new(BudgetKind.Fork, server, room, spent, RateOf(master, cost), TimeLeft(server))
@@ -192,14 +196,17 @@ public sealed class ShardPace
         };
     }
 
-    /// <summary>At full speed, writes can use a small room up before the first look sees the fork.</summary>
+    /// <summary>
+    /// Returns a budget for a sync about to be retried, as writes could use it up before the next poll.
+    /// </summary>
     Budget? OfRetry(ServerTrack master, double cost) =>
         Copies.IsRetryDue(master) && ContainerMemory.Of(master.Info, master.ProcessLimit) is { IsTight: true } memory
             ? new(BudgetKind.Fork, master, memory.Room, Spent: 0, RateOf(master, cost), CopyTimeLeft(master)
                 + UsualTime(memory.Resident))
             : null;
 
-    /// <summary>The replica gets all writes of the copy's time at once when it forks. No pause helps then.</summary>
+    /// <summary>Returns the budget for the AOF rewrite that a replica starts after its full sync.</summary>
+    /// <remarks>The replica then gets all writes buffered during the sync at once, too late for a pause.</remarks>
     Budget? OfComingFork(ServerTrack replica, ServerTrack master, double cost)
     {
         if (Copies.Running is not { } copy
@@ -214,7 +221,9 @@ public sealed class ShardPace
         return new(BudgetKind.ComingFork, replica, memory.Room, spent, RateOf(master, cost), timeLeft);
     }
 
-    /// <summary>That buffer lies outside maxmemory. A fork's budget has it already.</summary>
+    /// <summary>
+    /// Returns the budget for the AOF buffer, which is outside maxmemory. A fork's budget includes it.
+    /// </summary>
     static Budget? OfAofBuffer(ServerTrack server, ServerTrack master)
     {
         var spent = server.Info.Number("aof_buffer_length");
@@ -227,10 +236,10 @@ public sealed class ShardPace
         return new(BudgetKind.AofBuffer, server, room, spent, master.ByteRate, LongestAofDelay);
     }
 
-    /// <summary>A buffer that overflows starts a full copy, and the next buffer would overflow too.</summary>
+    /// <summary>Returns the replication buffer's budget. An overflow starts a full sync, which overflows too.</summary>
     Budget? OfBuffer(ServerTrack master, List<ServerTrack> replicas, long? limit)
     {
-        // The first bytes lie in the backlog, and count towards the limit too.
+        // The first buffered bytes are accounted to the backlog, but also count towards the limit.
         var info = master.Info;
         var isCopying = Copies.Running is not null || info.IsSaving || info.IsForkingForSlots;
         var lag = replicas.Where(one => one.ByteRate >= LeastCatchUp).Max(one => (long?)one.Lag);
@@ -261,7 +270,9 @@ public sealed class ShardPace
             : null;
     }
 
-    /// <summary>Writes copy pages, and fill the buffers of replicas.</summary>
+    /// <summary>
+    /// Returns the bytes per second that writes consume, by copying pages or filling replica buffers.
+    /// </summary>
     static double RateOf(ServerTrack master, double cost) => Math.Max(master.WorkRate * cost, master.ByteRate);
 
     static TimeSpan TimeLeft(ServerTrack server)
@@ -271,7 +282,7 @@ public sealed class ShardPace
         return left + TimeSpan.FromSeconds(1);
     }
 
-    /// <summary>A replica that stores its copy first has to load it afterwards.</summary>
+    /// <summary>Estimates a full sync's remaining time, including a replica's load of the RDB from disk.</summary>
     static TimeSpan CopyTimeLeft(ServerTrack master) => TimeLeft(master) + (UsualTime(master.Info.UsedMemory) / 2);
 
     static TimeSpan UsualTime(long bytes) => TimeSpan.FromSeconds(bytes / UsualSpeed);

@@ -3,23 +3,21 @@ using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Reconcilers.Memory;
 
-/// <summary>A command that protects a server's memory.</summary>
-/// <param name="Server">Who gets it.</param>
-/// <param name="Command">The command.</param>
-/// <param name="Intervention">What to report once it has succeeded; null if no client notices it.</param>
+/// <summary>A command that protects a server's memory, and the server to send it to.</summary>
+/// <param name="Intervention">What to report once the command has succeeded; null if no client notices it.</param>
 public sealed record Remedy(ServerTrack Server, RedisCommand Command, Intervention? Intervention = null);
 
 /// <summary>
-/// Decides all remedies for one shard except throttling, which <see cref="ShardPace"/> decides. In the order in which
-/// rising memory triggers them: defragment, release free pages and cached scripts, evict, refuse writes. A replica
-/// holds what its master lets it, so the master's maxmemory follows the server that has the least headroom.
+/// Decides all memory remedies for one shard except throttling, which <see cref="ShardPace"/> decides. In the order in
+/// which rising memory triggers them: defragment, release free pages and cached scripts, evict, refuse writes. Replicas
+/// hold the same keys as their master, so the server with the least headroom determines the master's maxmemory.
 /// </summary>
 public sealed class ShardPressure
 {
-    /// <summary>The condition must not come and go while defragmentation keeps a server near the threshold.</summary>
+    /// <summary>How long pressure stays reported, so that the condition does not flap near the threshold.</summary>
     static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(1);
 
-    /// <summary>The server's next sample of its memory shows the effect of a remedy by then.</summary>
+    /// <summary>The time until the server's next memory sample shows the effect of a remedy.</summary>
     static readonly TimeSpan TakesEffectWithin = TimeSpan.FromMilliseconds(100);
 
     static readonly RedisCommand Purge = new("MEMORY", "PURGE");
@@ -31,21 +29,18 @@ public sealed class ShardPressure
     readonly SortedDictionary<string, ServerState> _servers = new(StringComparer.Ordinal);
     TimeSpan _reportedAt;
 
-    /// <summary>What has lately taken the shard's headroom; null if nothing has.</summary>
+    /// <summary>What has recently consumed the shard's headroom; null if nothing has.</summary>
     public PressureCause? Pressure { get; private set; }
 
-    /// <summary>The pods whose servers should be replaced by fresh copies.</summary>
+    /// <summary>The pods to replace because their servers are fragmented.</summary>
     public IReadOnlyList<string> ToCompact { get; private set; } = [];
 
-    /// <summary>Takes the newest answers in.</summary>
-    /// <param name="master">The master, which has just answered.</param>
-    /// <param name="others">The other servers of the shard.</param>
-    /// <param name="policy">What the spec leaves to the guard.</param>
+    /// <summary>Returns the commands to send, based on the latest polls of the shard's servers.</summary>
     public List<Remedy> Advance(ServerTrack master, IEnumerable<ServerTrack> others, MemoryPolicy policy)
     {
         var now = master.AnsweredAt!.Value;
 
-        // The memory of a server that loads keys or awaits a copy says nothing about its master's.
+        // Skip servers that are loading or awaiting a full sync: their memory says nothing about the master's.
         List<ServerTrack> servers =
         [
             .. others.Where(one => one.Info.IsMasterLinkUp && one.IsCurrentAt(now)).Prepend(master)
@@ -72,7 +67,7 @@ public sealed class ShardPressure
         return remedies;
     }
 
-    /// <summary>The remedies that concern only this server. Each of its answers is acted on once.</summary>
+    /// <summary>Returns the remedies that concern only this server. Each poll result is acted on only once.</summary>
     List<Remedy> Protect(ServerTrack server, ServerTrack master, MemoryPolicy policy)
     {
         var (state, use, levels) = (StateOf(server), server.Use, server.Levels!.Value);
@@ -104,10 +99,12 @@ public sealed class ShardPressure
         return remedies;
     }
 
-    /// <summary>Frees memory that holds no key.</summary>
+    /// <summary>
+    /// Returns a command that frees replica buffers, cached scripts or free pages; null if none is due.
+    /// </summary>
     static Remedy? Release(ServerTrack server, MemoryUse use, MemoryLevels levels)
     {
-        // The limit for replicas' buffers assumes a compact server. A replica that is in sync resumes from the backlog.
+        // The replica output buffer limit assumes no fragmentation. A replica in sync resumes from the backlog.
         var headroom = new ContainerMemory(use.Lasting, levels.Limit).Room;
         if (server.Info.Number("mem_clients_slaves") > headroom)
         {
@@ -119,7 +116,7 @@ public sealed class ShardPressure
             return new(server, FlushScripts, Intervention.ScriptFlush);
         }
 
-        // A fork keeps the pages that its parent releases.
+        // Purging is useless during a fork, which keeps the pages that its parent releases.
         var isWorthPurging = use.Releasable >= levels.DefragmentFrom / 2 && !server.Info.HasFork;
         return isWorthPurging && use.Lasting + use.Releasable > levels.Evict ? new(server, Purge) : null;
     }
@@ -145,7 +142,9 @@ public sealed class ShardPressure
         (use.Overhead - use.Fragmentation - use.Sockets - use.Scripts, MemoryConsumer.Other),
     }.MaxBy(one => one.Bytes).Consumer;
 
-    /// <summary>A report stands until a worse one replaces it, or it has been untrue for a while.</summary>
+    /// <summary>
+    /// Updates the reported pressure if the new one is worse, or the old one has been over for a while.
+    /// </summary>
     void Report(PressureCause? pressure, TimeSpan now)
     {
         var isWorse = pressure is not null && (Pressure is null || (pressure.IsLimiting && !Pressure.IsLimiting));

@@ -5,25 +5,25 @@ using Slotwise.Redis.Sizes;
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// Finds the clients of one server whose sockets endanger it. A client that stops reading fills its socket before the
-/// server counts any buffer for it, so <c>maxmemory-clients</c> does not stop that. A disconnection stops the growth,
-/// but the kernel keeps the buffers for minutes.
+/// Finds the clients whose kernel socket buffers endanger a server's memory. A client that stops reading fills its
+/// socket before the server counts any buffer for it, so <c>maxmemory-clients</c> does not help. Disconnecting the
+/// client stops the growth, but the kernel keeps the buffers for minutes.
 /// </summary>
 public sealed class StalledReaders
 {
-    /// <summary>The flags of replicas, of a master, and of connections that are exempt from eviction.</summary>
+    /// <summary>The CLIENT LIST flags of exempt connections: replica, master and no-evict.</summary>
     const string ExemptFlags = "SMe";
 
-    /// <summary>The socket buffers at the server's previous answer; null before the first.</summary>
+    /// <summary>The bytes of socket buffers at the previous poll; null before the first.</summary>
     long? _sockets;
 
-    /// <summary>Takes the server's newest answer in, and returns the peers that must be disconnected.</summary>
+    /// <summary>Processes the server's latest poll, and returns the peers that must be disconnected.</summary>
     public List<IPEndPoint> Follow(ServerTrack server)
     {
         var (use, growth) = (server.Use, server.Use.Sockets - _sockets);
         _sockets = use.Sockets;
 
-        // Only a new report has current peers.
+        // The pod's list of stalled peers is only current when its report of socket memory has just changed.
         return growth > 0 && server.Levels is { } levels && IsEndangered(use, levels)
             ? SocketReport.StalledPeersOf(server.Settings)
             : [];
@@ -38,7 +38,7 @@ public sealed class StalledReaders
             && stalled.Contains(peer));
     }
 
-    /// <summary>This begins shortly before writes are refused, as that refusal would last for minutes.</summary>
+    /// <summary>Whether socket buffers are about to cause a refusal of writes, which would last for minutes.</summary>
     static bool IsEndangered(MemoryUse use, MemoryLevels levels) =>
         use.Sockets >= levels.Notable && use.Lasting > levels.Refuse - (levels.Headroom / 8);
 }

@@ -1,42 +1,45 @@
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// After a pause, Valkey 9.0 and 9.1 leave a pipeline unanswered whose rest arrived during that pause, until its client
-/// sends more (valkey #4531). No command resumes it. A client without a timeout would wait for ever, so it is
-/// disconnected. A client that sends slowly looks the same, so only clients whose last activity falls into a pause of
-/// this server count.
+/// Finds clients stranded by a bug in Valkey 9.0 and 9.1 (valkey #4531): if the rest of a pipeline arrives during a
+/// pause, it stays unanswered until the client sends more, and no command resumes it. A client without a timeout would
+/// wait forever, so it is disconnected. A client that sends slowly looks the same, so only clients whose last activity
+/// was during a pause of this server count.
 /// </summary>
 public sealed class StrandedClients
 {
-    /// <summary>After the guard's own pauses. Servers count whole seconds, so this is at least one.</summary>
+    /// <summary>The idle time that marks a client as stranded after the guard's own pauses.</summary>
+    /// <remarks>Servers count whole seconds, so the real idle time is at least one second.</remarks>
     static readonly TimeSpan ShortIdle = TimeSpan.FromSeconds(2);
 
-    /// <summary>After the pause of a handover, a backup or a migration, whose time is known less exactly.</summary>
+    /// <summary>
+    /// The idle time required after a handover, backup or migration, whose pause is timed less exactly.
+    /// </summary>
     static readonly TimeSpan LongIdle = TimeSpan.FromSeconds(10);
 
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     static readonly TimeSpan RoutinePoll = TimeSpan.FromSeconds(5);
 
-    /// <summary>A previous operator may have paused the server within this time before the first poll.</summary>
+    /// <summary>How long before the first poll a previous operator may have paused the server.</summary>
     static readonly TimeSpan Takeover = TimeSpan.FromMinutes(1);
 
     TimeSpan? _polledAt;
     TimeSpan? _throttledUntil;
     (TimeSpan At, long Pauses)? _last;
 
-    /// <summary>The time in which pauses have lately happened; null once its clients have been dealt with.</summary>
+    /// <summary>The period of the recent pauses; null once the clients stranded in it have been handled.</summary>
     (TimeSpan From, TimeSpan Until)? _paused;
 
     public static bool IsAffected(RedisInfo server) => server.ValkeyVersion is ['9', '.', '0' or '1', '.', ..];
 
-    /// <summary>The number of commands and messages that can have paused a server.</summary>
-    /// <param name="info">Its INFO commandstats.</param>
-    /// <param name="cluster">Its CLUSTER INFO.</param>
+    /// <summary>Counts the commands and messages that can have paused a server.</summary>
+    /// <param name="info">The reply to INFO commandstats.</param>
+    /// <param name="cluster">The reply to CLUSTER INFO.</param>
     public static long CountPauses(RedisInfo info, RedisInfo cluster) => info.Number("cmdstat_client|pause", "calls")
         + info.Number("cmdstat_cluster|syncslots", "calls")
         + cluster.Number("cluster_stats_messages_mfstart_received");
 
-    /// <summary>Records a pause of the guard itself.</summary>
+    /// <summary>Records a pause that the memory guard itself has sent.</summary>
     public void NotePause(TimeSpan until) => _throttledUntil = until;
 
     public bool TryBeginPoll(TimeSpan now)
@@ -46,10 +49,9 @@ public sealed class StrandedClients
         return isDue;
     }
 
-    /// <summary>Takes the answer to a poll in, and says whether the server's clients must be listed.</summary>
-    /// <param name="now">The time.</param>
-    /// <param name="pauses">See <see cref="CountPauses"/>.</param>
-    /// <param name="rest">What is left of a running pause.</param>
+    /// <summary>Records a poll, and returns whether CLIENT LIST must be checked for stranded clients.</summary>
+    /// <param name="pauses">The result of <see cref="CountPauses"/>.</param>
+    /// <param name="rest">The remaining time of the current pause.</param>
     public bool Follow(TimeSpan now, long pauses, TimeSpan rest)
     {
         var (before, known) = _last ?? (now - Takeover, 0);

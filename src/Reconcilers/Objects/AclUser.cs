@@ -2,29 +2,28 @@ using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>A user of the servers, as a line of an ACL file or of ACL LIST describes it.</summary>
-/// <param name="Name">The user's name.</param>
+/// <summary>A Redis ACL user, as described by a line of an ACL file or of ACL LIST.</summary>
 /// <param name="Login">
-/// The hashes of the valid passwords, sorted, or <see cref="NoPassword"/>. If it is empty, nobody can log in.
+/// The sorted hashes of the valid passwords, or <see cref="NoPassword"/>. If empty, nobody can log in.
 /// </param>
-/// <param name="Rules">What the user may do, in the words of ACL SETUSER.</param>
+/// <param name="Rules">The user's permissions, in the syntax of ACL SETUSER.</param>
 public sealed record AclUser(string Name, string Login, string Rules)
 {
-    /// <summary>The user of clients that name none.</summary>
+    /// <summary>The user of clients that do not specify a username.</summary>
     public const string Default = "default";
 
     public const string NoPassword = "nopass";
 
-    /// <summary>What the user <see cref="Default"/> has unless commands are denied.</summary>
+    /// <summary>The rules of the <see cref="Default"/> user unless the spec denies commands.</summary>
     public const string AllRules = "~* &* +@all";
 
     /// <summary>
-    /// What that user has during a restore. The rights stay: a server replays its append-only file with them, and
-    /// would drop transactions in silence (redis #14541).
+    /// The rules of the default user during a restore: disabled, but with all permissions. A server replays its
+    /// append-only file with these permissions, and would silently drop transactions without them (redis #14541).
     /// </summary>
     public const string SwitchedOff = $"{AllRules} off";
 
-    /// <summary>Newer servers add this word to every user; it is what all versions do anyway.</summary>
+    /// <summary>A flag that newer servers report for every user. It is ignored, as all versions behave so.</summary>
     const string Sanitize = "sanitize-payload";
 
     public string[] LoginWords => Split(Login);
@@ -33,23 +32,23 @@ public sealed record AclUser(string Name, string Login, string Rules)
 
     public string[] Denials => Array.FindAll(RuleWords, word => word is ['-', ..]);
     /// <summary>
-    /// For ACL SETUSER. The rules begin anew, as a server adds those in brackets to what the user has already. The
-    /// operator's own users keep the passwords that they have, as they have several while one is replaced.
+    /// The arguments for ACL SETUSER. They reset the rules first, as a server appends selectors to the existing ones.
+    /// The operator's own users keep their existing passwords, as they have several during a rotation.
     /// </summary>
     public string[] Words => Credentials.IsOwn(this)
         ? ["on", .. LoginWords, "resetkeys", "resetchannels", "clearselectors", "-@all", .. RuleWords]
         : ["reset", "on", .. LoginWords, .. RuleWords];
 
-    /// <summary>Whether a user that a server reports logs in as this one should.</summary>
+    /// <summary>Whether the user that a server reports has the passwords that this user should have.</summary>
     public bool IsLoginOf(AclUser reported) =>
         Credentials.IsOwn(this) ? reported.LoginWords.Contains(Login) : reported.Login == Login;
 
-    /// <summary>The line of an ACL file.</summary>
+    /// <summary>The user's line in an ACL file.</summary>
     public string Line => string.Join(' ', ["user", Name, "on", .. LoginWords, .. RuleWords]);
 
     /// <summary>
-    /// A fingerprint of the rules, as a server reports them. Redis 7.0 reports single commands in another order in
-    /// every process, so the order of neighbouring commands does not count. The order of all other words does.
+    /// A fingerprint of the rules as a server reports them. The order of adjacent commands is ignored, as Redis 7.0
+    /// reports them in a different order in every process. The order of all other rules is significant.
     /// </summary>
     public string Reading
     {
@@ -70,7 +69,7 @@ public sealed record AclUser(string Name, string Login, string Rules)
         }
     }
 
-    /// <summary>A fingerprint of the rules as they were given.</summary>
+    /// <summary>A fingerprint of the rules exactly as they were specified.</summary>
     public string RulesHash => HashOf(RuleWords);
 
     /// <summary>The rules of the user <see cref="Default"/> outside of restores.</summary>
@@ -81,7 +80,7 @@ public sealed record AclUser(string Name, string Login, string Rules)
         return AllRules + string.Concat(denied.Distinct().Order().Select(one => $" -{one}".ToLowerInvariant()));
     }
 
-    /// <summary>Null for a line that describes no user.</summary>
+    /// <summary>Parses a line of an ACL file or of ACL LIST; null if it describes no user.</summary>
     public static AclUser? Parse(string line)
     {
         if (Split(line) is not ["user", var name, .. var words])
@@ -95,7 +94,7 @@ public sealed record AclUser(string Name, string Login, string Rules)
     }
 
     /// <summary>
-    /// The user with further rules, also in each of its selectors, and with selectors that mark that.
+    /// Returns the user with deny rules appended, also inside each selector, and with marker selectors.
     /// </summary>
     public AclUser Deny(string denied, IEnumerable<string> marks)
     {
@@ -111,7 +110,7 @@ public sealed record AclUser(string Name, string Login, string Rules)
         return this with { Rules = string.Join(' ', [.. words, denied, .. marks]) };
     }
 
-    /// <summary>Whether the rules outside of selectors allow a command. The last rule that names it decides.</summary>
+    /// <summary>Whether the rules outside of selectors allow a command. The last matching rule decides.</summary>
     public bool MayCall(CommandInfo command)
     {
         string[] names = ["@all", command.Name, .. command.Categories];
@@ -133,7 +132,7 @@ public sealed record AclUser(string Name, string Login, string Rules)
         return isAllowed;
     }
 
-    /// <summary>Without the hashes: a weak password can be guessed from its hash.</summary>
+    /// <summary>Returns only the name, as a weak password can be guessed from its hash.</summary>
     public override string ToString() => Name;
 
     static string HashOf(IEnumerable<string> words) => ContentHash.Of(JsonValue.Create(string.Join(' ', words))!);

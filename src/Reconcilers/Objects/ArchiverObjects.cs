@@ -2,23 +2,24 @@ using System.Text.Json;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The archiver's Deployment and Secret. Its pod reaches servers and the store as a backup's does.</summary>
+/// <summary>Builds the archiver's Deployment and Secret. Its pod has the same access as a backup Job's pod.</summary>
 public static class ArchiverObjects
 {
-    /// <summary>Follows <c>job</c>. An earlier image refuses it, and quotes it.</summary>
+    /// <summary>The subcommand of <c>slotwise job</c>. An older image rejects it, and names it in the error.</summary>
     public const string Command = "archiver";
 
     public const string OrdersKey = "orders.json";
 
-    /// <summary>Has a file for each variable of the store's credentials.</summary>
+    /// <summary>The directory with one file for each environment variable of the store's credentials.</summary>
     public const string LoginDirectory = "/etc/slotwise/login";
 
     /// <summary>
-    /// The cluster's uid, with which a question for the report has to come. Whoever can read it can read the status.
+    /// The Secret key with the cluster's UID, which a request for the archiver's report must include. Whoever can read
+    /// the UID can also read the status.
     /// </summary>
     public const string UidKey = "uid";
 
-    /// <summary>A deleted pod goes on for so long, so that its successor starts without a gap.</summary>
+    /// <summary>How long a deleted pod keeps archiving, so that its successor starts without a gap.</summary>
     public static readonly TimeSpan Lingers = TimeSpan.FromSeconds(20);
 
     const int LastUploadSeconds = 30;
@@ -45,7 +46,7 @@ public static class ArchiverObjects
             },
         };
 
-    /// <param name="claim">The PVC that is the store, if it exists.</param>
+    /// <param name="claim">The PVC that serves as the backup store, if it exists.</param>
     public static V1Deployment BuildDeployment(
         RedisCluster cluster, JobSettings settings, V1PersistentVolumeClaim? claim, bool isOpenShift)
     {
@@ -99,14 +100,17 @@ public static class ArchiverObjects
         };
     }
 
-    /// <summary>The pod keeps the variables too, as only they make Kubernetes name a missing Secret or key.</summary>
+    /// <summary>
+    /// Mounts the store's credentials as files. The pod also keeps them as environment variables, as only those make
+    /// Kubernetes report a missing Secret or key.
+    /// </summary>
     static IEnumerable<(string, V1Volume)> LoginVolumes(BackupStore store) =>
         from login in JobObjects.Logins(store)
         let source = login.ValueFrom!.SecretKeyRef!
         group new V1KeyToPath { Key = source.Key, Path = login.Name } by source.Name into files
         select (LoginDirectory, new V1Volume { Name = "login", Secret = new(files.Key, null, true, [.. files]) });
 
-    /// <summary>A limit that suits a backup may be too low for an archiver.</summary>
+    /// <summary>Returns the backup Job's resources, with the memory limit raised if the archiver needs more.</summary>
     static V1ResourceRequirements ResourcesOf(V1ResourceRequirements? given, int shards)
     {
         var needed = Memory * (1 + ((shards - 1) / ShardsInMemory));

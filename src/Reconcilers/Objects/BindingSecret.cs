@@ -1,17 +1,15 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The Secret that connects an application, in the keys of the Service Binding specification.</summary>
+/// <summary>The Secret with an application's connection settings, in the Service Binding format.</summary>
 public static class BindingSecret
 {
-    /// <summary>Whether a Secret is one of the cluster's. A copy under another name is not.</summary>
+    /// <summary>Whether a Secret is a binding Secret of the cluster. A copy under another name is not.</summary>
     public static bool IsOne(V1ObjectMeta secret, string cluster) => secret.Name == ClusterNames.BindingSecret(
         cluster, secret.Labels?.GetValueOrDefault(RedisClusterLabels.User) ?? AclUser.Default);
 
-    /// <summary>Every key is always there, so a pod that names one starts whatever is switched off.</summary>
-    /// <param name="cluster">The cluster.</param>
-    /// <param name="password">The password of the user; empty for none.</param>
-    /// <param name="roots">The roots of the servers' certificates; null without TLS.</param>
-    /// <param name="user">The user as whom the application logs in.</param>
+    /// <summary>Builds the Secret. It always has every key, so that a pod that references one can start.</summary>
+    /// <param name="password">The user's password; empty for none.</param>
+    /// <param name="roots">The CA certificates of the servers; null without TLS.</param>
     public static V1Secret Build(RedisCluster cluster, byte[] password, string? roots, string user = AclUser.Default)
     {
         var (ns, name) = NamespacedName.Of(cluster);
@@ -42,7 +40,7 @@ public static class BindingSecret
         };
     }
 
-    /// <summary>Byte by byte, as a password need not be UTF-8.</summary>
+    /// <summary>Percent-encodes a password byte by byte, as it need not be valid UTF-8.</summary>
     static string Escape(byte[] password) => string.Concat(password.Select(octet =>
         char.IsAscii((char)octet) ? Uri.EscapeDataString($"{(char)octet}") : Uri.HexEscape((char)octet)));
 

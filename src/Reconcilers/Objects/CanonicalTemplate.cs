@@ -1,26 +1,26 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// Brings a pod template into its canonical form, so that templates with the same meaning get the same stamp:
-/// <c>1000m</c> becomes <c>1</c>, and <c>tolerations: []</c> is left out. Most templates are written that way already,
-/// and keep the stamp that the first release gave them.
+/// Converts a pod template to a canonical form, so that equivalent templates get the same stamp (hash): <c>1000m</c>
+/// becomes <c>1</c>, and <c>tolerations: []</c> is omitted. Most templates are already canonical, and so keep the stamp
+/// that the first release gave them.
 /// </summary>
 static class CanonicalTemplate
 {
-    /// <summary>Maps from names to amounts.</summary>
+    /// <summary>The fields that map resource names to quantities.</summary>
     static readonly SortedSet<string> AmountMaps = new(StringComparer.Ordinal) { "limits", "requests" };
 
     static readonly SortedSet<string> AmountFields = new(StringComparer.Ordinal) { "sizeLimit", "divisor" };
 
-    /// <summary>Maps with keys of the user's choice, in which an empty string is a value.</summary>
+    /// <summary>The fields that are maps with user-defined keys, in which an empty string is a valid value.</summary>
     static readonly SortedSet<string> TextMaps = new(StringComparer.Ordinal)
     {
         "labels", "annotations", "matchLabels", "nodeSelector", "volumeAttributes", "options",
     };
 
     /// <summary>
-    /// Objects that mean nothing when they are empty. Others do: <c>emptyDir: {}</c> is a volume, and an empty selector
-    /// selects everything.
+    /// The objects that can be omitted when empty. Other empty objects have a meaning: <c>emptyDir: {}</c> is a volume,
+    /// and an empty selector selects everything.
     /// </summary>
     static readonly SortedSet<string> OptionalObjects = new(AmountMaps.Concat(TextMaps), StringComparer.Ordinal)
     {
@@ -28,7 +28,7 @@ static class CanonicalTemplate
         "lifecycle", "metadata",
     };
 
-    /// <summary>Of two texts of the same length, the one with the earlier suffix is taken.</summary>
+    /// <summary>The quantity suffixes. Between two spellings of equal length, the earlier suffix wins.</summary>
     static readonly string[] Suffixes =
         ["", "k", "M", "G", "T", "P", "E", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei", "m", "u", "n"];
 
@@ -37,7 +37,7 @@ static class CanonicalTemplate
 
     public static JsonNode Of(JsonNode template) => Normalize(template, "") ?? new JsonObject();
 
-    /// <summary>The canonical form of a field's value; null where the value means nothing.</summary>
+    /// <summary>Returns the canonical form of a field's value; null if the field can be omitted.</summary>
     static JsonNode? Normalize(JsonNode? value, string field) => value switch
     {
         JsonObject fields => NormalizeObject(fields, field),
@@ -45,12 +45,12 @@ static class CanonicalTemplate
         JsonArray elements => new JsonArray([.. elements.Select(NormalizeElement)]),
         _ when AmountFields.Contains(field) => Shorten(value),
 
-        // An empty class makes no volume; without the field the default class makes one.
+        // An empty storageClassName disables provisioning, whereas a missing one selects the default class.
         JsonValue text when IsEmpty(text) && field != "storageClassName" => null,
         _ => value?.DeepClone(),
     };
 
-    /// <summary>An element counts even if it is empty.</summary>
+    /// <summary>Normalizes a list element. Unlike a field, an empty element is kept.</summary>
     static JsonNode? NormalizeElement(JsonNode? element) => Normalize(element, "") ?? element?.DeepClone();
 
     static bool IsEmpty(JsonValue value) => value.TryGetValue<string>(out var text) && text.Length == 0;
@@ -67,7 +67,7 @@ static class CanonicalTemplate
         return result.Count == 0 && OptionalObjects.Contains(field) ? null : result;
     }
 
-    /// <summary>The shortest way to write an amount.</summary>
+    /// <summary>Returns the shortest spelling of a quantity.</summary>
     static JsonNode? Shorten(JsonNode? amount)
     {
         if (!Quantity.TryParse(amount?.ToString(), out var quantity))

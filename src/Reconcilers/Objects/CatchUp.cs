@@ -2,26 +2,28 @@ using System.Text.Json.Serialization;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>A standby takes over an exact restore of its source. Its clients cannot read meanwhile.</summary>
-/// <param name="Since">See <see cref="FollowReport.CatchesUpSince"/>.</param>
+/// <summary>
+/// The state of a standby that copies an exact restore from its source. Clients cannot read meanwhile.
+/// </summary>
+/// <param name="Since">When the follower requested the catch-up.</param>
 public sealed record CatchUp(DateTimeOffset Since, CatchUpStage Stage)
 {
-    /// <summary>Whether the follower was allowed to write, also for an earlier request that has not ended.</summary>
+    /// <summary>Whether the keys may be partly restored, by this catch-up or by an unfinished earlier one.</summary>
     public bool MayBeHalf { get; init; }
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<CatchUpStage>))]
 public enum CatchUpStage
 {
-    /// <summary>Clients still read, while the pods get an ACL file that would refuse them.</summary>
+    /// <summary>Clients can still read, while the pods receive an ACL file that locks them out at a restart.</summary>
     Preparing,
 
-    /// <summary>Servers refuse clients, and the masters get their marks.</summary>
+    /// <summary>The servers lock clients out, and the masters get the libraries that mark a restore.</summary>
     Closing,
 
     /// <summary>The follower may write.</summary>
     Copying,
 
-    /// <summary>The keys are whole, and the marks have to go.</summary>
+    /// <summary>The keys are complete, and the markers of the unfinished restore must be removed.</summary>
     Opening,
 }

@@ -4,17 +4,17 @@ namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>A certificate and its issuers up to a trusted root, with every signature checked.</summary>
 /// <param name="Links">The certificate first, the root last.</param>
-/// <param name="From">From when on all of them are valid.</param>
-/// <param name="Until">When the first of them ends.</param>
+/// <param name="From">The time from which all certificates in the chain are valid.</param>
+/// <param name="Until">The earliest expiry of any certificate in the chain.</param>
 sealed record CertificateChain(IReadOnlyList<PemCertificate> Links, DateTimeOffset From, DateTimeOffset Until)
 {
     /// <summary>
-    /// The chains of a certificate, the longest-lived first. There are several where a root was renewed with its key.
-    /// Whether they are valid today is asked in every pass.
+    /// Returns a certificate's chains, the longest-lived first. There are several if a root was renewed with the same
+    /// key. Validity dates are ignored here, and checked in every reconcile.
     /// </summary>
-    /// <param name="shown">The certificate, and those that servers send with it.</param>
-    /// <param name="trusted">The roots, among which intermediates may stand.</param>
-    /// <param name="faults">What was wrong with the roots of the right name.</param>
+    /// <param name="shown">The certificate, and the intermediates that servers send with it.</param>
+    /// <param name="trusted">The trusted roots, which may be mixed with intermediates.</param>
+    /// <param name="faults">The verification errors for the roots whose names match.</param>
     public static List<CertificateChain> FindAll(
         IReadOnlyList<PemCertificate> shown, IReadOnlyList<PemCertificate> trusted, out List<string> faults)
     {
@@ -24,7 +24,7 @@ sealed record CertificateChain(IReadOnlyList<PemCertificate> Links, DateTimeOffs
         var leaf = loaded[shown[0]].Single();
         faults = [];
 
-        // One root at a time: a chain is built only with the first root of a name.
+        // Try one root at a time, as X509Chain only uses the first of several roots with the same name.
         foreach (var root in issuers.Where(issuer => issuer.IsRoot && trusted.Contains(issuer)))
         {
             using var chain = new X509Chain { ChainPolicy = TrustedRoots.PolicyOf("") };

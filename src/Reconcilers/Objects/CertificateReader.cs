@@ -5,22 +5,24 @@ using static Slotwise.Reconcilers.Objects.ServerCertificate;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// Checks the files of a user's Secret, and writes them anew with nothing but the blocks that count. So OpenSSL in the
-/// servers and .NET in the operator and the gateway read the same, and no key that stood among certificates is copied.
+/// Validates a user's TLS Secret, and rewrites its files with only the relevant PEM blocks. So OpenSSL in the servers
+/// and .NET in the operator and gateway read the same, and a private key among the certificates is never copied.
 /// </summary>
 /// <param name="secret">The Secret of type kubernetes.io/tls.</param>
-/// <param name="moreRoots">The roots of <c>spec.tls.caSecret</c>; null for none.</param>
+/// <param name="moreRoots">The CA certificates of <c>spec.tls.caSecret</c>; null for none.</param>
 sealed class CertificateReader(V1Secret secret, string? moreRoots)
 {
     const string MoreRootsField = "spec.tls.caSecret";
 
-    /// <summary>A tls.crt with more is cut down to the chain. Peers refuse a handshake with over 100 KiB.</summary>
+    /// <summary>The size above which tls.crt is trimmed to the chain. Peers reject handshakes over 100 KiB.</summary>
     const int LongestChain = 64 << 10;
 
-    /// <summary>Why a block was not seen. It explains better than its consequence that no chain is found.</summary>
+    /// <summary>
+    /// Why a malformed PEM block was skipped. That is a better error than the resulting broken chain.
+    /// </summary>
     string? _overlooked;
 
-    /// <exception cref="FormatException">Servers cannot use it; the message has the cause and the remedy.</exception>
+    /// <exception cref="FormatException">The Secret is unusable; the message gives the cause and the fix.</exception>
     public ServerCertificate Read(IReadOnlyList<string> names, bool asksClients)
     {
         var (certificateText, keyText) = (Require(CertificateKey), Require(PrivateKey));
@@ -142,7 +144,7 @@ sealed class CertificateReader(V1Secret secret, string? moreRoots)
             + "have one issued with the names of the pods and the Service (docs/tls.md)");
 
     /// <summary>
-    /// With the intermediates that stood among the roots: clients that trust only the root need them.
+    /// Returns tls.crt with the intermediates from ca.crt added, for clients that trust only the root.
     /// </summary>
     static string WriteShown(List<PemCertificate> shown, CertificateChain chain)
     {
@@ -156,7 +158,9 @@ sealed class CertificateReader(V1Secret secret, string? moreRoots)
         return text;
     }
 
-    /// <summary>The servers' own root goes before others of its name, as OpenSSL may try only the first.</summary>
+    /// <summary>
+    /// Returns ca.crt with the servers' root ahead of same-named ones; OpenSSL may try only the first.
+    /// </summary>
     static string WriteRoots(List<PemCertificate> trusted, CertificateChain chain, bool asksClients)
     {
         var root = chain.Links[^1];
@@ -170,7 +174,7 @@ sealed class CertificateReader(V1Secret secret, string? moreRoots)
     }
 
     /// <summary>
-    /// A file that needs no change keeps its last line break, and the certificate the id that it had.
+    /// Keeps the trailing newline of an otherwise unchanged file, so that the certificate keeps its ID.
     /// </summary>
     static string AsGiven(string? given, string written) => given == $"{written}\n" ? given : written;
 

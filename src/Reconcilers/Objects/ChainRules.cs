@@ -4,8 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// What OpenSSL demands of the certificates of a chain besides their signatures, as the images of Redis and Valkey set
-/// it up: TLS 1.3 and security level 2. A server starts with some that break these rules, and then nobody can connect.
+/// Checks what OpenSSL requires of a chain's certificates besides signatures, as configured in the Redis and Valkey
+/// images: TLS 1.3 and security level 2. A server starts despite some violations, and then nobody can connect.
 /// </summary>
 static class ChainRules
 {
@@ -27,7 +27,7 @@ static class ChainRules
     static readonly string[] WeakSignatures =
         ["1.2.840.113549.1.1.4", "1.2.840.113549.1.1.5", "1.2.840.10045.4.1", "1.2.840.10040.4.3"];
 
-    /// <summary>What is wrong with the servers' own certificate, and the remedy; null if nothing is.</summary>
+    /// <summary>Returns what is wrong with the servers' own certificate and how to fix it; null if nothing.</summary>
     public static string? FindProblemOfLeaf(PemCertificate leaf)
     {
         const X509KeyUsageFlags Signing = X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyAgreement;
@@ -48,7 +48,7 @@ static class ChainRules
         };
     }
 
-    /// <summary>The same for an intermediate or a root.</summary>
+    /// <summary>Returns what is wrong with an intermediate or a root and how to fix it; null if nothing.</summary>
     public static string? FindProblemOfIssuer(PemCertificate issuer) => FindProblem(issuer, $"its issuer {issuer}");
 
     static string? FindProblem(PemCertificate certificate, string which)
@@ -59,7 +59,7 @@ static class ChainRules
             return $"{which} has an RSA key of {bits} bits, which OpenSSL refuses as too small: use {Kinds}";
         }
 
-        // Nobody relies on the signature of a root.
+        // A root is exempt, as its own signature is never verified.
         if (!certificate.IsRoot && WeakSignatures.Contains(read.SignatureAlgorithm.Value))
         {
             return $"{which} is signed with SHA-1 or MD5, which OpenSSL refuses: have it signed with SHA-256";

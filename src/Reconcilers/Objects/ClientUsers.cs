@@ -3,34 +3,34 @@ using System.Security.Cryptography;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The users of clients, as the Secret with the credentials has them: in the ACL file, from which servers start, and in
-/// a list of old logins that are still accepted.
+/// The ACL users for clients, as stored in the credentials Secret: in the ACL file with which servers start, and in a
+/// list of old logins that are still accepted.
 /// </summary>
 /// <param name="Users">The users, <see cref="AclUser.Default"/> first.</param>
-/// <param name="OldLogins">Passwords that were replaced, and since when.</param>
+/// <param name="OldLogins">The passwords that were replaced, and when.</param>
 public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<OldLogin> OldLogins)
 {
-    /// <summary>Everybody may do everything, as in every cluster whose spec never said anything else.</summary>
+    /// <summary>The users of a cluster that never configured any: no password, and all commands allowed.</summary>
     public static readonly ClientUsers Open = new([new(AclUser.Default, AclUser.NoPassword, AclUser.AllRules)], []);
 
     /// <summary>Which modules these users may call.</summary>
     public ModuleStages Modules { get; init; } = ModuleStages.None;
 
-    /// <summary>Clients may do nothing until the restore has ended. So no other note has to say that it runs.</summary>
+    /// <summary>Whether a restore is running. The disabled default user is the only record of that.</summary>
     public bool AwaitRestore => Find(AclUser.Default)?.Rules == AclUser.SwitchedOff;
 
-    /// <summary>How the restore has ended; null where there was none.</summary>
+    /// <summary>The result of the restore; null if there was none.</summary>
     public JobReport? RestoreResult { get; init; }
 
-    /// <summary>Null for a cluster that has always been open.</summary>
+    /// <summary>Whether and why the cluster is read-only; null if it has always been writable.</summary>
     public WriteRecord? Writes { get; init; }
 
-    /// <summary>Changes with any of it.</summary>
+    /// <summary>A text that changes with the users, the old logins, the module stages or the write state.</summary>
     public string Fingerprint =>
         string.Concat(Users.Select(user => user.Line)) + CredentialKeys.OldLogins.Codec.Write(OldLogins)
         + Modules.Text + Writes?.ToJson();
 
-    /// <summary>What the Secret says; null if there is none yet.</summary>
+    /// <summary>Reads the users from the credentials Secret; null if it has no ACL file yet.</summary>
     public static ClientUsers? Read(V1Secret? secret)
     {
         if (CredentialKeys.AclFile.Read(secret) is not { } file)
@@ -48,11 +48,10 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     }
 
     /// <summary>
-    /// Whether the operator looks after the users at all. Clusters without passwords and modules are left as they are,
-    /// so that users that somebody made by hand go on working.
+    /// Whether the operator manages client users at all. Clusters without passwords and modules are left alone, so that
+    /// manually created users keep working.
     /// </summary>
-    /// <param name="spec">What is asked for.</param>
-    /// <param name="before">What the Secret says.</param>
+    /// <param name="before">The users that are stored in the Secret.</param>
     public static bool AreManaged(RedisClusterSpec spec, ClientUsers? before) =>
         spec.Auth is not null
         || spec.Users.Count > 0
@@ -61,18 +60,18 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
             or { Writes.WasAlwaysOpen: false }
         || (before is not null && (before.OldLogins.Count > 0 || !before.Users.SequenceEqual(Open.Users)));
 
-    /// <summary>The same with a password for a new cluster, whose clients have none yet.</summary>
+    /// <summary>Returns a copy in which the default user of a new cluster gets its first password.</summary>
     public ClientUsers WithFirstPassword(string password) =>
         this with { Users = [.. Users.Select(user => NeedsLogin(user) ? user with { Login = Hash(password) } : user)] };
 
-    /// <summary>Without any hash.</summary>
+    /// <summary>Returns the user names, without password hashes.</summary>
     public override string ToString() => string.Join(", ", Users);
 
     public AclUser? Find(string name) => Users.FirstOrDefault(user => user.Name == name);
 
     /// <summary>
-    /// The words for a password in an ACL. A file that an editor or <c>echo</c> wrote ends with a line break. Some
-    /// applications send it and some do not, so both are valid.
+    /// Returns the ACL hashes for a password. A file written by an editor or <c>echo</c> ends with a newline, which
+    /// some applications send and some do not, so both variants are accepted.
     /// </summary>
     public static IEnumerable<string> LoginWords(byte[] password)
     {
@@ -89,13 +88,12 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     public static string Hash(string password) => Hash(Encoding.UTF8.GetBytes(password));
 }
 
-/// <summary>A way to log in that was replaced and is still accepted.</summary>
-/// <param name="User">The user's name.</param>
+/// <summary>A replaced credential that is still accepted during its grace period.</summary>
 /// <param name="Word">
-/// The password's hash, or <see cref="AclUser.NoPassword"/>; <see cref="Deleted"/> for a user that is gone, and
-/// <see cref="New"/> for one that servers may have before it is in the file.
+/// The password's hash, or <see cref="AclUser.NoPassword"/>; <see cref="Deleted"/> for a removed user, and
+/// <see cref="New"/> for a user that servers may have before it is in the ACL file.
 /// </param>
-/// <param name="Since">When it was replaced.</param>
+/// <param name="Since">When the credential was replaced.</param>
 public sealed record OldLogin(string User, string Word, DateTimeOffset Since)
 {
     public const string Deleted = "deleted";
@@ -110,6 +108,6 @@ public sealed record OldLogin(string User, string Word, DateTimeOffset Since)
             ? new OldLogin(user, word, DateTimeOffset.FromUnixTimeSeconds(seconds))
             : null;
 
-    /// <summary>Without the hash.</summary>
+    /// <summary>Returns the user name, without the password hash.</summary>
     public override string ToString() => User;
 }

@@ -1,21 +1,21 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>Takes the right to write from the users of clients. The operator's own users go on moving keys.</summary>
+/// <summary>Revokes write permissions from client users. The operator's own users can still migrate keys.</summary>
 public static class ClosedWrites
 {
     const string Mark = WriteBar.ReadOnlyMark;
 
-    /// <summary>Marks a user to whom the writing commands of modules are denied by name.</summary>
+    /// <summary>An ACL selector that marks a user for whom modules' write commands are denied by name.</summary>
     const string ModuleMark = "(~slotwise-module-reads";
 
-    /// <summary>Marks a user who may not read either, as the keys are half a restore.</summary>
+    /// <summary>An ACL selector that marks a user who may not even read, as the keys are partly restored.</summary>
     const string HiddenMark = "(~slotwise-restoring";
 
     public static bool Holds(AclUser reported) => Has(reported, Mark);
 
     public static bool HidesKeys(AclUser reported) => Has(reported, HiddenMark);
 
-    /// <summary>Whether a server has closed the user exactly as the record says.</summary>
+    /// <summary>Whether the user that a server reports is restricted exactly as the record requires.</summary>
     public static bool Fit(AclUser reported, WriteRecord record, ModuleStages modules) =>
         Credentials.IsOwn(reported)
         || (Holds(reported) == record.IsReadOnly
@@ -23,7 +23,7 @@ public static class ClosedWrites
             && HidesKeys(reported) == record.HidesKeys
             && Has(reported, ModuleMark) == HasModules(record, modules));
 
-    /// <summary>Whether the Secret with the credentials closes this user.</summary>
+    /// <summary>Whether the credentials Secret makes this user read-only.</summary>
     public static bool Concern(AclUser user, V1Secret? secret) =>
         WriteRecord.Read(secret) is { IsReadOnly: true } && !Credentials.IsOwn(user);
 
@@ -31,10 +31,11 @@ public static class ClosedWrites
         WriteRecord.Read(secret) is { } record && HasModules(record, ModuleStages.Read(secret));
 
     /// <summary>
-    /// The user as a running server should have it. Many reads of modules demand full access to their keys, so the keys
-    /// stay open, and the modules' writes are denied by name. Indexes can still be built before a promotion.
+    /// Returns the user with the restrictions for a running server. Many read commands of modules require full key
+    /// access, so key patterns stay and modules' write commands are denied by name. Indexes can be built before a
+    /// promotion.
     /// </summary>
-    /// <param name="ofModules">The commands of all modules of that server.</param>
+    /// <param name="ofModules">The commands of all modules on that server.</param>
     public static AclUser Apply(AclUser user, V1Secret? secret, IReadOnlyList<CommandInfo> ofModules)
     {
         if (!Concern(user, secret))
@@ -55,8 +56,9 @@ public static class ClosedWrites
     }
 
     /// <summary>
-    /// The users with which a server starts. An append-only file is replayed with the rights of the user default
-    /// (<see cref="AclUser.SwitchedOff"/>), so that user stays off until the file is loaded.
+    /// Returns the users for the ACL file with which a server starts. The AOF is replayed with the default user's
+    /// permissions (<see cref="AclUser.SwitchedOff"/>), so that user keeps them and stays disabled until loading is
+    /// done.
     /// </summary>
     public static IEnumerable<AclUser> AtStart(RedisClusterSpec spec, ClientUsers clients) =>
         from user in clients.Users
@@ -65,14 +67,19 @@ public static class ClosedWrites
                 ? user with { Rules = AclUser.SwitchedOff }
                 : Close(user, clients.Writes, clients.Modules);
 
-    /// <summary>What start.sh then gives that user. Under earlier scripts, the user waits for the operator.</summary>
+    /// <summary>
+    /// Returns the default user's rules after loading, set by start.sh (older scripts: the operator).
+    /// </summary>
     public static string AfterLoading(ClientUsers clients)
     {
         var rules = string.Join(' ', ["on resetkeys ~*", .. clients.Find(AclUser.Default)!.Denials]);
         return Close(new(AclUser.Default, "", rules), clients.Writes!, clients.Modules).Rules;
     }
 
-    /// <summary>A file cannot name a module's commands, which need no category. So keys close too.</summary>
+    /// <summary>
+    /// Makes a user read-only for the ACL file. With modules, key patterns become read-only too, as a module's commands
+    /// need not be in @write and the file cannot name them.
+    /// </summary>
     static AclUser Close(AclUser user, WriteRecord record, ModuleStages modules)
     {
         var hides = record.StartsHidden;

@@ -3,10 +3,10 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>The labels and owner references of a cluster's objects.</summary>
 public static class ClusterMetadata
 {
-    /// <summary>All annotations of the operator begin with it.</summary>
+    /// <summary>The prefix of all of the operator's annotations.</summary>
     public const string AnnotationPrefix = "slotwise.dev/";
 
-    /// <summary>On pods whose servers serve, while the Service of clients cannot go by the readiness of pods.</summary>
+    /// <summary>Labels the pods that serve, while the client Service cannot rely on pod readiness.</summary>
     public const string ServingLabel = "slotwise.dev/serving";
 
     /// <summary>The labels that select every pod of the cluster.</summary>
@@ -43,7 +43,7 @@ public static class ClusterMetadata
         return labels;
     }
 
-    /// <summary>Metadata of an object that is deleted with the cluster.</summary>
+    /// <summary>Returns the metadata of an object that the cluster controls, and that is deleted with it.</summary>
     public static V1ObjectMeta Owned(RedisCluster cluster, string name, int? shard = null) => new V1ObjectMeta
     {
         Name = name,
@@ -53,8 +53,8 @@ public static class ClusterMetadata
     }.WithCommon(cluster.Spec);
 
     /// <summary>
-    /// Has an object deleted with the cluster. The cluster is not its controller, so this also fits objects that a
-    /// StatefulSet made.
+    /// Returns an owner reference that has an object deleted with the cluster. It is not a controller reference, so it
+    /// also suits objects that a StatefulSet created.
     /// </summary>
     public static V1OwnerReference Owner(RedisCluster cluster) => new()
     {
@@ -65,7 +65,7 @@ public static class ClusterMetadata
         BlockOwnerDeletion = true,
     };
 
-    /// <summary>The group counts, as other operators call their kind RedisCluster too.</summary>
+    /// <summary>Whether two owners have the same name, kind and API group; other operators use this kind too.</summary>
     public static bool IsNamesakeOf(this V1OwnerReference owner, V1OwnerReference other) =>
         (owner.Kind, owner.Name) == (other.Kind, other.Name)
         && owner.ApiVersion.Split('/')[0] == other.ApiVersion.Split('/')[0];
@@ -78,12 +78,12 @@ public static class ClusterMetadata
             ? shard
             : null;
 
-    /// <summary>Whether the object is deleted with this very cluster.</summary>
+    /// <summary>Whether the object has an owner reference to the cluster with this UID.</summary>
     public static bool IsOwnedBy(this V1ObjectMeta metadata, string? clusterUid) =>
         metadata.OwnerReferences?.Any(owner => owner.Uid == clusterUid) == true;
 
     /// <summary>
-    /// Whether the object is controlled by this very cluster, not by an earlier one of the same name.
+    /// Whether the object's controller has this UID, and so is not an earlier cluster of the same name.
     /// </summary>
     public static bool IsControlledBy(this V1ObjectMeta metadata, string? ownerUid) =>
         metadata.OwnerReferences?.Any(owner => owner.Controller == true && owner.Uid == ownerUid) == true;

@@ -3,18 +3,18 @@ using Slotwise.Kubernetes.Apply;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The names of all objects of a RedisCluster. They are derived and never stored, so a pass finds its objects without a
-/// memory.
+/// The names of all objects of a RedisCluster. They are derived and never stored, so a reconcile finds its objects
+/// without any saved state.
 /// </summary>
 public static class ClusterNames
 {
     /// <summary>The container of every pod that runs the server.</summary>
     public const string RedisContainer = "redis";
 
-    /// <summary>The claim template, hence claims are named <c>data-POD</c>.</summary>
+    /// <summary>The name of the volume claim template, so PVCs are named <c>data-POD</c>.</summary>
     public const string DataVolume = "data";
 
-    /// <summary>The Service that clients connect to: any node that is ready.</summary>
+    /// <summary>The Service that clients connect to, which selects all ready servers.</summary>
     public static string ClientService(string cluster) => cluster;
 
     /// <summary>The headless Service that gives every pod its stable name, ready or not.</summary>
@@ -22,19 +22,19 @@ public static class ClusterNames
 
     public static string ConfigMap(string cluster) => $"{cluster}-config";
 
-    /// <summary>The ConfigMap that keeps a former primary read-only when it is made again.</summary>
+    /// <summary>The ConfigMap that keeps a former primary cluster read-only if it is recreated.</summary>
     public static string HandoverMap(string cluster) => $"{cluster}-slotwise-handover";
 
-    /// <summary>The Secret with the generated passwords and the ACL file made of them.</summary>
+    /// <summary>The Secret with the generated passwords and the ACL file built from them.</summary>
     public static string CredentialsSecret(string cluster) => $"{cluster}-credentials";
 
-    /// <summary>The Secret with the password of clients, where the user names none.</summary>
+    /// <summary>The Secret with the generated client password, used if the spec references none.</summary>
     public static string AuthSecret(string cluster) => $"{cluster}-auth";
 
     /// <summary>The Secret with all that an application needs to connect.</summary>
     public static string BindingSecret(string cluster) => $"{cluster}-binding";
 
-    /// <summary>The same for any user. The hash keeps Cart, cart, a_b and a-b apart.</summary>
+    /// <summary>The binding Secret of any ACL user. A hash keeps Cart, cart, a_b and a-b distinct.</summary>
     public static string BindingSecret(string cluster, string user)
     {
         var plain = user.ToLowerInvariant().Replace('_', '-').Replace('.', '-');
@@ -42,7 +42,7 @@ public static class ClusterNames
         return user == AclUser.Default ? BindingSecret(cluster) : $"{BindingSecret(cluster)}-{plain}{hash}";
     }
 
-    /// <summary>The Certificate of cert-manager, and the Secret that it fills.</summary>
+    /// <summary>The cert-manager Certificate, and the Secret that it populates.</summary>
     public static string Certificate(string cluster) => $"{cluster}-tls";
 
     /// <summary>The Secret from which servers get their certificate; null without TLS.</summary>
@@ -67,12 +67,12 @@ public static class ClusterNames
 
     public static string Claim(string cluster, int shard, int ordinal) => $"{ClaimPrefix(cluster, shard)}{ordinal}";
 
-    /// <summary>What the names of all claims of a shard begin with; an ordinal follows.</summary>
+    /// <summary>The prefix of the names of a shard's PVCs; the ordinal follows.</summary>
     public static string ClaimPrefix(string cluster, int shard) => $"{DataVolume}-{Shard(cluster, shard)}-";
 
     /// <summary>
-    /// The name by which other pods find a pod across restarts. It ends in <c>.svc</c>, so the search list of a pod
-    /// adds the domain of the Kubernetes cluster.
+    /// The stable DNS name by which other pods find a pod across restarts. It ends in <c>.svc</c>, so the DNS search
+    /// list adds the Kubernetes cluster domain.
     /// </summary>
     public static string StableHost(NamespacedName cluster, string pod) =>
         $"{pod}.{NodesService(cluster.Name)}.{cluster.Namespace}.svc";

@@ -3,61 +3,61 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>The ports of a cluster's servers.</summary>
 public static class ClusterPorts
 {
-    /// <summary>The port for clients that do not encrypt.</summary>
+    /// <summary>The client port without TLS.</summary>
     public const int Data = 6379;
 
-    /// <summary>
-    /// The port for clients that come by TLS. So each port has one protocol, whatever is switched on.
-    /// </summary>
+    /// <summary>The client port with TLS. Each port always has the same protocol, whatever is enabled.</summary>
     public const int Tls = 6381;
 
     /// <summary>
-    /// Where a server that may not start yet tells its siblings and the operator what it waits for (gate.sh). The other
-    /// two ports stay closed meanwhile, which marks the server as dead: clients ask another node, and the masters elect
-    /// a replica.
+    /// The port on which gate.sh reports to other pods and the operator why the server may not start yet. The other two
+    /// ports stay closed meanwhile, so the server counts as down: clients use another one, and the masters elect a
+    /// replica.
     /// </summary>
     public const int Gate = 6380;
 
-    /// <summary>Where an archiver's pod gives its report.</summary>
+    /// <summary>The port on which the archiver serves its report.</summary>
     public const int ArchiveReport = 6382;
 
-    /// <summary>An archiver's pod opens it once it has stored a second. Only then does its predecessor end.</summary>
+    /// <summary>
+    /// The archiver's readiness port. It opens once a second of writes is stored; then the old pod stops.
+    /// </summary>
     public const int ArchiverReady = 6383;
 
     const int FirstBusPort = 20000;
     const int BusPorts = 10000;
 
-    /// <summary>Marks a resource in memory, see <see cref="WithBusInUse"/>.</summary>
+    /// <summary>An annotation, only in memory, that <see cref="WithBusInUse"/> sets to keep an old bus port.</summary>
     static readonly Annotation<bool> KeepsBus =
         new("slotwise.dev/keeps-bus", Carrier.RedisCluster, Lasts.OnePass, Codecs.Mark(""));
 
-    /// <summary>Where the servers' Valkey Search modules call each other: a port of clients plus 20294.</summary>
+    /// <summary>The ports on which Valkey Search modules call each other: a client port plus 20294.</summary>
     public static IReadOnlyList<int> Search { get; } = [26673, 26675];
 
     /// <summary>
-    /// A second port of a pod's Service that leads to the bus, 10000 to 19999. A server announces it once the Service
-    /// is known to lead to this very process. The new port makes all other nodes connect anew. A connection that they
-    /// began while the Service still led to the previous pod would hang for two minutes.
+    /// Returns a second bus port of a pod's Service, 10000 to 19999. A server announces it once the Service is known to
+    /// route to this very process, which makes all other servers reconnect. A connection that they opened while the
+    /// Service still routed to the previous pod would hang for two minutes.
     /// </summary>
-    /// <param name="bus">The port on which the cluster's servers listen for gossip.</param>
+    /// <param name="bus">The cluster bus port on which the servers listen.</param>
     public static int ServiceBus(int bus) => bus - BusPorts;
 
     /// <summary>
-    /// The port for gossip, 20000 to 29999, derived from the cluster's namespace and name. Gossip accepts any node that
-    /// greets it (redis #6174). Two clusters rarely share a port, so a server that finds another cluster's server at a
-    /// re-used address mostly finds no listener there. The range lies below Linux's ephemeral ports and the NodePorts,
-    /// so no other socket takes it. The ports of <see cref="Search"/> are left out.
+    /// Returns the cluster bus port, 20000 to 29999, derived from the cluster's namespace and name. The bus accepts any
+    /// server that connects (redis #6174). Two clusters rarely share a port, so a server that reaches another cluster's
+    /// pod at a reused IP usually finds no listener. The range is below Linux's ephemeral ports and the NodePorts, so
+    /// no other socket takes the port. The <see cref="Search"/> ports are skipped.
     /// </summary>
     public static int Bus(NamespacedName cluster) => Derive(cluster) + (Search.Contains(Derive(cluster)) ? 1 : 0);
 
-    /// <summary>The same for a cluster that may exist already.</summary>
+    /// <summary>Returns the bus port of a cluster that may already exist and keep an earlier release's port.</summary>
     public static int Bus(RedisCluster cluster) => KeepsBus.Read(cluster)
         ? Derive(NamespacedName.Of(cluster))
         : Bus(NamespacedName.Of(cluster));
 
     /// <summary>
-    /// Earlier releases left no port out. A cluster whose objects have a port of <see cref="Search"/> keeps that port,
-    /// as another one would restart its pods.
+    /// Marks a cluster that already uses a <see cref="Search"/> port for its bus, which earlier releases did not skip.
+    /// Such a cluster keeps that port, as a change would restart its pods.
     /// </summary>
     public static RedisCluster WithBusInUse(
         RedisCluster cluster, IEnumerable<V1StatefulSet> sets, IEnumerable<V1ConfigMap> maps)

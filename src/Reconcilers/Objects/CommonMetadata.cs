@@ -1,24 +1,24 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>Gives objects the labels and annotations that the spec has for all of them. Their own ones win.</summary>
+/// <summary>Applies <c>spec.commonLabels</c> and <c>spec.commonAnnotations</c>. An object's own entries win.</summary>
 public static class CommonMetadata
 {
-    /// <summary>The names of the entries that a claim was given. Claims are patched, so no apply removes any.</summary>
+    /// <summary>The common keys that a PVC was given. PVCs are patched, so no apply removes stale keys.</summary>
     public static readonly Annotation<(string Labels, string Annotations)?> Given =
         new("slotwise.dev/common", Carrier.Claim, Lasts.WhileNeeded, Codecs.TwoWords);
 
-    /// <param name="spec">Null where the cluster is gone.</param>
+    /// <param name="spec">Null if the cluster has been deleted.</param>
     public static V1ObjectMeta WithCommon(this V1ObjectMeta metadata, RedisClusterSpec? spec) => metadata with
     {
         Labels = Merge(metadata.Labels, spec?.CommonLabels),
         Annotations = Merge(metadata.Annotations, spec?.CommonAnnotations),
     };
 
-    /// <summary>For the template of a claim, whose claims record the names.</summary>
+    /// <summary>Returns a PVC template's metadata with the common entries, and an annotation of their keys.</summary>
     public static V1ObjectMeta ForClaim(V1ObjectMeta metadata, RedisClusterSpec spec) =>
         metadata.WithCommon(spec).With(NoteFor(spec));
 
-    /// <summary>The patch that gives a claim exactly the common entries; null if it has them.</summary>
+    /// <summary>Returns the patch that gives a PVC exactly the common entries; null if it has them.</summary>
     public static JsonObject? PatchFor(V1PersistentVolumeClaim claim, RedisClusterSpec spec)
     {
         var (present, given) = (claim.Metadata, Given.Read(claim));

@@ -7,45 +7,45 @@ public static class ConfigMaps
 {
     public const string RedisConfKey = "redis.conf";
 
-    /// <summary>Starts the server, as soon as the gate lets it.</summary>
+    /// <summary>The script that starts the server, as soon as gate.sh allows it.</summary>
     public const string StartScript = "start.sh";
 
-    /// <summary>Answers the kubelet's probes.</summary>
+    /// <summary>The script for the kubelet's probes.</summary>
     public const string ProbeScript = "probe.sh";
 
     /// <summary>The preStop hook: a master hands over to a replica.</summary>
     public const string StopScript = "prestop.sh";
 
     /// <summary>
-    /// What the spec says of a shard, and the limits of a handover, as variables for the probe and the hook. Scripts
-    /// of earlier releases source this file too, so no variable may be removed or change its meaning.
+    /// Shell variables with a shard's settings and the handover limits, for the probe and the preStop hook. Scripts of
+    /// earlier releases source this file too, so no variable may be removed or change its meaning.
     /// </summary>
     public const string ShardScript = "shard.sh";
 
-    /// <summary>Sourced by all others: how they ask servers.</summary>
+    /// <summary>The functions for querying servers, which all other scripts source.</summary>
     public const string QueryScript = "query.sh";
 
-    /// <summary>Whether the server may start at all.</summary>
+    /// <summary>The script that decides when the server can safely start.</summary>
     public const string GateScript = "gate.sh";
 
-    /// <summary>What is on the volume, and whether a server can start from it.</summary>
+    /// <summary>The script that checks the data files on the volume, and whether a server can load them.</summary>
     const string DatasetScript = "dataset.sh";
 
-    /// <summary>How full the volume is; also for the probe.</summary>
+    /// <summary>The script that measures how full the volume is. The probe uses it too.</summary>
     const string VolumeScript = "volume.sh";
 
-    /// <summary>Keeps room on the volume for nodes.conf; also for the probe.</summary>
+    /// <summary>The script that reserves disk space for nodes.conf. The probe uses it too.</summary>
     const string ReserveScript = "reserve.sh";
 
     /// <summary>
-    /// How long it takes at most until a changed file is in all pods. Kubelets look once a minute, and their copy of a
-    /// ConfigMap or a Secret may be as old.
+    /// The longest time until a changed file reaches all pods. Kubelets sync once a minute, and their cached copy of a
+    /// ConfigMap or Secret may be as old again.
     /// </summary>
     public static readonly TimeSpan FilesAreUpdatedWithin = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// The scripts of this release. A name that was released stays: the sets of earlier releases are read by these
-    /// names.
+    /// The scripts of this release. A released file name must never change, as the script sets of earlier releases are
+    /// read by these names.
     /// </summary>
     public static readonly PodScripts Scripts = new(new(StringComparer.Ordinal)
     {
@@ -59,14 +59,12 @@ public static class ConfigMaps
         [ReserveScript] = ReadScript(ReserveScript),
     });
 
-    /// <summary>The ConfigMap.</summary>
-    /// <param name="cluster">The cluster.</param>
     /// <param name="directives">The directives that the operator does not own; null for those of the spec.</param>
-    /// <param name="tls">What servers shall know about TLS; null for nothing.</param>
-    /// <param name="scripts">The sets of scripts; null for those of this release alone.</param>
-    /// <param name="wantsHostnames">Whether servers announce hostnames even if these files need none.</param>
-    /// <param name="addresses">The Services of the pods; null for none.</param>
-    /// <param name="lacksVolumes">Whether some pods have no volume yet, whose hooks must not rely on one.</param>
+    /// <param name="tls">The content of tls.conf; null for no such file.</param>
+    /// <param name="scripts">The script sets; null for only that of this release.</param>
+    /// <param name="wantsHostnames">Whether servers announce hostnames even if this configuration needs none.</param>
+    /// <param name="addresses">The addresses of the per-pod Services; null for none.</param>
+    /// <param name="lacksVolumes">Whether some pods have no PVC yet, so that their hooks must not rely on one.</param>
     public static V1ConfigMap Build(
         RedisCluster cluster,
         IReadOnlyDictionary<string, string>? directives = null,
@@ -100,8 +98,8 @@ public static class ConfigMaps
     }
 
     /// <summary>
-    /// The names of the directives that servers are asked about: those of the spec, whatever the pods' memory limits
-    /// are, and those of earlier ConfigMaps.
+    /// Returns the directives to query with CONFIG GET: those of the spec, for any memory limit, and those in existing
+    /// ConfigMaps.
     /// </summary>
     public static string[] DirectiveNames(RedisCluster cluster, IReadOnlyList<V1ConfigMap> maps)
     {

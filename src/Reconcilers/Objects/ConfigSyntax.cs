@@ -21,9 +21,9 @@ public static class ConfigSyntax
     public static bool IsList(string name) => SeveralArguments.Contains(name);
 
     /// <summary>
-    /// The value of a text. Quotes around the whole text do not belong to the value, as in redis.conf. Any other text
-    /// is the value itself, even if a server could not read it: earlier releases wrote values with spaces without
-    /// quotes.
+    /// Parses a directive's text into its value. As in redis.conf, quotes around the entire text are removed. Any other
+    /// text is the value itself, even if a server could not parse it: earlier releases did not quote values with
+    /// spaces.
     /// </summary>
     public static string Read(string name, string text)
     {
@@ -38,7 +38,7 @@ public static class ConfigSyntax
         return text.Length > 0 && text[0] is '"' or '\'' && words is [var word] ? word : text;
     }
 
-    /// <summary>The text from which every server reads this value.</summary>
+    /// <summary>Formats a value for redis.conf, so that every server version parses it correctly.</summary>
     public static string Write(string name, string value) =>
         IsList(name) && value.Length > 0 ? string.Join(' ', value.Split(' ').Select(Quote)) : Quote(value);
 
@@ -56,8 +56,7 @@ public static class ConfigSyntax
     };
 
     /// <summary>
-    /// The words of a line as servers split it (<c>sdssplitargs</c>); null where its quotes do not match, and the
-    /// server would refuse it.
+    /// Splits a line as servers do (<c>sdssplitargs</c>); null if its quotes are unbalanced, which a server rejects.
     /// </summary>
     static List<string>? Split(string text)
     {
@@ -147,7 +146,7 @@ public static class ConfigSyntax
 }
 
 /// <summary>
-/// <c>client-output-buffer-limit</c>. A server changes only the classes of clients that the value names. Without a
+/// Handles <c>client-output-buffer-limit</c>. A server changes only the client classes that the value names. Without a
 /// limit for every class, servers that were started at different times would differ.
 /// </summary>
 static class OutputBufferLimits
@@ -158,7 +157,7 @@ static class OutputBufferLimits
     static readonly (string Class, string Limits)[] Defaults =
         [("normal", "0 0 0"), ("replica", "256mb 64mb 60"), ("pubsub", "32mb 8mb 60")];
 
-    /// <summary>Adds the defaults of the missing classes. A value that no server would take stays as it is.</summary>
+    /// <summary>Adds the defaults of the missing classes. An invalid value is returned unchanged.</summary>
     public static string Complete(string value)
     {
         var groups = value.Split(' ').Chunk(4).ToList();
@@ -167,19 +166,19 @@ static class OutputBufferLimits
             return value;
         }
 
-        // The last one of a class counts.
+        // If a class occurs several times, the last one wins.
         var limits = from known in Defaults
                      let given = groups.FindLast(words => ClassOf(words) == known.Class)
                      select $"{known.Class} {(given is null ? known.Limits : string.Join(' ', given[1..]))}";
         return string.Join(' ', limits);
     }
 
-    /// <summary>Whether a text of the spec has limits for replicas.</summary>
+    /// <summary>Whether a value from the spec has limits for the replica class.</summary>
     public static bool NamesReplicas(string text) =>
         text.Contains("replica", StringComparison.OrdinalIgnoreCase)
         || text.Contains("slave", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>A value with other limits for replicas. A value that no server would take stays as it is.</summary>
+    /// <summary>Returns the value with other limits for replicas. An invalid value is returned unchanged.</summary>
     public static string WithReplicas(string value, string limits) =>
         NamesReplicas(value) ? Complete($"{value} replica {limits}") : value;
 

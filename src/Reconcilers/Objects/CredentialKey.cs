@@ -1,8 +1,8 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// Declares a key of the Secret with the credentials. A name with a word in capitals, such as <c>tls-ID.crt</c>,
-/// declares a family of keys.
+/// Declares a key of the credentials Secret. A name with an uppercase placeholder, such as <c>tls-ID.crt</c>, declares
+/// a family of keys.
 /// </summary>
 public sealed class CredentialKey<T>(string name, Lasts lifetime, Codec<T> codec)
     : StoredValue(name, Carrier.Credentials, lifetime)
@@ -13,7 +13,7 @@ public sealed class CredentialKey<T>(string name, Lasts lifetime, Codec<T> codec
 
     string End => Name[(Name.AsSpan().LastIndexOfAnyInRange('A', 'Z') + 1)..];
 
-    /// <summary>One key of the family.</summary>
+    /// <summary>Returns one key of the family, by replacing the placeholder.</summary>
     public CredentialKey<T> For(string member) => new(Start + member + End, Lifetime, codec);
 
     /// <summary>The reverse of <see cref="For"/>; null for a key outside the family.</summary>
@@ -22,10 +22,10 @@ public sealed class CredentialKey<T>(string name, Lasts lifetime, Codec<T> codec
             ? key[Start.Length..^End.Length]
             : null;
 
-    /// <summary>An empty value counts as none.</summary>
+    /// <summary>Reads the key's value from the Secret. An empty value counts as missing.</summary>
     public T? Read(V1Secret? secret) => codec.Read(Credentials.Read(secret, Name));
 
-    /// <summary>Decodes only the first line that starts so: the ACL file can be large, and a pass asks often.</summary>
+    /// <summary>Decodes only the first line with this prefix, as the ACL file can be large and is read often.</summary>
     public T? ReadLine(V1Secret? secret, string start)
     {
         ReadOnlySpan<byte> text = secret?.Data?.GetValueOrDefault(Name);

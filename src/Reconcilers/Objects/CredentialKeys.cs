@@ -1,13 +1,13 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The keys of the Secret with the credentials, which every pod mounts as files.</summary>
+/// <summary>The keys of the credentials Secret, which every pod mounts as files.</summary>
 public static class CredentialKeys
 {
-    /// <summary><see cref="OwnLogin.Wanted"/>. Users may edit it, and editors add a line break.</summary>
+    /// <summary>The desired password of an operator user. It may be edited, so a trailing newline is ignored.</summary>
     public static readonly CredentialKey<string> Password =
         new("ROLE-password", Lasts.WhileNeeded, Codecs.Text with { Parse = text => text.TrimEnd('\r', '\n') });
 
-    /// <summary><see cref="OwnLogin.InUse"/>.</summary>
+    /// <summary>The password with which one of the operator's own users currently logs in.</summary>
     public static readonly CredentialKey<string> Login = new("ROLE-login", Lasts.WhileNeeded, Codecs.Text);
 
     public static readonly CredentialKey<IReadOnlyList<ReplacementCount>> Replacements =
@@ -19,24 +19,24 @@ public static class CredentialKeys
     public static readonly CredentialKey<IReadOnlyList<OldLogin>> OldLogins =
         new("old-logins", Lasts.WhileNeeded, Codecs.Lines(OldLogin.Parse, old => old.Line));
 
-    /// <summary>Changes with the ACL file and the passwords in use. Probes report it.</summary>
+    /// <summary>A hash of the ACL file and the passwords in use. Probes report it, to show what a pod has.</summary>
     public static readonly CredentialKey<string> Stamp = new("stamp", Lasts.WithObject, Codecs.Text);
 
     public static readonly CredentialKey<string> Certificate = new("tls-ID.crt", Lasts.WhileNeeded, Codecs.Text);
 
     public static readonly CredentialKey<string> PrivateKey = new("tls-ID.key", Lasts.WhileNeeded, Codecs.Text);
 
-    /// <summary>The roots of one certificate, or of several whose ids are joined by hyphens.</summary>
+    /// <summary>The CA certificates of one certificate, or of several whose IDs are joined by hyphens.</summary>
     public static readonly CredentialKey<string> Roots = new("tls-ID.ca", Lasts.WhileNeeded, Codecs.Text);
 
     public static readonly CredentialKey<string> NewestCertificate = new("tls-newest", Lasts.WhileNeeded, Codecs.Text);
 
-    /// <summary><see cref="TlsFiles.AllRoots"/>, for the scripts in the pods.</summary>
+    /// <summary>The CA certificates that the pods' scripts trust: <see cref="TlsFiles.AllRoots"/>.</summary>
     public static readonly CredentialKey<string> AllRoots = new("tls-roots", Lasts.WhileNeeded, Codecs.Text);
 
     /// <summary>
-    /// The ids of the certificates, while two have roots of the same name. The scripts then find out which certificate
-    /// a server shows, as no single file of roots suits both.
+    /// The IDs of the certificates, while two have different roots with the same subject. No single CA file suits both,
+    /// so the scripts then detect which certificate a server presents.
     /// </summary>
     public static readonly CredentialKey<IReadOnlyList<string>> Namesakes =
         new("tls-namesakes", Lasts.WhileNeeded, Codecs.Lines<string>(line => line == "" ? null : line, id => id));
@@ -50,11 +50,11 @@ public static class CredentialKeys
 
     public static readonly CredentialKey<WriteRecord> Writes = new("writes", Lasts.WithObject, WriteRecord.Codec);
 
-    /// <summary>The users of clients, while the ACL file has them closed to writes.</summary>
+    /// <summary>The client users with their write permissions, while the ACL file has them read-only.</summary>
     public static readonly CredentialKey<IReadOnlyList<AclUser>> OpenUsers =
         new("open-users", Lasts.WhileNeeded, AclFile.Codec);
 
-    /// <summary><see cref="ClosedWrites.AfterLoading"/>.</summary>
+    /// <summary>The rules that the default user gets once a read-only server has loaded its files.</summary>
     public static readonly CredentialKey<string> AfterLoading =
         new("default-after-loading", Lasts.WhileNeeded, Codecs.Text);
 

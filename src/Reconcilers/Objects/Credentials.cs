@@ -3,13 +3,13 @@ using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The users that every server has from its first start, and the Secret with their passwords.</summary>
+/// <summary>The operator's own ACL users, which servers have from their first start, and their Secret.</summary>
 public static class Credentials
 {
     /// <summary>The user of the operator, the probes and the hooks.</summary>
     public const string OperatorUser = "slotwise-operator";
 
-    /// <summary>The user with which servers copy data from each other.</summary>
+    /// <summary>The user for replication and slot migration between servers.</summary>
     public const string ReplicationUser = "slotwise-replication";
 
     /// <summary>The user of the exporters. Only clusters with exporters have it.</summary>
@@ -21,19 +21,19 @@ public static class Credentials
     /// <summary>The user of backups. Only clusters with <c>spec.backup</c> have it.</summary>
     public const string BackupUser = "slotwise-backup";
 
-    /// <summary>The user of a restore, until that has ended.</summary>
+    /// <summary>The user of a restore. It exists until the restore has completed.</summary>
     public const string RestoreUser = "slotwise-restore";
 
     /// <summary>The user of the follower and of comparisons. Only clusters with <c>spec.follow</c> have it.</summary>
     public const string FollowerUser = "slotwise-follower";
 
-    /// <summary>Servers end the connection of a client that sends a longer word before it has logged in.</summary>
+    /// <summary>The longest password in bytes. Servers disconnect a client that sends more before logging in.</summary>
     public const int LongestPassword = 16 << 10;
 
-    /// <summary>The directive with the password that a replica gives its master.</summary>
+    /// <summary>The directive with the password that a replica sends to its master.</summary>
     public const string MasterLoginDirective = "masterauth";
 
-    /// <summary>The key of the Secret with the generated password of clients.</summary>
+    /// <summary>The Secret key that holds the generated client password.</summary>
     public const string ClientPasswordKey = "password";
 
     /// <summary>The operator's permissions that the guards and handovers need, and earlier releases lack.</summary>
@@ -44,8 +44,8 @@ public static class Credentials
     const string Spared = "+client|no-evict";
 
     /// <summary>
-    /// Exactly the commands that are sent. Of the data they allow only what moving slots needs: reading the sizes of
-    /// keys, sending keys away, and comparing two copies of a key.
+    /// The operator's permissions: exactly the commands that it sends. Data access is limited to what slot migration
+    /// needs: reading the sizes of keys, migrating keys, and comparing two copies of a key.
     /// </summary>
     const string OperatorRules =
         "~* resetchannels -@all +ping +info +multi +exec +cluster +command|info +config|get +config|set "
@@ -56,16 +56,16 @@ public static class Credentials
         + "+function|list +function|dump +function|restore "
         + "+memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange";
 
-    /// <summary>Only in a cluster with modules: for finding their commands and their keys.</summary>
+    /// <summary>The operator's extra permissions in a cluster with modules, to find their commands and keys.</summary>
     const string ModuleRules = "+module|list +command|list +scan";
 
     /// <summary>
-    /// What a replica sends to its master and a source sends to the target of its slots. Valkey 9, which migrates slots
-    /// on its own, also runs every write that it receives as this user.
+    /// The replication user's permissions: what a replica sends to its master, and a slot migration's source to its
+    /// target. In Valkey 9's own slot migration, the target also runs every write that it receives as this user.
     /// </summary>
     /// <remarks>
     /// Of CLUSTER only SYNCSLOTS is needed. That subcommand is new, and older servers do not start with an ACL file
-    /// that names unknown commands. So the rules allow CLUSTER and take away the subcommands that all versions know.
+    /// that names unknown commands. So the rules allow CLUSTER and deny the subcommands that all versions know.
     /// </remarks>
     const string ReplicationRules =
         "~* resetchannels -@all +@write +ping +psync +sync +replconf +select +restore-asking +multi +exec +cluster "
@@ -77,27 +77,28 @@ public static class Credentials
         + "-flushall -flushdb -swapdb -migrate";
 
     /// <summary>
-    /// Figures only. CONFIG GET would show passwords, SLOWLOG GET keys and values, and CLIENT LIST who is connected.
+    /// The exporter's permissions: statistics only. CONFIG GET would reveal passwords, SLOWLOG GET keys and values, and
+    /// CLIENT LIST who is connected.
     /// </summary>
     const string ExporterRules =
         "resetchannels -@all +info +cluster|info +latency|latest +latency|histogram +slowlog|len +client|setname";
 
-    /// <summary>The gateway faces strangers, so its own login is good for nothing but finding the servers.</summary>
+    /// <summary>The gateway's permissions: only server discovery, as the gateway faces untrusted clients.</summary>
     const string GatewayRules = $"resetchannels -@all +ping +cluster|nodes {Spared}";
 
     const string BackupRules =
         $"%R~{FollowKeys.Report} resetchannels -@all +info +cluster|nodes +cluster|info +client|pause +client|unpause "
         + $"+replconf +psync +hgetall {Spared}";
 
-    /// <summary>The commands after RESTORE build a large value in parts.</summary>
+    /// <summary>The restore user's permissions. The commands after RESTORE build a large value in parts.</summary>
     const string RestoreRules =
         "~* resetchannels -@all +ping +info +cluster|nodes +cluster|info +config|get "
         + "+function|list +function|dump +function|load +function|delete +wait +restore "
         + "+exists +multi +exec +append +rpush +sadd +hset +zadd +strlen +llen +scard +hlen +zcard "
         + $"+expire +pexpireat +persist +renamenx +unlink +scan {Spared}";
 
-    /// <summary>After the promotion, a follower can only read, and change its own notes.</summary>
-    /// <remarks>The pattern * does not match a key with an empty name.</remarks>
+    /// <summary>The follower's permissions after a promotion: read all keys, and write only its own state.</summary>
+    /// <remarks>The empty pattern is needed because * does not match a key with an empty name.</remarks>
     const string FollowerRules =
         $"%R~* %R~ ~{FollowKeys.Prefix}* resetchannels -@all +ping +info +time +multi +exec +cluster|nodes "
         + "+cluster|info +script|load +scan +randomkey +dump +pexpiretime +hgetall +memory|usage +unlink +hset +expire "
@@ -112,7 +113,7 @@ public static class Credentials
         new(ArchiverUser, "", ArchiveUser.Rules),
     ];
 
-    /// <summary>The Secret with these passwords, generated now or taken from the existing Secret.</summary>
+    /// <summary>Builds the credentials Secret from passwords that are new or taken from the existing Secret.</summary>
     public static V1Secret BuildSecret(
         RedisCluster cluster,
         string operatorPassword,
@@ -127,7 +128,7 @@ public static class Credentials
         return BuildSecret(cluster, [.. logins], clients ?? ClientUsers.Open, certificates);
     }
 
-    /// <summary>The same with passwords that may be in the middle of their replacement.</summary>
+    /// <summary>Builds the credentials Secret from logins whose passwords may be in the middle of a rotation.</summary>
     public static V1Secret BuildSecret(
         RedisCluster cluster, IReadOnlyList<OwnLogin> logins, ClientUsers clients, TlsFiles? certificates)
     {
@@ -142,7 +143,7 @@ public static class Credentials
         var data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
         CredentialKeys.AclFile.Write(data, users);
 
-        // The ACL file does not show what the user default gets after loading.
+        // Include this in the stamp, as the ACL file does not show the default user's rules after loading.
         var hidden = clients.Writes is { StartsHidden: true } ? HalfMark.Denial : "";
         CredentialKeys.Stamp.Write(data, ContentHash.Of(file + inUse + clients.Modules.Text + hidden));
         foreach (var login in logins)
@@ -186,40 +187,38 @@ public static class Credentials
     public static RedisCredentials? ForOperator(V1Secret? secret) =>
         InUse(secret, OperatorUser) is { } password ? new RedisCredentials(OperatorUser, password) : null;
 
-    /// <summary>
-    /// The user and password with which servers copy data from each other; null while there is no Secret yet.
-    /// </summary>
+    /// <summary>The user and password for replication; null while there is no Secret yet.</summary>
     public static RedisCredentials? ForReplication(V1Secret? secret) =>
         InUse(secret, ReplicationUser) is { } password ? new RedisCredentials(ReplicationUser, password) : null;
 
     /// <summary>The password with which one of the operator's own users logs in; null where there is none.</summary>
     public static string? InUse(V1Secret? secret, string user) => OwnLogin.Read(secret, user)?.InUse;
 
-    /// <summary>One value of any Secret; null where it is missing or empty.</summary>
+    /// <summary>Reads one value of any Secret; null if it is missing or empty.</summary>
     public static string? Read(V1Secret? secret, string key) =>
         secret?.Data is { } data && data.TryGetValue(key, out var value) && value.Length > 0
             ? Encoding.UTF8.GetString(value)
             : null;
 
-    /// <summary>The users of the operator and of replication, whose passwords and rights users cannot set.</summary>
+    /// <summary>The operator and replication users, whose passwords and permissions the spec cannot set.</summary>
     public static IReadOnlyList<AclUser> OwnUsers(string operatorPassword, string replicationPassword) =>
     [
         new(OperatorUser, ClientUsers.Hash(operatorPassword), OperatorRules),
         new(ReplicationUser, ClientUsers.Hash(replicationPassword), ReplicationRules),
     ];
 
-    /// <summary>The same, with the passwords in the Secret; empty where it lacks one.</summary>
+    /// <summary>The operator and replication users, with the Secret's passwords; empty if one is missing.</summary>
     public static IReadOnlyList<AclUser> OwnUsers(V1Secret? secret) =>
         InUse(secret, OperatorUser) is { } operatorPassword
         && InUse(secret, ReplicationUser) is { } replicationPassword
             ? [.. WithModuleRules(OwnUsers(operatorPassword, replicationPassword), ModuleStages.Read(secret))]
             : [];
 
-    /// <summary>One of the <see cref="OptionalUsers"/>; none without a password.</summary>
+    /// <summary>Returns a list with one of the <see cref="OptionalUsers"/>; empty without a password.</summary>
     public static IReadOnlyList<AclUser> Optional(string user, string? password) =>
         password is null ? [] : [new(user, ClientUsers.Hash(password), RulesOf(user))];
 
-    /// <summary>The Secret for applications, with a new password.</summary>
+    /// <summary>Builds the Secret with the generated password for applications.</summary>
     public static V1Secret BuildAuthSecret(RedisCluster cluster, string password) => new()
     {
         Metadata = ClusterMetadata.Owned(cluster, ClusterNames.AuthSecret(cluster.Metadata.Name!)),
@@ -231,7 +230,9 @@ public static class Credentials
         },
     };
 
-    /// <summary>What the follower may do besides, until the promotion. A module's commands have no category.</summary>
+    /// <summary>
+    /// The follower's extra permissions until promotion. Uses @all, as module commands lack categories.
+    /// </summary>
     public static string FollowingRules(WriteRecord? record) =>
         record?.Stage == FollowStage.Following ? " ~* +@all -@admin -flushall -flushdb +config|get +client|kill" : "";
 
@@ -258,7 +259,7 @@ public interface IPasswordSource
     string Next();
 }
 
-/// <summary>Passwords from the system's generator.</summary>
+/// <summary>Generates passwords with the system's cryptographic random number generator.</summary>
 public sealed class RandomPasswordSource : IPasswordSource
 {
     const string Alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";

@@ -1,7 +1,7 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// Compares values of directives with what servers report. They report many in other words: <c>100mb</c> is 104857600.
+/// Compares directive values with what CONFIG GET reports, which is often normalized: <c>100mb</c> is 104857600.
 /// </summary>
 public static class DirectiveText
 {
@@ -22,8 +22,8 @@ public static class DirectiveText
     ];
 
     /// <summary>
-    /// Whether a server reports this value. False where only the server knows that two words mean the same, such as yes
-    /// and relative of <c>oom-score-adj</c>: how it reports a value is noted when it is set
+    /// Whether a server's reported value equals this one. False for synonyms that only the server knows, such as yes
+    /// and relative for <c>oom-score-adj</c>. For those, the reported form is recorded when set
     /// (DirectiveNotes.Readings).
     /// </summary>
     public static bool IsSame(string name, string value, string reading)
@@ -68,7 +68,7 @@ public static class DirectiveText
         ? amount == Amount(other)
         : Fraction(one) is { } fraction && fraction == Fraction(other);
 
-    /// <summary>Servers report 99.9 with as many digits as their processor has.</summary>
+    /// <summary>Parses a decimal number, as the digits that a server reports for 99.9 depend on its CPU.</summary>
     static double? Fraction(string text)
     {
         const NumberStyles Style = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint;

@@ -3,15 +3,15 @@ using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The last RedisRestores that a cluster has completed, so that Git can apply them again.</summary>
-/// <param name="Hashes">One word for each name and spec, the oldest first.</param>
+/// <summary>The latest RedisRestores that a cluster completed, so that GitOps can reapply them harmlessly.</summary>
+/// <param name="Hashes">Space-separated hashes of each restore's name and spec, the oldest first.</param>
 public sealed record DoneRestores(string Hashes)
 {
     public const int Most = 100;
 
     public static readonly DoneRestores None = new("");
 
-    /// <summary>From then on, a restore that is not listed may be done all the same.</summary>
+    /// <summary>Whether the list is at capacity, so that an unlisted restore may have completed too.</summary>
     [JsonIgnore]
     public bool IsFull => Entries.Length >= Most;
 
@@ -24,8 +24,9 @@ public sealed record DoneRestores(string Hashes)
     }
 
     /// <summary>
-    /// Release 4 gets a word of its own, so that a rollback does not repeat the restore without sparing its keys. The
-    /// same word with a minus, which release 4 ignores, takes that back for later releases.
+    /// Adds a completed restore. If release 4 hashes its spec differently, that hash is added too, so that a rollback
+    /// does not repeat the restore without <c>spec.except</c>. A copy with a minus, which release 4 ignores, cancels it
+    /// for later releases.
     /// </summary>
     public DoneRestores Add(RestoreRun run)
     {

@@ -1,19 +1,19 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>Adds redis_exporter to a pod template, as <c>spec.metrics</c> asks for.</summary>
+/// <summary>Adds the redis_exporter sidecar to a pod template, as configured by <c>spec.metrics</c>.</summary>
 /// <remarks>
-/// The exporter asks its server through a Unix socket. So it needs no certificate, and no change of TLS concerns it. It
-/// mounts nothing else, because the server's other directories hold keys and passwords.
+/// The exporter queries its server through a Unix socket, so it needs no certificate and is unaffected by TLS changes.
+/// It mounts nothing else, because the server's other directories hold keys and passwords.
 /// </remarks>
 public static class ExporterSidecar
 {
-    /// <summary>Where the server has this directory, start.sh makes it listen there.</summary>
+    /// <summary>The directory of the Unix socket. If it is mounted, start.sh makes the server listen there.</summary>
     public const string SocketDirectory = $"{RedisConfig.RunDirectory}/exporter";
 
     /// <summary>Whether a pod or a template has the exporter.</summary>
     public static bool IsIn(V1ObjectMeta? metadata) => PodNotes.Exporter.Read(metadata);
 
-    /// <summary>How often the exporter's password had been replaced when a pod or a template was made.</summary>
+    /// <summary>How often the exporter's password had been rotated when a pod or template was created.</summary>
     public static int ReplacementsOf(V1ObjectMeta? metadata) => PodNotes.ExporterPasswords.Read(metadata) ?? 0;
 
     /// <summary>The exporter's container; null in a template that has none.</summary>
@@ -21,7 +21,7 @@ public static class ExporterSidecar
         ? template.Spec?.Containers.FirstOrDefault(container => container.Name == RedisClusterMetrics.ContainerName)
         : null;
 
-    /// <summary>The template with the exporter; the same template where the spec asks for none.</summary>
+    /// <summary>Returns the template with the exporter; unchanged if metrics are disabled.</summary>
     internal static V1PodTemplateSpec AddTo(V1PodTemplateSpec template, RedisCluster cluster, int replacements)
     {
         if (cluster.Spec.Metrics is not { Enabled: true } metrics)
@@ -46,7 +46,7 @@ public static class ExporterSidecar
         {
             SecurityContext = redis.SecurityContext,
 
-            // A server does not start if it cannot make its socket, so the exporter may not write there.
+            // Read-only, so that the exporter cannot keep the server from creating its socket and starting.
             VolumeMounts = [mount with { ReadOnly = true }],
         };
         return template with
@@ -61,7 +61,9 @@ public static class ExporterSidecar
         };
     }
 
-    /// <summary>It has no probes: an exporter that is slow must not take its pod out of the Service.</summary>
+    /// <summary>
+    /// Builds the container without probes: a slow exporter must not take its pod out of the Service.
+    /// </summary>
     static V1Container BuildContainer(RedisCluster cluster, RedisClusterMetrics metrics) => new()
     {
         Name = RedisClusterMetrics.ContainerName,
@@ -75,7 +77,7 @@ public static class ExporterSidecar
         TerminationMessagePolicy = "FallbackToLogsOnError",
     };
 
-    /// <summary>Variables and not arguments: an exporter ignores a variable that its version does not know.</summary>
+    /// <summary>Configures the exporter by variables, as it ignores unknown ones, unlike unknown arguments.</summary>
     static V1EnvVar[] BuildEnvironment(RedisCluster cluster, RedisClusterMetrics metrics)
     {
         var password = new V1KeySelector
@@ -88,22 +90,22 @@ public static class ExporterSidecar
             new() { Name = "REDIS_ADDR", Value = $"unix://{SocketDirectory}/redis.sock" },
             new() { Name = "REDIS_USER", Value = Credentials.ExporterUser },
 
-            // A password from a file is sent to one spelling of the address only. Asked for another spelling through
-            // /scrape, an old exporter would not log in, and would have the rights of the user default.
+            // Not a password file, whose entries match only one spelling of the address. Given another spelling through
+            // /scrape, an old exporter would not log in, and would have the default user's permissions.
             new() { Name = "REDIS_PASSWORD", ValueFrom = new V1EnvVarSource { SecretKeyRef = password } },
             new() { Name = "REDIS_EXPORTER_WEB_LISTEN_ADDRESS", Value = $":{metrics.Port}" },
 
-            // Its user may not read the configuration, which has the password of replication.
+            // The exporter's user may not run CONFIG GET, which reveals the replication password.
             new() { Name = "REDIS_EXPORTER_CONFIG_COMMAND", Value = "-" },
 
-            // Through /scrape anybody could choose the server, and since 1.69 the user. Known since 1.83.
+            // Through /scrape anybody could choose the server, and since 1.69 the user. Supported since 1.83.
             new() { Name = "REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT", Value = "true" },
         ];
     }
 
     /// <summary>
-    /// Beside a server with a processor limit, the requests equal the limits. Otherwise the pod would lose the class
-    /// Guaranteed and be evicted sooner, or a quota on limits would refuse it.
+    /// Returns the exporter's default resources. If the server has a CPU limit, requests equal limits. Otherwise the
+    /// pod would lose the Guaranteed QoS class and be evicted sooner, or a quota on limits would reject it.
     /// </summary>
     static V1ResourceRequirements DefaultResources(V1ResourceRequirements server) =>
         server.Limits?.ContainsKey("cpu") == true

@@ -1,29 +1,31 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The Services of <c>spec.access</c>. All of them select the gateway's pods. The port there decides which server a
-/// client reaches, so a Service follows its pod wherever that runs.
+/// The Services of <c>spec.access</c>. All of them select the gateway's pods. The gateway port determines which server
+/// a client reaches, so a Service reaches its server wherever that pod runs.
 /// </summary>
 public static class ExternalServices
 {
-    /// <summary>The gateway's ports end at 13000, well below Linux's ephemeral ports.</summary>
+    /// <summary>The gateway's first port. Its last is 13000, well below Linux's ephemeral ports.</summary>
     const int FirstListenPort = 10000;
 
-    /// <summary>The way to any live member, for a client's first connection.</summary>
+    /// <summary>The route to any live server, for a client's first connection.</summary>
     public static GatewayRoute FirstRoute { get; } = new(FirstListenPort);
 
-    /// <summary>Its port does not depend on the size of the cluster, so scaling changes no other pod's.</summary>
+    /// <summary>
+    /// Returns a pod's route. Its port is independent of the cluster's size, so scaling changes none.
+    /// </summary>
     public static GatewayRoute RouteTo(string cluster, int shard, int ordinal) => new(
         FirstListenPort + 1 + (shard * (1 + RedisClusterSpec.MaxReplicasPerShard)) + ordinal,
         ClusterNames.Pod(cluster, shard, ordinal));
 
     public static string NameOf(string cluster, GatewayRoute route) => $"{route.Pod ?? cluster}-external";
 
-    /// <summary>Whether a Service is one of these.</summary>
+    /// <summary>Whether a Service is one of the external Services of <c>spec.access</c>.</summary>
     public static bool IsOne(V1Service service) =>
         service.Metadata.Labels?.ContainsKey(RedisClusterLabels.Gateway) == true;
 
-    /// <summary>The text with the name of the route's pod, or of the cluster, in place of {pod}.</summary>
+    /// <summary>Replaces {pod} in the text with the name of the route's pod, or else of the cluster.</summary>
     public static string Fill(string text, string cluster, GatewayRoute route) =>
         text.Replace(RedisClusterAccess.PodPlaceholder, route.Pod ?? cluster, StringComparison.Ordinal);
 
@@ -47,8 +49,8 @@ public static class ExternalServices
             {
                 Type = access.Type.ToString(),
 
-                // Many clouds refuse a load balancer of both families, or need an annotation for it.
-                // A Service keeps its former policy unless it is told another.
+                // Many clouds reject a dual-stack load balancer, or need an annotation for it. The policy is always
+                // set, as a Service otherwise keeps its previous one.
                 IpFamilyPolicy = isBalanced ? "SingleStack" : "PreferDualStack",
                 ExternalTrafficPolicy = (access.ExternalTrafficPolicy ?? TrafficPolicy.Cluster).ToString(),
                 LoadBalancerClass = isBalanced ? access.LoadBalancerClass : null,

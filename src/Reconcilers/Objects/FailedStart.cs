@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>Of a server that does not start: its restarts, and a hash of its files at that time.</summary>
+/// <summary>The restart count of a server that fails to start, and a hash of its files at that time.</summary>
 public sealed record FailedStart(int Restarts, string Files)
 {
     public static readonly Annotation<FailedStart> Annotation =

@@ -1,42 +1,43 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// With <c>spec.recovery.nodeLoss: Fast</c>, a master takes writes only while it hears from a replica. So a master
-/// that is cut off stops by itself. docs/contributing/fencing.md has the reasoning.
+/// The settings and timing of fencing. With <c>spec.recovery.nodeLoss: Fast</c>, a master accepts writes only while a
+/// replica acknowledges them, so a partitioned master stops by itself. See docs/contributing/fencing.md.
 /// </summary>
 public static class Fence
 {
     /// <summary>
-    /// The value of <see cref="WriteBar.Directive"/>. It is not in the shared redis.conf, nor on a replica: a server
-    /// that has just become master has no replica yet.
+    /// The <c>min-replicas-to-write</c> of a fenced master. It is not set in the shared redis.conf, nor on a replica,
+    /// as a newly promoted master has no replica yet.
     /// </summary>
     public const int Raised = 1;
 
     public const string Period = "1";
     public const string DefaultPeriod = "10";
 
-    /// <summary>How old a replica's last confirmation may be, and how often a master pings, in seconds.</summary>
+    /// <summary>The directives for the oldest allowed replica ACK and the master's ping interval, in seconds.</summary>
     public static readonly IReadOnlyList<string> Periods = ["min-replicas-max-lag", "repl-ping-replica-period"];
 
-    /// <summary>For the usual delays of a master's timer.</summary>
+    /// <summary>The allowance for the usual delays of a master's timer.</summary>
     public static readonly TimeSpan Margin = TimeSpan.FromSeconds(0.1);
 
     /// <summary>
-    /// From the last confirmation to the last write, on a master that is not saturated. A master compares whole
-    /// seconds, so a lag of 1 lasts up to 2 s, and it counts its replicas once a second.
+    /// The longest time from a replica's last ACK to the last write that an unsaturated master accepts. A master
+    /// compares whole seconds, so a lag of 1 lasts up to 2 s, and it counts its replicas once a second.
     /// </summary>
     public static readonly TimeSpan ClosesWithin = TimeSpan.FromSeconds(3) + Margin;
 
-    /// <summary>The same for a master that this operator never heard. It allows for commands of 300 ms.</summary>
+    /// <summary>The time until writes stop on a master whose latency is unmeasured. Allows 300 ms commands.</summary>
     public static readonly TimeSpan ClosesUnmeasuredWithin = ClosesWithin + TimeSpan.FromSeconds(3.6);
 
     /// <summary>
-    /// Whether a master counts others than its own replicas. After a cut, it lists a replica's dead link too.
+    /// Whether a master counts connections besides its own replicas, such as a backup. Duplicates are ignored, as after
+    /// a partition a master also lists a replica's dead link.
     /// </summary>
     public static bool HasStrangers(RedisInfo master, int replicas) =>
         master.Readers > 0 || master.Replicas.DistinctBy(link => (link.Ip, link.Port)).Count() > replicas;
 
-    /// <summary>Whether a server has the directives on which the times above depend.</summary>
+    /// <summary>Whether a server has the directives on which the fence's timing depends.</summary>
     public static bool IsPrepared(IReadOnlyDictionary<string, string> directives) =>
         Periods.All(name => directives.GetValueOrDefault(name) == Period);
 }

@@ -1,10 +1,10 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>Which files a pod's kubelet was asked to bring. A new value has it update them at once.</summary>
-/// <param name="At">When it was asked; null where it will not be asked again.</param>
+/// <summary>A pod annotation that names the expected mounted files. A change makes the kubelet sync at once.</summary>
+/// <param name="At">When the sync was requested; null if the request will not be repeated.</param>
 public sealed record FileRequest(string Stamp, DateTimeOffset? At = null)
 {
-    /// <summary>A server's files for TLS, a gateway's settings, or a follower's orders.</summary>
+    /// <summary>The request for a server's TLS files, a gateway's settings, or a follower's orders.</summary>
     public static readonly Annotation<FileRequest> Files =
         new("slotwise.dev/files", Carrier.Pod, Lasts.WithObject, Codecs.Of(Parse));
 

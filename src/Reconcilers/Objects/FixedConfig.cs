@@ -8,7 +8,7 @@ public static class FixedConfig
 {
     const string ByDefault = "# by default: ";
 
-    /// <summary>The directives of a template.</summary>
+    /// <summary>Reads the start-only directives from a pod template.</summary>
     public static IReadOnlyList<FixedDirective> Parse(V1PodTemplateSpec? template)
     {
         var environment = template is null ? null : PodTemplates.RedisOf(template)?.Env;
@@ -17,11 +17,10 @@ public static class FixedConfig
         return [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(ParseLine)];
     }
 
-    /// <summary>The lines for these directives. Their order does not depend on that of the directives.</summary>
-    /// <param name="directives">Names and values. The value is null where the server's default applies again.</param>
+    /// <summary>Formats the directives as sorted lines for the pod template.</summary>
+    /// <param name="directives">Names and values. A null value restores the server's default.</param>
     /// <param name="existing">
-    /// The directives that pods start with today. A line with the same meaning keeps its text, as a new text would
-    /// replace the pods.
+    /// The current template's directives. An equivalent line keeps its text, as new text would replace the pods.
     /// </param>
     public static string Write(
         IEnumerable<(string Name, string? Value)> directives, IReadOnlyList<FixedDirective> existing)
@@ -33,7 +32,7 @@ public static class FixedConfig
     }
 
     /// <summary>
-    /// The value of the variable from which the kubelet makes these lines: it replaces $(NAME), and $$ by one $.
+    /// Escapes the lines for an environment variable, as the kubelet expands $(NAME) and turns $$ into $.
     /// </summary>
     public static string ForKubelet(string lines) => string.Concat(lines.Select((letter, at) =>
         letter == '$' && lines.ElementAtOrDefault(at + 1) is '$' or '(' ? "$$" : letter.ToString()));
@@ -47,8 +46,7 @@ public static class FixedConfig
         : new FixedDirective(line, "", line);
 }
 
-/// <summary>A directive in a pod template.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Value">Its value; null where it was set once and the server's default applies again.</param>
+/// <summary>A start-only directive in a pod template.</summary>
+/// <param name="Value">The value; null if the directive was once set, and the server's default applies again.</param>
 /// <param name="Line">The line in the template.</param>
 public sealed record FixedDirective(string Name, string? Value, string Line);

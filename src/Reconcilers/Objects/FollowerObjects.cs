@@ -3,14 +3,16 @@ using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>What a follower's pod is to do.</summary>
+/// <summary>The task that is passed to a follower's pod.</summary>
 public sealed record FollowTask(string Namespace, string Cluster, string Run, RedisClusterFollow Follow)
 {
-    /// <summary>A pod of an earlier task finds no orders, and stands still.</summary>
+    /// <summary>Returns the Secret key of this task's orders. An earlier task's pod finds none, and idles.</summary>
     public string OrdersKey() => $"orders-{ContentHash.Of($"{Run} {Follow.SourceName}")}.json";
 }
 
-/// <summary>The follower's Deployment and Secret. Only its pod reaches the source, and never the operator.</summary>
+/// <summary>
+/// Builds the follower's Deployment and Secret. Only its pod, never the operator, reaches the source.
+/// </summary>
 public static class FollowerObjects
 {
     public const string PasswordFile = "/etc/slotwise/login/password";
@@ -18,13 +20,13 @@ public static class FollowerObjects
     public const string CertificateDirectory = "/etc/slotwise/certificate";
     public const string BindingDirectory = "/etc/slotwise/binding";
 
-    /// <summary>For a pod that fails, where <see cref="RedisClusterFollow.HasChoiceOrUrl"/> holds.</summary>
+    /// <summary>The hint for a failing pod whose spec has fields that an image of release 3 would misread.</summary>
     public const string NeedsNewerImage =
         "an image of an earlier release knows neither URLs nor database and keys: remove or update spec.follow.image";
 
     const string Application = "redis-follower";
 
-    /// <summary>Kubernetes would wait five minutes before it replaces a pod on a lost host.</summary>
+    /// <summary>Replaces a pod on an unreachable node after 30 s, instead of the default five minutes.</summary>
     internal static V1Toleration LeavesLostHost { get; } = new()
     {
         Key = "node.kubernetes.io/unreachable",
@@ -51,7 +53,9 @@ public static class FollowerObjects
             },
         };
 
-    /// <summary>A new pod starts beside the old one, and shuts that one out. So the stream hardly pauses.</summary>
+    /// <summary>
+    /// Builds the Deployment. A new pod starts beside the old one and locks it out, to minimize the gap.
+    /// </summary>
     public static V1Deployment BuildDeployment(RedisCluster cluster, FollowTask task, string image)
     {
         var selector = new SortedDictionary<string, string>(StringComparer.Ordinal)
@@ -72,7 +76,7 @@ public static class FollowerObjects
         };
     }
 
-    /// <summary>Also for the pods of commands, which so reach the source exactly as the follower does.</summary>
+    /// <summary>Builds the follower's pod. CLI commands use it too, to reach the source in the same way.</summary>
     public static V1PodTemplateSpec BuildPod(
         RedisCluster cluster, FollowTask task, string image, string application, string[] arguments)
     {

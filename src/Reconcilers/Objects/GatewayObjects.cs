@@ -1,25 +1,28 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The objects of the gateway, through which clients outside reach the servers. It runs in pods of its own. So access
-/// comes and goes, and the operator is upgraded, without a restart of any server.
+/// Builds the objects of the gateway, through which external clients reach the servers. The gateway has its own pods,
+/// so enabling or disabling access, or upgrading the operator, restarts no server.
 /// </summary>
 public static class GatewayObjects
 {
     const string Container = "gateway";
     const string SettingsVolume = "settings";
 
-    /// <summary>How long a pod that ends has for its last connections, and some more.</summary>
+    /// <summary>The seconds that a terminating pod has to drain its connections, plus a margin.</summary>
     const int DrainSeconds = 27;
 
     /// <summary>
-    /// How long it takes until connections go to a new pod, and no longer to one that ends. Hosts know within seconds.
-    /// Load balancers learn it from their health checks, and clients of a host's own port when they next refresh.
+    /// Returns the seconds until traffic reaches a new pod and no longer a terminating one. Nodes update within
+    /// seconds. Load balancers depend on their health checks, and clients of a node-local port on their next topology
+    /// refresh.
     /// </summary>
     public static int SwitchSeconds(RedisClusterAccess access) =>
         access is { Type: AccessType.LoadBalancer } or { ExternalTrafficPolicy: TrafficPolicy.Local } ? 60 : 3;
 
-    /// <summary>Its pods lack the cluster's label, which selects servers in Services, policies and monitors.</summary>
+    /// <summary>
+    /// Selects the gateway's pods. They lack the cluster label, by which other objects select servers.
+    /// </summary>
     public static SortedDictionary<string, string> Selector(RedisCluster cluster) => new(StringComparer.Ordinal)
     {
         [RedisClusterLabels.Gateway] = cluster.Metadata.Name!,
@@ -47,7 +50,7 @@ public static class GatewayObjects
         },
     };
 
-    /// <summary>A drain of hosts takes one pod at a time.</summary>
+    /// <summary>Builds a PodDisruptionBudget that lets a node drain evict one gateway pod at a time.</summary>
     public static V1PodDisruptionBudget BuildDisruptionBudget(RedisCluster cluster) => new()
     {
         Metadata = Owned(cluster),
@@ -68,7 +71,7 @@ public static class GatewayObjects
                 MinReadySeconds = SwitchSeconds(cluster.Spec.Access),
                 RevisionHistoryLimit = 2,
 
-                // A pod ends only when its successor serves, so a bad image takes nothing away.
+                // A pod is deleted only once its successor is ready, so a bad image causes no outage.
                 Strategy = new V1DeploymentStrategy("RollingUpdate", new(MaxSurge: 1, MaxUnavailable: 0)),
                 Selector = new V1LabelSelector { MatchLabels = Selector(cluster) },
                 Template = new V1PodTemplateSpec { Metadata = metadata, Spec = BuildPod(cluster, gateway, image) },
@@ -92,7 +95,7 @@ public static class GatewayObjects
         return labels;
     }
 
-    /// <summary>It names no user: the image has one, and OpenShift chooses its own.</summary>
+    /// <summary>Builds the pod spec without runAsUser: the image has a user, and OpenShift assigns its own.</summary>
     static V1PodSpec BuildPod(RedisCluster cluster, RedisClusterGateway gateway, string image)
     {
         var spec = cluster.Spec;

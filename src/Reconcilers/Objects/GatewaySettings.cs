@@ -5,17 +5,14 @@ using System.Text.Json.Serialization;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// All that the operator tells a gateway, as one file of the Secret NAME-gateway. It has no address of a pod: the
-/// gateway asks the servers for those, and so follows them while no operator runs. A gateway of the release before
-/// reads this file during an upgrade, so fields may only be added.
+/// The gateway's configuration, stored as one file in the Secret NAME-gateway. It has no pod addresses: the gateway
+/// queries the servers for those, so it keeps up while no operator runs. During an upgrade the previous release's
+/// gateway reads this file, so fields may only be added.
 /// </summary>
-/// <param name="Namespace">The namespace of the cluster.</param>
-/// <param name="Cluster">Its name.</param>
-/// <param name="ClusterUid">Its uid.</param>
 /// <param name="Password">The password of <see cref="User"/>.</param>
-/// <param name="Routes">One for the first connection, and one for each pod.</param>
-/// <param name="Tls">Null where nothing is encrypted. Else the gateway always speaks TLS to the servers.</param>
-/// <param name="RequiresLogin">Whether servers demand a password, so that a client without one need not stay.</param>
+/// <param name="Routes">One route for clients' first connections, and one for each pod.</param>
+/// <param name="Tls">Null without TLS. Otherwise the gateway always connects to the servers with TLS.</param>
+/// <param name="RequiresLogin">Whether servers require a password, so clients without one can be dropped.</param>
 public sealed record GatewaySettings(
     string Namespace,
     string Cluster,
@@ -35,14 +32,14 @@ public sealed record GatewaySettings(
     public const int HealthPort = 8081;
 
     /// <summary>
-    /// Whoever begins a connection with these bytes, in the clear, gets <see cref="AnswerOf"/> and no server. So the
-    /// operator learns where an address leads without sending a password there.
+    /// A plaintext probe that the gateway answers itself with <see cref="AnswerOf"/>, instead of proxying the
+    /// connection. The operator uses it to learn where an address leads without sending a password there.
     /// </summary>
     public const string Question = "SLOTWISE ROUTE\r\n";
 
     const int HashLength = 16;
 
-    /// <summary>Null for a file that cannot be read.</summary>
+    /// <summary>Parses the settings file; null if it is invalid.</summary>
     public static GatewaySettings? Parse(ReadOnlySpan<byte> json)
     {
         try
@@ -55,39 +52,40 @@ public sealed record GatewaySettings(
         }
     }
 
-    /// <summary>Tells one content of the file from another, and shows nothing of it.</summary>
+    /// <summary>Returns a hash that identifies the file's content without revealing it.</summary>
     public static string StampOf(ReadOnlySpan<byte> json) =>
         Convert.ToHexStringLower(SHA256.HashData(json))[..HashLength];
 
-    /// <summary>Tells a route from all others, also of other clusters, and shows strangers no name.</summary>
+    /// <summary>Returns a hash that identifies a route across all clusters without revealing any name.</summary>
     public string MarkOf(GatewayRoute route) => StampOf(Encoding.UTF8.GetBytes($"{ClusterUid}/{route.Pod}"));
 
-    /// <summary>The answer to <see cref="Question"/>, from a gateway whose file has this stamp.</summary>
+    /// <summary>Returns the reply to <see cref="Question"/> from a gateway whose settings have this hash.</summary>
     public string AnswerOf(GatewayRoute route, string stamp) => $"+slotwise {MarkOf(route)} {stamp}\r\n";
 
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, GatewayJson.Default.GatewaySettings);
 
-    /// <summary>Without the password and the key, as a plan is shown and logged.</summary>
+    /// <summary>Omits the password and the private key, as plans are displayed and logged.</summary>
     public override string ToString() => $"{Routes.Count} routes to {Namespace}/{Cluster}";
 }
 
-/// <summary>One way from outside to a server.</summary>
-/// <param name="ListenPort">Where the gateway accepts its connections, with and without TLS.</param>
-/// <param name="Pod">The pod that it leads to; null for any live member.</param>
-/// <param name="Host">The name or address that clients are told; null while its Service has none.</param>
-/// <param name="Port">The port that they are told.</param>
+/// <summary>One route from outside Kubernetes, through the gateway, to a server.</summary>
+/// <param name="ListenPort">The gateway port for this route, with and without TLS.</param>
+/// <param name="Pod">The target pod; null for any live server.</param>
+/// <param name="Host">The hostname or address announced to clients; null while the Service has none.</param>
+/// <param name="Port">The port announced to clients.</param>
 public sealed record GatewayRoute(int ListenPort, string? Pod = null, string? Host = null, int Port = 0);
 
-/// <summary>The servers' certificate, which the gateway shows to clients and to servers. All texts are PEM.</summary>
+/// <summary>
+/// The servers' certificate, which the gateway presents to clients and to servers. All texts are PEM.
+/// </summary>
 /// <param name="Certificate">The certificate with its chain.</param>
-/// <param name="Key">Its private key.</param>
-/// <param name="Authorities">The roots of the servers' and the clients' certificates.</param>
-/// <param name="Mode">Whether clients may also connect in the clear.</param>
-/// <param name="ClientCertificates">Whether clients have to show a certificate.</param>
+/// <param name="Authorities">The CA certificates for the servers' and the clients' certificates.</param>
+/// <param name="Mode">Whether clients may also connect without TLS.</param>
+/// <param name="ClientCertificates">Whether clients must present a certificate.</param>
 public sealed record GatewayTls(
     string Certificate, string Key, string Authorities, TlsMode Mode, ClientCertificates ClientCertificates)
 {
-    /// <summary>Without its texts, as one of them is a private key.</summary>
+    /// <summary>Omits the PEM texts, as one of them is a private key.</summary>
     public override string ToString() => $"TLS is {Mode}";
 }
 

@@ -2,15 +2,17 @@ using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>Says that the keys may be half an exact restore, so that clients may not even read them.</summary>
-/// <param name="Acceptance">The word with which the user takes the keys as they are.</param>
-/// <param name="Choice">See <see cref="RestoreCommands.ChoiceOf"/>.</param>
-/// <param name="UndoBackup">It has every write of clients; null if no backup is known to.</param>
+/// <summary>Records that an exact restore may be only partly applied, so that clients may not even read.</summary>
+/// <param name="Acceptance">The value of the accept-half-restore annotation that accepts the keys as they are.</param>
+/// <param name="Choice">The CLI options that select the restored keys (<see cref="RestoreCommands.ChoiceOf"/>).</param>
+/// <param name="UndoBackup">
+/// The backup that has all client writes from before the restore; null if none is known.
+/// </param>
 public sealed record HalfRestore(string Acceptance, string Choice, string? UndoBackup)
 {
     /// <summary>
-    /// Whether a <see cref="HalfMark"/> was seen. From then on, missing marks prove nothing: servers may have lost
-    /// them with their keys.
+    /// Whether a <see cref="HalfMark"/> was seen on a server. From then on, a missing marker proves nothing: servers
+    /// may have lost it with their keys.
     /// </summary>
     public bool HasBegun { get; init; }
 
@@ -24,7 +26,7 @@ public sealed record HalfRestore(string Acceptance, string Choice, string? UndoB
         spec.Mode == RestoreMode.Exact && RestoreCommands.ChoiceOf(spec) is var choice
         && (choice == "" || choice == Choice);
 
-    /// <param name="running">A RedisRestore that still tries.</param>
+    /// <param name="running">The name of a RedisRestore that is still retrying, and must be deleted first.</param>
     public string DescribeWaysOut(NamespacedName cluster, string? running = null) =>
         $"To {(UndoBackup is null ? "restore a backup over it" : "go back to the keys from before")}, run "
         + (running is null ? ""

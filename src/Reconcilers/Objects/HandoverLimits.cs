@@ -7,30 +7,31 @@ namespace Slotwise.Reconcilers.Objects;
 public static class HandoverLimits
 {
     /// <summary>
-    /// How many bytes a replica may lag behind before a planned handover. Its master holds clients back until it has
+    /// The most bytes that a replica may lag before a planned handover. The master pauses clients until the replica has
     /// caught up.
     /// </summary>
     public const long PlannedLag = 1 << 20;
 
     /// <summary>
-    /// How many bytes a replica may lag behind if its master ends anyway, or if the replica is to count as ready.
-    /// Waiting for a smaller lag could cost the writes that it lacks.
+    /// The most bytes that a replica may lag if its master is terminating anyway, or to count as ready. Waiting for a
+    /// smaller lag could lose the writes that the replica lacks.
     /// </summary>
     public const long FinalLag = 16 << 20;
 
     /// <summary>
-    /// Masters refuse a second vote about the same master for this many times cluster-node-timeout (cluster.c, auth of
-    /// a failover). A handover that is asked for earlier fails, and clients wait five seconds for nothing.
+    /// The multiple of cluster-node-timeout for which masters refuse a second vote about the same master (failover auth
+    /// in cluster.c). A handover that is requested earlier fails, and clients wait five seconds for nothing.
     /// </summary>
     public const int VoterMemory = 2;
 
     /// <summary>
-    /// A node keeps the votes of its last election for this many times cluster-node-timeout. Asked to stand again
-    /// within that time, it could promote itself with the old votes, and the shard would have two masters for a moment.
+    /// The multiple of cluster-node-timeout for which a server keeps the votes of its last election. In another
+    /// failover within that time, it could promote itself with the old votes, and the shard would briefly have two
+    /// masters.
     /// </summary>
     public const int CandidateMemory = 4;
 
-    /// <summary>A server gives up a handover after this time (CLUSTER_MF_TIMEOUT).</summary>
+    /// <summary>The time after which a server aborts a manual failover (CLUSTER_MF_TIMEOUT).</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(5);
 
     /// <summary>Seconds that a master waits at its shutdown for replicas to catch up (shutdown-timeout).</summary>
@@ -39,22 +40,22 @@ public static class HandoverLimits
     /// <summary>Seconds of a pod's grace period that are kept for the handover itself and for the shutdown.</summary>
     public const int ReservedSeconds = ShutdownSeconds + 10;
 
-    /// <summary>Seconds that the hook waits at least for an answer of its own server while that is busy.</summary>
+    /// <summary>The minimum seconds that the preStop hook waits for a reply from its own busy server.</summary>
     public const int BusySeconds = 15;
 
     /// <summary>
-    /// Seconds for which a name server may repeat that a name does not exist: the 30 with which CoreDNS is commonly set
-    /// up, and a margin.
+    /// The seconds for which DNS may cache that a name does not exist: the 30 that are common for CoreDNS, plus a
+    /// margin.
     /// </summary>
     public const int NameMemorySeconds = 35;
 
     /// <summary>
-    /// The title of its process by which the operator tells a server's hook that no pod will follow. The probe leaves
-    /// a title alone that does not begin with <c>{title}</c>.
+    /// The <c>proc-title-template</c> by which the operator signals to the preStop hook that the pod will not be
+    /// replaced. The probe does not overwrite a title that does not begin with <c>{title}</c>.
     /// </summary>
     public const string DismissedTitle = "dismissed {title}";
 
-    /// <summary>As shell variables.</summary>
+    /// <summary>The limits as shell variables, for shard.sh.</summary>
     public static string Script { get; } = string.Create(CultureInfo.InvariantCulture, $"""
         max_lag={FinalLag}
         voter_memory={VoterMemory}

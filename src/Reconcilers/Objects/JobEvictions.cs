@@ -4,13 +4,13 @@ namespace Slotwise.Reconcilers.Objects;
 static class JobEvictions
 {
     /// <summary>
-    /// An evicted or preempted pod uses up no retry. With any such policy, Kubernetes replaces a pod only when its host
-    /// has reported its end. So the operator makes the Job anew where the host is lost.
+    /// A pod failure policy under which an evicted or preempted pod uses up no retry. With any such policy, Kubernetes
+    /// replaces a pod only after its node reports it terminated, so the operator recreates the Job if the node is lost.
     /// </summary>
     public static V1PodFailurePolicy AreNoFailures { get; } =
         new([new("Ignore", [new V1Condition { Type = "DisruptionTarget", Status = "True" }])]);
 
-    /// <summary>Adds the annotations by which autoscalers wait for a pod. The given ones win.</summary>
+    /// <summary>Adds the annotations that keep node autoscalers from evicting a pod. Existing values win.</summary>
     public static SortedDictionary<string, string> Discourage(IReadOnlyDictionary<string, string>? given)
     {
         var annotations = new SortedDictionary<string, string>(given?.ToDictionary() ?? [], StringComparer.Ordinal);

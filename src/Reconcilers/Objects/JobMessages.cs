@@ -5,7 +5,7 @@ using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>What a Job is to do: a restore if it has a source, and else a backup.</summary>
+/// <summary>The task that is passed to a Job: a restore if it has a source, otherwise a backup.</summary>
 public sealed record JobTask(string Namespace, string Cluster, BackupStore Store)
 {
     public const string Variable = "SLOTWISE_TASK";
@@ -14,14 +14,16 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
 
     public BackupsToKeep? Keep { get; init; }
 
-    /// <summary>Replaces <see cref="Keep"/>, so that an image that knows no pins deletes nothing.</summary>
+    /// <summary>
+    /// Used instead of <see cref="Keep"/>, so that an image unaware of pinned backups deletes nothing.
+    /// </summary>
     public BackupsToKeep? KeepBesidePins { get; init; }
 
     public BackupsToSpare? Spare { get; init; }
 
     public bool IsPinned { get; init; }
 
-    /// <summary>For the report.</summary>
+    /// <summary>A warning for the Job to include in its report.</summary>
     public string? Remark { get; init; }
 
     public JobSource? Source { get; init; }
@@ -32,12 +34,12 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
 
     public InPlaceTask? InPlace { get; init; }
 
-    /// <summary>Null without a loader.</summary>
+    /// <summary>The settings for replaying a history; null if the pod has no loader container.</summary>
     public ReplayTask? Replay { get; init; }
 }
 
-/// <summary>What the container of the loader may use, and how its servers are set.</summary>
-/// <param name="Restore">Is the same for all Jobs that may share replayed shards.</param>
+/// <summary>The resources of the loader container, and the configuration of its temporary servers.</summary>
+/// <param name="Restore">An ID that is equal for all Jobs that may share replayed shards.</param>
 /// <param name="Settings">The cluster's own <see cref="ReplaySettings"/>.</param>
 public sealed record ReplayTask(string Restore, long? Memory, int? Processors, string Settings)
 {
@@ -46,17 +48,17 @@ public sealed record ReplayTask(string Restore, long? Memory, int? Processors, s
     public long? RequestedScratch { get; init; }
 }
 
-/// <summary>What a RedisRestore adds to a restore's task.</summary>
-/// <param name="Run">See <see cref="RestoreRun.Id"/>.</param>
+/// <summary>The additional task fields for a RedisRestore, which restores into a running cluster.</summary>
+/// <param name="Run">The <see cref="RestoreRun.Id"/>.</param>
 public sealed record InPlaceTask(string Name, string Run, bool IsExact, string? Slots)
 {
-    /// <summary>Where the pinned backup goes; null if none is made.</summary>
+    /// <summary>The store for the pinned backup that can undo the restore; null if none is taken.</summary>
     public BackupStore? UndoStore { get; init; }
 
-    /// <summary>Whether the latest backup has to be of the cluster's own namespace.</summary>
+    /// <summary>Whether "latest" considers only backups from the cluster's own namespace.</summary>
     public bool IsOwnBackup { get; init; }
 
-    /// <summary>The latest backup has to be older.</summary>
+    /// <summary>When keys were lost. If set, "latest" considers only backups from before that time.</summary>
     public DateTimeOffset? LostAt { get; init; }
 
     public IReadOnlyList<string>? Except { get; init; }
@@ -67,14 +69,14 @@ public sealed record InPlaceTask(string Name, string Run, bool IsExact, string? 
     public bool UsesBackupJob { get; init; }
 }
 
-/// <summary>What retention has to know besides its limits: ids of backups, and the last loss of keys.</summary>
+/// <summary>The input to retention besides its limits: IDs of backups, and the time of the last loss of keys.</summary>
 public sealed record BackupsToSpare(
     IReadOnlyList<string> Pinned,
     IReadOnlyList<string> Unpinned,
     IReadOnlyList<string> Released,
     DateTimeOffset? LostAt);
 
-/// <summary>As in <see cref="RedisClusterRestore"/>.</summary>
+/// <summary>What a Job restores from. The fields are those of <see cref="RedisClusterRestore"/>.</summary>
 public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string> Files)
 {
     public string? Time { get; init; }
@@ -85,7 +87,7 @@ public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string
 
     public bool? StartEmptyIfNoBackup { get; init; }
 
-    /// <summary>A field that an image of commit f3a98a99 would ignore.</summary>
+    /// <summary>The name of a field in use that an image of commit f3a98a99 would ignore; null if none.</summary>
     [JsonIgnore]
     public string? NewField =>
         Time is not null ? "restoreFrom.time"
@@ -94,7 +96,7 @@ public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string
         : StartEmptyIfNoBackup == true ? "restoreFrom.startEmptyIfNoBackup"
         : null;
 
-    /// <param name="backup">That of the RedisBackup which the source names.</param>
+    /// <param name="backup">The stored backup of the RedisBackup that the source refers to.</param>
     public static JobSource Of(RedisClusterRestore source, StoredBackup? backup) =>
         new(source.Id ?? backup?.Id, source.Cluster, source.Files ?? [])
         {
@@ -105,7 +107,9 @@ public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string
         };
 }
 
-/// <summary>The last words of a Job's container, which may have 4 KiB. A RedisBackup keeps them as a note.</summary>
+/// <summary>
+/// A Job's result, as its termination message (at most 4 KiB). A RedisBackup keeps it as an annotation.
+/// </summary>
 public sealed record JobReport(string Reason, string Message)
 {
     public const string Completed = "Completed";
@@ -118,7 +122,7 @@ public sealed record JobReport(string Reason, string Message)
     public static readonly Annotation<JobReport> Annotation =
         new("slotwise.dev/result", Carrier.RedisBackup, Lasts.WithObject, Codec);
 
-    /// <summary>Whether the Job's next pod may succeed where this one has failed.</summary>
+    /// <summary>Whether the failure may be transient, so that the Job's next pod may succeed.</summary>
     public bool MayPass { get; init; }
 
     public StoredBackup? Backup { get; init; }
@@ -126,30 +130,28 @@ public sealed record JobReport(string Reason, string Message)
     /// <summary>When the backup was taken that <c>slotwise backup delete</c> has deleted.</summary>
     public DateTimeOffset? DeletedBackupTime { get; init; }
 
-    /// <summary>Also of a Job that has failed, as retention comes before the copy.</summary>
+    /// <summary>The backups that retention kept. Set for a failed Job too, as retention runs first.</summary>
     public KeptBackups? Kept { get; init; }
 
-    /// <summary>Of a restore: says that an earlier backup has many more keys.</summary>
+    /// <summary>For a restore: a warning that an earlier backup has many more keys.</summary>
     public string? Fuller { get; init; }
 
-    /// <summary>Of a restore: names writes in the store that the restored keys lack.</summary>
+    /// <summary>For a restore: a warning that the store has newer writes than the restored keys.</summary>
     public string? NewerHistory { get; init; }
 
-    /// <summary>Of a restore: whether its id or time was named. The spec may have changed since.</summary>
+    /// <summary>For a restore: whether an ID or time was specified. The spec may have changed since.</summary>
     public bool? WasNamed { get; init; }
 
-    /// <summary>Of a restore from a named id or time: names the writes of a later cluster.</summary>
+    /// <summary>For a restore from a specified ID or time: a warning about the writes of a later cluster.</summary>
     public string? SuccessorWrites { get; init; }
 
-    /// <summary>The backup or second that the user may have wanted, by these warnings.</summary>
+    /// <summary>The backup or point in time that the user may have wanted instead, given the warnings.</summary>
     public string? SuggestedId { get; init; }
 
-    /// <summary>Of a restore. The cluster's backups and its history get it.</summary>
+    /// <summary>For a restore: where the keys came from. The cluster's backups and history inherit it.</summary>
     public DataOrigin? Origin { get; init; }
 
-    /// <summary>
-    /// The RedisBackup that has this note. A copy of its manifest under another name is a new backup.
-    /// </summary>
+    /// <summary>The name of the RedisBackup with this annotation, so that a renamed copy is a new backup.</summary>
     public string? Resource { get; init; }
 
     public static JobReport? Parse(string? text)
@@ -165,7 +167,8 @@ public sealed record JobReport(string Reason, string Message)
     }
 
     /// <summary>
-    /// Null until the backup has ended. A note, unlike a status, comes back with a restored namespace.
+    /// Returns a backup's result; null until it has finished. The result is an annotation, which unlike a status
+    /// survives a namespace restore.
     /// </summary>
     public static JobReport? Of(RedisBackup backup) =>
         Annotation.Read(backup) is { } report && report.Resource == backup.Metadata.Name ? report : null;
@@ -173,8 +176,8 @@ public sealed record JobReport(string Reason, string Message)
     public string ToJson() => JsonSerializer.Serialize(this, JobJson.Default.JobReport);
 }
 
-/// <summary>A backup that was read back.</summary>
-/// <param name="Identity">See <see cref="JobSecret.IdentityOf"/>.</param>
+/// <summary>A backup in a store, which has been verified by reading it back.</summary>
+/// <param name="Identity">Identifies the cluster; see <see cref="JobSecret.IdentityOf"/>.</param>
 public sealed record StoredBackup(
     string Id, BackupStore Store, string Identity, DateTimeOffset TakenAt, long Keys, long Bytes, int Seconds)
 {
@@ -183,19 +186,19 @@ public sealed record StoredBackup(
     public string? Verified { get; init; }
 }
 
-/// <summary>What retention has left of one cluster in one store: all since a time, and these older ones.</summary>
+/// <summary>The backups of one cluster in one store that retention kept: all since a time, plus older ones.</summary>
 public sealed record KeptBackups(string Series, DateTimeOffset Since, IReadOnlyList<string> Older)
 {
-    /// <summary>The report of a Job has 4 KiB.</summary>
+    /// <summary>The most backups that are listed by ID, as a Job's report is limited to 4 KiB.</summary>
     const int MostNamed = 8;
     const int MostPrints = 150;
 
-    /// <summary>Short hashes of the older backups for whose names there is no room.</summary>
+    /// <summary>Short hashes of the older backups whose IDs do not fit into the report.</summary>
     public string? Prints { get; init; }
 
     public IReadOnlyList<HeldBackup>? Held { get; init; }
 
-    /// <summary>Beyond the room for hashes, nothing is said to have gone.</summary>
+    /// <summary>Builds the record. If even the hashes do not fit, it reports no backup as deleted.</summary>
     public static KeptBackups Of(string series, DateTimeOffset since, IReadOnlyList<string> older) =>
         older.Count > MostNamed + MostPrints ? new(series, default, [])
         : new(series, since, [.. older.TakeLast(MostNamed)])
@@ -213,10 +216,10 @@ public sealed record KeptBackups(string Series, DateTimeOffset Since, IReadOnlyL
     static string PrintOf(string id) => ContentHash.Of(id)[..6];
 }
 
-/// <summary>The last backup from before a loss or a sharp fall in keys.</summary>
+/// <summary>A backup that retention holds, as it is the last before a loss or a sharp drop in keys.</summary>
 public sealed record HeldBackup(string Id, long Keys);
 
-/// <summary>How a Job reaches the servers. Its pod has no rights in Kubernetes.</summary>
+/// <summary>How a Job reaches the servers. Its pod has no Kubernetes permissions to look that up.</summary>
 public sealed record JobServers(int Port, RedisTls? Tls, IReadOnlyList<JobServer> Pods)
 {
     public bool IsStandby { get; init; }

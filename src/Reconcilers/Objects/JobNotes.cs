@@ -3,11 +3,11 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>The annotations of Jobs.</summary>
 public static class JobNotes
 {
-    /// <summary>A hash of what the Job was made from. A correction starts another Job.</summary>
+    /// <summary>A hash of the Job's inputs, so that a corrected spec starts a new Job.</summary>
     public static readonly Annotation<string> MadeFrom =
         new("slotwise.dev/made-from", Carrier.Job, Lasts.WithObject, Codecs.Text);
 
-    /// <summary>Of a backup that also deletes old backups: a hash of what it spares.</summary>
+    /// <summary>On a backup Job that also applies retention: a hash of the backups that it must not delete.</summary>
     public static readonly Annotation<string> Deletes =
         new("slotwise.dev/deletes", Carrier.Job, Lasts.WithObject, Codecs.Text);
 }

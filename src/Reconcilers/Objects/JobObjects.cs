@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The Jobs that carry keys to a store and back. The operator itself never reaches a store.</summary>
+/// <summary>Builds the backup and restore Jobs. The operator itself never accesses a backup store.</summary>
 public static class JobObjects
 {
     public const string Container = "slotwise";
@@ -12,16 +12,16 @@ public static class JobObjects
     public const string StoreDirectory = "/store";
     public const string LoaderDirectory = "/loader";
 
-    /// <summary>An image that would ignore a field refuses this option, and quotes it with the field's name.</summary>
+    /// <summary>An option that makes an older image fail, and name the field, instead of ignoring that field.</summary>
     public const string NewerImageOption = "--needs-a-newer-job-image-for";
 
-    /// <summary>An image that knows no RedisRestore refuses this option.</summary>
+    /// <summary>An option that makes an image without RedisRestore support fail.</summary>
     public const string InPlaceOption = "--in-place";
 
-    /// <summary>An image that would delete the keys of <c>spec.except</c> refuses this option.</summary>
+    /// <summary>An option that makes an image fail if it would delete the keys of <c>spec.except</c>.</summary>
     public const string SparingOption = "--needs-a-newer-job-image-for-except";
 
-    /// <summary>The user of the operator's image.</summary>
+    /// <summary>The user ID of the operator's image.</summary>
     internal const int UserId = 1654;
 
     /// <summary>One name for all backups of a cluster, so that the API server allows only one at a time.</summary>
@@ -66,8 +66,10 @@ public static class JobObjects
         };
     }
 
-    /// <summary>A pod that reaches a store exactly as a Job does, and has no password of a server.</summary>
-    /// <param name="spec">Null where the cluster is gone.</param>
+    /// <summary>
+    /// Builds a pod for the CLI that accesses a store exactly as a Job does, without Redis passwords.
+    /// </summary>
+    /// <param name="spec">Null if the cluster has been deleted.</param>
     public static V1Pod BuildRelay(
         RedisClusterSpec? spec, JobTask task, JobSettings settings, string[] arguments, bool isOpenShift)
     {
@@ -79,7 +81,7 @@ public static class JobObjects
         return BuildForTerminal(spec, task, settings, pod);
     }
 
-    /// <summary>A pod that replays exactly as a restore does, and has no password of a server.</summary>
+    /// <summary>Builds a pod for the CLI that replays exactly as a restore does, without Redis passwords.</summary>
     public static V1Pod BuildCheck(
         RedisCluster cluster, string name, JobTask task, JobSettings settings, string[] arguments, bool isOpenShift)
     {
@@ -106,8 +108,8 @@ public static class JobObjects
         };
     }
 
-    /// <summary>A pod without privileges and without rights in Kubernetes.</summary>
-    /// <param name="user">Null for that of the image, or the one that OpenShift chooses.</param>
+    /// <summary>Builds an unprivileged pod spec without a service account token.</summary>
+    /// <param name="user">The user ID; null for that of the image, or the one that OpenShift assigns.</param>
     internal static V1PodSpec BuildPod(
         RedisClusterSpec spec, V1Container container, (string Path, V1Volume Volume)[] volumes, long? user)
     {
@@ -197,14 +199,14 @@ public static class JobObjects
         Resources = settings.Resources ?? Resources("100m", $"{128 + (12 * Math.Max(0, shards - 3))}Mi"),
     };
 
-    /// <summary>A field that matters to the task, and that commit f3a98a99 does not know.</summary>
+    /// <summary>Returns a field that the task needs and an image of commit f3a98a99 lacks; null if none.</summary>
     static string? FindNewField(JobTask task) => task switch
     {
         { Source: null, Store.S3.KmsKeyId: not null } => "s3.kmsKeyId",
         { Source: null, Store.S3.ServerSideEncryption: not null } => "s3.serverSideEncryption",
         { Store.Azure.Endpoint: not null } => "azure.endpoint",
 
-        // Its report would record the store without these, and a restore goes by that record.
+        // An older image would report the store without these fields, and a restore relies on that report.
         { Source: null, Store.S3.CredentialsSecret: { } keys }
             when (keys.AccessKeyIdKey ?? keys.SecretAccessKeyKey ?? keys.SessionTokenKey) is not null =>
             "s3.credentialsSecret",
@@ -246,7 +248,10 @@ public static class JobObjects
         }
     }
 
-    /// <summary>Optional, as a pod that cannot mount a Secret only says ContainerCreating. The Job says more.</summary>
+    /// <summary>
+    /// Mounts one key of a Secret as a file. The volume is optional, as a pod with a missing Secret only shows
+    /// ContainerCreating, whereas the Job reports the cause.
+    /// </summary>
     internal static (string, V1Volume) FileOf(string path, string secret, string key)
     {
         var (parts, items) = (path.Split('/'), new[] { new V1KeyToPath { Key = key, Path = Path.GetFileName(path) } });
@@ -280,6 +285,6 @@ public static class JobObjects
 
     internal static V1EnvVar Text(string name, string value) => new() { Name = name, Value = Escape(value) };
 
-    /// <summary>Kubernetes expands $(NAME) in variables and arguments.</summary>
+    /// <summary>Escapes $, as Kubernetes expands $(NAME) in environment variables and arguments.</summary>
     internal static string Escape(string text) => text.Replace("$", "$$", StringComparison.Ordinal);
 }

@@ -2,7 +2,9 @@ using System.Text.Json;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The Secret that Jobs mount. It has a user's password while Jobs of that user may start.</summary>
+/// <summary>
+/// The Secret that Jobs mount. It holds an ACL user's password only while that user's Jobs may start.
+/// </summary>
 public static class JobSecret
 {
     public const string IdentityKey = "identity";
@@ -10,13 +12,13 @@ public static class JobSecret
 
     public static string NameOf(string cluster) => $"{cluster}-slotwise-jobs";
 
-    /// <summary>Whoever owns it: a restored one has no owner yet.</summary>
+    /// <summary>Finds the Secret by name regardless of its owner, as a restored Secret has no owner yet.</summary>
     public static V1Secret? Find(string cluster, IEnumerable<V1Secret> secrets) =>
         secrets.FirstOrDefault(secret => secret.Metadata.Name == NameOf(cluster));
 
     /// <summary>
-    /// Tells the cluster's backups from those of a namesake. It comes back with a restored namespace. A copy in
-    /// another namespace gets its own, as the original may still run.
+    /// Returns the ID that distinguishes the cluster's backups from those of another cluster with the same name. It
+    /// survives a namespace restore. A copy in another namespace gets its own ID, as the original may still run.
     /// </summary>
     public static string IdentityOf(RedisCluster cluster, V1Secret? live) =>
         Credentials.Read(live, IdentityKey) is { } known

@@ -1,14 +1,16 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>Where loader.sh runs. It gets no Secret, no store and no token, as a file may hold any command.</summary>
+/// <summary>
+/// Builds the container for loader.sh. It gets no Secret, store or token: a file may hold any command.
+/// </summary>
 public static class LoaderObjects
 {
     public const string Container = "loader";
 
-    /// <summary>The user of the official images.</summary>
+    /// <summary>The user ID of the official Redis images.</summary>
     const int UserId = 999;
 
-    /// <summary>For <c>slotwise import</c>. One file may have the keys of all shards.</summary>
+    /// <summary>Builds the pod for <c>slotwise import</c>, sized for one file with the keys of all shards.</summary>
     public static V1Pod BuildPod(RedisCluster cluster, string name, bool isOpenShift)
     {
         var spec = cluster.Spec;
@@ -38,7 +40,9 @@ public static class LoaderObjects
         };
     }
 
-    /// <summary>The second container of a Job. One shard of a history may fill all shards of a new cluster.</summary>
+    /// <summary>
+    /// Builds a Job's loader container. One archived shard may be as large as the entire new cluster.
+    /// </summary>
     internal static V1Container BuildBeside(V1Container main, RedisClusterSpec spec, JobTask task, JobSettings settings)
     {
         var memory = task is { Source.Time: not null, InPlace: null }
@@ -67,7 +71,9 @@ public static class LoaderObjects
         };
     }
 
-    /// <summary>The request stays that of one server, so that the pod finds a node.</summary>
+    /// <summary>
+    /// Raises the memory limit. The request stays that of one server, so that the pod can be scheduled.
+    /// </summary>
     static V1ResourceRequirements RaiseLimit(V1ResourceRequirements given, long memory)
     {
         var limits = Copy(given.Limits);

@@ -8,9 +8,10 @@ public static class MemoryDefaults
     public const string Clients = "maxmemory-clients";
 
     /// <summary>
-    /// For shard.sh, which reaches the next server process of released pods too. jemalloc does not split a large freed
-    /// extent for a small request, and keeps its pages for 10 s. So a replica that flushes its keys for a full copy
-    /// would hold both, and be killed. The first variable is for a bundled jemalloc, the second for that of the system.
+    /// Configures jemalloc in shard.sh, which also reaches existing pods at their next server start. By default
+    /// jemalloc does not split a large freed extent for a small request, and keeps its pages for 10 s, so a replica
+    /// that flushes for a full sync would hold old and new pages and be OOM-killed. The variables are for bundled and
+    /// system jemalloc.
     /// </summary>
     public const string AllocatorScript = """
         export JE_MALLOC_CONF="${JE_MALLOC_CONF:-lg_extent_max_active_fit:32}"
@@ -23,20 +24,21 @@ public static class MemoryDefaults
     public static readonly IReadOnlyList<string> Names =
         [Clients, OutputBufferLimits.Directive, Compression, DisklessLoad];
 
-    /// <summary>What the clients of any server may take together.</summary>
+    /// <summary>The lowest <c>maxmemory-clients</c> that the operator sets, in bytes.</summary>
     public const long LeastForClients = 16 << 20;
 
-    /// <summary>The allocator does not reuse all pages of a disconnected client for the next one's buffers.</summary>
+    /// <summary>A safety margin, as the allocator does not reuse all pages of a disconnected client.</summary>
     const long ClientMargin = 32 << 20;
 
-    /// <summary>The servers' own hard limit.</summary>
+    /// <summary>The replica output buffer limit without a memory limit: Redis' default hard limit.</summary>
     const long BufferWithoutLimit = 256 << 20;
 
-    /// <summary>A volume holds a received dump, a base, the writes since that base, and the next base.</summary>
+    /// <summary>
+    /// The dataset copies on a volume: a received RDB, an AOF base, its increments, and the next base.
+    /// </summary>
     const int CopiesOnVolume = 4;
 
-    /// <param name="spec">The spec.</param>
-    /// <param name="memory">What each server may use, in bytes; null for no limit.</param>
+    /// <param name="memory">Each server's memory limit in bytes; null for no limit.</param>
     public static IEnumerable<(string Name, string Value)> Of(RedisClusterSpec spec, decimal? memory)
     {
         var maxMemory = RedisConfig.MaxMemory(spec, memory);
@@ -48,13 +50,13 @@ public static class MemoryDefaults
         var limits = OutputBufferLimits.Complete($"replica {ReplicaLimits(spec, memory)}");
         yield return (OutputBufferLimits.Directive, limits);
 
-        // Packing takes two thirds of a fork's time. But a volume may have been sized for packed files.
+        // Compression takes two thirds of a fork's time, but a small volume may be sized for compressed files.
         if (spec.Storage is null || spec.Storage.Size.Amount >= maxMemory * CopiesOnVolume)
         {
             yield return (Compression, "no");
         }
 
-        // An empty replica loads its copy as that arrives. Without an append-only file, a volume needs the copy itself.
+        // An empty replica loads a full sync from the socket. But without an AOF, the volume needs the RDB file.
         if (spec.Storage is null || RedisConfig.IsAppendOnly(spec))
         {
             yield return (DisklessLoad, "on-empty-db");
@@ -62,18 +64,18 @@ public static class MemoryDefaults
     }
 
     /// <summary>
-    /// What clients may take of a full server. Their buffers need new pages, so they must fit its headroom. They also
-    /// count towards maxmemory, and must not displace more than half of the keys.
+    /// Returns the bytes that client buffers may use on a full server. They need new pages, so they must fit the
+    /// headroom. They also count towards maxmemory, and must not evict more than half of the keys.
     /// </summary>
     public static long ForClients(MemoryLevels levels) =>
         Math.Max(LeastForClients, Math.Min(new ContainerMemory(levels.Full, levels.Limit).Room, levels.MaxMemory / 2));
 
-    /// <summary>The part of a container's free bytes that the buffers of clients may take.</summary>
+    /// <summary>Returns the part of a container's free bytes that client buffers may use.</summary>
     public static long LessClientMargin(long free) => free - Math.Min(ClientMargin, free * 2 / 5);
 
     /// <summary>
-    /// The servers' own value of a directive that <see cref="Of"/> may leave out. That value stays out of redis.conf:
-    /// after a rollback, an earlier operator would find no default recorded for the line, and replace every pod.
+    /// Returns Redis' default for a directive that <see cref="Of"/> may omit. The default is not written to redis.conf:
+    /// after a rollback, an earlier operator would find no recorded default for the line, and replace every pod.
     /// </summary>
     public static string? ServerDefaultOf(string name) => name switch
     {
@@ -83,8 +85,8 @@ public static class MemoryDefaults
     };
 
     /// <summary>
-    /// The writes that a master keeps for a replica lie outside maxmemory. They get two thirds of what the memory limit
-    /// leaves there, so that a frozen replica cannot kill its master. A soft limit would end every long copy.
+    /// Returns the replica output buffer limits. These buffers are outside maxmemory, and get two thirds of the memory
+    /// above it, so that a frozen replica cannot kill its master. A soft limit would abort every long full sync.
     /// </summary>
     public static string ReplicaLimits(RedisClusterSpec spec, decimal? memory)
     {
@@ -92,7 +94,9 @@ public static class MemoryDefaults
         return $"{Math.Max(bytes, 2 * RedisConfig.Backlog(spec, memory)) >> 20}mb 0 0";
     }
 
-    /// <summary>The limit that holds until the guard adjusts it. It must be safe once the server has filled.</summary>
+    /// <summary>
+    /// Returns <c>maxmemory-clients</c> until the guard adjusts it. It must be safe on a full server.
+    /// </summary>
     static long ForClientsAtStart(MemoryLevels levels)
     {
         var safe = LessClientMargin(new ContainerMemory(levels.Full, levels.Limit).Room);

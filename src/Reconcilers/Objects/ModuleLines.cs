@@ -1,8 +1,8 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The modules of a pod template, as start.sh reads them: the word <c>image</c> for those of the image, and a line with
-/// the path and the arguments for each named one.
+/// Encodes a pod template's modules for start.sh: the word <c>image</c> for those bundled with the image, and one line
+/// with the path and the arguments for each module that the spec lists.
 /// </summary>
 public static class ModuleLines
 {
@@ -10,7 +10,7 @@ public static class ModuleLines
 
     const string FromImage = "image";
 
-    /// <summary>Empty for no modules.</summary>
+    /// <summary>Returns the lines for <c>spec.modules</c>; empty for no modules.</summary>
     public static string Of(RedisClusterModules? modules)
     {
         var named = (modules?.Load ?? []).Select(module => string.Join(' ', module.Args.Prepend(module.Path)));
@@ -20,7 +20,7 @@ public static class ModuleLines
     public static string Of(V1PodSpec? pod) =>
         RedisOf(pod)?.Env?.FirstOrDefault(variable => variable.Name == Variable)?.Value ?? "";
 
-    /// <summary>The names of the files that these lines load from an image that brings the given files.</summary>
+    /// <summary>Returns the module files that these lines load, given the files bundled with the image.</summary>
     public static string[] Files(string lines, IEnumerable<string> brought) =>
     [
         .. lines.Split('\n', StringSplitOptions.RemoveEmptyEntries)

@@ -1,10 +1,10 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// How far each module has come on its way into the cluster or out of it. start.sh reads this file beside the ACL file,
-/// so a server keeps to it also when it starts while no operator runs.
+/// How far each module has progressed in being added to or removed from the cluster. start.sh reads this file along
+/// with the ACL file, so the stages also apply to a server that starts while no operator runs.
 /// </summary>
-/// <param name="Text">A line for each module, with the name of its file and its stage.</param>
+/// <param name="Text">One line for each module, with its file name and its stage.</param>
 public sealed record ModuleStages(string Text)
 {
     public static readonly ModuleStages None = new("");
@@ -13,7 +13,7 @@ public sealed record ModuleStages(string Text)
 
     IEnumerable<string[]> Lines => Text.Split('\n').Select(line => line.Split(' ')).Where(words => words.Length == 2);
 
-    /// <summary>A module that is not listed has only just been loaded.</summary>
+    /// <summary>The stage of a module. A module that is not listed has only just been loaded.</summary>
     public ModuleStage this[string file] =>
         Enum.TryParse<ModuleStage>(Lines.FirstOrDefault(words => words[0] == file)?[1], out var stage)
             ? stage

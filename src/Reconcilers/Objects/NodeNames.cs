@@ -3,12 +3,12 @@ using System.Security.Cryptography;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// Tells from a table of nodes in which pod each node runs. gate.sh ends every id with 8 digits that mark the cluster,
-/// 3 for the shard and 1 for the ordinal. A node with any other id announces its pod's hostname.
+/// Maps the entries of CLUSTER NODES to pods. gate.sh ends every node ID with 8 digits for the cluster, 3 for the shard
+/// and 1 for the ordinal. A server with any other node ID announces its pod's hostname.
 /// </summary>
 /// <remarks>
-/// Servers announce no hostname unless clients need one. StackExchange.Redis ties a hostname to its first address for
-/// good, and so loses every pod that is replaced.
+/// Servers announce no hostname unless clients need one. StackExchange.Redis permanently binds a hostname to its first
+/// address, and so loses every pod that is replaced.
 /// </remarks>
 public sealed class NodeNames(NamespacedName cluster)
 {
@@ -16,13 +16,13 @@ public sealed class NodeNames(NamespacedName cluster)
 
     const int PlaceDigits = 4;
 
-    /// <summary>Like a hostname, the mark follows from the cluster's namespace and name, and is no proof.</summary>
+    /// <summary>The cluster's 8 digits in node IDs. Derived from namespace and name, so no proof of identity.</summary>
     public string Mark { get; } = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{cluster}")), 0, 4);
 
-    /// <summary>The pod of a node; null unless the node names a pod of this cluster.</summary>
+    /// <summary>Returns the pod of a CLUSTER NODES entry; null unless it names a pod of this cluster.</summary>
     public string? PodOf(ClusterNode node) => PodOf(node.Id, node.Hostname);
 
-    /// <summary>A hostname counts first: a volume, and the id on it, may have been given to another pod.</summary>
+    /// <summary>Returns a server's pod. The hostname wins, as a volume and its node ID may have changed pods.</summary>
     public string? PodOf(NodeId id, string hostname)
     {
         if (hostname.Length > 0)

@@ -9,8 +9,9 @@ namespace Slotwise.Reconcilers.Objects;
 public static class Orphans
 {
     /// <summary>
-    /// Whether the operator wrote the object for a cluster of this name, and nobody owns it now. Labels alone prove
-    /// nothing, as users put them on objects of their own. The caller checks that the name is one of the cluster's.
+    /// Whether the operator created the object for a cluster of this name, and it has no owner now. Labels alone prove
+    /// nothing, as users put them on their own objects. The caller checks that the object's name belongs to the
+    /// cluster.
     /// </summary>
     public static bool IsOrphanOf(this V1ObjectMeta metadata, string cluster) =>
         metadata is { DeletionTimestamp: null, OwnerReferences: null or [], Labels: { } labels }

@@ -1,12 +1,11 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The passwords of one of the operator's own users, as the Secret with the credentials has them. A user may edit
-/// <c>ROLE-password</c> at any time. So the operator keeps the password in use under <c>ROLE-login</c>, and all
-/// passwords that servers accept in the ACL file.
+/// The passwords of one of the operator's own ACL users, as stored in the credentials Secret. <c>ROLE-password</c> may
+/// be edited at any time, so the operator keeps the password in use under <c>ROLE-login</c>, and all passwords that
+/// servers accept in the ACL file.
 /// </summary>
-/// <param name="User">The user's name.</param>
-/// <param name="Wanted">The password that is asked for.</param>
+/// <param name="Wanted">The desired password, from <c>ROLE-password</c>.</param>
 /// <param name="InUse">The password to log in with. Every server and every pod's ACL file accepts it.</param>
 public sealed record OwnLogin(string User, string Wanted, string InUse)
 {
@@ -16,18 +15,18 @@ public sealed record OwnLogin(string User, string Wanted, string InUse)
     public static IReadOnlyList<string> Users { get; } =
         [Credentials.OperatorUser, Credentials.ReplicationUser, .. Credentials.OptionalUsers.Select(user => user.Name)];
 
-    /// <summary>The hashes that the ACL file has, which stay accepted until they are dropped.</summary>
+    /// <summary>The password hashes in the ACL file, which stay accepted until the rotation drops them.</summary>
     public IReadOnlyList<string> InFile { get; init; } = [];
 
-    /// <summary>How often another password came into use; null while the password was never edited.</summary>
+    /// <summary>The number of password rotations; null if the password was never edited.</summary>
     public int? Replacements { get; init; }
 
-    /// <summary>Whether the Secret asks for a password that cannot be used, and is set back.</summary>
+    /// <summary>Whether the desired password in the Secret is unusable, and is therefore reverted.</summary>
     public bool IsRefused { get; init; }
 
     /// <summary>
-    /// The hashes of all accepted passwords. The wanted one comes first: the scripts of earlier releases log in with
-    /// it, and give their gate only the first hash.
+    /// The hashes of all accepted passwords. The desired one comes first: the scripts of earlier releases log in with
+    /// it, and pass only the first hash to gate.sh.
     /// </summary>
     public IReadOnlyList<string> Accepted =>
         [.. new[] { Wanted, InUse }.Select(ClientUsers.Hash).Union(InFile.Order(StringComparer.Ordinal))];
@@ -40,7 +39,7 @@ public sealed record OwnLogin(string User, string Wanted, string InUse)
     public static IReadOnlyList<OwnLogin> ReadAll(V1Secret? secret) =>
         [.. Users.Select(user => Read(secret, user)).OfType<OwnLogin>()];
 
-    /// <summary>Null where the Secret has no password for the user.</summary>
+    /// <summary>Reads a user's passwords from the Secret; null if it has none for that user.</summary>
     public static OwnLogin? Read(V1Secret? secret, string user)
     {
         var given = CredentialKeys.PasswordOf(user).Read(secret);
@@ -51,7 +50,7 @@ public sealed record OwnLogin(string User, string Wanted, string InUse)
 
         var hashes = CredentialKeys.AclFile.ReadLine(secret, $"user {user} ") is [var found] ? found.LoginWords : [];
 
-        // The wrong key was edited.
+        // Someone edited ROLE-login instead of ROLE-password, so use the password that the ACL file accepts.
         if (given is not null && !hashes.Contains(ClientUsers.Hash(inUse)) && hashes.Contains(ClientUsers.Hash(given)))
         {
             inUse = given;
@@ -63,19 +62,19 @@ public sealed record OwnLogin(string User, string Wanted, string InUse)
         return login with { Replacements = count ?? (login.IsBeingReplaced ? 0 : null) };
     }
 
-    /// <summary>The next stage: first the wanted password comes into use, then all others are dropped.</summary>
+    /// <summary>Advances a rotation: first the desired password comes into use, then all others are dropped.</summary>
     public OwnLogin Advance() => Wanted == InUse
         ? this with { InFile = [] }
         : this with { InUse = Wanted, InFile = Accepted, Replacements = Replacements + 1 };
 
-    /// <summary>Without the passwords.</summary>
+    /// <summary>Returns the user name, without the passwords.</summary>
     public override string ToString() => User;
 
     /// <summary>Whether a key of the Secret holds a password of one of these users.</summary>
     public static bool IsKey(string key) =>
         Users.Any(user => key == CredentialKeys.PasswordOf(user).Name || key == CredentialKeys.LoginOf(user).Name);
 
-    /// <summary>Scripts put a password into redis.conf without quotes.</summary>
+    /// <summary>Whether a password can be written to redis.conf without quotes, as the scripts do.</summary>
     static bool IsUsable(string? password) => password is { Length: > 0 and <= MaxLength }
         && password.All(letter => letter is > ' ' and <= '~' and not ('"' or '\''));
 }

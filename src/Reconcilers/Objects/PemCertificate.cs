@@ -6,15 +6,13 @@ using System.Security.Cryptography.X509Certificates;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// A certificate with the two names that link it into a chain. A bundle has hundreds, and only the few of one chain are
-/// worth the time and memory that <see cref="Load"/> takes.
+/// A certificate with only the subject and issuer that link it into a chain. A CA bundle has hundreds, and only the few
+/// in one chain are worth the time and memory that <see cref="Load"/> takes.
 /// </summary>
-/// <param name="Text">As PEM, in one spelling for all files.</param>
-/// <param name="Subject">Whom it names.</param>
-/// <param name="Issuer">Who signed it.</param>
+/// <param name="Text">The PEM text, normalized so that it is equal whichever file it came from.</param>
 sealed record PemCertificate(string Text, string Subject, string Issuer)
 {
-    /// <summary>More than any real chain has, with all renewals of its issuers.</summary>
+    /// <summary>The most issuers to consider: more than any real chain has, including renewed issuers.</summary>
     const int MostIssuers = 32;
 
     static readonly Asn1Tag TagZero = new(TagClass.ContextSpecific, 0, isConstructed: true);
@@ -26,8 +24,7 @@ sealed record PemCertificate(string Text, string Subject, string Issuer)
     public static IReadOnlyList<PemCertificate> AllOf(string text) =>
         Known.GetValue(text, file => Read(PemFile.Read(file), out _));
 
-    /// <param name="file">The file.</param>
-    /// <param name="damaged">The number of the first certificate that cannot be read; null if all can.</param>
+    /// <param name="damaged">The 1-based position of the first unreadable certificate; null if there is none.</param>
     public static List<PemCertificate> Read(PemFile file, out int? damaged)
     {
         var certificates = new List<PemCertificate>();
@@ -52,7 +49,7 @@ sealed record PemCertificate(string Text, string Subject, string Issuer)
     public static string Join(IEnumerable<PemCertificate> certificates) =>
         string.Join('\n', certificates.Select(certificate => certificate.Text).Distinct());
 
-    /// <summary>Whether the other has the name of this one's issuer. No signature is checked.</summary>
+    /// <summary>Whether the other certificate's subject is this one's issuer. No signature is checked.</summary>
     public bool IsIssuedBy(PemCertificate other) => Issuer.Equals(other.Subject, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The candidates that can be in this certificate's chain by their names, the nearest first.</summary>
@@ -68,12 +65,12 @@ sealed record PemCertificate(string Text, string Subject, string Issuer)
         return found;
     }
 
-    /// <exception cref="CryptographicException">It is damaged.</exception>
+    /// <exception cref="CryptographicException">The certificate is corrupt.</exception>
     public X509Certificate2 Load() => X509Certificate2.CreateFromPem(Text);
 
     public override string ToString() => Quote(Subject);
 
-    /// <summary>A name for a message.</summary>
+    /// <summary>Quotes, sanitizes and truncates a distinguished name for use in a message.</summary>
     public static string Quote(string name) =>
         $"\"{string.Concat(name.Where(letter => !char.IsControl(letter)).Take(100))}\"";
 
@@ -93,7 +90,7 @@ sealed record PemCertificate(string Text, string Subject, string Issuer)
         return new(PemEncoding.WriteString("CERTIFICATE", encoded.Span), subject.Name, issuer.Name);
     }
 
-    /// <summary>Whether the notes that follow a TRUSTED CERTIFICATE say that it must not be trusted for TLS.</summary>
+    /// <summary>Whether the trust settings after a TRUSTED CERTIFICATE reject it for TLS.</summary>
     static bool IsRejected(AsnReader rest)
     {
         for (var notes = rest.HasData ? rest.ReadSequence() : rest; notes.HasData; notes.ReadEncodedValue())

@@ -4,11 +4,11 @@ using System.Security.Cryptography;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// A PEM file, read line by line as OpenSSL reads it. The reader of .NET also takes files with which no server starts.
+/// A PEM file, parsed line by line as OpenSSL does. .NET's parser also accepts files with which no server starts.
 /// </summary>
 /// <param name="Blocks">The blocks before the first damaged one.</param>
-/// <param name="Damage">Why OpenSSL refuses the file, with the remedy; null if it does not.</param>
-/// <param name="Overlooked">Why OpenSSL overlooks what was meant as a block, with the remedy; null for nothing.</param>
+/// <param name="Damage">Why OpenSSL rejects the file, and the fix; null if it does not.</param>
+/// <param name="Overlooked">Why OpenSSL skips a malformed block, and the fix; null if it skips none.</param>
 sealed record PemFile(IReadOnlyList<PemBlock> Blocks, string? Damage, string? Overlooked)
 {
     const string Dashes = "-----";
@@ -74,9 +74,9 @@ sealed record PemFile(IReadOnlyList<PemBlock> Blocks, string? Damage, string? Ov
         : "it has no BEGIN line: store the file as issued";
 }
 
-/// <summary>What stands between a BEGIN and an END line.</summary>
-/// <param name="Label">Such as CERTIFICATE.</param>
-/// <param name="Content">Decoded from base64.</param>
+/// <summary>The content between a BEGIN and an END line of a PEM file.</summary>
+/// <param name="Label">The block's type, such as CERTIFICATE.</param>
+/// <param name="Content">The bytes, decoded from base64.</param>
 /// <param name="HasCipher">Whether a header says that the content is encrypted.</param>
 sealed record PemBlock(string Label, byte[] Content, bool HasCipher)
 {

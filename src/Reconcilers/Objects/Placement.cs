@@ -1,7 +1,7 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// Keeps the pods of a shard apart, so that a lost host or zone does not take a master and its replicas at once.
+/// Builds anti-affinity that keeps a shard's pods apart, so that no lost node or zone takes them all.
 /// </summary>
 public static class Placement
 {
@@ -22,7 +22,7 @@ public static class Placement
         Add(scheduling.Zones, ZoneTopology, weight: 50);
         if (scheduling.Hosts != Spread.None)
         {
-            // Different shards apart too, where there is room: then a lost host takes few masters with it.
+            // Prefer to separate different shards too, so that a lost node takes few masters with it.
             preferred.Add(Weighted(ClusterMetadata.Selector(cluster), HostTopology, weight: 10));
         }
 
@@ -54,7 +54,7 @@ public static class Placement
         }
     }
 
-    /// <summary>The gateway's pods run where the servers may, and apart from each other where there is room.</summary>
+    /// <summary>Gives the gateway's pods the servers' node affinity, and prefers to keep them apart.</summary>
     public static V1Affinity BuildGatewayAffinity(RedisCluster cluster) => new()
     {
         NodeAffinity = cluster.Spec.Scheduling.Affinity?.NodeAffinity,

@@ -1,9 +1,9 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>Brings a user's annotations, variables and placement to the pod of a Job or of a follower.</summary>
+/// <summary>Applies the user's annotations, environment and scheduling to the pod of a Job or a follower.</summary>
 static class PodAdditions
 {
-    /// <summary>Only the first container gets the variables, as a loader runs a file's commands.</summary>
+    /// <summary>Builds the template. The loader gets no variables, as it runs commands from untrusted files.</summary>
     public static V1PodTemplateSpec Apply(
         RedisClusterSpec? spec, IPodSettings given, IReadOnlyDictionary<string, string> labels, V1PodSpec pod)
     {

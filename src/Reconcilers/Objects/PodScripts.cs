@@ -6,7 +6,7 @@ namespace Slotwise.Reconcilers.Objects;
 /// <param name="files">The text of each script, by its name.</param>
 public sealed class PodScripts(SortedDictionary<string, string> files)
 {
-    /// <summary>In a server's title, this asks the watch of start.sh to end the running fork.</summary>
+    /// <summary>The marker in a server's process title that makes start.sh kill the running fork.</summary>
     public const string EndFork = "end-fork-";
 
     public IReadOnlyDictionary<string, string> Files => files;
@@ -14,23 +14,25 @@ public sealed class PodScripts(SortedDictionary<string, string> files)
     public string Hash { get; } = ContentHash.Of(
         new JsonObject(files.Select(file => KeyValuePair.Create(file.Key, (JsonNode?)file.Value))));
 
-    /// <summary>The scripts of the first release neither start a server with TLS nor ask one by TLS.</summary>
+    /// <summary>Whether the scripts can start and query a server with TLS. Those of release 1 cannot.</summary>
     public bool KnowTls =>
         files.GetValueOrDefault(ConfigMaps.QueryScript)?.Contains(TlsConfig.Key, StringComparison.Ordinal) == true;
 
-    /// <summary>The scripts of the first two releases cannot start Redis 8.12 without TLS.</summary>
+    /// <summary>Whether the scripts can start Redis 8.12 without TLS. Those of releases 1 and 2 cannot.</summary>
     public bool KnowBusProtection => files.GetValueOrDefault(ConfigMaps.StartScript, "")
         .Contains(BusProtection.Directive, StringComparison.Ordinal);
 
-    /// <summary>Whether the gate reads a node's pod from its id (<see cref="NodeNames"/>).</summary>
+    /// <summary>Whether gate.sh derives a server's pod from its node ID (<see cref="NodeNames"/>).</summary>
     public bool KnowNodeIds { get; } =
         files.GetValueOrDefault(ConfigMaps.GateScript, "").Contains("node_mark", StringComparison.Ordinal);
 
-    /// <summary>Whether the gate guards the address of the pod's Service (<see cref="StartAddresses"/>).</summary>
+    /// <summary>
+    /// Whether gate.sh also protects the address of the pod's Service (<see cref="StartAddresses"/>).
+    /// </summary>
     public bool KnowServices { get; } =
         files.GetValueOrDefault(ConfigMaps.GateScript, "").Contains("services_of", StringComparison.Ordinal);
 
-    /// <summary>Whether the probe gives new roots to a server whose certificate has ended.</summary>
+    /// <summary>Whether the probe gives new CA certificates to a server whose certificate has expired.</summary>
     public bool KnowNewRoots =>
         files.GetValueOrDefault(ConfigMaps.ProbeScript, "").Contains("trust_new_roots", StringComparison.Ordinal);
 

@@ -1,18 +1,18 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The Services of <c>spec.announce</c>: one for each pod, whose address outlasts that pod.</summary>
+/// <summary>The Services of <c>spec.announce</c>: one per pod, with an address that survives pod replacement.</summary>
 public static class PodServices
 {
     /// <summary>StatefulSets give every pod this label.</summary>
     public const string PodNameLabel = "statefulset.kubernetes.io/pod-name";
 
-    /// <summary>Since when no server announces the Service, after <c>spec.announce</c> was taken back.</summary>
+    /// <summary>Since when no server announces the Service, after <c>spec.announce</c> was reverted.</summary>
     public static readonly Annotation<DateTimeOffset?> UnusedSince =
         new("slotwise.dev/unused-since", Carrier.PodService, Lasts.WhileNeeded, Codecs.RoundedTime);
 
     public static string NameOf(string pod) => $"{pod}-address";
 
-    /// <summary>The pod of one of these Services, by its name; null for any other Service.</summary>
+    /// <summary>Returns the pod of a per-pod Service, given the Service's name; null for any other Service.</summary>
     public static string? PodOf(string cluster, string service) =>
         service.Split('-') is [.., var shardText, var ordinalText, _]
         && int.TryParse(shardText, NumberStyles.None, CultureInfo.InvariantCulture, out var shard)
@@ -22,7 +22,7 @@ public static class PodServices
             ? pod
             : null;
 
-    /// <summary>The cluster's Services of this kind that have an address, by pod.</summary>
+    /// <summary>Returns the cluster's per-pod Services that have a cluster IP, keyed by pod.</summary>
     public static SortedDictionary<string, V1Service> Find(RedisCluster cluster, IEnumerable<V1Service> services)
     {
         var found = from service in services
@@ -34,8 +34,8 @@ public static class PodServices
     }
 
     /// <summary>
-    /// The Service leads to its pod from the start to the end: a server needs gossip to become ready, and to hand over.
-    /// The port of TLS is always there, as servers switch to it without waiting for Services.
+    /// Builds a pod's Service. It also routes to an unready or terminating pod, as a server needs gossip to become
+    /// ready and to hand over. The TLS port is always present, as servers switch to it without waiting for Services.
     /// </summary>
     public static V1Service Build(RedisCluster cluster, string pod, bool hasModules, DateTimeOffset? unusedSince = null)
     {

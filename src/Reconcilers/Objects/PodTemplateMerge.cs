@@ -40,7 +40,7 @@ static class PodTemplateMerge
 
     static void Merge(JsonArray own, JsonArray added)
     {
-        // Comparing each element with all others would take minutes for the longest lists.
+        // Use an index, as comparing each element with all others would take minutes for the longest lists.
         var marked = new SortedDictionary<string, SortedSet<int>>(StringComparer.Ordinal);
         for (var index = 0; index < own.Count; index++)
         {
@@ -73,7 +73,7 @@ static class PodTemplateMerge
         }
     }
 
-    /// <summary>Two elements that are the same have one of these in common.</summary>
+    /// <summary>Returns a list element's index keys. Two matching elements share at least one.</summary>
     static IEnumerable<string> MarksOf(JsonNode? element) => ElementKeys
         .Where(key => Has(element, key))
         .Select(key => $"{key} {element![key]}")

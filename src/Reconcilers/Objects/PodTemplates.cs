@@ -5,23 +5,23 @@ using Slotwise.Kubernetes.Json;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The pod template of a shard: the operator's own with the user's merged into it, and a stamp of both.
+/// Builds a shard's pod template: the operator's own, merged with the user's, and stamped with a hash.
 /// </summary>
 public static class PodTemplates
 {
-    /// <summary>Directives that servers read only when they start; start.sh adds them to the configuration.</summary>
+    /// <summary>The variable with start-only directives, which start.sh adds to the configuration.</summary>
     public const string FixedConfigVariable = "FIXED_CONFIG";
 
-    /// <summary>Set where the server opens no port in the clear; start.sh looks at it.</summary>
+    /// <summary>The variable that tells start.sh to open no plaintext port.</summary>
     public const string OnlyTlsVariable = "ONLY_TLS";
 
-    /// <summary>Names directories for the cluster autoscaler that do not keep a pod on its host.</summary>
+    /// <summary>The annotation that lists local volumes which the cluster autoscaler may discard.</summary>
     public const string EvictableVolumes = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
 
     /// <summary>
-    /// The template of a shard. Every pod inherits its stamp, so the pod alone shows what it was made for, whatever
-    /// changed since. For the same spec the stamp is the same in all shards, and in all releases by
-    /// <see cref="TemplateVersions"/>.
+    /// Builds a shard's template. Every pod inherits its stamp (a hash), so a pod alone shows which template it was
+    /// created from. For the same spec, the stamp is equal in all shards and, by <see cref="TemplateVersions"/>, all
+    /// releases.
     /// </summary>
     public static V1PodTemplateSpec Build(RedisCluster cluster, int shard, TemplateExtras? extras = null)
     {
@@ -34,7 +34,7 @@ public static class PodTemplates
         return Merge(cluster, own with { Metadata = stamped });
     }
 
-    /// <summary>The stamp that the first release gave this template: a hash of its text, not of its meaning.</summary>
+    /// <summary>Returns the stamp that release 1 gave this template: a hash of its text, not canonicalized.</summary>
     public static string FirstReleaseStampFor(RedisCluster cluster, TemplateExtras extras) =>
         ContentHash.Of(FirstVersion(cluster, extras));
 
@@ -42,7 +42,7 @@ public static class PodTemplates
     {
         var first = TemplateVersions.ToFirstVersion(RedisPod.Build(cluster, 0, extras with { ScriptSet = 0 }));
 
-        // Only the spec tells an empty list from none, and the user's terms from ours that look the same.
+        // Only the spec distinguishes an empty list from none, and the user's terms from identical ones of ours.
         var pod = first.Spec! with
         {
             TopologySpreadConstraints = cluster.Spec.Scheduling.TopologySpreadConstraints,
@@ -51,9 +51,8 @@ public static class PodTemplates
         return ToJson(Merge(cluster, first with { Spec = pod }));
     }
 
-    /// <summary>The stamp of the same template with another set of scripts: <c>HASH-NUMBER</c>.</summary>
+    /// <summary>Returns the stamp of the same template with another script set: <c>HASH-NUMBER</c>.</summary>
     /// <param name="stamp">The stamp of the template with set 0, which has no number.</param>
-    /// <param name="number">The number of the set.</param>
     public static string WithScriptSet(string stamp, int number) =>
         number == 0 ? stamp : string.Create(CultureInfo.InvariantCulture, $"{stamp}-{number}");
 
@@ -64,7 +63,7 @@ public static class PodTemplates
             ? number
             : 0;
 
-    /// <summary>Whether <c>spec.podTemplate</c> chooses the user of the pods.</summary>
+    /// <summary>Whether <c>spec.podTemplate</c> sets the pods' <c>runAsUser</c>.</summary>
     public static bool NamesUser(RedisClusterSpec spec) =>
         spec.PodTemplate is { ValueKind: JsonValueKind.Object } given
         && JsonObject.Create(given)!["spec"] is JsonObject pod
@@ -120,24 +119,24 @@ public static class PodTemplates
         json.Deserialize(KubernetesJson.Default.V1PodTemplateSpec)!;
 }
 
-/// <summary>What a pod template says besides what follows from the spec.</summary>
-/// <param name="Restart">The value of the last request to restart; null where there was none.</param>
+/// <summary>The inputs to a pod template that do not come from the spec.</summary>
+/// <param name="Restart">The value of the last restart annotation; null if there was none.</param>
 /// <param name="FixedConfig">Lines of redis.conf that servers read only when they start; empty for none.</param>
 public sealed record TemplateExtras(string? Restart, string FixedConfig)
 {
-    /// <summary>Whether the server opens no port in the clear.</summary>
+    /// <summary>Whether the server opens no plaintext port.</summary>
     public bool IsOnlyTls { get; init; }
 
     /// <summary>The <see cref="ModuleLines"/>; null for those of the spec.</summary>
     public string? Modules { get; init; }
 
-    /// <summary>Whether the pod names no user, as OpenShift gives it one.</summary>
+    /// <summary>Whether the pod omits runAsUser, as OpenShift assigns the user ID.</summary>
     public bool LeavesUserOpen { get; init; }
 
-    /// <summary>How often the password of the exporters was replaced.</summary>
+    /// <summary>How often the exporters' password was rotated.</summary>
     public int ExporterReplacements { get; init; }
 
-    /// <summary>The uid under which the servers run; null for that of the cluster.</summary>
+    /// <summary>The cluster UID that the servers get as CLUSTER_UID; null for the RedisCluster's own.</summary>
     public string? ServersUid { get; init; }
 
     /// <summary>The number of the <see cref="Objects.ScriptSet"/> that the pods run.</summary>

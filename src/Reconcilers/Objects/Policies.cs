@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>Who may connect to the servers, and how many of them may be evicted.</summary>
+/// <summary>Builds a cluster's NetworkPolicies and PodDisruptionBudgets.</summary>
 public static class Policies
 {
     const string NamespaceLabel = "kubernetes.io/metadata.name";
@@ -9,11 +9,10 @@ public static class Policies
     const string OperatorName = "slotwise";
 
     /// <summary>
-    /// Admits only the cluster's own pods to the gossip port: gossip accepts any node that greets it, and two clusters
-    /// would merge (redis #6174). A policy closes every port that it does not name. So the ports of clients, the gate
-    /// and the exporter are opened to all, unless <c>spec.networkPolicy</c> says to whom.
+    /// Builds the policy that admits only the cluster's own pods to the bus port: the bus accepts any server, so two
+    /// clusters could merge (redis #6174). A policy closes every port that it does not list, so the client, gate and
+    /// exporter ports are opened to all, unless <c>spec.networkPolicy</c> restricts them.
     /// </summary>
-    /// <param name="cluster">The cluster.</param>
     /// <param name="operatorNamespace">Where the operator runs; null for the cluster's namespace.</param>
     /// <param name="hasModules">Whether servers still have modules, whatever the spec says.</param>
     public static V1NetworkPolicy BuildNetworkPolicy(
@@ -49,7 +48,9 @@ public static class Policies
         };
     }
 
-    /// <summary>Lets the operator ask the archiver, also in a namespace that denies by default.</summary>
+    /// <summary>
+    /// Builds the policy that lets the operator query the archiver, even in a default-deny namespace.
+    /// </summary>
     public static V1NetworkPolicy BuildForArchiver(RedisCluster cluster, string? operatorNamespace) => new()
     {
         Metadata = ClusterMetadata.Owned(cluster, ArchiverObjects.NameOf(cluster.Metadata.Name!)),
@@ -72,8 +73,8 @@ public static class Policies
             : null;
 
     /// <summary>
-    /// Allows the eviction of one pod of a shard at a time, so that a drain of hosts leaves every shard a copy. There
-    /// is none for shards without replicas, where it would only block the drain for ever.
+    /// Builds a budget that allows one eviction per shard at a time, so that draining nodes leaves every shard a copy.
+    /// Returns null for shards without replicas, where it would only block the drain forever.
     /// </summary>
     public static V1PodDisruptionBudget? BuildDisruptionBudget(RedisCluster cluster, int shard) =>
         cluster.Spec.ReplicasPerShard == 0 ? null : new V1PodDisruptionBudget
@@ -86,9 +87,10 @@ public static class Policies
             },
         };
 
-    /// <summary>No rule for an empty list: Kubernetes would read it as everybody, or as every port.</summary>
-    /// <param name="peers">Null for everybody.</param>
-    /// <param name="ports">The ports.</param>
+    /// <summary>
+    /// Returns an ingress rule; none for an empty list, which Kubernetes reads as all peers or ports.
+    /// </summary>
+    /// <param name="peers">Null for all peers.</param>
     static V1NetworkPolicyIngressRule[] Admit(IReadOnlyList<V1NetworkPolicyPeer>? peers, int[] ports) =>
         peers is [] || ports is [] ? []
         : [new() { FromProperty = peers, Ports = [.. ports.Select(port => new V1NetworkPolicyPort(port, "TCP"))] }];

@@ -13,7 +13,7 @@ public static class RedisConfig
     public const string EndpointType = "cluster-preferred-endpoint-type";
     public const string BusPort = "cluster-port";
 
-    /// <summary>Valkey 8 and later tell it to clients, which can then read from a replica in their own zone.</summary>
+    /// <summary>The directive that Valkey 8 and later report, so that clients can read from their own zone.</summary>
     public const string Zone = "availability-zone";
 
     const string OwnedHeading = "# Owned by the operator.";
@@ -28,9 +28,8 @@ public static class RedisConfig
     const long MaxBacklog = 256L << 20;
     const long BacklogWithoutLimit = 32L << 20;
 
-    /// <summary>The desired directives of the servers: the defaults, overridden by the spec.</summary>
-    /// <param name="cluster">The cluster.</param>
-    /// <param name="memory">What each server may use, in bytes; null for no limit.</param>
+    /// <summary>Returns the servers' desired directives: the defaults, overridden by the spec.</summary>
+    /// <param name="memory">Each server's memory limit in bytes; null for no limit.</param>
     public static SortedDictionary<string, string> Directives(RedisCluster cluster, decimal? memory)
     {
         var directives = Defaults(cluster, memory);
@@ -49,7 +48,7 @@ public static class RedisConfig
     }
 
     /// <summary>
-    /// The text of the file. The directives that the operator owns come last, because the last one of a name wins.
+    /// Returns redis.conf. The operator's own directives come last, because the last occurrence wins.
     /// </summary>
     public static string Render(RedisCluster cluster, IEnumerable<KeyValuePair<string, string>> directives)
     {
@@ -89,7 +88,7 @@ public static class RedisConfig
         return directives;
     }
 
-    /// <summary>maxmemory in bytes, for what a server may use; null where there is no limit.</summary>
+    /// <summary>Returns maxmemory in bytes for a memory limit; null if there is no limit.</summary>
     public static long? MaxMemory(RedisClusterSpec spec, decimal? memory) =>
         memory is { } limit ? (long)(limit * spec.EffectiveMaxMemoryPercent / 100) : null;
 
@@ -104,13 +103,13 @@ public static class RedisConfig
     public static decimal? MemoryLimit(V1ResourceRequirements? resources) =>
         resources?.Limits is { } limits && limits.TryGetValue("memory", out var limit) ? limit.Amount : null;
 
-    /// <summary>cluster-node-timeout: how long a node may be silent before it counts as failed.</summary>
+    /// <summary>
+    /// Returns cluster-node-timeout: how long a server may be unreachable before it counts as failed.
+    /// </summary>
     public static TimeSpan NodeTimeout(RedisClusterSpec spec) =>
         TimeSpan.FromMilliseconds(Number(spec, DefaultNodeTimeout, "cluster-node-timeout"));
 
-    /// <summary>
-    /// How long a replica may have had no link to its master and still be elected; null for any time.
-    /// </summary>
+    /// <summary>Returns how long a replica may be disconnected and still be elected; null for no limit.</summary>
     public static TimeSpan? ReplicaValidity(RedisClusterSpec spec)
     {
         var factor = Number(
@@ -163,14 +162,14 @@ public static class RedisConfig
             ["maxmemory"] = (maxMemory ?? 0).ToString(CultureInfo.InvariantCulture),
             ["min-replicas-to-write"] = "0",
 
-            // Without storage the data is only in memory. The file that a replica received in a full copy must go: the
-            // node could later start as a master with that file, weeks old, while its own replica is silent.
+            // Without storage, the data is only in memory. The RDB file of a full sync must be deleted: the server
+            // could later start as a master from that weeks-old file while its own replica is unreachable.
             ["rdb-del-sync-files"] = persistent ? "no" : "yes",
 
             // Lets a restarted replica catch up from the backlog instead of copying everything.
             ["repl-backlog-size"] = backlog.ToString(CultureInfo.InvariantCulture),
 
-            // By default a master waits 5 s for more replicas before it starts a copy. Here they never come together.
+            // By default a master waits 5 s for more replicas before a full sync. Here they never arrive together.
             ["repl-diskless-sync-delay"] = "0",
             ["save"] = "",
             ["shutdown-timeout"] = HandoverLimits.ShutdownSeconds.ToString(CultureInfo.InvariantCulture),
@@ -182,7 +181,7 @@ public static class RedisConfig
 
         if (cluster.Spec.Tls is not null)
         {
-            // Redirects then lead to names, which a certificate can have, and not to addresses.
+            // Redirects then use hostnames, which a certificate can cover, instead of IP addresses.
             defaults[EndpointType] = "hostname";
         }
 

@@ -37,7 +37,7 @@ static class RedisPod
         };
         if (extras.LeavesUserOpen)
         {
-            // Under a laxer constraint, such as anyuid, OpenShift would leave the image's user, which is root.
+            // Under a laxer SCC, such as anyuid, OpenShift would keep the image's user, which is root.
             annotations["openshift.io/required-scc"] = "restricted-v2";
         }
 
@@ -52,7 +52,7 @@ static class RedisPod
         long? user = extras.LeavesUserOpen ? null : UserId;
         return new V1PodSpec
         {
-            // The pods ask nothing of the API server, so they get no token for it.
+            // The pods never call the API server, so they get no token for it.
             AutomountServiceAccountToken = false,
             EnableServiceLinks = false,
             TerminationGracePeriodSeconds = spec.TerminationGracePeriodSeconds,
@@ -95,8 +95,7 @@ static class RedisPod
                 new V1ContainerPort { Name = "bus", ContainerPort = busPort, Protocol = "TCP" },
             ],
 
-            // Puts the last words of a failed server into the pod's status, from where the cluster's conditions quote
-            // them.
+            // Puts a failed server's last log lines into the pod's status, for the cluster's conditions to quote.
             TerminationMessagePolicy = "FallbackToLogsOnError",
             Resources = spec.Resources.Limits is null && spec.Resources.Requests is null ? null : spec.Resources,
             SecurityContext = new V1SecurityContext
@@ -124,7 +123,7 @@ static class RedisPod
                 },
             },
 
-            // Gives a start a whole day. A server listens before it reads its data, but not while it waits at its gate.
+            // Allow a full day to start. A server listens while it loads data, but not while gate.sh holds it back.
             StartupProbe = new V1Probe
             {
                 TcpSocket = new V1TCPSocketAction { Port = extras.IsOnlyTls ? ClusterPorts.Tls : ClusterPorts.Data },
@@ -133,9 +132,9 @@ static class RedisPod
                 FailureThreshold = 86400,
             },
 
-            // Starting a program in a container costs the host some 0.05 s of processor time, so a probe stays for as
-            // long as its answer is the same. The next one follows at once. The period matters only for probes that do
-            // not stay, as on an overloaded host.
+            // Each exec in a container costs the node about 0.05 s of CPU, so a probe keeps running while its result is
+            // unchanged, and the next one follows at once. The period matters only for probes that return early, as on
+            // an overloaded node.
             ReadinessProbe = Probe("readiness", staySeconds: 50) with
             {
                 PeriodSeconds = 5,
@@ -143,8 +142,8 @@ static class RedisPod
                 FailureThreshold = 1,
             },
 
-            // Fails after 50 to 80 s without any answer. An overloaded host may need a minute to start the probe, and
-            // must not kill servers for it.
+            // Fails after 50 to 80 s without any reply. An overloaded node may need a minute to start the probe, which
+            // must not get servers killed.
             LivenessProbe = Probe("liveness", staySeconds: 20) with
             {
                 PeriodSeconds = 30,
@@ -197,8 +196,8 @@ static class RedisPod
     };
 
     /// <summary>
-    /// The ConfigMap with a later set of scripts under the plain names: of two sources for one path, the kubelet takes
-    /// the last. The set is optional, so pods still start where an earlier release of the operator has removed it.
+    /// Projects the ConfigMap with a later script set over the plain names: of two sources for one path, the kubelet
+    /// uses the last. The set is optional, so pods still start if an earlier release of the operator has removed it.
     /// </summary>
     static V1Volume[] BuildScriptsVolume(RedisCluster cluster, int number)
     {
@@ -225,8 +224,7 @@ static class RedisPod
             DefaultMode = ReadOnlyMode,
         };
 
-        // Kubernetes updates this file while the container runs, so a server that waits at its gate can be told to
-        // start empty.
+        // Kubernetes updates this file while the container runs, so gate.sh sees a request to start empty.
         var annotation = $"metadata.annotations['{PodNotes.StartEmpty}']";
         var startEmpty = new V1DownwardAPIVolumeFile
         {

@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>A user's <see cref="OwnLogin.Replacements"/>, as they are stored.</summary>
+/// <summary>The number of password rotations of one of the operator's ACL users, as stored in the Secret.</summary>
 public sealed record ReplacementCount(string User, int Count)
 {
     public string Line => $"{User} {Count}";

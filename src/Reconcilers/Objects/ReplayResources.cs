@@ -2,13 +2,15 @@ using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The disk, memory and processors with which the pod of a restore replays.</summary>
+/// <summary>The disk, memory and CPUs that a restore's pod uses to replay a history.</summary>
 static class ReplayResources
 {
     const string Disk = "ephemeral-storage";
     const long LeastDefault = 256 << 20;
 
-    /// <summary>A node's disk may have only 20 GiB, and a larger request could keep the pod from every node.</summary>
+    /// <summary>
+    /// The largest default disk request. A node may have only 20 GiB, so more could be unschedulable.
+    /// </summary>
     const long LargestDefault = 4L << 30;
 
     public static ReplayTask Describe(RedisCluster cluster, JobTask task, JobSettings settings)
@@ -18,7 +20,7 @@ static class ReplayResources
         var servers = $"{spec.Image} {ModuleLines.Of(spec.Modules)} {ReplaySettings.Write(config)}";
         var restore = ContentHash.Of($"{task.InPlace?.Run ?? cluster.Metadata.Uid} {servers}");
 
-        // The limit that a new cluster's loader gets by default is more than its node may have.
+        // Do not use the loader's default limit: for a new cluster, that may be more than its node has.
         var ofServer = RedisConfig.MemoryLimit(spec.Resources);
         var given = RedisConfig.MemoryLimit(settings.Resources);
         var memory = given > ofServer ? given : ofServer ?? given;
@@ -30,8 +32,8 @@ static class ReplayResources
         };
     }
 
-    /// <summary>Gives the volume of the loader its PVC, or requests its room on the node.</summary>
-    /// <param name="folder">On a PVC, which other pods may use too.</param>
+    /// <summary>Backs the loader's volume with the scratch PVC, or else requests ephemeral storage for it.</summary>
+    /// <param name="folder">The subPath on the PVC, which other pods may use too.</param>
     public static V1PodSpec AddScratch(V1PodSpec pod, RedisClusterSpec spec, JobSettings settings, string folder)
     {
         if (settings.Scratch?.ClaimName is not { } claim)
@@ -53,7 +55,7 @@ static class ReplayResources
             mount.Name == volume.Name ? mount with { SubPath = folder } : mount;
     }
 
-    /// <summary>Null with a PVC.</summary>
+    /// <summary>Returns the bytes of ephemeral storage to request; null if a PVC is used instead.</summary>
     static long? FindRequest(RedisClusterSpec spec, JobSettings settings) => settings.Scratch switch
     {
         { ClaimName: not null } => null,

@@ -1,14 +1,14 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The commands that messages offer, ready for a shell.</summary>
+/// <summary>Builds the restore commands that status messages suggest, quoted for a shell.</summary>
 public static class RestoreCommands
 {
-    /// <summary>The options that choose the same keys, each after a space. Empty for all keys.</summary>
+    /// <summary>Returns the CLI options that select the spec's keys, each after a space; empty for all keys.</summary>
     public static string ChoiceOf(RedisRestoreSpec spec) =>
         (spec.Slots is { } slots ? $" --slots {SlotSet.Parse(slots)}" : Repeat("--keys", spec.Keys))
         + Repeat("--except", spec.Except);
 
-    /// <param name="id">Null for the newest backup or second.</param>
+    /// <param name="id">The ID to restore; null for the newest backup or point in time.</param>
     public static string Exact(NamespacedName cluster, string? id, string choice) =>
         $"{From(cluster, id)}{choice} --mode Exact";
 

@@ -6,12 +6,12 @@ using Slotwise.Kubernetes.Apply;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// One run of a RedisRestore. It is a part of the <see cref="WriteRecord"/>, so a cluster has one at a time. At its
-/// end, the RedisRestore gets a copy as a note.
+/// One run of a RedisRestore. It is part of the <see cref="WriteRecord"/>, so a cluster has one at a time. When the run
+/// finishes, the RedisRestore gets a copy as an annotation.
 /// </summary>
-/// <param name="Order">See <see cref="OrderOf"/>.</param>
-/// <param name="Id">No other run has it, not even of the same resource.</param>
-/// <param name="Since">When the stage began.</param>
+/// <param name="Order">A hash of the RedisRestore's spec; see <see cref="OrderOf"/>.</param>
+/// <param name="Id">An ID that is unique even among the runs of the same resource.</param>
+/// <param name="Since">When the current stage began.</param>
 public sealed record RestoreRun(string Name, string Uid, string Order, string Id, DateTimeOffset Since)
 {
     public static readonly Annotation<RestoreRun> Annotation = new(
@@ -20,19 +20,21 @@ public sealed record RestoreRun(string Name, string Uid, string Order, string Id
         Lasts.WithObject,
         new(Parse, run => JsonSerializer.Serialize(run, JobJson.Default.RestoreRun)));
 
-    /// <summary>The order as release 4 computes it, if the spec has fields that release 4 ignores.</summary>
+    /// <summary>The spec's hash as release 4 computes it; null unless the spec has fields that it ignores.</summary>
     public string? ReleasedOrder { get; init; }
 
     public RestoreStage Stage { get; init; }
 
     public bool IsExact { get; init; }
 
-    /// <summary>That of <c>spec.from.backup</c>, as the RedisBackup may be deleted meanwhile.</summary>
+    /// <summary>
+    /// A copy of what <c>spec.from.backup</c> refers to, as the RedisBackup may be deleted meanwhile.
+    /// </summary>
     public StoredBackup? Backup { get; init; }
 
     public bool HasLoader { get; init; }
 
-    /// <summary>Raised when the reports of earlier Jobs count no more.</summary>
+    /// <summary>A counter that is incremented to invalidate the reports of earlier Jobs.</summary>
     public int Attempt { get; init; }
 
     public RestorePreview? Preview { get; init; }
@@ -40,7 +42,9 @@ public sealed record RestoreRun(string Name, string Uid, string Order, string Id
     /// <summary>Why a run in the mode Missing may be a repetition, so that it needs an approval.</summary>
     public string? Doubt { get; init; }
 
-    /// <summary>Whether it awaits its approval without a Job. It holds nothing back, and so checks again.</summary>
+    /// <summary>
+    /// Whether the run awaits approval without a Job. It blocks nothing, so it rechecks once approved.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsResting { get; init; }
 
@@ -60,7 +64,9 @@ public sealed record RestoreRun(string Name, string Uid, string Order, string Id
     [JsonIgnore]
     public string JobRules => InPlaceRights.During(new(Id, Stage, Preview?.Source ?? ""), IsExact);
 
-    /// <summary>Not a number in YAML, whatever the hash.</summary>
+    /// <summary>
+    /// The annotation value that approves this run. The prefix keeps YAML from parsing it as a number.
+    /// </summary>
     [JsonIgnore]
     public string Approval => $"yes-{ContentHash.Of($"{Id} {Preview?.Source}")[..10]}";
 
@@ -77,7 +83,7 @@ public sealed record RestoreRun(string Name, string Uid, string Order, string Id
         };
     }
 
-    /// <summary>Null until the restore has ended. The note comes back with a restored namespace.</summary>
+    /// <summary>Returns the finished run, or null. It is an annotation, so it survives a namespace restore.</summary>
     public static RestoreRun? EndOf(RedisRestore restore) =>
         Annotation.Read(restore) is { Stage: RestoreStage.Ended, Result: not null } run
         && run.Name == restore.Metadata.Name && run.Order == OrderOf(restore)

@@ -1,9 +1,10 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// Has the operator of commit 6c6a79b end Service addresses in its first pass, as its gate cannot guard them. That
-/// operator takes these lines of redis.conf for directives that the user removed, and gives all servers the defaults
-/// that are noted on the ConfigMap. The lines change nothing for a starting server.
+/// Lines for redis.conf that make a rollback to commit 6c6a79b stop announcing Service addresses in its first
+/// reconcile, as its gate.sh cannot protect them. That operator treats the lines as directives that the user removed,
+/// and sets the defaults recorded in the ConfigMap's annotation on all servers. The lines do not affect a starting
+/// server.
 /// </summary>
 public static class RollbackDirectives
 {

@@ -8,18 +8,18 @@ namespace Slotwise.Reconcilers.Objects;
 /// </summary>
 public static class ScriptMigrations
 {
-    /// <summary>What start.sh says when it refuses to run in a copy from another namespace.</summary>
+    /// <summary>The message with which start.sh refuses to run in a pod copied from another namespace.</summary>
     const string CopyRefusal = "this pod is a copy of";
 
     const string Announcement = $"echo \"{NodeNames.HostnameDirective} ";
 
     /// <summary>
-    /// The one gate that may replace a stored gate, as no replica tries it first. After a change of gate.sh, enter its
-    /// new hash here: GateSituationTests then runs it beside the released scripts.
+    /// The hash of the only gate.sh that may replace a stored one, as no canary tests it first. After changing gate.sh,
+    /// enter its new hash here: GateSituationTests then runs it with the released scripts.
     /// </summary>
     const string TestedGate = "d71f888e407de53e";
 
-    /// <summary>The gates of formats 2 to 5. Format 1 lacks functions that today's gate calls.</summary>
+    /// <summary>The hashes of gate.sh in formats 2 to 5. Format 1 lacks functions that the current one calls.</summary>
     static readonly string[] ReplaceableGates =
         ["7f4a9fe3bdafe0a5", "6cc73fdfd8ecb1cb", "1b497701c62da3d2", "300dfeda3c3d123c", "1e3f0f8ffa35ddc9"];
 
@@ -27,7 +27,9 @@ public static class ScriptMigrations
     /// <param name="own">The operator's scripts.</param>
     public static PodScripts Apply(PodScripts stored, PodScripts own) => AddCopyGuard(ReplaceGate(stored, own));
 
-    /// <summary>Without the guard, a pod that a backup tool copies into another namespace joins the original.</summary>
+    /// <summary>
+    /// Adds the check that keeps a pod copied into another namespace from joining the original cluster.
+    /// </summary>
     static PodScripts AddCopyGuard(PodScripts stored)
     {
         var start = stored.Files.GetValueOrDefault(ConfigMaps.StartScript, "");
@@ -42,8 +44,8 @@ public static class ScriptMigrations
     }
 
     /// <summary>
-    /// The very next pod must announce no hostname, or StackExchange.Redis loses it. So the gates of its siblings have
-    /// to know it by its id. The same gate lets servers announce Service addresses without a restart.
+    /// Replaces an old gate.sh. The very next pod must announce no hostname, or StackExchange.Redis loses it, so the
+    /// other pods' gates must recognize it by node ID. The new gate also allows Service addresses without a restart.
     /// </summary>
     static PodScripts ReplaceGate(PodScripts stored, PodScripts own)
     {
@@ -58,7 +60,7 @@ public static class ScriptMigrations
         return stored.With(ConfigMaps.StartScript, start).With(ConfigMaps.GateScript, own.Files[ConfigMaps.GateScript]);
     }
 
-    /// <summary>The first 16 digits that sha256sum prints.</summary>
+    /// <summary>Returns the first 16 digits that sha256sum prints for gate.sh.</summary>
     static string HashOfGate(PodScripts scripts) => Convert.ToHexStringLower(
         SHA256.HashData(Encoding.UTF8.GetBytes(scripts.Files.GetValueOrDefault(ConfigMaps.GateScript, ""))), 0, 8);
 }

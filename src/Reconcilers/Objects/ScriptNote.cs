@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>What is noted of a <see cref="ScriptSet"/>: <c>0=HASH,gate@TIME</c> or <c>1=HASH,untried</c>.</summary>
+/// <summary>The annotation entry for a script set: <c>0=HASH,gate@TIME</c> or <c>1=HASH,untried</c>.</summary>
 public sealed record ScriptNote(int Number, string Hash, bool IsUntried, DateTimeOffset? NewGateSince)
 {
     const string Untried = "untried";

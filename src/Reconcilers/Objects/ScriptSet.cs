@@ -5,17 +5,16 @@ namespace Slotwise.Reconcilers.Objects;
 /// whichever operator is installed. Set 0 has the plain names, which the pods of all releases mount. A later set has
 /// keys such as <c>scripts-1.start.sh</c>, and a pod template that asks for the set mounts them over the plain names.
 /// </summary>
-/// <param name="Number">Counts the sets of one cluster.</param>
-/// <param name="Scripts">The scripts.</param>
+/// <param name="Number">The set's sequence number within its cluster.</param>
 /// <param name="IsUntried">Whether no pod has been ready with these scripts yet.</param>
 public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = false)
 {
     const string Prefix = "scripts-";
 
-    /// <summary>Whether a migration has given the set another gate, which some pods may still lack.</summary>
+    /// <summary>Whether a migration has replaced the set's gate.sh, which some pods may not have yet.</summary>
     public bool HasNewGate { get; init; }
 
-    /// <summary>Since when the ConfigMap has that gate; null before it does.</summary>
+    /// <summary>When the new gate.sh was written to the ConfigMap; null until then.</summary>
     public DateTimeOffset? NewGateSince { get; init; }
 
     public ScriptNote Note => new(Number, Scripts.Hash, IsUntried, NewGateSince);
@@ -28,10 +27,9 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
         number == 0 ? script : string.Create(CultureInfo.InvariantCulture, $"{Prefix}{number}.{script}");
 
     /// <summary>
-    /// The sets of a ConfigMap, by number. Earlier releases wrote no note: their scripts count as they are, and only
-    /// get the <see cref="ScriptMigrations"/>.
+    /// Reads a ConfigMap's script sets, ordered by number. Earlier releases wrote no annotation, so their scripts are
+    /// accepted as they are, and only get the <see cref="ScriptMigrations"/>.
     /// </summary>
-    /// <param name="map">The ConfigMap.</param>
     /// <param name="own">The operator's scripts. They replace a set that was edited by hand.</param>
     public static IReadOnlyList<ScriptSet> ReadAll(V1ConfigMap map, PodScripts own)
     {

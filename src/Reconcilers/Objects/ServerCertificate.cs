@@ -3,14 +3,14 @@ using System.Security.Cryptography;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The certificate of a cluster's servers with its key and the roots to trust, all as PEM. Servers use it towards each
-/// other as well, as server and as client.
+/// The certificate of a cluster's servers with its key and the CAs to trust, all as PEM. Servers also use it between
+/// each other, as both TLS server and TLS client.
 /// </summary>
-/// <param name="Certificate">The certificate, and those between it and the root.</param>
-/// <param name="Key">Its private key.</param>
-/// <param name="Authorities">The roots.</param>
-/// <param name="From">From when on it and all its issuers are valid.</param>
-/// <param name="Until">When the first of them ends. cert-manager issues certificates that outlast their root.</param>
+/// <param name="Certificate">The certificate and its intermediates.</param>
+/// <param name="From">The time from which the certificate and all its issuers are valid.</param>
+/// <param name="Until">
+/// The earliest expiry in the chain. cert-manager issues certificates that outlast their root.
+/// </param>
 public sealed record ServerCertificate(
     string Certificate, string Key, string Authorities, DateTimeOffset From, DateTimeOffset Until)
 {
@@ -20,22 +20,21 @@ public sealed record ServerCertificate(
 
     const int IdLength = 12;
 
-    /// <summary>Tells this certificate from all others.</summary>
+    /// <summary>A hash that identifies this combination of certificate, key and CAs.</summary>
     public string Id { get; } = Convert.ToHexStringLower(
         SHA256.HashData(Encoding.UTF8.GetBytes($"{Certificate}\n{Key}\n{Authorities}")))[..IdLength];
 
-    /// <summary>The dates of the certificate itself, by which cert-manager renews it.</summary>
+    /// <summary>The validity of the leaf certificate alone, by which cert-manager renews it.</summary>
     public (DateTimeOffset From, DateTimeOffset Until) OwnDates { get; init; }
 
-    /// <summary>Without its texts, as one of them is a private key.</summary>
+    /// <summary>Omits the PEM texts, as one of them is a private key.</summary>
     public override string ToString() => $"certificate {Id}";
 
-    /// <summary>Reads it from a Secret of type kubernetes.io/tls.</summary>
-    /// <param name="secret">The Secret.</param>
-    /// <param name="names">The names by which clients and servers reach the servers.</param>
-    /// <param name="problem">What is wrong with it and what to do; null if nothing is.</param>
-    /// <param name="moreRoots">The roots of <c>spec.tls.caSecret</c>; null for none.</param>
-    /// <param name="asksClients">Whether servers check the certificates of clients, which may have any root.</param>
+    /// <summary>Reads and validates a Secret of type kubernetes.io/tls; null if it is unusable.</summary>
+    /// <param name="names">The hostnames that the certificate must cover.</param>
+    /// <param name="problem">What is wrong with the Secret and how to fix it; null if nothing is.</param>
+    /// <param name="moreRoots">The CA certificates of <c>spec.tls.caSecret</c>; null for none.</param>
+    /// <param name="asksClients">Whether servers verify client certificates, which any of the CAs may issue.</param>
     public static ServerCertificate? Read(
         V1Secret secret,
         IReadOnlyList<string> names,
@@ -55,9 +54,7 @@ public sealed record ServerCertificate(
         }
     }
 
-    /// <summary>
-    /// The <see cref="Until"/> of a stored certificate; null for one that no server can load or trust.
-    /// </summary>
+    /// <summary>Returns when a stored certificate's chain expires; null if no server can load or trust it.</summary>
     public static DateTimeOffset? EndOf(string certificate, string roots) =>
         PemCertificate.AllOf(certificate) is [_, ..] shown
             ? CertificateChain.FindAll(shown, PemCertificate.AllOf(roots), out _).FirstOrDefault()?.Until

@@ -1,11 +1,10 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>A service mesh: how it marks the pods whose traffic it takes over, and how a pod keeps it out.</summary>
-/// <param name="Name">For people.</param>
-/// <param name="Mark">The annotation that it gives such a pod.</param>
-/// <param name="Proxy">Its container, where that alone says that traffic is taken over.</param>
-/// <param name="OptOut">What leaves a pod out of the mesh.</param>
-/// <param name="Exclusions">The annotations that list inbound and outbound ports to leave alone.</param>
+/// <summary>A service mesh: how it marks the pods whose traffic it intercepts, and how a pod opts out.</summary>
+/// <param name="Name">The display name.</param>
+/// <param name="Mark">The annotation that the mesh adds to such a pod.</param>
+/// <param name="Proxy">The name of its sidecar, if that container alone implies interception.</param>
+/// <param name="Exclusions">The annotations that exclude inbound and outbound ports from interception.</param>
 public sealed record ServiceMesh(
     string Name, string Mark, string? Proxy, MeshOptOut OptOut, IReadOnlyList<string> Exclusions)
 {
@@ -30,7 +29,7 @@ public sealed record ServiceMesh(
             new(IsLabel: false, "linkerd.io/inject", "disabled"),
             ["config.linkerd.io/skip-inbound-ports", "config.linkerd.io/skip-outbound-ports"]),
 
-        // Without its transparent proxy, Consul's sidecar gets only what is sent to it.
+        // Without its transparent proxy, Consul's sidecar intercepts nothing.
         new(
             "Consul",
             "consul.hashicorp.com/transparent-proxy-status",
@@ -48,11 +47,11 @@ public sealed record ServiceMesh(
             ["traffic.kuma.io/exclude-inbound-ports", "traffic.kuma.io/exclude-outbound-ports"]),
     ];
 
-    /// <summary>The mesh that takes over a port of the pod's server; null if none does.</summary>
+    /// <summary>Returns the mesh that intercepts a port of the pod's server; null if none does.</summary>
     public static ServiceMesh? Of(RedisCluster cluster, V1Pod pod) =>
         Array.Find(All, mesh => mesh.IsIn(pod) && !mesh.ExcludesPorts(cluster, pod.Metadata));
 
-    /// <summary>Adds the annotations by which meshes leave these inbound ports alone. The given ones win.</summary>
+    /// <summary>Adds the annotations that exclude these inbound ports from all meshes. Existing values win.</summary>
     public static SortedDictionary<string, string> ExcludeInbound(
         IReadOnlyDictionary<string, string>? given, string ports)
     {
@@ -65,12 +64,12 @@ public sealed record ServiceMesh(
         return annotations;
     }
 
-    /// <summary>Whether the mesh leaves the servers of this pod template alone.</summary>
+    /// <summary>Whether this pod template opts out of the mesh, or excludes all of the servers' ports.</summary>
     public bool IsKeptOutBy(RedisCluster cluster, V1ObjectMeta template) =>
         (OptOut.IsLabel ? template.Labels : template.Annotations)?.GetValueOrDefault(OptOut.Key) == OptOut.Value
         || ExcludesPorts(cluster, template);
 
-    /// <summary>What to add to the spec, as YAML.</summary>
+    /// <summary>Returns advice on the YAML to add to the spec, so that the mesh skips the servers.</summary>
     public string Remedy(RedisCluster cluster)
     {
         var optOut = "to leave the mesh, add to the spec "
@@ -84,7 +83,7 @@ public sealed record ServiceMesh(
             $"podTemplate: {{metadata: {{{map}: {{{string.Join(", ", keys.Select(key => $"{key}: \"{value}\""))}}}}}}}";
     }
 
-    /// <summary>A native sidecar is an init container.</summary>
+    /// <summary>Whether the pod is in the mesh. Init containers count, as a native sidecar is one.</summary>
     bool IsIn(V1Pod pod) =>
         pod.Metadata.Annotations?.GetValueOrDefault(Mark) is not (null or "disabled" or "false")
         || HasProxy(pod.Status?.ContainerStatuses)
@@ -108,7 +107,7 @@ public sealed record ServiceMesh(
         ClusterPorts.Bus(cluster),
     ];
 
-    /// <summary>The list has ports and ranges, such as <c>6379-6381,25000</c>.</summary>
+    /// <summary>Whether a port is in a list of ports and ranges, such as <c>6379-6381,25000</c>.</summary>
     static bool IsListed(int port, string list) => list.Split(',').Select(entry => entry.Split('-', 2)).Any(ends =>
         int.TryParse(ends[0], CultureInfo.InvariantCulture, out var first)
         && int.TryParse(ends[^1], CultureInfo.InvariantCulture, out var last)

@@ -3,7 +3,7 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>The two Services of a cluster.</summary>
 public static class Services
 {
-    /// <summary>Both families of addresses where Kubernetes has both, else the one that it has.</summary>
+    /// <summary>The IP family policy: dual-stack where Kubernetes supports it, otherwise single-stack.</summary>
     const string AllFamilies = "PreferDualStack";
 
     /// <summary>
@@ -33,10 +33,8 @@ public static class Services
     static V1ServicePort[] TlsPorts(RedisCluster cluster) =>
         cluster.Spec.Tls is null ? [] : [Port("redis-tls", ClusterPorts.Tls)];
 
-    /// <summary>Where clients find a first node, from which they learn the others.</summary>
-    /// <param name="cluster">The cluster.</param>
-    /// <param name="onlyTls">Whether the ordinary port leads to TLS too, as there is nothing else.</param>
-    /// <param name="pods">The pods that it leads to.</param>
+    /// <summary>Builds the Service through which clients find a first server and discover the others.</summary>
+    /// <param name="onlyTls">Whether the ordinary port routes to TLS too, as servers have no plaintext port.</param>
     public static V1Service BuildClient(RedisCluster cluster, bool onlyTls = false, ServedPods pods = default) => new()
     {
         Metadata = ClusterMetadata.Owned(cluster, ClusterNames.ClientService(cluster.Metadata.Name!)),
@@ -60,13 +58,14 @@ public static class Services
     };
 
     /// <summary>
-    /// With its protocol: a service mesh that has to guess it breaks connections on which the server speaks first.
+    /// Builds a Service port with appProtocol set: a service mesh that has to detect the protocol breaks connections on
+    /// which the server speaks first.
     /// </summary>
     public static V1ServicePort Port(string name, int port) =>
         new() { Name = name, Port = port, TargetPort = port, Protocol = "TCP", AppProtocol = "tcp" };
 }
 
-/// <summary>The pods that the Service of clients leads to.</summary>
+/// <summary>The pods that the client Service routes to.</summary>
 public enum ServedPods
 {
     Ready,

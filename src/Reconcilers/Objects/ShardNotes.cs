@@ -2,19 +2,19 @@ namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>The annotations of StatefulSets whose values have no type of their own.</summary>
 /// <remarks>
-/// Notes of the operator stand on the StatefulSet of the shard that they are about, and not in one record of the
-/// cluster. So a note and the number of pods change in one write, and steps of several shards never write to the same
-/// object at once.
+/// Each annotation is on the StatefulSet of the shard that it concerns, not in one cluster-wide record. So an
+/// annotation and the replica count change in one write, and steps for different shards never write to the same object
+/// at once.
 /// </remarks>
 public static class ShardNotes
 {
     /// <summary>
-    /// The cluster was seen whole. A slot without an owner is lost from then on; before, it was just not assigned yet.
+    /// Marks that the cluster was once complete. From then on, a slot without an owner is lost, not merely unassigned.
     /// </summary>
     public static readonly Annotation<bool> Formed =
         new("slotwise.dev/formed", Carrier.StatefulSet, Lasts.WithObject, Codecs.Mark("true"));
 
-    /// <summary>The shard is to be removed. No slot leaves it for that before this is written.</summary>
+    /// <summary>Marks a shard that is being removed. It is written before any slot is moved off the shard.</summary>
     public static readonly Annotation<bool> Draining =
         new("slotwise.dev/draining", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Mark("true"));
 
@@ -22,7 +22,7 @@ public static class ShardNotes
     public static readonly Annotation<DateTimeOffset?> Emptied =
         new("slotwise.dev/emptied", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Time);
 
-    /// <summary>The nodes of an emptied shard. All others forget them before it is deleted.</summary>
+    /// <summary>The node IDs of an emptied shard. All other servers forget them before it is deleted.</summary>
     public static readonly Annotation<IReadOnlyList<NodeId>> RetiredNodes = new(
         "slotwise.dev/retired-nodes",
         Carrier.StatefulSet,
@@ -37,15 +37,15 @@ public static class ShardNotes
     public static readonly Annotation<IReadOnlyList<string>> OutdatedClaims =
         new("slotwise.dev/outdated-claims", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.List(",", Codecs.Text));
 
-    /// <summary>A pod was placed under a release that moves replicas. An upgrade alone moves none.</summary>
+    /// <summary>Marks a pod scheduled under a release that moves replicas, so an upgrade alone moves none.</summary>
     public static readonly Annotation<bool> Placed =
         new("slotwise.dev/placed", Carrier.StatefulSet, Lasts.WithObject, Codecs.Mark("true"));
 
-    /// <summary>Since when the API server refuses a pod that the shard lacks.</summary>
+    /// <summary>Since when the API server has been rejecting the creation of a missing pod of the shard.</summary>
     public static readonly Annotation<DateTimeOffset?> PodRefused =
         new("slotwise.dev/pod-refused", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Time);
 
-    /// <summary>For people: why the pod template was last changed.</summary>
+    /// <summary>A human-readable reason for the last change of the pod template.</summary>
     public static readonly Annotation<string> Update =
         new("slotwise.dev/update", Carrier.StatefulSet, Lasts.WithObject, Codecs.Text);
 
@@ -53,11 +53,11 @@ public static class ShardNotes
     public static readonly Annotation<string> WorkingTemplate =
         new("slotwise.dev/working-template", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Text);
 
-    /// <summary>The stamp of the pod template, and a hash of what the API server made of that.</summary>
+    /// <summary>The pod template's stamp, and a hash of the template as stored, to detect manual edits.</summary>
     public static readonly Annotation<(string Stamp, string Hash)?> SeenTemplate =
         new("slotwise.dev/seen-template", Carrier.StatefulSet, Lasts.WithObject, Codecs.TwoWords);
 
-    /// <summary>The stamp of pods that the first release made, and the stamp of their template today.</summary>
+    /// <summary>The stamp of pods that release 1 created, and the current stamp of the same template.</summary>
     public static readonly Annotation<(string Former, string Today)?> FormerStamp =
         new("slotwise.dev/former-stamp", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.TwoWords);
 

@@ -2,13 +2,12 @@ using System.Net;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>What a starting server learns about the <see cref="PodServices"/>, as lines of shard.sh.</summary>
-/// <param name="ClusterUid">Whose addresses they are. A restored ConfigMap has those of the original cluster.</param>
-/// <param name="ByPod">The address of each pod's Service. The gate guards it, as a replica may follow it.</param>
-/// <param name="AreAnnounced">Whether a starting server announces that address.</param>
+/// <summary>The addresses of the <see cref="PodServices"/>, passed to starting servers as lines of shard.sh.</summary>
+/// <param name="ClusterUid">The addresses' cluster. A restored ConfigMap has those of the original cluster.</param>
+/// <param name="ByPod">Each pod's Service address. gate.sh checks it, as a replica may still replicate from it.</param>
 public sealed record StartAddresses(string ClusterUid, IReadOnlyDictionary<string, string> ByPod, bool AreAnnounced)
 {
-    /// <summary>Empty where there is nothing to tell.</summary>
+    /// <summary>The lines for shard.sh; empty if there are no addresses and none is announced.</summary>
     public string Script => ByPod.Count == 0 && !AreAnnounced ? "" : $"""
         services_of={ClusterUid}
         services={string.Concat(ByPod.Select(entry => $",{entry.Key}={entry.Value}"))}
@@ -16,7 +15,7 @@ public sealed record StartAddresses(string ClusterUid, IReadOnlyDictionary<strin
 
         """;
 
-    /// <summary>The lines of a ConfigMap.</summary>
+    /// <summary>Parses the addresses from the shard.sh of a ConfigMap.</summary>
     public static StartAddresses Of(V1ConfigMap? map)
     {
         var lines = (map?.Data?.GetValueOrDefault(ConfigMaps.ShardScript) ?? "").Split('\n');

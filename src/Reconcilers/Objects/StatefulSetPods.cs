@@ -3,7 +3,7 @@ using Slotwise.Kubernetes.Json;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The pods and claims that the controller of Kubernetes makes from a StatefulSet.</summary>
+/// <summary>Builds the pods and PVCs that the StatefulSet controller would create.</summary>
 public static class StatefulSetPods
 {
     /// <summary>The pod of this name, with every field of the template.</summary>
@@ -20,7 +20,7 @@ public static class StatefulSetPods
         metadata["labels"]![PodServices.PodNameLabel] = name;
         metadata["labels"]![RedisClusterLabels.PodIndex] = name[(name.LastIndexOf('-') + 1)..];
 
-        // Policies refuse pods without a controller. Without blockOwnerDeletion, which needs another right.
+        // Admission policies reject pods without a controller. blockOwnerDeletion would need another permission.
         metadata["ownerReferences"] = new JsonArray(new JsonObject
         {
             ["apiVersion"] = set.ApiVersion,

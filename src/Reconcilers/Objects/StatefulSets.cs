@@ -4,9 +4,9 @@ namespace Slotwise.Reconcilers.Objects;
 public static class StatefulSets
 {
     /// <summary>
-    /// <c>Parallel</c>, because a server must not wait for another to become ready before it can be met.
-    /// <c>OnDelete</c>, because only the operator decides when a pod may be replaced. It also decides when claims are
-    /// deleted, so the StatefulSet always retains them.
+    /// Builds a shard's StatefulSet. It is <c>Parallel</c>, because a server cannot be ready until it has met others,
+    /// and <c>OnDelete</c>, because only the operator decides when a pod may be replaced. The operator also decides
+    /// when PVCs are deleted, so the StatefulSet always retains them.
     /// </summary>
     public static V1StatefulSet Build(RedisCluster cluster, int shard, TemplateExtras? extras = null)
     {

@@ -3,8 +3,8 @@ using Slotwise.Kubernetes.Apply;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// An archiver mounts its PVC for ever, and most PVCs serve one node at a time. So other pods go to that node. The
-/// scheduler lets a pod that requires its own labels go anywhere while no pod has them.
+/// Schedules pods that use a backup PVC on the archiver's node, as the archiver mounts it permanently and most PVCs
+/// attach to one node at a time. A pod with affinity to its own labels can go anywhere while no pod has them.
 /// </summary>
 public static class StoreAffinity
 {
@@ -17,8 +17,8 @@ public static class StoreAffinity
             : Require(pod, LabelOf(store.Volume));
 
     /// <summary>
-    /// A Job does not know the PVC's access mode. So it requires only the node of its own cluster's archiver, and
-    /// Jobs of other clusters never wait for each other.
+    /// Adds the required affinity to a Job's pod. The PVC's access mode is unknown here, so the pod requires only the
+    /// node of its own cluster's archiver, and Jobs of different clusters never wait for each other.
     /// </summary>
     public static V1PodTemplateSpec ForJob(V1PodTemplateSpec pod, JobTask task, RedisClusterSpec? spec)
     {
@@ -42,7 +42,7 @@ public static class StoreAffinity
            select labels[RedisClusterLabels.Store],
     ];
 
-    /// <summary>Comes after a Job's hash, so that no Job is replaced because an archiver comes or goes.</summary>
+    /// <summary>Adds the preferred affinity. Call after hashing the Job, so archiver changes replace no Job.</summary>
     public static V1Job Prefer(V1Job job, BackupStore store, IReadOnlyList<string> held)
     {
         var template = job.Spec!.Template!;
@@ -50,7 +50,7 @@ public static class StoreAffinity
         return job with { Spec = job.Spec with { Template = template } };
     }
 
-    /// <summary>Draws a pod to any cluster's archiver that holds its PVC. Without one, nothing changes.</summary>
+    /// <summary>Adds a preferred affinity to any cluster's archiver that mounts the pod's PVC, if one does.</summary>
     public static V1PodSpec Prefer(V1PodSpec pod, BackupStore store, IReadOnlyList<string> held) =>
         store.Volume is { } volume && held.Contains(LabelOf(volume)[RedisClusterLabels.Store])
             ? With(pod, (pod.Affinity?.PodAffinity ?? new()) with
@@ -79,7 +79,9 @@ public static class StoreAffinity
     static V1PodAffinityTerm Near(SortedDictionary<string, string> labels) =>
         new() { LabelSelector = new() { MatchLabels = labels }, TopologyKey = Node };
 
-    /// <summary>A PVC's name may be too long for a label.</summary>
+    /// <summary>
+    /// Returns the label for a backup PVC. It is a hash, as a PVC's name may be too long for a label.
+    /// </summary>
     static SortedDictionary<string, string> LabelOf(BackupVolume volume) =>
         new(StringComparer.Ordinal) { [RedisClusterLabels.Store] = ContentHash.Of(volume.ClaimName) };
 }

@@ -1,8 +1,8 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The text by whose hash reports tell stores apart. RedisBackups keep that hash and older images compute it, so the
-/// text stays as commit f3a98a99 printed its records.
+/// The text whose hash identifies a store in reports. RedisBackups keep that hash and older images compute it, so the
+/// text must stay exactly as the records' ToString printed it at commit f3a98a99.
 /// </summary>
 static class StoreSeries
 {

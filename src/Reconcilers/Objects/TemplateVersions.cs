@@ -1,27 +1,25 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// What releases changed in the pod template. An upgrade of the operator restarts no pod (law 11), so a template is
-/// stamped as its first version: pods and StatefulSets of all versions carry the same stamp for the same spec, and
-/// count as current. A pod gets the newest version when it is replaced for another reason. A change of the template
-/// needs an entry in <see cref="Undo"/> that restores the version before it.
+/// The changes that releases made to the pod template. An operator upgrade restarts no pod (law 11), so a template's
+/// stamp is the hash of its first version: pods and StatefulSets of all versions have the same stamp for the same spec,
+/// and count as up to date. A pod gets the newest version when it is replaced for another reason. Every change to the
+/// template needs an entry in <see cref="Undo"/> that restores the previous version.
 /// </summary>
 public static class TemplateVersions
 {
-    /// <summary>From the newest version back to the first: each entry makes the version before it.</summary>
+    /// <summary>The conversions from each template version to the previous one, newest first.</summary>
     static readonly Func<V1PodTemplateSpec, V1PodTemplateSpec>[] Undo = [ToVersion2, ToVersion1];
 
-    /// <summary>
-    /// The newest template as the first release makes it, without fields that the models do not know.
-    /// </summary>
+    /// <summary>Converts the newest template to that of release 1, without fields that the models lack.</summary>
     public static V1PodTemplateSpec ToFirstVersion(V1PodTemplateSpec newest) =>
         Undo.Aggregate(newest with { Whole = null }, (template, undo) => undo(template));
 
-    /// <summary>Version 3 spreads the whole cluster over the zones.</summary>
+    /// <summary>Undoes version 3, which spreads the entire cluster over the zones.</summary>
     static V1PodTemplateSpec ToVersion2(V1PodTemplateSpec template) =>
         template with { Spec = ZoneSpread.RemoveFrom(template.Spec!) };
 
-    /// <summary>Version 2 starts fewer programs for its probes, and names the directories that may be lost.</summary>
+    /// <summary>Undoes version 2, which runs fewer probe processes and lists the safe-to-evict volumes.</summary>
     static V1PodTemplateSpec ToVersion1(V1PodTemplateSpec template) =>
         WithRedis(WithoutAnnotation(template, PodTemplates.EvictableVolumes), redis => redis with
         {

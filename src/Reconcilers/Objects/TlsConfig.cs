@@ -1,11 +1,11 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The part of the configuration about TLS, in a file of its own: <c>tls.conf</c> in the ConfigMap. Servers start from
-/// it, the scripts in the pods read it, and the operator sees in it how it may talk to the servers.
+/// The TLS part of the configuration, in its own file: <c>tls.conf</c> in the ConfigMap. Servers start from it, the
+/// pods' scripts read it, and it shows the operator how to connect to the servers.
 /// </summary>
-/// <param name="Settings">Null where servers start without TLS.</param>
-/// <param name="Since">When this was last changed. Kubelets need a while to bring a new file to the pods.</param>
+/// <param name="Settings">Null if servers start without TLS.</param>
+/// <param name="Since">When the file was last changed. Kubelets need a while to update it in the pods.</param>
 public sealed record TlsConfig(TlsSettings? Settings, DateTimeOffset Since)
 {
     public const string Key = "tls.conf";
@@ -16,7 +16,7 @@ public sealed record TlsConfig(TlsSettings? Settings, DateTimeOffset Since)
     /// <summary>When TLS was switched on; null where it is off, or was on from the beginning.</summary>
     public DateTimeOffset? PlainUntil { get; init; }
 
-    /// <summary>What the ConfigMap says; null where it has no such file, or none that can be read.</summary>
+    /// <summary>Parses tls.conf from the ConfigMap; null if the file is missing or unreadable.</summary>
     public static TlsConfig? Of(V1ConfigMap? map)
     {
         var lines = map?.Data?.GetValueOrDefault(Key)?.Split('\n') ?? [];
@@ -50,12 +50,12 @@ public sealed record TlsConfig(TlsSettings? Settings, DateTimeOffset Since)
             : null;
 }
 
-/// <summary>What a server offers to those that come by TLS.</summary>
-/// <param name="Certificate">The id of its <see cref="ServerCertificate"/>.</param>
+/// <summary>A server's settings for incoming TLS connections.</summary>
+/// <param name="Certificate">The ID of the server's <see cref="ServerCertificate"/>.</param>
 /// <param name="Authorities">
-/// The ids of the certificates whose roots it trusts, joined by hyphens: while the roots are replaced, there are two.
+/// The IDs of the certificates whose CAs the server trusts, joined by hyphens. There are two during a CA rotation.
 /// </param>
-/// <param name="ClientCertificates">Whether clients have to show a certificate.</param>
+/// <param name="ClientCertificates">Whether clients must present a certificate.</param>
 public sealed record TlsSettings(string Certificate, string Authorities, ClientCertificates ClientCertificates)
 {
     const string CertificateFile = "tls-cert-file";
@@ -66,18 +66,18 @@ public sealed record TlsSettings(string Certificate, string Authorities, ClientC
 
     static readonly string PortText = ClusterPorts.Tls.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>The directives that servers are asked about.</summary>
+    /// <summary>The TLS directives to query with CONFIG GET.</summary>
     public static IReadOnlyList<string> Names { get; } =
         [CertificateFile, AuthoritiesFile, AuthClients, Port, ServerLinks.Bus, ServerLinks.AnnouncedPort, "port"];
 
-    /// <summary>Closes the port.</summary>
+    /// <summary>The directives that close the TLS port.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> Closed { get; } =
         [new(Port, "0"), new(ServerLinks.AnnouncedPort, "0")];
 
-    /// <summary>The ids of all certificates that it names.</summary>
+    /// <summary>The IDs of all certificates that these settings refer to.</summary>
     public IEnumerable<string> Ids => Authorities.Split('-').Union([Certificate]);
 
-    /// <summary>These can be set on one server alone.</summary>
+    /// <summary>The settings as directives. They can be set on one server independently of the others.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Directives =>
     [
         new(CertificateFile, $"{FilePrefix}{Certificate}.crt"),
@@ -92,7 +92,7 @@ public sealed record TlsSettings(string Certificate, string Authorities, ClientC
         new(Port, PortText),
     ];
 
-    /// <summary>What a server or a file says; null where its port is closed.</summary>
+    /// <summary>Reads the settings from a server's or a file's directives; null if the TLS port is closed.</summary>
     public static TlsSettings? Read(IReadOnlyDictionary<string, string> directives) =>
         directives.GetValueOrDefault(Port) == PortText
             ? new TlsSettings(
@@ -115,16 +115,16 @@ public sealed record TlsSettings(string Certificate, string Authorities, ClientC
 }
 
 /// <summary>
-/// How servers talk to each other. Two servers of which only one encrypts the bus do not hear each other.
+/// Whether servers encrypt the bus and replication. Two servers cannot gossip if only one encrypts the bus.
 /// </summary>
 /// <remarks>
-/// With <c>tls-cluster</c> a server announces its port for TLS first and the one in the clear second, and reads the
-/// announcements of others in the same way. If the first differed while some servers are switched and others are not,
-/// clients would be sent to a port that does not speak their protocol, and would hang. So on the way both are the same.
-/// A running server tells the others its ports only where both are set (Redis 7.0 to Valkey 9).
+/// With <c>tls-cluster</c>, a server announces its TLS port first and its plaintext port second, and reads others'
+/// announcements in the same way. If the first port differed while only some servers are switched, clients would be
+/// redirected to a port with the wrong protocol, and would hang. So during the transition both ports are equal. A
+/// running server announces its ports only if both are set (Redis 7.0 to Valkey 9).
 /// </remarks>
-/// <param name="Name">In words that follow "the links are".</param>
-/// <param name="Directives">What makes a server talk so.</param>
+/// <param name="Name">A description that completes "the links are".</param>
+/// <param name="Directives">The directives that put a server in this mode.</param>
 public sealed record ServerLinks(string Name, IReadOnlyList<KeyValuePair<string, string>> Directives)
 {
     internal const string Bus = "tls-cluster";
@@ -138,12 +138,12 @@ public sealed record ServerLinks(string Name, IReadOnlyList<KeyValuePair<string,
     public static readonly ServerLinks Encrypted = New("encrypted", "yes", "yes", ClusterPorts.Tls);
 
     /// <summary>
-    /// Keeps a server from announcing the port for TLS that it opens. Since Redis 7.2 a replica picks its master's port
-    /// only when the announcement changes: one that had heard of that port too early would stay in the clear.
+    /// A setting that keeps a server from announcing the TLS port that it opens. Since Redis 7.2, a replica picks its
+    /// master's port only when the announcement changes, so one that learned the port too early would stay unencrypted.
     /// </summary>
     public static KeyValuePair<string, string> Unannounced => new(AnnouncedPort, Text(ClusterPorts.Data));
 
-    /// <summary>How a server with these directives talks.</summary>
+    /// <summary>Returns the encryption mode of a server with these directives.</summary>
     public static ServerLinks Of(IReadOnlyDictionary<string, string> directives) =>
         directives.GetValueOrDefault(Bus) != "yes" ? Plain
         : directives.GetValueOrDefault(AnnouncedPort) == Text(ClusterPorts.Tls) ? Encrypted

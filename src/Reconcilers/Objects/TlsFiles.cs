@@ -4,47 +4,47 @@ using Slotwise.Kubernetes.Apply;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The certificates in the Secret with the credentials, which every pod mounts. The name of a file has the id of its
-/// certificate, so its content never changes: a server reads a certificate and its key at two moments.
+/// The certificate files in the credentials Secret, which every pod mounts. A file's name has its certificate's ID, so
+/// its content never changes; that matters because a server reads a certificate and its key at different moments.
 /// </summary>
 /// <remarks>
-/// Several copies of a large bundle of roots do not fit into a Secret. Then the files of roots that servers are leaving
-/// are cut down to the roots of the servers themselves. Servers are never given the name of such a file again, as a pod
-/// may have either content (<see cref="NameOfRoots"/>).
+/// Several copies of a large CA bundle do not fit into a Secret. The CA files that are being phased out are then
+/// trimmed to the servers' own roots. Servers are never pointed at a trimmed file again, as a pod may have either
+/// content (<see cref="NameOfRoots"/>).
 /// </remarks>
 public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
 {
     public const string Prefix = "tls-";
 
-    /// <summary>The most that one file of roots may have.</summary>
+    /// <summary>The maximum size of one CA file in bytes.</summary>
     public const int LongestRoots = 640 << 10;
 
-    /// <summary>For all files. The rest of a Secret's 1 MiB is for the most users with the longest rules.</summary>
+    /// <summary>The maximum size of all TLS files. The rest of a Secret's 1 MiB is for the largest ACL file.</summary>
     const int Room = 704 << 10;
 
     const string CutMark = "# Only the roots of the servers: the others did not fit into the Secret.\n";
 
-    /// <summary>A pass asks several times, and the files of a Secret may have a megabyte.</summary>
+    /// <summary>A cache, as a reconcile reads the files several times and they may total a megabyte.</summary>
     static readonly ConditionalWeakTable<V1Secret, TlsFiles> Decoded = [];
 
     readonly SortedDictionary<string, string> _byName = new(files.ToDictionary(), StringComparer.Ordinal);
 
-    /// <summary>The certificate in the user's Secret, which has all its roots even if its file was cut.</summary>
+    /// <summary>The certificate in the user's Secret, which has all its CAs even if its CA file was trimmed.</summary>
     ServerCertificate? _given;
 
     string? _allRoots;
 
     public IReadOnlyDictionary<string, string> ByName => _byName;
 
-    /// <summary>The id of the last certificate that was found fit; null if there is none.</summary>
+    /// <summary>The ID of the last certificate that passed validation; null if there is none.</summary>
     public string? Newest => Read(CredentialKeys.NewestCertificate);
 
     public IEnumerable<string> Ids => _byName.Keys.Select(CredentialKeys.Certificate.MemberOf).OfType<string>();
 
-    /// <summary>The roots that signed the certificates: while these are replaced, a server may show any.</summary>
+    /// <summary>The CAs that signed the stored certificates. During a rotation, a server may present any.</summary>
     public string AllRoots => _allRoots ??= PemCertificate.Join(Ids.SelectMany(OwnRootsOf));
 
-    /// <summary>The same with the roots that only clients may have.</summary>
+    /// <summary>The CAs for verifying clients: those of the servers, plus those that only clients use.</summary>
     public string RootsOfClients => Unite([.. Ids.OrderBy(id => id != Newest)]);
 
     public static TlsFiles Of(V1Secret? secret) => secret is null ? new([]) : Decoded.GetValue(secret, stored => new(
@@ -52,25 +52,25 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
         where file.Key.StartsWith(Prefix, StringComparison.Ordinal)
         select KeyValuePair.Create(file.Key, Encoding.UTF8.GetString(file.Value))));
 
-    /// <summary>The roots of one certificate, or of several whose ids are joined by hyphens.</summary>
+    /// <summary>Returns the CA file of one certificate, or of several whose IDs are joined by hyphens.</summary>
     public string? RootsOf(string ids) => Read(CredentialKeys.Roots.For(ids));
 
-    /// <summary>Whether a file of roots was cut down to those of the servers.</summary>
+    /// <summary>Whether a CA file was trimmed to the servers' own roots.</summary>
     public bool IsCut(string ids) => RootsOf(ids)?.StartsWith(CutMark, StringComparison.Ordinal) == true;
 
     /// <summary>
-    /// The ids joined by hyphens, the first of them repeated until no file that was cut has that name.
+    /// Names a CA file: the IDs joined by hyphens, repeating the first until no trimmed file has that name.
     /// </summary>
     public string NameOfRoots(IReadOnlyList<string> ids) =>
         string.Join('-', ids) is var name && IsCut(name) ? NameOfRoots([.. ids, ids[0]]) : name;
 
-    /// <summary>Whether servers with the roots of one certificate may distrust what those of the other trust.</summary>
+    /// <summary>Whether the CAs of one certificate may reject a peer that the CAs of the other accept.</summary>
     public bool HaveOtherRoots(string id, string other) =>
         id != other && RootsOf(other) is { } roots && (roots != RootsOf(id) || IsCut(id));
 
     /// <summary>
-    /// Whether two certificates have different roots of the same name. Without key identifiers, OpenSSL trusts only the
-    /// first of the two in a file.
+    /// Whether two certificates have different roots with the same subject. Without key identifiers, OpenSSL trusts
+    /// only the first of the two in a file.
     /// </summary>
     public bool HaveNamesakes(string id, string other) =>
         OwnRootsOf(id).Find(root => root.IsRoot) is { } own
@@ -82,11 +82,11 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
             ? new ClientCertificate(text, key)
             : null;
 
-    /// <summary>Whether a server could still show this certificate.</summary>
+    /// <summary>Whether this certificate is stored and has not expired.</summary>
     public bool IsValid(string id, DateTimeOffset now) =>
         Find(id) is { } found && ServerCertificate.EndOf(found.Certificate, RootsOf(id) ?? "") > now;
 
-    /// <summary>The same with a certificate that is the newest from now on.</summary>
+    /// <summary>Returns a copy with the certificate added as the newest.</summary>
     public TlsFiles With(ServerCertificate certificate)
     {
         var (id, files) = (certificate.Id, new TlsFiles(_byName) { _given = certificate });
@@ -97,11 +97,13 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
         return files;
     }
 
-    /// <summary>The files that are left when only some certificates are needed.</summary>
-    /// <param name="ids">Those that are in use.</param>
-    /// <param name="wanted">What servers shall have; null where they give up TLS.</param>
-    /// <param name="shown">The certificate that most servers show. The scripts try its root first.</param>
-    /// <param name="interim">The roots that servers trust on their way to the wanted ones; null for none.</param>
+    /// <summary>Returns a copy with only the files that are still needed.</summary>
+    /// <param name="ids">The IDs of the certificates in use.</param>
+    /// <param name="wanted">The servers' desired settings; null if TLS is being disabled.</param>
+    /// <param name="shown">The certificate that most servers present. The scripts try its root first.</param>
+    /// <param name="interim">
+    /// The CAs that servers trust during the transition to the desired ones; null for none.
+    /// </param>
     public TlsFiles Keep(IEnumerable<string> ids, TlsSettings? wanted, string? shown = null, string? interim = null)
     {
         var needed = ids.Concat(wanted?.Ids ?? []).ToList();
@@ -134,7 +136,7 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
         return files;
     }
 
-    /// <summary>Changes with any content, and shows none: a plan is shown and logged.</summary>
+    /// <summary>Returns a fingerprint that reveals no content, as plans are displayed and logged.</summary>
     public override string ToString() => _byName.Count == 0
         ? ""
         : string.Join(' ',
@@ -152,7 +154,7 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
 
     static string[] IdsIn(string file) => Path.GetFileNameWithoutExtension(file).Split('-')[1..];
 
-    /// <summary>The few of a certificate's roots that can have signed it.</summary>
+    /// <summary>Returns the few CAs in a certificate's bundle that can have signed it.</summary>
     List<PemCertificate> OwnRootsOf(string id)
     {
         var shown = PemCertificate.AllOf(Find(id)?.Certificate ?? "");
@@ -160,9 +162,7 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
         return shown.Count == 0 ? [] : shown[0].FindIssuers([.. trusted, .. shown.Skip(1)]).FindAll(trusted.Contains);
     }
 
-    /// <summary>
-    /// All roots of a certificate. Where its file was cut, they are still in the files that it shares.
-    /// </summary>
+    /// <summary>Returns all CAs of a certificate. If its file was trimmed, they come from combined CA files.</summary>
     IEnumerable<PemCertificate> AllRootsOf(string id) =>
         _given?.Id == id ? PemCertificate.AllOf(_given.Authorities)
         : !IsCut(id) ? PemCertificate.AllOf(RootsOf(id) ?? "")
@@ -172,13 +172,13 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
             from root in PemCertificate.AllOf(file.Value)
             select root);
 
-    /// <summary>Each root once. If that is too much, the certificates after the first add only their own.</summary>
+    /// <summary>Merges the certificates' CAs. If too large, all but the first add only their own issuers.</summary>
     string Unite(string[] ids) =>
         PemCertificate.Join(ids.SelectMany(AllRootsOf)) is { Length: <= LongestRoots } all
             ? all
             : PemCertificate.Join(AllRootsOf(ids[0]).Concat(ids.SelectMany(OwnRootsOf)));
 
-    /// <summary>Cuts files of roots until all fit, last those with which servers may still start.</summary>
+    /// <summary>Trims CA files until everything fits, ending with those that servers may still start with.</summary>
     void MakeRoom(string wanted, string? shown)
     {
         var others = from name in _byName.Keys

@@ -1,25 +1,25 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// Reads the volume claims that the StatefulSets made. The claims belong to the operator, which grows and deletes them.
+/// Reads the PVCs that the StatefulSets created. The operator manages them, and expands and deletes them.
 /// </summary>
 public static class VolumeClaims
 {
     const string StorageResource = "storage";
 
-    /// <summary>What a pod has in place of a volume: a directory that ends with the pod.</summary>
+    /// <summary>The emptyDir volume that a pod has instead of a PVC.</summary>
     public static IReadOnlyList<V1Volume> Directory { get; } =
         [new() { Name = ClusterNames.DataVolume, EmptyDir = new() }];
 
-    /// <summary>Whether the pod has only that <see cref="Directory"/>.</summary>
+    /// <summary>Whether the pod keeps its data in an emptyDir instead of a PVC.</summary>
     public static bool IsAbsentFrom(V1PodSpec? pod) =>
         pod?.Volumes?.Any(volume => volume is { Name: ClusterNames.DataVolume, EmptyDir: not null }) == true;
 
-    /// <summary>Whether a provisioner made the volume for the host of its first pod, and would do so again.</summary>
+    /// <summary>Whether the volume was provisioned for its first pod's node, as a new volume would be too.</summary>
     public static bool FollowedItsPod(V1PersistentVolumeClaim? claim) =>
         IsMarked(claim, "volume.kubernetes.io/selected-node");
 
-    /// <summary>Whether the claim was created with the name of its volume. Otherwise Kubernetes sets it.</summary>
+    /// <summary>Whether the PVC was created with a volumeName, rather than bound by the controller.</summary>
     public static bool NamedItsVolume(V1PersistentVolumeClaim claim) =>
         claim.Spec?.VolumeName is { Length: > 0 } && !IsMarked(claim, "pv.kubernetes.io/bound-by-controller");
 
@@ -29,10 +29,10 @@ public static class VolumeClaims
     /// <summary>The size of the volume; null until it is bound.</summary>
     public static Quantity? CapacityOf(V1PersistentVolumeClaim? claim) => Read(claim?.Status?.Capacity);
 
-    /// <summary>The size of the volumes that a StatefulSet makes; null where it makes none.</summary>
+    /// <summary>The size of the PVCs that a StatefulSet creates; null if it creates none.</summary>
     public static Quantity? SizeOf(V1StatefulSet? set) => RequestOf(TemplateOf(set));
 
-    /// <summary>The template of the claims that a StatefulSet makes; null where it makes none.</summary>
+    /// <summary>The template of the PVCs that a StatefulSet creates; null if it creates none.</summary>
     public static V1PersistentVolumeClaim? TemplateOf(V1StatefulSet? set) =>
         set?.Spec?.VolumeClaimTemplates?.FirstOrDefault(template => template.Metadata.Name == ClusterNames.DataVolume);
 
@@ -50,7 +50,7 @@ public static class VolumeClaims
     static bool IsEarlierCluster(V1OwnerReference owner, RedisCluster cluster) =>
         owner.IsNamesakeOf(ClusterMetadata.Owner(cluster)) && owner.Uid != cluster.Metadata.Uid;
 
-    /// <summary>A size as a map of resources.</summary>
+    /// <summary>Returns a resource list that requests this much storage.</summary>
     public static IReadOnlyDictionary<string, Quantity> StorageRequest(Quantity size) =>
         new SortedDictionary<string, Quantity>(StringComparer.Ordinal) { [StorageResource] = size };
 

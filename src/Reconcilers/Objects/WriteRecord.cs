@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// Whether clients may write, and why not. It lies in one Secret with the ACL file, so both change together. Servers
-/// are closed and opened only after the record says so.
+/// Whether clients may write, and why not. It is stored in the same Secret as the ACL file, so both change atomically.
+/// Servers are made read-only or writable only after this record says so.
 /// </summary>
 public sealed record WriteRecord
 {
@@ -13,43 +13,43 @@ public sealed record WriteRecord
 
     public bool IsReadOnly { get; init; }
 
-    /// <summary>Whether a closed cluster has this built-in module of Redis 8, whose writes are not in @write.</summary>
+    /// <summary>Whether a read-only cluster has Redis 8's vector sets, whose writes are not in @write.</summary>
     public bool HasVectorSets { get; init; }
 
     public FollowStage Stage { get; init; }
 
-    /// <summary>The last <c>spec.follow</c>, without promote. The follower goes on if the field is removed.</summary>
+    /// <summary>The last <c>spec.follow</c>, without promote. The follower continues if the field is removed.</summary>
     public RedisClusterFollow? Follow { get; init; }
 
-    /// <summary>See <see cref="FollowReport.Run"/>.</summary>
+    /// <summary>Identifies the period in which this standby has been read-only (<c>FollowReport.Run</c>).</summary>
     public string? Run { get; init; }
 
     public DateTimeOffset? FollowsSince { get; init; }
 
-    /// <summary>How the cluster was promoted, for people.</summary>
+    /// <summary>A human-readable description of how the cluster was promoted.</summary>
     public string? Result { get; init; }
 
     public bool WasForced { get; init; }
 
-    /// <summary>See <see cref="FollowReport.FoundOpen"/>.</summary>
+    /// <summary>After the promotion: which source server was last found writable, and for how long.</summary>
     public string? FoundOpen { get; init; }
 
-    /// <summary>The token with which this cluster has closed its source.</summary>
+    /// <summary>The switchover token with which this cluster made its source read-only.</summary>
     public int? SourceToken { get; init; }
 
-    /// <summary>See <see cref="FollowReport.Former"/>.</summary>
+    /// <summary>The former source RedisCluster, which must stay read-only if it is recreated.</summary>
     public SourceCluster? Former { get; init; }
 
-    /// <summary>The token with which a follower has last closed this cluster.</summary>
+    /// <summary>The switchover token with which a follower last made this cluster read-only.</summary>
     public int? OwnToken { get; init; }
 
-    /// <summary>Whether no key has changed since that token.</summary>
+    /// <summary>Whether no key has changed since <see cref="OwnToken"/> made the cluster read-only.</summary>
     public bool IsUnchanged { get; init; }
 
-    /// <summary>Whether that token keeps the cluster closed, whatever the spec says or is reverted to.</summary>
+    /// <summary>Whether <see cref="OwnToken"/> keeps the cluster read-only, even if the spec is reverted.</summary>
     public bool IsHandedOver { get; init; }
 
-    /// <summary>The RedisRestore that runs, or else the last one.</summary>
+    /// <summary>The running RedisRestore, or else the last one.</summary>
     public RestoreRun? Restore { get; init; }
 
     public HalfRestore? Half { get; init; }
@@ -58,7 +58,9 @@ public sealed record WriteRecord
 
     public DoneRestores? Done { get; init; }
 
-    /// <summary>Whether the record is there for restores that closed nothing, so users are left as they are.</summary>
+    /// <summary>
+    /// Whether the record only tracks restores that never blocked writes, so ACL users are untouched.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WasAlwaysOpen { get; init; }
 
@@ -66,7 +68,7 @@ public sealed record WriteRecord
     [JsonIgnore]
     public bool HidesKeys => Half is not null || CatchUp is { Stage: > CatchUpStage.Preparing };
 
-    /// <summary>Whether a server that starts lets no client read, until the operator says otherwise.</summary>
+    /// <summary>Whether a starting server denies reads to clients until the operator allows them.</summary>
     [JsonIgnore]
     public bool StartsHidden => Half is not null || CatchUp is not null
         || Restore is { IsExact: true, NeedsJob: true, Stage: >= RestoreStage.Preparing };
@@ -80,7 +82,7 @@ public sealed record WriteRecord
     [JsonIgnore]
     public bool IsClosedByRestore => HidesKeys || Restore is { ClosesWrites: true };
 
-    /// <summary>Null for a cluster that has always been open. A record that cannot be read opens nothing.</summary>
+    /// <summary>Returns null if the cluster was always writable. An unreadable record counts as read-only.</summary>
     public static WriteRecord? Read(V1Secret? secret) => CredentialKeys.Writes.Read(secret);
 
     public static WriteRecord? Parse(string? json)
@@ -104,7 +106,7 @@ public enum FollowStage
     None,
     Following,
 
-    /// <summary>Promoted, and the follower's notes are still among the keys.</summary>
+    /// <summary>The cluster is promoted, but the follower's bookkeeping keys have yet to be deleted.</summary>
     Cleaning,
     Promoted,
 }

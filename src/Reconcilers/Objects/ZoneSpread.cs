@@ -3,12 +3,12 @@ using System.Text.Json;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// Spreads a whole cluster over the zones, so that no zone needs to run most masters. It never keeps a pod waiting.
+/// Spreads all pods of a cluster over the zones, so that no zone has to run most masters. It never blocks scheduling.
 /// </summary>
 /// <remarks>
-/// The scheduler lets a spread constraint outweigh a preferred anti-affinity, and shuns nodes without a zone for it. So
-/// there is a constraint only where a shard's pods are required to be apart. Otherwise an anti-affinity spreads the
-/// cluster. That counts once for each pod, and has the least weight, so that keeping a shard apart comes first.
+/// The scheduler lets a topology spread constraint outweigh a preferred anti-affinity, and then avoids nodes without a
+/// zone. So a constraint is used only if a shard's pods are required to be apart. Otherwise an anti-affinity spreads
+/// the cluster. Its weight counts once per pod and is the lowest, so that keeping a shard apart comes first.
 /// </remarks>
 static class ZoneSpread
 {
@@ -40,7 +40,7 @@ static class ZoneSpread
             : WithPreferences(pod, terms => terms.Append(term));
     }
 
-    /// <summary>Takes back what <see cref="AddTo"/> has added, which is last in its lists.</summary>
+    /// <summary>Removes what <see cref="AddTo"/> has added, which is last in its lists.</summary>
     public static V1PodSpec RemoveFrom(V1PodSpec pod)
     {
         if (pod.TopologySpreadConstraints is [.., var constraint] all && IsOurs(constraint.LabelSelector))
@@ -54,7 +54,7 @@ static class ZoneSpread
                 : pod;
     }
 
-    /// <summary>The API server refuses a second constraint of the same kind.</summary>
+    /// <summary>Whether the user has a zone spread constraint. The API server would reject a second one.</summary>
     static bool IsSpreadByUser(RedisClusterSpec spec) =>
         spec.Scheduling.TopologySpreadConstraints?.Any(constraint => constraint.TopologyKey == Topology) == true
         || (spec.PodTemplate is { ValueKind: JsonValueKind.Object } given
@@ -62,7 +62,7 @@ static class ZoneSpread
             && pod["topologySpreadConstraints"] is JsonArray constraints
             && constraints.OfType<JsonObject>().Any(constraint => $"{constraint["topologyKey"]}" == Topology));
 
-    /// <summary>The expression tells these selectors from those of earlier versions.</summary>
+    /// <summary>Selects all servers. The expression distinguishes this selector from earlier versions' ones.</summary>
     static V1LabelSelector Servers(SortedDictionary<string, string> labels) => new()
     {
         MatchLabels = labels,

@@ -3,9 +3,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Planning;
 
-/// <summary>
-/// Which fields of the spec cannot be carried out, and why. No object is created or changed for such a spec.
-/// </summary>
+/// <summary>Finds the invalid fields of a spec. No object is created or changed while there are any.</summary>
 public static class InvalidSpec
 {
     /// <summary>One refusal for each invalid field; empty for a valid spec.</summary>
@@ -31,7 +29,7 @@ public static class InvalidSpec
             return errors;
         });
 
-    /// <summary>A replica that got the kept volume of an earlier cluster would overwrite the keys on it.</summary>
+    /// <summary>Rejects a PVC retained from an earlier cluster, as a replica would overwrite the keys on it.</summary>
     static IEnumerable<FieldError> CheckEarlierVolumes(ClusterView view) =>
         from claim in view.Spec.Storage is not null && view.LacksVolumes ? view.Observation.Objects.Claims : []
         where claim.Metadata.CreationTimestamp < view.Observation.Cluster.Metadata.CreationTimestamp

@@ -4,8 +4,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Planning;
 
 /// <summary>
-/// Fields that name a Secret which the operator writes itself. The schema cannot tell: some of these names are free
-/// while a feature is off, and a key that a user has added to one of our Secrets works.
+/// Finds spec fields that refer to a Secret which the operator writes itself. The CRD schema cannot check this: some of
+/// these names are free while a feature is off, and a key that a user has added to one of our Secrets is valid.
 /// </summary>
 static class NameCollisions
 {
@@ -35,7 +35,7 @@ static class NameCollisions
                 + "that name here");
     }
 
-    /// <summary>What the operator writes into the Secret of this name; null where the name is free.</summary>
+    /// <summary>Describes what the operator stores in the Secret of this name; null if the name is free.</summary>
     static string? ContentOf(ClusterView view, string secret)
     {
         var cluster = view.Observation.Key.Name;
@@ -48,7 +48,7 @@ static class NameCollisions
             : null;
     }
 
-    /// <summary>Users may share the generated password, but no password of the operator's own users.</summary>
+    /// <summary>Whether a user may have this password: the generated client password or a key added by hand.</summary>
     static bool IsUsable(ClusterView view, SecretKeyReference password) =>
         (password.Name == ClusterNames.AuthSecret(view.Observation.Key.Name)
             && password.Key == Credentials.ClientPasswordKey)

@@ -3,9 +3,9 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Planning;
 
 /// <summary>
-/// Combines the answers of the rules into one plan. A Redis node goes to the first step that claims it.
-/// Several moves may share a target. And finishing an interrupted slot move can be refused in every pass until the
-/// user decides, so its servers may also start to move other slots, which happens after it.
+/// Combines the results of the rules into one plan. Each server is reserved by the first step that needs it, with two
+/// exceptions. Several slot moves may share a target. And servers that finish an interrupted move may start new moves
+/// in a later stage, because finishing can be refused in every reconcile until the user decides.
 /// </summary>
 /// <param name="maxMoves">How many slot moves may be finished, and how many started, at a time.</param>
 sealed class PlanBuilder(int maxMoves)
@@ -18,8 +18,8 @@ sealed class PlanBuilder(int maxMoves)
     bool _isChangingServers;
 
     /// <summary>
-    /// Why the rules that disturb a working cluster must not run now; null if they may. An interrupted slot move does
-    /// not hold them back, as moving slots is what they are for.
+    /// Why the rules that disrupt a working cluster must not run now; null if they may. An interrupted slot move does
+    /// not block them, as moving slots is their purpose.
     /// </summary>
     public Wait? Hold
     {
@@ -48,9 +48,9 @@ sealed class PlanBuilder(int maxMoves)
     }
 
     /// <summary>
-    /// Adds the answer of a rule that disturbs a working cluster. Only the first such rule that has a step for a Redis
-    /// node gets it. Steps on Kubernetes objects are always added, so a write that is refused for ever blocks no other
-    /// rule.
+    /// Adds the result of a rule that disrupts a working cluster. Only the first such rule with steps on Redis servers
+    /// gets to run them. Steps on Kubernetes objects are always added, so a write that is always rejected blocks no
+    /// other rule.
     /// </summary>
     public void AddChanging(RuleResult answer)
     {

@@ -2,17 +2,17 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Projection;
 
-/// <summary>How long the present pods of a cluster took, by their own timestamps. Each time is a median.</summary>
-/// <param name="Start">From the creation of a pod until it was ready. That includes the copy of its data.</param>
+/// <summary>The median times that a cluster's current pods took to start and stop, from their timestamps.</summary>
+/// <param name="Start">The time from a pod's creation until it was ready, including its full sync.</param>
 /// <param name="End">
-/// From a ready pod until the next one of its shard was created, where they were replaced in turn; else zero.
+/// In a rolling update, the time from one ready pod to the creation of its shard's next pod; otherwise zero.
 /// </param>
 public sealed record PodPace(TimeSpan Start, TimeSpan End)
 {
-    /// <summary>Pods that were created further apart were not replaced for the same reason.</summary>
+    /// <summary>Pods that were created further apart than this were not part of the same rolling update.</summary>
     static readonly TimeSpan LongestEnd = TimeSpan.FromMinutes(2);
 
-    /// <summary>Null if no pod tells.</summary>
+    /// <summary>Returns null if no pod has usable timestamps.</summary>
     public static PodPace? Of(ClusterObservation observation)
     {
         var pods = (
@@ -29,7 +29,7 @@ public sealed record PodPace(TimeSpan Start, TimeSpan End)
         return pods.Count == 0 ? null : new PodPace(Median(pods.Select(pod => pod.Ready - pod.Created)), Median(ends));
     }
 
-    /// <summary>The lower one of two: a pod that was unready for a moment later on seems to have taken days.</summary>
+    /// <summary>Returns the lower median, as a pod that was briefly unready later seems to have taken days.</summary>
     static TimeSpan Median(IEnumerable<TimeSpan> times) =>
         times.Order().ToList() is { Count: > 0 } sorted ? sorted[(sorted.Count - 1) / 2] : TimeSpan.Zero;
 }

@@ -4,17 +4,18 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Projection;
 
 /// <summary>
-/// A copy of a cluster in a world where nothing fails: pods that should run do run, replicas are in sync, and all nodes
-/// agree. It does what Kubernetes and the servers do by themselves, and decides nothing that the operator decides.
+/// An in-memory model of a cluster for <c>slotwise plan</c>, in which nothing fails: pods run, replicas are in sync,
+/// and all servers agree. It simulates what Kubernetes and Redis do by themselves, but none of the operator's
+/// decisions.
 /// </summary>
 public sealed class ProjectedCluster
 {
     readonly SortedDictionary<(int Shard, int Ordinal), ProjectedNode> _nodes = [];
 
-    /// <summary>A server from which new ones take what neither their template nor the file says.</summary>
+    /// <summary>The server from which new servers inherit what neither the pod template nor redis.conf sets.</summary>
     readonly ProjectedNode _model;
 
-    /// <summary>Whether the kubelets tell what a running container may use.</summary>
+    /// <summary>Whether the kubelets report the resources of running containers in the pod status.</summary>
     readonly bool _reportsResources;
     int _births;
     int _changes;
@@ -50,22 +51,24 @@ public sealed class ProjectedCluster
         }
     }
 
-    /// <summary>The time, the resource, and all else that no object or node holds.</summary>
+    /// <summary>
+    /// The rest of the observation, besides objects and servers: the time, the RedisCluster and so on.
+    /// </summary>
     public ClusterObservation Seen { get; private set; }
 
     public ProjectedObjects Objects { get; }
 
     public IEnumerable<ProjectedNode> Nodes => _nodes.Values;
 
-    /// <summary>Null for a pod that has ended.</summary>
+    /// <summary>Returns the server in this pod; null if the pod has terminated.</summary>
     public ProjectedNode? Find(string pod) => Nodes.FirstOrDefault(node => node.Name == pod);
 
-    /// <summary>Counts the effects of steps. A pass without any has brought the forecast no further.</summary>
+    /// <summary>The number of changes that steps have made. A reconcile without any has made no progress.</summary>
     public int Changes => _changes + Objects.Writes;
 
     public void Change(ClusterObservation seen) => (Seen, _changes) = (seen, _changes + 1);
 
-    /// <summary>Does nothing for a pod that has ended.</summary>
+    /// <summary>Applies a change to the server in this pod. Does nothing if the pod has terminated.</summary>
     public void Change(string pod, Action<ProjectedNode> change)
     {
         if (Find(pod) is { } node)
@@ -101,8 +104,8 @@ public sealed class ProjectedCluster
             : Seen.Follower,
     };
 
-    /// <summary>Ends and starts pods as their StatefulSets ask, which takes its time.</summary>
-    /// <returns>Whether a pod ended or started.</returns>
+    /// <summary>Deletes and creates pods as the StatefulSet controller would, and advances the clock.</summary>
+    /// <returns>Whether a pod was deleted or created.</returns>
     public bool RunStatefulSets(PodPace? pace)
     {
         var (hasEnded, hasStarted) = (false, false);
@@ -152,7 +155,9 @@ public sealed class ProjectedCluster
         return Seen with { Objects = objects, Pods = [.. pods], Published = PublishedRoutes.Of(Seen.Cluster, objects) };
     }
 
-    /// <summary>Every node without slots becomes a replica. Returns whose data each node has.</summary>
+    /// <summary>
+    /// Makes the shard's other servers without slots replicas. Returns each server's master, or itself.
+    /// </summary>
     static IEnumerable<ProjectedNode> FollowLeader(IEnumerable<ProjectedNode> shard)
     {
         var leader = shard.OrderByDescending(node => node.Slots.Count).ThenByDescending(node => node.IsMaster).First();
@@ -193,7 +198,7 @@ public sealed class ProjectedCluster
         };
     }
 
-    /// <summary>It stays on the host of its predecessor. Where a new one runs, only the scheduler knows.</summary>
+    /// <summary>Creates a pod on its predecessor's node. Without one, the node is unknown until scheduling.</summary>
     V1Pod MakePod(V1StatefulSet set, int shard, int ordinal)
     {
         var claim = ClusterNames.Claim(Seen.Key.Name, shard, ordinal);
@@ -230,7 +235,7 @@ public sealed class ProjectedCluster
         var config = new SortedDictionary<string, string>(model.Config.ToDictionary(), StringComparer.Ordinal);
         if (twin is null)
         {
-            // Another image may know other directives.
+            // A different image may support other directives.
             foreach (var name in ConfigMaps.DirectiveNames(Seen.Cluster, maps: []))
             {
                 config.TryAdd(name, "");
@@ -254,7 +259,9 @@ public sealed class ProjectedCluster
     static V1Container? RedisOf(V1Pod pod) =>
         pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer);
 
-    /// <summary>The report of a new pod, whose image brings what that of the model does.</summary>
+    /// <summary>
+    /// Returns a new pod's report of modules and missing programs, assuming the model's image content.
+    /// </summary>
     static string ReportOf(V1Pod pod, ProjectedNode model)
     {
         var before = PodModules.Read(model.Config);

@@ -3,7 +3,7 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Projection;
 
-/// <summary>A pod whose server works: it is ready, in sync, and known to all others.</summary>
+/// <summary>A simulated pod with a healthy server, which is ready, in sync, and known to all others.</summary>
 public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTimeOffset StartedAt)
 {
     V1Pod? _readyPod;
@@ -25,18 +25,18 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
 
     public SlotSet Slots { get; set; } = SlotSet.Empty;
 
-    /// <summary>Of a master; its replicas have the same.</summary>
+    /// <summary>The size of the dataset. Only a master's value is used; its replicas hold the same data.</summary>
     public (long Keys, long Bytes, int Functions, long Indexes) Data { get; set; }
 
-    /// <summary>Bytes that it uses besides the data.</summary>
+    /// <summary>The bytes of <c>used_memory</c> that are not part of the dataset.</summary>
     public long Overhead { get; init; }
 
-    /// <summary>Bytes that its process holds and does not use.</summary>
+    /// <summary>The bytes by which the resident memory exceeds <c>used_memory</c>.</summary>
     public long Unused { get; init; }
 
     public double EvictablePart { get; init; }
 
-    /// <summary>Its run_id.</summary>
+    /// <summary>The server's <c>run_id</c>.</summary>
     public string Process { get; init; } = "";
 
     public ServerVersion? Version { get; init; }
@@ -45,10 +45,10 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
 
     public IReadOnlyList<AclUser>? Users { get; set; }
 
-    /// <summary>The address of the Service that it announces; null for that of its pod.</summary>
+    /// <summary>The Service address that the server announces; null if it announces its pod's address.</summary>
     public string? Service { get; set; }
 
-    /// <summary>Whether it stands in no election.</summary>
+    /// <summary>Whether the server has the <c>nofailover</c> flag, so that it never starts an election.</summary>
     public bool IsExcluded { get; set; }
 
     public long VoteRequests { get; set; }
@@ -61,10 +61,8 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
         (IsMaster, Slots) = (false, SlotSet.Empty);
     }
 
-    /// <summary>Its line in the tables of all nodes.</summary>
-    /// <param name="cluster">Its cluster.</param>
-    /// <param name="busPort">The cluster's port for gossip.</param>
-    /// <param name="master">The master that it follows; itself if it is one.</param>
+    /// <summary>Returns the server's line in CLUSTER NODES.</summary>
+    /// <param name="master">The master that the server replicates; the server itself if it is a master.</param>
     public ClusterNode Line(RedisCluster cluster, int busPort, ProjectedNode master) => new()
     {
         Id = Id,
@@ -80,7 +78,7 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
         Slots = Slots,
     };
 
-    /// <summary>What a pass would observe. Its name stands for its address, as nobody connects to it.</summary>
+    /// <summary>Returns what a reconcile would observe. The pod's name serves as its IP, as nothing connects.</summary>
     public PodObservation Observe(
         ClusterObservation seen, ProjectedNode master, int replicas, ClusterNodesTable nodes, bool reportsResources)
     {
@@ -135,7 +133,7 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
             db0:keys={master.Data.Keys},expires={master.Data.Keys * master.EvictablePart:0}
             """));
 
-    /// <summary>Whether search indexes reach the target of a move by themselves.</summary>
+    /// <summary>Whether a slot migration creates the search indexes on its target automatically.</summary>
     bool DoIndexesTravel(RedisClusterSpec spec) => Version switch
     {
         { IsValkey: true } => spec.Config.Keys.Append(ModuleLines.Of(spec.Modules))

@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Projection;
 
-/// <summary>The Kubernetes objects of a cluster, except its pods, as an API server would keep them.</summary>
+/// <summary>An in-memory stand-in for the API server that holds a cluster's objects, except its pods.</summary>
 public sealed class ProjectedObjects
 {
     readonly SortedDictionary<string, IKubernetesObject> _objects = new(StringComparer.Ordinal);
@@ -32,7 +32,9 @@ public sealed class ProjectedObjects
     public T? Find<T>(string name)
         where T : class, IKubernetesObject<T> => (T?)_objects.GetValueOrDefault(KeyOf<T>(name));
 
-    /// <summary>The identity and the notes of an object that exists stay.</summary>
+    /// <summary>
+    /// Creates or updates an object. An existing one keeps its UID, generation and other annotations.
+    /// </summary>
     public void Apply<T>(T desired)
         where T : KubernetesObject<T>, IKubernetesObject<T>
     {
@@ -46,7 +48,7 @@ public sealed class ProjectedObjects
         });
     }
 
-    /// <summary>Does nothing for an object that is gone.</summary>
+    /// <summary>Applies a change to an object. Does nothing if the object does not exist.</summary>
     public void Change<T>(string name, Func<T, T> change)
         where T : KubernetesObject<T>, IKubernetesObject<T>
     {
@@ -72,7 +74,7 @@ public sealed class ProjectedObjects
     public static string KeyOf<T>(string name)
         where T : class, IKubernetesObject<T> => $"{KubernetesKind.Of<T>().Kind}/{name}";
 
-    /// <summary>A copy with other entries; null removes one.</summary>
+    /// <summary>Returns a copy of the entries with the changes applied. A null value removes its entry.</summary>
     public static SortedDictionary<string, string> With(
         IReadOnlyDictionary<string, string>? entries, IEnumerable<KeyValuePair<string, string?>> changes)
     {
@@ -105,7 +107,9 @@ public sealed class ProjectedObjects
 
     List<T> All<T>() => [.. _objects.Values.OfType<T>()];
 
-    /// <summary>With a new version, as the rules keep what they derived from an object until that changes.</summary>
+    /// <summary>
+    /// Stores an object with a new resourceVersion, as the rules cache derived values by that version.
+    /// </summary>
     void Put<T>(T obj, V1ObjectMeta metadata)
         where T : KubernetesObject<T>, IKubernetesObject<T> =>
         _objects[KeyOf<T>(metadata.Name!)] =
