@@ -4,8 +4,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Access;
 
 /// <summary>
-/// What looks wrong with the published addresses from where the operator runs. Clients outside may have other name
-/// servers and may check another name, so this is only reported: no address is withdrawn, and nothing is stalled.
+/// Finds published addresses that look wrong from the operator's network. External clients may use other DNS servers
+/// and may verify another name, so these are only warnings: no address is withdrawn, and nothing is blocked.
 /// </summary>
 public static class AddressDoubts
 {

@@ -4,13 +4,12 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Access;
 
-/// <summary>Applies the Service of one route. A refusal names the pod and the remedy.</summary>
-/// <param name="Desired">The Service.</param>
-/// <param name="Target">Whom it leads to.</param>
+/// <summary>Applies the Service of one external route. A refusal names the pod and the remedy.</summary>
+/// <param name="Target">What the Service leads to, for messages.</param>
 /// <param name="ClusterUid">The cluster that must control the Service if it exists.</param>
 public sealed record ApplyExternalService(V1Service Desired, string Target, string ClusterUid) : IObjectStep
 {
-    /// <summary>No repair of a server waits for it.</summary>
+    /// <summary>The last stage, so that no repair of a server waits for this step.</summary>
     public int Stage => Stages.Last;
 
     public StepLabel Label => new("apply-external-service", Desired.Metadata.Name);
@@ -39,7 +38,7 @@ public sealed record ApplyExternalService(V1Service Desired, string Target, stri
 
     public void Project(ProjectedCluster cluster)
     {
-        // A new Service gets addresses that no other Service has.
+        // Simulate that a new Service is assigned a unique port and hostname.
         var (name, port) = (Desired.Metadata.Name!, Desired.Spec!.Ports![0]);
         var before = cluster.Objects.Find<V1Service>(name);
         var nodePort = port.NodePort ?? before?.Spec?.Ports?[0].NodePort ?? (int?)port.TargetPort?.Number;

@@ -8,12 +8,12 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Access;
 
 /// <summary>
-/// Carries out <c>spec.access</c>: a Service for each pod, the gateway behind them, and its settings. No step here
-/// touches a server or its pod.
+/// Implements <c>spec.access</c>: a Service for each pod, the gateway behind them, and the gateway's settings. No step
+/// here touches a server or its pod.
 /// </summary>
 public static class ExposeServers
 {
-    /// <summary>A thousand Services are written over several passes, so that none of them takes long.</summary>
+    /// <summary>The most Services to write in one reconcile, so that a thousand do not make it slow.</summary>
     const int MaxServiceSteps = 50;
 
     public static RuleResult Plan(ClusterView view)
@@ -32,7 +32,7 @@ public static class ExposeServers
         return ExposureProblems.Find(view) with { Steps = steps };
     }
 
-    /// <summary>What the gateway should know; null until the cluster is protected and its password is stored.</summary>
+    /// <summary>Builds the gateway's settings; null until the cluster is secured and its password stored.</summary>
     static GatewaySettings? Settings(ClusterView view)
     {
         var (seen, tls) = (view.Observation, TlsState.Of(view));
@@ -46,13 +46,13 @@ public static class ExposeServers
         var (name, uid, needsLogin) = (seen.Key, seen.Cluster.Metadata.Uid!, view.Spec.Auth is { Enabled: true });
         var settings = new GatewaySettings(name.Namespace, name.Name, uid, password, ways, RequiresLogin: needsLogin);
 
-        // The gateway follows the servers' file, which has TLS once every server does.
+        // The gateway takes TLS from the servers' configuration file, which has TLS once every server does.
         if (tls.NextConfig()?.Settings is not { } shown)
         {
             return settings;
         }
 
-        // It shows servers a certificate of its own, so it must check those of clients as soon as the spec says so.
+        // Servers see only the gateway's certificate, so the gateway must verify clients once the spec demands it.
         var mode = view.Spec.Tls?.Mode ?? TlsMode.Optional;
         var clients = view.Spec.Tls?.ClientCertificates ?? shown.ClientCertificates;
         var roots = clients == ClientCertificates.None ? tls.Stored.AllRoots : tls.Stored.RootsOfClients;
@@ -61,12 +61,12 @@ public static class ExposeServers
             : null;
     }
 
-    /// <summary>Null where neither the spec nor the operator's own pod tells it, and no gateway runs yet.</summary>
+    /// <summary>Returns the gateway's image: the spec's, the operator's, or the running one; else null.</summary>
     public static string? Image(ClusterView view) => view.Spec.Access!.Gateway?.Image
         ?? view.Observation.Gateway.OperatorImage
         ?? GatewayObjects.ImageOf(view.Observation.Gateway.Deployment);
 
-    /// <summary>Others get their turn if these are refused, as they may hold the ports that these need.</summary>
+    /// <summary>Limits the steps per reconcile. It rotates, as refused Services may need others' ports.</summary>
     static IEnumerable<IStep> Limit(ClusterView view, List<IStep> steps) =>
         steps.Count <= MaxServiceSteps ? steps : RoundRobin.Order(view.Observation.At, steps).Take(MaxServiceSteps);
 
@@ -91,8 +91,8 @@ public static class ExposeServers
     }
 
     /// <summary>
-    /// The class of a load balancer cannot change. One that a webhook chose is left alone, or the Service would be
-    /// replaced for ever.
+    /// Whether the Service must be recreated, as <c>loadBalancerClass</c> is immutable. A class that a webhook set is
+    /// left alone, or the Service would be recreated endlessly.
     /// </summary>
     static bool NeedsOtherClass(V1Service desired, V1Service live) =>
         desired.Spec!.LoadBalancerClass is { } wanted
@@ -139,7 +139,10 @@ public static class ExposeServers
         }
     }
 
-    /// <summary>The Deployment is not watched without access, so it goes before the objects that tell of it.</summary>
+    /// <summary>
+    /// Plans the deletion of the external Services and the gateway. The Deployment is not watched without
+    /// <c>spec.access</c>, so its Secret and PodDisruptionBudget signal that it may exist, and are deleted after it.
+    /// </summary>
     static IEnumerable<IStep> Remove(ClusterView view)
     {
         var objects = view.Observation.Objects;

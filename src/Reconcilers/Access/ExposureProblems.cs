@@ -4,21 +4,21 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Access;
 
 /// <summary>
-/// What keeps clients outside from the servers, as far as Kubernetes' objects show it. Each wait is local: inside, the
-/// cluster serves and changes on.
+/// Finds what keeps external clients from reaching the servers, as far as Kubernetes objects show it. These waits block
+/// nothing else: the cluster keeps serving internal clients and applying changes.
 /// </summary>
 public static class ExposureProblems
 {
-    /// <summary>Clouds take up to three minutes for a load balancer.</summary>
+    /// <summary>How long to wait for a load balancer. Cloud providers take up to three minutes.</summary>
     static readonly TimeSpan BalancedWithin = TimeSpan.FromMinutes(5);
 
-    /// <summary>Long enough for a new host and for pulling the image.</summary>
+    /// <summary>How long a gateway pod may take to start, including a new node and the image pull.</summary>
     static readonly TimeSpan StartedWithin = TimeSpan.FromMinutes(5);
 
-    /// <summary>Watches tell of every change; this only notices that the time is up.</summary>
+    /// <summary>The requeue interval. Watches report every change, so it only detects expired timeouts.</summary>
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(15);
 
-    /// <summary>Waits and refusals, and no steps.</summary>
+    /// <summary>Returns the problems as waits and refusals, without any steps.</summary>
     public static RuleResult Find(ClusterView view) => view.GetOrDerive(
         nameof(ExposureProblems),
         view => RuleResult.Join(
@@ -78,7 +78,8 @@ public static class ExposureProblems
     }
 
     /// <summary>
-    /// An old Service may have changed its type just now, and only the status knows when. No step depends on it.
+    /// Returns since when the Service has been waiting for a load balancer. An old Service may have just changed its
+    /// type, which only the Exposed condition records. Reading the status is safe here, as no step depends on it.
     /// </summary>
     static DateTimeOffset? PendingSince(ClusterView view, V1Service service)
     {
@@ -87,7 +88,7 @@ public static class ExposureProblems
         return new[] { service.Metadata.CreationTimestamp, reported }.Max();
     }
 
-    /// <summary>Also tells of new pods that do not start while the former ones serve.</summary>
+    /// <summary>Reports a gateway that is down, or whose new pods do not start while the old ones serve.</summary>
     static RuleResult FindStoppedGateway(ClusterView view)
     {
         var (seen, gateway) = (view.Observation, view.Observation.Gateway);
@@ -119,7 +120,7 @@ public static class ExposureProblems
             : Local(new Wait("GatewayStarting", $"no pod of Deployment {name} is ready yet", Slow));
     }
 
-    /// <summary>Null for a pod that is on its way. One that has reached no server yet is not at fault.</summary>
+    /// <summary>Explains an unready gateway pod; null if it is starting, or has no server to reach yet.</summary>
     static string? Explain(ClusterObservation seen, V1Pod pod, string image)
     {
         var (name, status) = (pod.Metadata.Name, pod.Status);

@@ -4,16 +4,16 @@ using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Reconcilers.Access;
 
-/// <summary>What keeps strangers out of a cluster that they can reach.</summary>
+/// <summary>Checks that an exposed cluster is protected by a password or client certificates.</summary>
 public static class Protection
 {
-    /// <summary>Whether the spec asks clients for neither a password nor a certificate.</summary>
+    /// <summary>Whether the spec requires neither a password nor a certificate from clients.</summary>
     public static bool IsMissing(RedisClusterSpec spec) => spec.Auth is not { Enabled: true }
         && spec.Tls is not { Mode: TlsMode.Required, ClientCertificates: ClientCertificates.Required };
 
     /// <summary>
-    /// Why a cluster is not opened yet: a password or TLS that the spec demands is not in force. Null if all is, and
-    /// for a cluster that is open already, whose clients change over like those inside.
+    /// Returns why the cluster is not exposed yet: a password or TLS that the spec requires is not in force. Returns
+    /// null if both are, or if the cluster is already exposed, as external clients then switch over like internal ones.
     /// </summary>
     public static string? FindPending(ClusterView view)
     {
@@ -40,7 +40,7 @@ public static class Protection
             : null;
     }
 
-    /// <summary>A kubelet reports a start seconds late, so only a pod that cannot start has no server.</summary>
+    /// <summary>Whether an unresponsive pod may run a server, as kubelets report starts seconds late.</summary>
     static bool MayRunUnseen(PodObservation pod) =>
         pod is { Server: null } and not { NeverStarted: true, StartProblem: not null };
 }

@@ -4,12 +4,12 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Access;
 
 /// <summary>
-/// Brings new settings to the gateway's pods within seconds. A kubelet updates the files of a pod once a minute, or at
-/// once when the pod changes.
+/// Delivers new settings to the gateway's pods within seconds, by annotating them. A kubelet updates a pod's mounted
+/// files once a minute, or at once when the pod changes.
 /// </summary>
 static class RefreshGateways
 {
-    /// <summary>A kubelet may look at the pod a moment before it hears of the new Secret.</summary>
+    /// <summary>The delay before another refresh, as the last may precede the kubelet's Secret update.</summary>
     static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(3);
 
     public static IEnumerable<IStep> Plan(ClusterObservation seen) =>
@@ -22,7 +22,7 @@ static class RefreshGateways
             what,
             new(StepResult.Done, what));
 
-    /// <summary>A pod that says that it has other settings is told again for a while; a silent one once.</summary>
+    /// <summary>Whether to refresh a pod: for a while if it reports old settings, once if unresponsive.</summary>
     static bool IsDue(ClusterObservation seen, PublishedRoutes published, V1Pod pod)
     {
         var told = published.ToldAt(pod);

@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Access;
 
-/// <summary>Deletes the gateway's Deployment, and then its budget and its Secret, which tell of it.</summary>
+/// <summary>Deletes the gateway's Deployment, then the budget and Secret that signal it may exist.</summary>
 public sealed record RemoveGateway(RedisCluster Cluster) : IObjectStep
 {
     public string Name => ClusterNames.Gateway(Cluster.Metadata.Name!);

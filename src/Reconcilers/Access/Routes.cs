@@ -2,14 +2,14 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Access;
 
-/// <summary>The ways from outside that a cluster should have, and their addresses.</summary>
+/// <summary>Computes the routes by which external clients reach a cluster, and their addresses.</summary>
 public static class Routes
 {
     const int MaxPods = 1 + RedisClusterSpec.MaxReplicasPerShard;
 
     /// <summary>
-    /// The route of the first connection, and one for each pod. A pod has its route before it exists, as a load
-    /// balancer takes minutes, and keeps it until it is gone.
+    /// Returns the bootstrap route, for clients' first connections, and one route for each pod. A pod gets its route
+    /// before it exists, as a load balancer takes minutes, and keeps it until the pod is gone.
     /// </summary>
     public static IReadOnlyList<Route> Of(ClusterView view) => view.GetOrDerive(nameof(Routes), Find);
 
@@ -52,8 +52,8 @@ public static class Routes
     }
 
     /// <summary>
-    /// A name is told only once its Service has an address. While a Service that had node ports waits for its load
-    /// balancer, clients go on with those.
+    /// Returns the route with its external address. A hostname is published only once the Service has an address. While
+    /// a former NodePort Service waits for its load balancer, clients keep using the node port.
     /// </summary>
     static GatewayRoute WithAddress(ClusterView view, GatewayRoute way, V1Service? service)
     {
@@ -63,7 +63,7 @@ public static class Routes
         var nodePort = service?.Metadata.DeletionTimestamp is null ? service?.Spec?.Ports?[0].NodePort : null;
         if (access.Type == AccessType.LoadBalancer)
         {
-            // One name for all pods would send redirections in circles, unless their ports differ.
+            // One hostname for all pods would cause redirect loops, unless their ports differ.
             var own = name == access.Hostname && access.FirstLoadBalancerPort is null ? null : name;
             var balancer = BalancerOf(service);
             return balancer is not null ? way with { Host = own ?? balancer, Port = service!.Spec!.Ports![0].Port }
@@ -76,7 +76,7 @@ public static class Routes
             : way;
     }
 
-    /// <summary>The address or the name of its load balancer; null while it has none.</summary>
+    /// <summary>Returns the IP or hostname of the Service's load balancer; null while it has none.</summary>
     public static string? BalancerOf(V1Service? service) =>
         service is { Metadata.DeletionTimestamp: null, Status.LoadBalancer.Ingress: { } ingress }
             ? ingress.Select(one => one.Ip is { Length: > 0 } ? one.Ip : one.Hostname)
@@ -84,8 +84,8 @@ public static class Routes
             : null;
 
     /// <summary>
-    /// The address of a host that passes connections on. The pod's own host comes first: when that one is lost, so is
-    /// the server, and clients learn of its successor. Else the address stays while it works.
+    /// Returns the address of the node to publish for a NodePort route. The pod's own node is preferred: if that node
+    /// is lost, so is the server, and clients learn of its successor. Otherwise the address is kept while it works.
     /// </summary>
     static string? ChooseHost(ClusterView view, GatewayRoute way, GatewayRoute? before)
     {
@@ -107,13 +107,12 @@ public static class Routes
     }
 }
 
-/// <summary>One way from outside.</summary>
-/// <param name="Way">What the gateway should know of it.</param>
-/// <param name="ServiceName">The name of its Service.</param>
-/// <param name="Service">That Service; null while it does not exist.</param>
+/// <summary>One route by which external clients reach the cluster.</summary>
+/// <param name="Way">The route's entry in the gateway's settings.</param>
+/// <param name="Service">The route's Service; null while it does not exist.</param>
 public sealed record Route(GatewayRoute Way, string ServiceName, V1Service? Service)
 {
-    /// <summary>Whom it leads to, for messages.</summary>
+    /// <summary>What the route leads to, for messages.</summary>
     public string Target => TargetOf(Way);
 
     public static string TargetOf(GatewayRoute way) => way.Pod is { } pod ? $"pod {pod}" : "the first connection";

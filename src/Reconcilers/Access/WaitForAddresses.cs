@@ -4,18 +4,18 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Access;
 
 /// <summary>
-/// Holds planned changes while clients outside use the cluster and cannot reach one of its pods. They would lose every
-/// slot that moves there, or that is handed over to it. Repairs and failovers go on.
+/// Blocks planned changes while an exposed cluster has a pod that external clients cannot reach. They would lose access
+/// to every slot that is migrated or handed over to that pod. Repairs and failovers continue.
 /// </summary>
 public static class WaitForAddresses
 {
     /// <summary>
-    /// Clouds name a load balancer minutes before it works. But a firewall may keep the operator from some addresses
-    /// for ever, and must not stop all changes.
+    /// How long to wait for a new address to pass its probe. Clouds report a load balancer minutes before it works, but
+    /// a firewall may block the operator from some addresses permanently, and that must not stop all changes.
     /// </summary>
     static readonly TimeSpan WorksWithin = TimeSpan.FromMinutes(10);
 
-    /// <summary>Watches and checks tell of every change; this only notices that the time is up.</summary>
+    /// <summary>The requeue interval. Watches and probes report changes, so it only detects the timeout.</summary>
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(15);
 
     public static RuleResult Plan(ClusterView view)

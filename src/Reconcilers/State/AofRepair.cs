@@ -1,13 +1,12 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The note on a pod whose server had a full volume: <c>PROCESS [TIME [REFUSALS REWRITES BASE]]</c>. A server that
-/// could write only a part of its commands leaves zeros in its append-only file. It runs on, but never reads past them
-/// again.
+/// The annotation on a pod whose volume was full: <c>PROCESS [TIME [REFUSALS REWRITES BASE]]</c>. A partial write
+/// leaves zeros in the append-only file. The server keeps running, but could not load the file past those zeros.
 /// </summary>
-/// <param name="Process">The run id. A later process has read the file, so the note says nothing about it.</param>
-/// <param name="AskedAt">When a rewrite was last asked for.</param>
-/// <param name="Counts">The server's counts at that time; null if the volume has been full since.</param>
+/// <param name="Process">The server's run_id. A later process has loaded the file, so it needs no repair.</param>
+/// <param name="AskedAt">When the operator last requested a rewrite of the file.</param>
+/// <param name="Counts">The server's counters at that request; null if the volume has been full since.</param>
 public sealed record AofRepair(
     string Process, DateTimeOffset? AskedAt, (long Refusals, long Rewrites, long BaseSize)? Counts)
 {
@@ -18,9 +17,10 @@ public sealed record AofRepair(
         Annotation.Read(member.Pod.Pod) is { } note && note.Process == member.Server.Info.RunId ? note : null;
 
     /// <summary>
-    /// Whether the volume was full, and no rewrite that began later has succeeded. The count of refused commands also
-    /// tells of a volume that was full only between two passes, or under an earlier release. A rewrite that was ended
-    /// for memory reports no error, and shows only in a base that has not changed.
+    /// Whether the append-only file needs a rewrite: the volume was full, and no rewrite that began later has
+    /// succeeded. The count of refused commands also reveals a volume that was full only between two reconciles, or
+    /// under an earlier release. A rewrite that was killed to free memory reports no error: only the unchanged base
+    /// size shows it.
     /// </summary>
     public static bool IsDue(ClusterView view, Member member)
     {

@@ -1,23 +1,23 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>What a pass read of a cluster's archiver.</summary>
+/// <summary>The state of a cluster's archiver, as one reconcile observed it.</summary>
 public sealed record ArchiverObservation(V1Deployment? Deployment, IReadOnlyList<V1Pod> Pods)
 {
-    /// <summary>The PVC that is the store, if it exists.</summary>
+    /// <summary>The PVC that holds the backup store; null if there is none.</summary>
     public V1PersistentVolumeClaim? Claim { get; init; }
 
-    /// <summary>Null if no pod runs, or until the first question has ended.</summary>
+    /// <summary>The latest query result; null if no pod runs, or until the first query has completed.</summary>
     public ArchiverAnswer? Answer { get; init; }
 
-    /// <summary>No backup or restore could mount the store beside an archiver.</summary>
+    /// <summary>Whether the PVC is ReadWriteOncePod, so no Job could mount it beside an archiver.</summary>
     public bool IsStoreForOnePod => Claim?.Spec?.AccessModes is ["ReadWriteOncePod"];
 
-    /// <summary>The pod to ask: the newest that runs, as only that one has the store of the spec.</summary>
+    /// <summary>The pod to query: the newest running one, as only it uses the spec's current store.</summary>
     public V1Pod? Speaker => Pods
         .Where(pod => pod.Status?.PodIP is not null && ContainerOf(pod)?.State?.Running is not null)
         .MaxBy(pod => (pod.Metadata.DeletionTimestamp is null, pod.Metadata.CreationTimestamp));
 
-    /// <summary>Why a pod does not run; null if nothing tells.</summary>
+    /// <summary>Why an archiver pod is not running; null if Kubernetes reports no cause.</summary>
     public string? Trouble =>
         Pods.Where(pod => pod is { Metadata.DeletionTimestamp: null, Status.Phase: not "Failed" })
             .Select(TroubleOf)
@@ -42,10 +42,9 @@ public sealed record ArchiverObservation(V1Deployment? Deployment, IReadOnlyList
         pod.Status?.ContainerStatuses?.FirstOrDefault(one => one.Name == JobObjects.Container);
 }
 
-/// <summary>How a question to an archiver has ended.</summary>
-/// <param name="Report">Null if it gave none.</param>
+/// <summary>The result of querying an archiver. The report is null if no valid one was received.</summary>
 public sealed record ArchiverAnswer(ArchiveReport? Report)
 {
-    /// <summary>The age of the newest second in the store, by the archiver's clock.</summary>
+    /// <summary>The age of the newest archived second of writes, by the archiver's clock.</summary>
     public TimeSpan? Lag => Report?.At - Report?.History.ArchivedUntil;
 }

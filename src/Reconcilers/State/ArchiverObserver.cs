@@ -1,8 +1,8 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Asks archivers for their reports. No repair may wait for one, so a late answer goes to the next pass. Only the
-/// status and the metrics depend on it.
+/// Queries archivers for their reports. A slow archiver must not delay a repair, so a late reply is left for the next
+/// reconcile. Only the status and the metrics depend on the report.
 /// </summary>
 public sealed class ArchiverObserver(ClusterCaches caches, IRedisNodes redis, TimeProvider time)
 {
@@ -15,10 +15,10 @@ public sealed class ArchiverObserver(ClusterCaches caches, IRedisNodes redis, Ti
     readonly Lock _gate = new();
     readonly SortedDictionary<NamespacedName, Asking> _askings = [];
 
-    /// <summary>How long a pass waits for the answer.</summary>
+    /// <summary>How long a reconcile waits for the archiver's reply.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Null without <c>spec.backup.continuous</c>, and while its objects are not read.</summary>
+    /// <summary>Returns null without <c>spec.backup.continuous</c>, or until the caches have synced.</summary>
     public async Task<ArchiverObservation?> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         var key = NamespacedName.Of(cluster);
@@ -53,7 +53,7 @@ public sealed class ArchiverObserver(ClusterCaches caches, IRedisNodes redis, Ti
         }
     }
 
-    /// <summary>A question that has ended with an unexpected error is asked again.</summary>
+    /// <summary>Returns the cluster's last query; null if that query threw, so that it is repeated.</summary>
     Asking? Find(NamespacedName cluster)
     {
         lock (_gate)
@@ -78,7 +78,7 @@ public sealed class ArchiverObserver(ClusterCaches caches, IRedisNodes redis, Ti
         }
     }
 
-    /// <summary>The pod may run any image.</summary>
+    /// <summary>Validates a reported history for nulls, as the archiver pod may run any image.</summary>
     static bool IsWhole(HistoryOutline? history) => history is { Ranges: { } ranges, Flushes: { } flushes }
         && ranges.All(range => range is not null)
         && flushes.All(flush => flush is not null);

@@ -1,11 +1,11 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The number of shards that autoscaling has chosen. It is a note on the ConfigMap, as the operator never writes the
-/// spec. All rules see it in the place of <c>spec.shards</c>.
+/// The number of shards that autoscaling has chosen. It is stored in an annotation on the ConfigMap, as the operator
+/// never writes the spec. All rules see this number in place of <c>spec.shards</c>.
 /// </summary>
-/// <param name="Asked">The last <c>spec.shards</c> under autoscaling.</param>
-/// <param name="RetryAfter">Seconds until one more shard is tried, after pods did not start; else null.</param>
+/// <param name="Asked">The last value of <c>spec.shards</c> while autoscaling was on.</param>
+/// <param name="RetryAfter">Seconds until a scale-out is retried after its pods did not start; otherwise null.</param>
 public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, int? RetryAfter = null)
 {
     public static readonly Annotation<AutoscaledShards> Annotation =
@@ -27,7 +27,10 @@ public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, 
             ? new(shards, asked, at, int.TryParse(rest.FirstOrDefault(), out var seconds) ? seconds : null)
             : null;
 
-    /// <summary>After autoscaling, its shards stay until the user changes <c>spec.shards</c>.</summary>
+    /// <summary>
+    /// Returns the cluster with the autoscaled number in <c>spec.shards</c>. After autoscaling is turned off, that
+    /// number stays until the user changes <c>spec.shards</c>.
+    /// </summary>
     public static RedisCluster ApplyTo(RedisCluster cluster, ClusterObjects objects)
     {
         var (spec, note) = (cluster.Spec, Read(cluster, objects));
@@ -48,7 +51,7 @@ public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, 
     static bool Belongs(IKubernetesObject obj, RedisCluster cluster) =>
         obj.Metadata.IsControlledBy(cluster.Metadata.Uid) || obj.Metadata.IsOrphanOf(cluster.Metadata.Name!);
 
-    /// <summary>A cluster that is made again needs a shard for each volume that its predecessor has left.</summary>
+    /// <summary>Counts the existing shards. A recreated cluster needs a shard for each retained PVC.</summary>
     static int CountPresent(RedisCluster cluster, ClusterObjects objects)
     {
         var sets = objects.StatefulSets.Where(set => Belongs(set, cluster)).Select(set => set.Metadata).ToList();

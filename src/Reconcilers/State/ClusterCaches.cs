@@ -3,7 +3,7 @@ using Slotwise.Kubernetes.Cache;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The caches that a pass reads. Except for clusters and hosts, they hold only objects with the cluster's label.
+/// The informer caches that a reconcile reads. Except for RedisClusters and nodes, they hold only labelled objects.
 /// </summary>
 public sealed record ClusterCaches
 {
@@ -28,7 +28,7 @@ public sealed record ClusterCaches
     public required IObjectCache<V1Node> Hosts { get; init; }
 
     /// <summary>
-    /// The Secrets that a resource names, as far as they were read; null for one that does not exist.
+    /// Returns the Secrets that a spec references and that have synced; null for one that does not exist.
     /// </summary>
     public required Func<RedisCluster, IReadOnlyDictionary<string, V1Secret?>> NamedSecrets { get; init; }
 
@@ -36,13 +36,13 @@ public sealed record ClusterCaches
 
     public required INamedObjects<V1Deployment> Gateways { get; init; }
 
-    /// <summary>The pods of a cluster's gateway; null while they have not been read.</summary>
+    /// <summary>Returns the pods of a cluster's gateway; null until their cache has synced.</summary>
     public Func<NamespacedName, IReadOnlyList<V1Pod>?> GatewayPods { get; init; } = _ => [];
 
-    /// <summary>The Deployment and the pods of a cluster's follower. Only the operator reads them.</summary>
+    /// <summary>Returns the Deployment and pods of a cluster's follower. Only the operator reads them.</summary>
     public Func<NamespacedName, FollowerObservation> Followers { get; init; } = _ => new();
 
-    /// <summary>The objects of a cluster's archiver; null while they have not been read.</summary>
+    /// <summary>Returns the objects of a cluster's archiver; null until their caches have synced.</summary>
     public Func<RedisCluster, ArchiverObservation?> Archivers { get; init; } = _ => null;
 
     public EndedPods EndedPods { get; init; } = new();
@@ -53,7 +53,7 @@ public sealed record ClusterCaches
             ? new NamespacedName(obj.Metadata.NamespaceProperty ?? "", cluster)
             : null;
 
-    /// <summary>The Secrets that a resource names, in which users keep passwords and a certificate.</summary>
+    /// <summary>Returns the names of the password and TLS Secrets that a cluster's spec references.</summary>
     public static IEnumerable<NamespacedName> SecretsNamedBy(RedisCluster cluster)
     {
         var references = cluster.Spec.Users.SelectMany(user => user.PasswordSecrets)
@@ -65,13 +65,13 @@ public sealed record ClusterCaches
             .Select(name => new NamespacedName(cluster.Metadata.NamespaceProperty!, name));
     }
 
-    /// <summary>Only a resource that asks for it is given a watch, as cert-manager need not be installed.</summary>
+    /// <summary>Returns the Certificate to watch, only if the spec uses cert-manager, which is optional.</summary>
     public static IEnumerable<NamespacedName> CertificatesOf(RedisCluster cluster) =>
         cluster.Spec.Tls?.CertManager is null
             ? []
             : [new(cluster.Metadata.NamespaceProperty!, ClusterNames.Certificate(cluster.Metadata.Name!))];
 
-    /// <summary>Likewise, as the roles of an earlier release do not allow watching Deployments.</summary>
+    /// <summary>Returns the Deployment to watch, only if exposed: older RBAC roles forbid that watch.</summary>
     public static IEnumerable<NamespacedName> GatewaysOf(RedisCluster cluster) => cluster.Spec.IsExposed
         ? [new(cluster.Metadata.NamespaceProperty!, ClusterNames.Gateway(cluster.Metadata.Name!))]
         : [];
@@ -85,7 +85,7 @@ public sealed record ClusterCaches
             ? [new(cluster.Metadata.NamespaceProperty!, volume.ClaimName)]
             : [];
 
-    /// <summary>The <see cref="Archivers"/> of these caches.</summary>
+    /// <summary>Builds the <see cref="Archivers"/> function from the given caches.</summary>
     public static Func<RedisCluster, ArchiverObservation?> ArchiversIn(
         INamedObjects<V1Deployment> deployments,
         INamedObjects<V1PersistentVolumeClaim> claims,
@@ -99,7 +99,7 @@ public sealed record ClusterCaches
                     : null;
         };
 
-    /// <summary>The <see cref="NamedSecrets"/> of a cache that holds them whole.</summary>
+    /// <summary>Builds the <see cref="NamedSecrets"/> function from a cache of untrimmed Secrets.</summary>
     public static Func<RedisCluster, IReadOnlyDictionary<string, V1Secret?>> SecretsIn(INamedObjects<V1Secret> cache) =>
         cluster => ClusterObserver.ReadNamed(cache, SecretsNamedBy(cluster));
 

@@ -4,20 +4,15 @@ using Slotwise.Kubernetes.Controllers;
 
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>
-/// The informers that fill the caches, and what in their changes makes the controller look at a cluster again.
-/// </summary>
+/// <summary>The informers that fill the caches, and the filters for which changes trigger a reconcile.</summary>
 public sealed class ClusterInformers
 {
     readonly List<IInformer> _all = [];
     readonly List<Action<Controller<RedisCluster>>> _attachments = [];
 
-    /// <summary>Builds the informers. They read nothing before they run.</summary>
-    /// <param name="api">The API server.</param>
+    /// <summary>Creates the informers without starting them.</summary>
     /// <param name="namespaces">The namespaces to watch; empty for all.</param>
-    /// <param name="time">The clock of back-offs.</param>
-    /// <param name="random">The jitter of back-offs and watch time-outs.</param>
-    /// <param name="logger">Where trouble with the API server is reported.</param>
+    /// <param name="random">The source of jitter for backoffs and watch timeouts.</param>
     public ClusterInformers(
         IKubernetesApi api,
         IReadOnlyList<string> namespaces,
@@ -135,7 +130,7 @@ public sealed class ClusterInformers
                 var informer = new Informer<T>(api, options, time, random, logger);
                 informers.Add(informer);
 
-                // Before the controller's handler, so that the pass which that one starts knows of the change.
+                // Added before the controller's handler, so that the reconcile it triggers sees the change.
                 if (onChange is not null)
                 {
                     informer.AddHandler(onChange);
@@ -151,17 +146,18 @@ public sealed class ClusterInformers
 
     public ClusterCaches Caches { get; }
 
-    /// <summary>For the controllers of other kinds.</summary>
+    /// <summary>Called when a RedisCluster changes, to notify the controllers of other kinds.</summary>
     public Action<NamespacedName>? ClusterChanged { get; set; }
 
     public IReadOnlyList<IInformer> All => _all;
 
-    /// <summary>Has the controller look at a cluster whenever it or one of its objects changes.</summary>
+    /// <summary>Makes the controller enqueue a cluster whenever it or one of its objects changes.</summary>
     public void Attach(Controller<RedisCluster> controller) => _attachments.ForEach(attach => attach(controller));
 
     /// <summary>
-    /// The clusters with a pod on a host, or a note of one, when the host came, went, or changed in what is read of it.
-    /// Kubelets update their Nodes every few minutes, which concerns no cluster.
+    /// Returns the clusters to reconcile after a node event: those with a pod on the node, now or according to their
+    /// member annotations. Updates that change no field that the operator reads are ignored, as kubelets send one every
+    /// few minutes.
     /// </summary>
     IEnumerable<NamespacedName> FindClustersOn(V1Node? old, V1Node? current)
     {
@@ -185,21 +181,21 @@ public sealed class ClusterInformers
     static NamespacedName[] IfFollowing(RedisCluster cluster) =>
         cluster.Spec.Follow is null ? [] : [NamespacedName.Of(cluster)];
 
-    /// <summary>New clusters and clusters in trouble go before those that only get their regular look.</summary>
+    /// <summary>Whether a cluster is new or not Ready, and so is queued ahead of periodic reconciles.</summary>
     static bool IsUrgent(RedisCluster cluster) => cluster.Status?.Conditions
         .Any(condition => condition is { Type: "Ready", Status: "True" }) != true;
 
     /// <summary>
-    /// Of a StatefulSet's status, only the observed generation is read. The pods themselves tell earlier how many of
-    /// them are ready.
+    /// Whether a StatefulSet update needs no reconcile. Of its status, only <c>observedGeneration</c> matters: pod
+    /// events report readiness sooner.
     /// </summary>
     static bool IsReport(V1StatefulSet old, V1StatefulSet current) =>
         old.Status?.ObservedGeneration == current.Status?.ObservedGeneration && IsReport<V1StatefulSet>(old, current);
 
     /// <summary>
-    /// Whether only the status changed, which asks for nothing, be it our own report or what a disruption budget
-    /// allows. With a pass after each of them, a cluster that forms or heals would get twice as many. If another client
-    /// writes to our status, the next regular look corrects it.
+    /// Whether an update changed only the status, such as our own or a PodDisruptionBudget's, and so needs no
+    /// reconcile. Otherwise a cluster that forms or heals would get twice as many reconciles. If another client
+    /// overwrites our status, the next periodic reconcile corrects it.
     /// </summary>
     static bool IsReport<T>(T old, T current)
         where T : class, IKubernetesObject<T> =>
@@ -214,16 +210,16 @@ public sealed class ClusterInformers
         && (old is null || old.All(entry => current!.TryGetValue(entry.Key, out var value) && value == entry.Value));
 
     /// <summary>
-    /// Drops the parts of the pod template that the models do not know. Templates are compared by the known parts and
-    /// by their stamp.
+    /// Drops the pod template's fields that our models do not know, before the StatefulSet is cached. Templates are
+    /// compared by their known fields and by their stamp annotation.
     /// </summary>
     static V1StatefulSet Trim(V1StatefulSet set) => set.Spec is { } spec
         ? set with { Spec = spec with { Template = spec.Template with { Whole = null } } }
         : set;
 
     /// <summary>
-    /// Keeps where a pod runs, its origin, image and modules, what its server may use, and whether it lacks a volume.
-    /// With a thousand clusters, the rest of the pod specs would take most of the operator's memory.
+    /// Trims a pod's spec for the cache to its node, origin, image, modules, server resources, and whether it lacks a
+    /// volume. With a thousand clusters, full pod specs would take most of the operator's memory.
     /// </summary>
     static V1Pod Trim(V1Pod pod) => pod with
     {

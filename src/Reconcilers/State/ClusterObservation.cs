@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Everything that one pass read. The rules know nothing else, not even the time.</summary>
+/// <summary>Everything that one reconcile observed. It is the rules' only input, even for the time.</summary>
 public sealed record ClusterObservation
 {
     readonly ILookup<int, PodObservation> _podsByShard = null!;
@@ -8,15 +8,15 @@ public sealed record ClusterObservation
     readonly ILookup<string?, V1PersistentVolumeClaim> _claimsByName = null!;
     readonly bool _spansZones;
 
-    /// <summary>When it was made: the only clock of the rules.</summary>
+    /// <summary>The time of the observation, which is the only clock that rules use.</summary>
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>Since when this operator is at work. It did not see what happened before.</summary>
+    /// <summary>When this operator instance became active. It has not observed anything earlier.</summary>
     public required DateTimeOffset WatchedSince { get; init; }
 
     public required RedisCluster Cluster { get; init; }
 
-    /// <summary>The user's <c>spec.shards</c>. <see cref="Cluster"/> has the <see cref="AutoscaledShards"/>.</summary>
+    /// <summary>The user's own <c>spec.shards</c>; <see cref="Cluster"/> has the autoscaled number.</summary>
     public int AskedShards { get => field > 0 ? field : Cluster.Spec.Shards; init; }
 
     public UsageObservation Usage { get; init; } = new();
@@ -30,15 +30,15 @@ public sealed record ClusterObservation
         init;
     }
 
-    /// <summary>The scripts that this operator brings.</summary>
+    /// <summary>The pod scripts of this operator's release.</summary>
     public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
 
-    /// <summary>Null where a command observes, and not the operator.</summary>
+    /// <summary>Where the operator runs; null if a CLI command made the observation.</summary>
     public OperatorPlace? Place { get; init; }
 
     public NamespacedName Key => NamespacedName.Of(Cluster);
 
-    /// <summary>The uid that the cluster's servers prove: its own, or that of the cluster that it took over.</summary>
+    /// <summary>The cluster uid that the servers report: this resource's, or an adopted predecessor's.</summary>
     public string ServersUid { get => field ?? Cluster.Metadata.Uid!; init; }
 
     // ---- Kubernetes
@@ -56,7 +56,7 @@ public sealed record ClusterObservation
         }
     }
 
-    /// <summary>The pods of this cluster, by shard and ordinal, each with what its server said.</summary>
+    /// <summary>The pods of this cluster, by shard and ordinal, each with its server's replies.</summary>
     public required IReadOnlyList<PodObservation> Pods
     {
         get;
@@ -67,17 +67,15 @@ public sealed record ClusterObservation
         }
     }
 
-    /// <summary>Names of pods of an earlier cluster of the same name that are still ending.</summary>
+    /// <summary>The names of still terminating pods of an earlier cluster with the same name.</summary>
     public IReadOnlyList<string> EarlierPods { get; init; } = [];
 
     /// <summary>
-    /// Uids of pods that are gone, noted on a StatefulSet, and whose host had reported the end of their server.
+    /// The uids of deleted pods in the member annotations whose kubelet had reported that their server terminated.
     /// </summary>
     public IReadOnlyList<string> EndedPods { get; init; } = [];
 
-    /// <summary>
-    /// The hosts on which the cluster's pods run, or ran according to the notes, if they still exist.
-    /// </summary>
+    /// <summary>The existing nodes that run the cluster's pods, or did so by the member annotations.</summary>
     public IReadOnlyList<HostObservation> Hosts
     {
         get;
@@ -89,47 +87,47 @@ public sealed record ClusterObservation
         }
     } = [];
 
-    /// <summary>Every host, also those without a pod of this cluster. They are listed only when needed.</summary>
+    /// <summary>All Kubernetes nodes, even those without a pod of this cluster. They are listed lazily.</summary>
     public Lazy<IReadOnlyList<V1Node>> AllHosts { get; init; } = new([]);
 
-    /// <summary>Where the volumes of pods can be mounted, by pod, as far as that was read.</summary>
+    /// <summary>The node affinity of each pod's volume, by pod name, for the volumes that were read.</summary>
     public IReadOnlyDictionary<string, VolumePlace> VolumePlaces { get; init; } =
         new SortedDictionary<string, VolumePlace>(StringComparer.Ordinal);
 
     /// <summary>
-    /// The Secrets that the spec names, by name; null for one that does not exist. Those that were not read yet are
-    /// missing.
+    /// The Secrets that the spec references, by name. The value is null if the Secret does not exist, and there is no
+    /// entry until its informer has synced.
     /// </summary>
     public IReadOnlyDictionary<string, V1Secret?> NamedSecrets { get; init; } =
         new SortedDictionary<string, V1Secret?>(StringComparer.Ordinal);
 
-    /// <summary>The Certificate of cert-manager, in the same way.</summary>
+    /// <summary>The cert-manager Certificate by name: null if it does not exist, no entry until synced.</summary>
     public IReadOnlyDictionary<string, V1Certificate?> Certificates { get; init; } =
         new SortedDictionary<string, V1Certificate?>();
 
-    /// <summary>What clients outside are told; null where the gateway has no settings.</summary>
+    /// <summary>The addresses given to external clients; null if the gateway has no settings.</summary>
     public PublishedRoutes? Published { get; init; }
 
     public GatewayObservation Gateway { get; init; } = GatewayObservation.Unread;
 
-    /// <summary>Null while they have not been read, and where a command observes.</summary>
+    /// <summary>The cluster's backups and Jobs; null until their caches sync, and in CLI commands.</summary>
     public JobObservation? Jobs { get; init; }
 
     public FollowerObservation Follower { get; init; } = new();
 
-    /// <summary>Null without <c>spec.backup.continuous</c>, and while its objects have not been read.</summary>
+    /// <summary>The archiver; null without <c>spec.backup.continuous</c>, or until its caches sync.</summary>
     public ArchiverObservation? Archiver { get; init; }
 
-    /// <summary>Only for a new cluster: see <see cref="InheritedFence.FindSuccessorToken"/>.</summary>
+    /// <summary>Set only for a new cluster: see <see cref="InheritedFence.FindSuccessorToken"/>.</summary>
     public int? SuccessorToken { get; init; }
 
-    /// <summary>See <see cref="InheritedFence.FindSuccessor"/>.</summary>
+    /// <summary>The name of the cluster in this namespace that takes over from this one in a switchover.</summary>
     public string? Successor { get; init; }
 
     /// <summary>The Secret with the passwords of the operator and of replication; null if there is none yet.</summary>
     public V1Secret? CredentialsSecret => FindCredentials(Cluster, Objects);
 
-    /// <summary>Whoever owns it: a restored one has no owner yet.</summary>
+    /// <summary>The archiver's Secret, regardless of its owner, as a restored Secret has no owner yet.</summary>
     public V1Secret? ArchiverSecret =>
         Objects.Secrets.FirstOrDefault(secret => secret.Metadata.Name == ArchiverObjects.NameOf(Key.Name));
 
@@ -140,42 +138,42 @@ public sealed record ClusterObservation
 
     // ---- Redis
 
-    /// <summary>How servers are reached.</summary>
+    /// <summary>The ports and TLS settings with which the operator connects to the servers.</summary>
     public ServerDoors Doors { get; init; } = ServerDoors.Plain;
 
     /// <summary>The pods whose servers answered and proved to belong to this cluster.</summary>
     public IEnumerable<PodObservation> Members => Pods.Where(pod => pod.Server is not null);
 
-    /// <summary>Whether pods are ready and no server answers, as where pod addresses cannot be reached.</summary>
+    /// <summary>Whether some pod is ready but no server answers, as when pod IPs are unreachable.</summary>
     public bool IsOutOfReach => !Members.Any() && Pods.Any(pod => pod.IsServerReady);
 
     /// <summary>Which masters hold keys of slots without a clear owner.</summary>
     public SlotKeys Keys { get; init; } = SlotKeys.None;
 
-    /// <summary>The slots of other masters in which a promoted master holds keys, by its node id.</summary>
+    /// <summary>By node ID of a promoted master: the slots in which it has keys without owning them.</summary>
     public IReadOnlyDictionary<NodeId, SlotSet> StrayKeys { get; init; } = new SortedDictionary<NodeId, SlotSet>();
 
-    /// <summary>Promoted masters that could not be searched for such keys yet.</summary>
+    /// <summary>The promoted masters that could not yet be searched for keys in slots they do not own.</summary>
     public IReadOnlyList<NodeId> UnsearchedMasters { get; init; } = [];
 
-    /// <summary>Why the Service of a member's pod does not lead to that member, by its node id.</summary>
+    /// <summary>By node ID: why a connection to the Service of a member's pod does not reach the member.</summary>
     public IReadOnlyDictionary<NodeId, string> UnreachedServices { get; init; } =
         new SortedDictionary<NodeId, string>();
 
-    /// <summary>The marks of half a restore; null unless a restore runs and the masters have answered.</summary>
+    /// <summary>The masters' progress markers of <c>restoreFrom</c>; null unless it runs and all reply.</summary>
     public IReadOnlyList<RestoreMark>? RestoreMarks { get; init; }
 
-    /// <summary>The masters with a <see cref="HalfMark"/>; null if they were not asked, or one is silent.</summary>
+    /// <summary>The masters with a <see cref="HalfMark"/>; null if not queried, or if one did not reply.</summary>
     public IReadOnlyList<NodeId>? HalfMarked { get; init; }
 
-    /// <summary>What the Job of a RedisRestore says; null if it says nothing.</summary>
+    /// <summary>The counts and progress that the Job of a RedisRestore reports; null if it reports none.</summary>
     public RestoreSignal? RestoreSignal { get; init; }
 
-    /// <summary>Nodes that members know and that run in none of the cluster's pods.</summary>
+    /// <summary>The servers in the members' CLUSTER NODES that run in none of the cluster's pods.</summary>
     public IReadOnlyList<UnknownNode> UnknownNodes { get; init; } = [];
 
     /// <summary>
-    /// How many bytes a replica lacks of what its silent master had announced, by the replica's node id.
+    /// By node ID: how many bytes a replica is behind the offset that its unresponsive master had last announced.
     /// </summary>
     public IReadOnlyDictionary<NodeId, long> MissingBytes { get; init; } = new SortedDictionary<NodeId, long>();
 
@@ -184,26 +182,26 @@ public sealed record ClusterObservation
         Members.Aggregate(SlotSet.Empty, (owned, one) =>
             owned.IsFull ? owned : owned.Union(one.Server!.Nodes.CoveredSlots));
 
-    /// <summary>Whether the operator once saw all slots served and agreed on, as noted on the StatefulSets.</summary>
+    /// <summary>Whether an annotation records that all slots were once served, with all owners agreed.</summary>
     public bool WasFormed
     {
         get
         {
-            // While a StatefulSet is being recreated, its notes are in its saved copy.
+            // While a StatefulSet is being recreated, its annotations are in its saved copy.
             var sets = Objects.StatefulSets.Concat(SavedStatefulSet.All(this).Select(saved => saved.Set));
             return sets.Any(set => set.Metadata.IsControlledBy(Cluster.Metadata.Uid) && ShardNotes.Formed.Read(set));
         }
     }
 
     /// <summary>
-    /// Whether all slots had owners once, even if the operator never saw them all served. A slot without an owner is
-    /// lost then.
+    /// Whether all slots had owners once, even if the operator never saw them all served. If so, a slot without an
+    /// owner has been lost.
     /// </summary>
     public bool HadAllSlotsAssigned => WasFormed || OwnedSlots.IsFull;
 
     // ---- look-ups
 
-    /// <summary>The same servers and objects under another version of the resource.</summary>
+    /// <summary>Returns this observation with another version of the RedisCluster resource.</summary>
     public ClusterObservation Under(RedisCluster resource) => this with
     {
         Cluster = FailedStorage.ApplyTo(AutoscaledShards.ApplyTo(resource, Objects), Objects, At),
@@ -228,6 +226,6 @@ public sealed record ClusterObservation
 
     public HostObservation? Host(string name) => _hostsByName?[name].FirstOrDefault();
 
-    /// <summary>The zone of a host; null if it is unknown.</summary>
+    /// <summary>Returns the zone of a Kubernetes node; null if it is unknown.</summary>
     public string? ZoneOf(string host) => Host(host)?.Zone;
 }

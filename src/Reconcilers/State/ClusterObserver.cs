@@ -4,8 +4,8 @@ using Slotwise.Redis.Sizes;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Makes the observation of a pass: reads the caches and asks all servers at once. An address where no server is delays
-/// it by 0.3 s at most, a server that hangs by 1.5 s. Each further question has a limit of its own.
+/// Builds a reconcile's observation: reads the caches and queries all servers in parallel. An address without a server
+/// delays it by at most 0.3 s, and a hung server by 1.5 s. Each follow-up query has its own timeout.
 /// </summary>
 public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, TimeProvider time)
 {
@@ -13,8 +13,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
     readonly StrayKeySearch _strayKeys = new(time);
 
     /// <summary>
-    /// Since when this operator is at work: its first observation, unless set otherwise. Time as a standby does not
-    /// count.
+    /// When this operator instance became active: by default, the time of its first observation. Time spent waiting for
+    /// leader election does not count.
     /// </summary>
     public DateTimeOffset WatchedSince
     {
@@ -30,16 +30,16 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
 
     public ServiceChecks Services { get; init; } = new();
 
-    /// <summary>Null for a command, which looks only once.</summary>
+    /// <summary>Tracks usage across reconciles; null for a CLI command, which observes only once.</summary>
     public UsageWatches? Usage { get; init; } = new(time);
 
-    /// <summary>The scripts that this operator brings.</summary>
+    /// <summary>The pod scripts of this operator's release.</summary>
     public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
 
-    /// <summary>Null for a command, which does not know where the operator runs.</summary>
+    /// <summary>Where the operator runs; null for a CLI command, which does not know that.</summary>
     public OperatorPlace? Place { get; init; }
 
-    /// <summary>False for a command: on its network, the address of a Service may be a stranger's.</summary>
+    /// <summary>Whether to probe Service IPs. CLI commands must not: the IP may be an unrelated host's.</summary>
     public bool TriesServices { get; init; } = true;
 
     public async Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
@@ -59,10 +59,10 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
             map.Metadata.Name == ClusterNames.ConfigMap(key.Name) && map.Metadata.IsControlledBy(cluster.Metadata.Uid));
         var doors = ServerDoors.Of(key, map, secret, time.GetUtcNow());
 
-        // For ever after an edit: a container that restarts in place may bring a dropped password back.
+        // This stays true after any edit, as a container that restarts in place may bring back a dropped password.
         var arePasswordsEdited = OwnLogin.ReadAll(secret).Any(login => login.Replacements is not null);
 
-        // Asked in the same round trip as everything else, so that a settled cluster costs no second one.
+        // These are read in the same round trip as everything else, so that a settled cluster needs only one.
         string[] directives =
         [
             .. ConfigMaps.DirectiveNames(cluster, objects.ConfigMaps),
@@ -142,7 +142,6 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         return observation.HadAllSlotsAssigned ? await _strayKeys.AddToAsync(observation, details) : observation;
     }
 
-    /// <summary>Forgets a cluster that was deleted.</summary>
     public void Forget(NamespacedName cluster)
     {
         Gateways.Forget(cluster);
@@ -168,10 +167,10 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
     }
 
     /// <summary>
-    /// The pods of this cluster, not asked yet, by shard and ordinal. Pods of an earlier cluster of the same name carry
-    /// the same labels and are left out. Pods without a controller are in it: their StatefulSet was deleted without
-    /// them, to be recreated. So are the pods of a wanted shard that outlast their StatefulSet. Like all others, their
-    /// servers have to prove that they are ours.
+    /// Returns this cluster's pods, by shard and ordinal, without querying their servers. Pods of an earlier cluster of
+    /// the same name have the same labels, and are excluded. Pods without a controller are included, as their
+    /// StatefulSet was deleted with orphaning in order to be recreated. So are the pods of a desired shard that outlive
+    /// their StatefulSet. Like all others, their servers must still prove that they belong to this cluster.
     /// </summary>
     static List<PodObservation> FindPods(RedisCluster cluster, ClusterObjects objects, IReadOnlyList<V1Pod> labelled)
     {
@@ -217,8 +216,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         pod.Metadata.OwnerReferences?.FirstOrDefault(reference => reference.Controller == true)?.Uid;
 
     /// <summary>
-    /// Pods that are older than the cluster and whose StatefulSet is gone, until their grace period is over. If they
-    /// exist for longer, their host does not report, and they may never go.
+    /// Returns the pods that are older than the cluster and whose StatefulSet is gone, until their grace period is
+    /// over. A pod that remains after that is on an unresponsive node, and may never be removed.
     /// </summary>
     List<string> FindEarlierPods(RedisCluster cluster, ClusterObjects objects, IReadOnlyList<V1Pod> labelled) =>
     [

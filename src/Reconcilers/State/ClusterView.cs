@@ -1,8 +1,8 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The cluster as the rules see it in one pass: what was observed, and what several rules derive from that. It decides
-/// nothing, asks no server, and does not change during the pass. The words are explained in docs/architecture.md.
+/// The cluster as the rules see it in one reconcile: the observation, and what several rules derive from it. The view
+/// makes no decisions, queries no server, and does not change. docs/architecture.md explains the terms.
 /// </summary>
 public sealed class ClusterView
 {
@@ -17,8 +17,7 @@ public sealed class ClusterView
     bool? _isFormed;
     bool? _allAgreeOnRoles;
 
-    /// <param name="observation">Everything that this pass read.</param>
-    /// <param name="lasting">What earlier passes over the cluster derived; null for nothing.</param>
+    /// <param name="lasting">The results cached by earlier reconciles of the cluster; null to start empty.</param>
     public ClusterView(ClusterObservation observation, LastingResults? lasting = null)
     {
         Observation = observation;
@@ -58,13 +57,11 @@ public sealed class ClusterView
         ];
     }
 
-    /// <summary>Everything that this pass read.</summary>
     public ClusterObservation Observation { get; }
 
-    /// <summary>What is costly to derive, and stays the same for many passes.</summary>
+    /// <summary>A cache of results that are costly to compute and stay valid across many reconciles.</summary>
     public LastingResults Lasting { get; }
 
-    /// <summary>What the user asks for.</summary>
     public RedisClusterSpec Spec => Observation.Cluster.Spec;
 
     // ---- servers
@@ -76,12 +73,12 @@ public sealed class ClusterView
     public IReadOnlyList<Member> Masters { get; }
 
     /// <summary>
-    /// The members' tables of nodes, where it does not matter whose they are. In a forecast all members share one, so
-    /// a rule that reads these does not take the square of the members in each of its many passes.
+    /// The members' CLUSTER NODES tables, for rules that need not know whose each is. In a <c>slotwise plan</c>
+    /// forecast all members share one table, which keeps its many simulated reconciles from taking quadratic time.
     /// </summary>
     public IReadOnlyList<ClusterNodesTable> Tables { get; }
 
-    /// <summary>Pods that do not answer and may return with an id, slots or keys that no member has.</summary>
+    /// <summary>The unresponsive pods that may return with a node ID, slots or keys that no member has.</summary>
     public IReadOnlyList<string> Unreachable { get; }
 
     /// <summary>The uptime of the member that started last; null when no server answered.</summary>
@@ -89,7 +86,7 @@ public sealed class ClusterView
 
     // ---- slots
 
-    /// <summary>Which masters say that they own which slots. What a server says about others does not count.</summary>
+    /// <summary>The slots that each master claims for itself. Gossip about other masters is ignored.</summary>
     public SlotOwners Owners { get; }
 
     /// <summary>Whether the spec asks for modules, or servers may still have some.</summary>
@@ -102,13 +99,13 @@ public sealed class ClusterView
     /// <summary>Slots that have an owner in the view of any member, even if that owner does not answer.</summary>
     public SlotSet OwnedSlots { get; }
 
-    /// <summary>Whether all slots had owners once. A slot without one is new before that, and lost after.</summary>
+    /// <summary>Whether all slots had owners once. If so, an unowned slot is lost rather than new.</summary>
     public bool HadAllSlotsAssigned { get; }
 
-    // ---- agreement, which gossip brings about
+    // ---- agreement through gossip
 
     /// <summary>
-    /// Whether all slots are served and all masters agree who owns them. Replicas hear of a moved slot a little later.
+    /// Whether all slots are served and all masters agree on the owners. Replicas learn of a moved slot a little later.
     /// </summary>
     public bool MastersAgree => _mastersAgree ??= ServedSlots.IsFull && AgreeWithFirstMaster(Masters.Skip(1));
 
@@ -117,8 +114,8 @@ public sealed class ClusterView
         _isFormed ??= MastersAgree && AgreeWithFirstMaster(Members.Where(member => !member.Server.IsMaster));
 
     /// <summary>
-    /// Whether all slots are served and all members know who follows whom. Until then some masters would not vote for
-    /// some replicas.
+    /// Whether all slots are served and every member knows each member's role and master. Until then, some masters
+    /// would not vote for some replicas.
     /// </summary>
     public bool AllAgreeOnRoles => _allAgreeOnRoles ??=
         ServedSlots.IsFull && Tables.All(table => Members.All(member => KnowsRole(table, member)));
@@ -126,7 +123,7 @@ public sealed class ClusterView
     // ---- Kubernetes objects
 
     /// <summary>
-    /// Where each node last ran, from annotations: once its pod is gone, nothing else tells the host.
+    /// Where each server last ran, from the member annotations: the only record of its node once its pod is gone.
     /// </summary>
     public IReadOnlyList<MemberNote> Notes { get; }
 
@@ -134,12 +131,12 @@ public sealed class ClusterView
     public V1ConfigMap? ConfigMap => Observation.Objects.ConfigMaps.FirstOrDefault(map =>
         map.Metadata.Name == ClusterNames.ConfigMap(Observation.Key.Name) && IsOurs(map));
 
-    /// <summary>Shards that exist and are no longer wanted, lowest first.</summary>
+    /// <summary>The existing shards beyond <c>spec.shards</c>, lowest first.</summary>
     public IReadOnlyList<int> SurplusShards { get; }
 
     /// <summary>
-    /// The largest size asked for by claims of wanted pods, present or not, and by StatefulSets for new claims; null
-    /// without storage.
+    /// The largest volume size requested by the PVCs of desired pods, whether or not the pods exist, and by the
+    /// StatefulSets' PVC templates; null without <c>spec.storage</c>.
     /// </summary>
     public Quantity? LargestVolume
     {
@@ -159,7 +156,7 @@ public sealed class ClusterView
         }
     }
 
-    /// <summary>Whether some pod has no volume, or some StatefulSet makes such pods.</summary>
+    /// <summary>Whether some pod has no persistent volume, or some StatefulSet has no PVC template.</summary>
     public bool LacksVolumes => GetOrDerive(nameof(LacksVolumes), view =>
         view.Observation.Pods.Any(pod => pod.LacksVolume)
         || view.Observation.Objects.StatefulSets.Any(set => view.IsOurs(set) && VolumeClaims.TemplateOf(set) is null));
@@ -170,9 +167,9 @@ public sealed class ClusterView
     // ---- time
 
     /// <summary>
-    /// How soon to look again at what gossip brings about: often while servers are young, seldom later. Their uptime
-    /// tells, so no pass has to remember when the waiting began. Large clusters are asked less often, as each server
-    /// answers with a line for each. The end of a slot migration job is news like the start of a server.
+    /// The requeue interval while waiting for gossip: short just after a server has started or a slot migration job has
+    /// finished, and longer later. It is derived from uptimes, so no reconcile has to remember when the wait began.
+    /// Large clusters are polled less often, as each server's reply has a line for every server.
     /// </summary>
     public TimeSpan GossipInterval => IntervalAfter(GetOrDerive(nameof(GossipInterval), view => view.Masters
         .SelectMany(master => master.Server.Jobs)
@@ -180,7 +177,7 @@ public sealed class ClusterView
         .Append(view.ShortestUptime)
         .Min() ?? TimeSpan.Zero));
 
-    /// <summary>How soon to ask all servers again about something that has taken this long.</summary>
+    /// <summary>Returns the interval for polling all servers during a wait that has lasted this long.</summary>
     public TimeSpan IntervalAfter(TimeSpan elapsed)
     {
         var bySize = TimeSpan.FromMilliseconds(2 * Members.Count);
@@ -188,18 +185,18 @@ public sealed class ClusterView
     }
 
     /// <summary>
-    /// How soon to look again at something that has taken this long: after a twentieth of it, at least 50 ms (servers
-    /// gossip ten times a second) and at most 1 s.
+    /// Returns the poll interval for a wait that has lasted this long: a twentieth of that time, but at least 50 ms
+    /// (servers gossip ten times a second) and at most 1 s.
     /// </summary>
     public static TimeSpan Backoff(TimeSpan elapsed) =>
         TimeSpan.FromMilliseconds(Math.Clamp(elapsed.TotalMilliseconds / 20, 50, 1000));
 
     // ---- look-ups
 
-    /// <summary>The member with this node id; null when no server answered under it.</summary>
+    /// <summary>Returns the member with this node ID; null if no server answered with that ID.</summary>
     public Member? Find(NodeId id) => _byId.TryGetValue(id, out var member) ? member : null;
 
-    /// <summary>Whether the pod's successor will find its files.</summary>
+    /// <summary>Whether the pod has a persistent volume, so that its replacement will find its files.</summary>
     public bool HasVolume(PodObservation pod) => Spec.Storage is not null && !pod.LacksVolume;
 
     public bool IsShuttingDown(PodObservation pod) => Observation.Host(pod.Host) is { IsShuttingDown: true };
@@ -207,26 +204,24 @@ public sealed class ClusterView
     /// <summary>The members of a shard, by ordinal.</summary>
     public IEnumerable<Member> MembersOf(int shard) => _byShard[shard];
 
-    /// <summary>The members that say they follow this node, in whichever shard they are.</summary>
+    /// <summary>Returns the members, in any shard, that report being replicas of this master.</summary>
     public IEnumerable<Member> ReplicasOf(NodeId master) => _byMaster[master];
 
     /// <summary>
-    /// The member of the shard that is a master and owns slots. If there are several, which a repair will sort out, the
-    /// noted master stays while no other claims its slots. Else it is the one with the highest epoch: the other nodes
-    /// will believe that one.
+    /// Returns the shard's master that owns slots. If there are several, which a repair will resolve, the master
+    /// recorded in the member annotation wins unless another claims its slots. Otherwise the highest config epoch wins,
+    /// as the other servers will accept that master.
     /// </summary>
     public Member? MasterOf(int shard) => _masterByShard.TryGetValue(shard, out var master) ? master : null;
 
     /// <summary>
-    /// A member of the shard whose volume is full; null if there is none. Such a shard has no room for keys of other
-    /// shards, nor for the copy that a new replica asks for.
+    /// Returns a member of the shard whose volume is full; null if there is none. Such a shard has no disk space for
+    /// keys from other shards, nor for the full sync of a new replica.
     /// </summary>
     public Member? FindFullVolume(int shard) =>
         MembersOf(shard).FirstOrDefault(member => HasVolume(member.Pod) && member.Server.Volume == VolumeLevel.Full);
 
-    /// <summary>
-    /// Nodes that a member knows and that are no members themselves, once for each member that knows them.
-    /// </summary>
+    /// <summary>Returns each CLUSTER NODES entry that matches no member, with the member that lists it.</summary>
     public IEnumerable<(Member Witness, ClusterNode Node)> NodesWithoutMember()
     {
         return Tables.Any(table => table.Nodes.Any(HasNoMember))
@@ -240,18 +235,17 @@ public sealed class ClusterView
     public V1StatefulSet? StatefulSet(int shard) =>
         _setsByName[ClusterNames.Shard(Observation.Key.Name, shard)].FirstOrDefault();
 
-    /// <summary>The <see cref="Notes"/> on one StatefulSet.</summary>
+    /// <summary>Returns the <see cref="Notes"/> that are stored on one StatefulSet.</summary>
     public IReadOnlyList<MemberNote> NotesOn(V1StatefulSet set) => [.. _notesBySet[set.Metadata.Name]];
 
     /// <summary>Whether this cluster controls the object, and not an earlier cluster of the same name.</summary>
     public bool IsOurs(IKubernetesObject obj) => obj.Metadata.IsControlledBy(Observation.Cluster.Metadata.Uid);
 
     /// <summary>
-    /// What another folder derives from this view, computed once in a pass, when it is first asked for. So the plan and
-    /// the status that is reported after it say the same.
+    /// Returns a value derived from this view, computing it on first use and caching it for the reconcile. So the plan
+    /// and the status that is reported afterwards agree.
     /// </summary>
-    /// <param name="what">The key under which the value is kept.</param>
-    /// <param name="derive">Computes it.</param>
+    /// <param name="what">The cache key.</param>
     public T GetOrDerive<T>(string what, Func<ClusterView, T> derive)
     {
         if (!_derived.TryGetValue(what, out var known))

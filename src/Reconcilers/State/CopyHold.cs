@@ -1,9 +1,9 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// A new, empty node has the Service address of its predecessor. A replica of that predecessor may have been silent
-/// when the gate asked, and would copy the empty node on its return. So gate.sh starts such a node with an endless
-/// delay before every full copy. The replica then waits, and keeps its keys (law 5).
+/// Detects a server that blocks full syncs. A new, empty server has the Service address of its predecessor. A replica
+/// of that predecessor may have been unreachable when gate.sh checked, and would sync from the empty server on its
+/// return. So gate.sh starts the server with an endless sync delay: the replica waits, and keeps its keys (law 5).
 /// </summary>
 public static class CopyHold
 {
@@ -12,7 +12,7 @@ public static class CopyHold
 
     public static bool IsOn(ServerObservation server) => server.Config.GetValueOrDefault(Delay) == Endless;
 
-    /// <summary>Whether another value of the directive would end the hold of this server.</summary>
+    /// <summary>Whether changing the directive would end this server's block on full syncs.</summary>
     public static bool Needs(ServerObservation server, string directive) =>
         directive is Delay or "repl-diskless-sync" or "repl-diskless-sync-max-replicas" && IsOn(server);
 }

@@ -1,12 +1,8 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>
-/// Asks further questions about what the first round left open. A settled cluster needs none of them.
-/// </summary>
-/// <param name="redis">The Redis nodes.</param>
-/// <param name="pods">The pods of the cluster, with what their servers said.</param>
+/// <summary>Runs follow-up queries after the first round of an observation. A settled cluster needs none.</summary>
+/// <param name="pods">The pods of the cluster, with their servers' replies from the first round.</param>
 /// <param name="credentials">The operator's login.</param>
-/// <param name="cancellationToken">Stops waiting.</param>
 sealed class DetailObserver(
     IRedisNodes redis,
     IReadOnlyList<PodObservation> pods,
@@ -15,14 +11,16 @@ sealed class DetailObserver(
 {
     const string RunningTrims = "cluster_slot_migration_active_trim_running";
 
-    /// <summary>For up to 16384 counts in one batch.</summary>
+    /// <summary>The timeout for a batch of up to 16384 CLUSTER COUNTKEYSINSLOT commands.</summary>
     static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Most unknown nodes are gone, and the pass waits for them. No answer proves nothing.</summary>
+    /// <summary>
+    /// Short, as most unknown servers are gone and the reconcile waits for them. A timeout proves nothing.
+    /// </summary>
     static readonly TimeSpan UnknownNodeTimeout = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
-    /// The replica answered a moment ago. If it does not now, it is asked again before it is promoted.
+    /// The timeout for reading offsets. The replica has just answered, and is queried again before any promotion.
     /// </summary>
     static readonly TimeSpan OffsetsTimeout = TimeSpan.FromMilliseconds(300);
 
@@ -46,18 +44,18 @@ sealed class DetailObserver(
     }
 
     /// <summary>
-    /// Open slots and slots that several masters claim; if every pod answers, also those that no master claims.
+    /// Returns the open slots and those that several masters claim; if every pod answers, also the unclaimed ones.
     /// </summary>
     static SlotSet FindSlotsInQuestion(List<Member> masters, bool isComplete)
     {
         var claims = new SlotOwners(masters);
         var inQuestion = masters.Aggregate(claims.Contested, (slots, master) => slots.Union(master.Server.MarkedSlots));
 
-        // A pod that does not answer may be the owner. Keys on other nodes would not decide anything then.
+        // An unresponsive pod may own the unclaimed slots. Keys on other servers would prove nothing then.
         return isComplete ? inQuestion.Union(claims.Claimed.Complement()) : inQuestion;
     }
 
-    /// <summary>The slots of which a master holds keys; null if it does not answer.</summary>
+    /// <summary>Returns those of the slots in which the master has keys; null if it does not answer.</summary>
     public async Task<(NodeId Master, SlotSet Held)?> FindHeldSlotsAsync(Member master, SlotSet slots)
     {
         if (!master.Server.HoldsKeys)
@@ -79,8 +77,8 @@ sealed class DetailObserver(
     }
 
     /// <summary>
-    /// Whether a master holds more keys than these slots do. Null if it does not answer, or is still deleting the
-    /// keys of slots that have moved away.
+    /// Returns whether a master has keys outside these slots. The result is null if the master does not answer, or is
+    /// still deleting the keys of slots that have moved away.
     /// </summary>
     public async Task<bool?> HoldsOtherKeysAsync(Member master, SlotSet slots)
     {
@@ -102,9 +100,9 @@ sealed class DetailObserver(
     }
 
     /// <summary>
-    /// Asks nodes that run in none of our pods who they are, without credentials, as they may not be ours. Nodes that
-    /// name one of our pods are not asked. They ran in a pod that was replaced, or in one of an
-    /// earlier cluster of the same name, whose successor has the node id from its volume.
+    /// Queries the identity of servers that run in none of our pods, without credentials, as they may not be ours.
+    /// Servers whose hostname or node ID names one of our pods are skipped. They ran in a pod that was replaced, or in
+    /// a pod of an earlier cluster of the same name, whose successor has taken the node ID from the volume.
     /// </summary>
     public async Task<IReadOnlyList<UnknownNode>> AskUnknownNodesAsync(NamespacedName cluster, ServerDoors doors)
     {
@@ -144,10 +142,10 @@ sealed class DetailObserver(
     }
 
     /// <summary>
-    /// How many bytes each replica of a silent master lacks of what the master had told the other nodes that it has
-    /// (<c>replication-offset</c> in CLUSTER SHARDS). The replica's link does not tell: behind a network cut it may
-    /// have stood still for most of a minute while both ends took it for up, and broken only when the master ended.
-    /// Replicas that do not answer again, or were told nothing, are left out.
+    /// Returns how many bytes each replica of an unresponsive master is behind the offset that the master had gossiped
+    /// (<c>replication-offset</c> in CLUSTER SHARDS). The link status does not show this: in a network partition, the
+    /// link may stall for most of a minute while both sides consider it up, and break only when the master exits.
+    /// Replicas that do not answer, or know no offset of their master, are omitted.
     /// </summary>
     public async Task<IReadOnlyDictionary<NodeId, long>> MeasureMissingBytesAsync()
     {
@@ -172,7 +170,7 @@ sealed class DetailObserver(
         }
     }
 
-    /// <summary>Why the address does not lead to the member; null if it does.</summary>
+    /// <summary>Connects to the address, and returns why that does not reach the member; null if it does.</summary>
     public async Task<string?> TryAddressAsync(Member member, string address, TimeSpan timeout)
     {
         var endpoint = member.Reference.Endpoint with { Host = address };
@@ -190,7 +188,7 @@ sealed class DetailObserver(
         }
     }
 
-    /// <summary>Null if a master does not answer.</summary>
+    /// <summary>Returns the masters' progress markers of a restore; null if a master does not answer.</summary>
     public async Task<IReadOnlyList<RestoreMark>?> ReadRestoreMarksAsync()
     {
         try
@@ -205,8 +203,8 @@ sealed class DetailObserver(
         }
     }
 
-    /// <summary>Null if a master does not answer.</summary>
-    /// <param name="asksAll">Whether a master that had no library a moment ago may have the mark now.</param>
+    /// <summary>Returns the masters with the partial-restore marker; null if a master does not answer.</summary>
+    /// <param name="asksAll">Whether to query even masters that had no function library a moment ago.</param>
     public async Task<IReadOnlyList<NodeId>?> FindHalfMarkedAsync(bool asksAll)
     {
         try
@@ -223,7 +221,10 @@ sealed class DetailObserver(
         }
     }
 
-    /// <summary>With the Job's own login, as the operator may not list clients. The newest pod counts.</summary>
+    /// <summary>
+    /// Reads a restore Job's progress from CLIENT LIST, using the Job's own login, as the operator may not list
+    /// clients. If several pods report, the newest counts.
+    /// </summary>
     public async Task<RestoreSignal?> ReadSignalAsync(string run, string? password)
     {
         var owner = _members.Where(one => one.Server.Slots.Contains(0)).MaxBy(one => one.Server.Myself.ConfigEpoch);
@@ -265,7 +266,7 @@ sealed class DetailObserver(
     public IRedisNode Ask(Member member) =>
         redis.Get(member.Reference.Endpoint, member.Reference.PodUid, credentials);
 
-    /// <summary>The answers of those that gave one.</summary>
+    /// <summary>Indexes the answers by node ID, omitting servers that gave none.</summary>
     static SortedDictionary<NodeId, T> ByNode<T>(IEnumerable<(NodeId Id, T Answer)?> answers)
     {
         var byNode = new SortedDictionary<NodeId, T>();
@@ -278,10 +279,7 @@ sealed class DetailObserver(
     }
 }
 
-/// <summary>A node that our servers know, that runs in none of our pods, and what answered at its address.</summary>
-/// <param name="Id">Its node id.</param>
-/// <param name="Endpoint">Its address, as our servers know it.</param>
-/// <param name="ClusterUid">
-/// The cluster to which it proved to belong, under this node id; null if it did not answer or proved nothing.
-/// </param>
+/// <summary>A server that our servers list in CLUSTER NODES, but that runs in none of our pods.</summary>
+/// <param name="Endpoint">The server's address, as our servers know it.</param>
+/// <param name="ClusterUid">The cluster uid reported at that address under this node ID; null if none was.</param>
 public sealed record UnknownNode(NodeId Id, RedisEndpoint Endpoint, string? ClusterUid);

@@ -1,9 +1,9 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Pods that are gone and whose host had reported the end of their server. A pod disappears within moments of its
-/// container, mostly between two passes, and no replica takes over without votes before the end of its master is
-/// proven. The list is lost with this process: the end is then proven in another way, which takes longer.
+/// Remembers deleted pods whose kubelet had reported that their server terminated. A replica is promoted without votes
+/// only with proof that its master has exited, but a pod disappears moments after its container, usually between two
+/// reconciles. The list is only in memory: after an operator restart, a slower kind of proof is used.
 /// </summary>
 public sealed class EndedPods
 {
@@ -12,13 +12,11 @@ public sealed class EndedPods
     readonly Lock _lock = new();
     readonly Queue<string> _uids = [];
 
-    /// <summary>Handles a change of a pod.</summary>
-    /// <param name="old">The pod before the change.</param>
-    /// <param name="current">The pod after it; null when it is gone.</param>
+    /// <summary>Handles a pod informer event, in which <paramref name="current"/> is null for a deletion.</summary>
     public void OnPodChanged(V1Pod? old, V1Pod? current)
     {
-        // Only in a pod that was being deleted is the end final: in any other the kubelet may have started the
-        // container again.
+        // Termination is final only in a pod that was being deleted. In any other pod, the kubelet may have restarted
+        // the container.
         if (current is not null || old?.Metadata is not { Uid: { } uid, DeletionTimestamp: not null } || !HasEnded(old))
         {
             return;

@@ -1,12 +1,12 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Servers that end soon after every start, so that no command reaches them. Only a file can help.</summary>
+/// <summary>Finds servers that crash right after each start. No command reaches them: only a file can help.</summary>
 public static class FailedStarts
 {
-    /// <summary>A server that ran for longer could read its files.</summary>
+    /// <summary>A server that ran for at least this long was able to read its files.</summary>
     static readonly TimeSpan Soon = TimeSpan.FromSeconds(30);
 
-    /// <summary>How the servers ended that have failed repeatedly and do not answer now.</summary>
+    /// <summary>Returns the last termination state of each server that is crash-looping and down now.</summary>
     public static IReadOnlyList<V1ContainerStateTerminated> Of(ClusterView view) =>
     [
         .. from pod in view.Observation.Pods

@@ -8,8 +8,7 @@ namespace Slotwise.Reconcilers.State;
 /// <param name="Attempts">How often this generation has failed.</param>
 /// <param name="RetryAt">When the change is tried again.</param>
 /// <param name="Former">The storage to return to.</param>
-/// <param name="Reason">The reason that the status reports until the retry.</param>
-/// <param name="Message">Its message.</param>
+/// <param name="Reason">The condition reason that the status reports until the retry.</param>
 public sealed record FailedStorage(
     long Generation,
     int Attempts,

@@ -1,13 +1,14 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// What a shard's StatefulSet says of its <see cref="Fence"/>. An operator changes this note before it lifts a fence,
-/// and before it relies on one. So the API server decides between the two, and a cut-off operator can do neither.
+/// The annotation on a shard's StatefulSet that records its <see cref="Fence"/>. An operator updates it before lifting
+/// a fence, and before relying on one to promote a replica. So the API server lets only one of the two happen, and an
+/// operator that is cut off from the API server can do neither.
 /// </summary>
 /// <param name="Master">The master, or the replica that is being promoted in its place.</param>
 /// <param name="Proof">
-/// Stands for the fenced master's process, and for all processes that can keep its fence open. Null if no operator may
-/// rely on the fence.
+/// A hash of the fenced master's process and of all processes that can keep it accepting writes; null if no operator
+/// may rely on the fence.
 /// </param>
 public sealed record FenceNote(NodeId Master, string? Proof = null)
 {
@@ -21,7 +22,7 @@ public sealed record FenceNote(NodeId Master, string? Proof = null)
             ? new FenceNote(master, rest.FirstOrDefault())
             : null;
 
-    /// <summary>Whether fences are wanted, or some have yet to be lifted.</summary>
+    /// <summary>Whether the spec asks for fencing, or some fences have yet to be lifted.</summary>
     public static bool AreKept(ClusterView view) => view.GetOrDerive(nameof(FenceNote), view =>
         view.Spec.FencesMasters
         || view.Observation.Objects.StatefulSets.Any(set => view.IsOurs(set) && Of(set) is not null));

@@ -1,15 +1,15 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Whether a pod has the present files of the Secret with the credentials, from which its container would restart. A
-/// kubelet replaces all files of a Secret at once. One of them is a stamp, which the readiness probe reports in the
-/// title of the server's process (volume.sh).
+/// Checks whether a pod's mount of the credentials Secret is current, as its container would restart from those files.
+/// A kubelet replaces all files of a Secret atomically. One of them holds a version stamp, which the readiness probe
+/// reports in the server's process title (volume.sh).
 /// </summary>
 public static class FileArrival
 {
     /// <summary>
-    /// For pods whose scripts report nothing. A kubelet updates the files at once when the pod changes, and in any case
-    /// when it next looks at the pod, after at most 90 s.
+    /// How long after a refresh request the files count as current, if the pod's scripts report no stamp. A kubelet
+    /// updates them at once when the pod changes, and otherwise at its next pod sync, within 90 s.
     /// </summary>
     static readonly TimeSpan UnreportedWithin = TimeSpan.FromSeconds(100);
 
@@ -21,13 +21,13 @@ public static class FileArrival
             && (ReportOf(pod) == stamp || AskedAt(view, pod) + patience <= view.Observation.At);
     }
 
-    /// <summary>The stamp that the pod's probe reports; null for none.</summary>
+    /// <summary>Returns the Secret's stamp as the pod's probe reports it; null if it reports none.</summary>
     public static string? ReportOf(PodObservation pod) =>
         pod.Server?.Config.GetValueOrDefault(VolumeReport.Directive)?.Split(' ') is [_, _, _, "files", var stamp, ..]
             ? stamp
             : null;
 
-    /// <summary>When the pod's kubelet was asked for the present files; null if it was not.</summary>
+    /// <summary>Returns when a refresh to the current Secret was requested for the pod; null if never.</summary>
     public static DateTimeOffset? AskedAt(ClusterView view, PodObservation pod) =>
         FileRequest.Credentials.Read(pod.Pod) is { } asked && asked.Stamp == StampOf(view) ? asked.At : null;
 

@@ -1,20 +1,20 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>What a pass read of a cluster's follower.</summary>
+/// <summary>The state of a cluster's follower, as one reconcile observed it.</summary>
 public sealed record FollowerObservation
 {
-    /// <summary>False if the master of the report's slot did not answer.</summary>
+    /// <summary>Whether the master that holds the follower's report key answered.</summary>
     public bool IsReportRead { get; init; }
 
-    /// <summary>Null if there is none of this run.</summary>
+    /// <summary>The follower's report; null if there is none for the current run.</summary>
     public FollowReport? Report { get; init; }
 
     public V1Deployment? Deployment { get; init; }
 
-    /// <summary>Null while they and the Deployment are not read, as without <c>spec.follow</c>.</summary>
+    /// <summary>The pods; null until they and the Deployment are cached, or without <c>spec.follow</c>.</summary>
     public IReadOnlyList<V1Pod>? Pods { get; init; }
 
-    /// <summary>Why no pod runs, in the words of Kubernetes; null if nothing tells.</summary>
+    /// <summary>Why no follower pod is running, according to Kubernetes; null if it reports no cause.</summary>
     public string? Trouble =>
         Pods?.Select(TroubleOf).OfType<string>().FirstOrDefault()
         ?? Deployment?.Status?.Conditions?.FirstOrDefault(one => one.Type == "ReplicaFailure")?.Message;

@@ -2,12 +2,12 @@ using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Whether the servers of a cluster have the memory to fork (law 22).</summary>
+/// <summary>Checks whether a cluster's servers have enough free memory to fork (law 22).</summary>
 public static class ForkRoom
 {
     /// <summary>
-    /// The memory limit of a pod's server; null for none. During a resize, the smaller of the limit that the kubelet
-    /// reports and the one that it was asked for.
+    /// Returns the memory limit of a pod's server; null for none. During an in-place resize, this is the smaller of the
+    /// limits in the pod's status and in its spec.
     /// </summary>
     public static long? LimitOf(PodObservation pod) => (long?)
         new[] { PodTemplates.RedisOf(new() { Spec = pod.Pod.Spec })?.Resources, pod.Container?.Resources }
@@ -15,7 +15,7 @@ public static class ForkRoom
 
     public static ContainerMemory? Of(Member member) => ContainerMemory.Of(member.Server.Info, LimitOf(member.Pod));
 
-    /// <summary>Why a server cannot copy its keys to another, with the remedy; null if it can.</summary>
+    /// <summary>Returns why a server cannot fork to copy its keys, with the remedy; null if it can.</summary>
     public static string? FindLack(Member member) =>
         Of(member) is { CanFork: false } memory && member.Server.HoldsKeys
             ? $"{member} needs a memory limit of {ByteText.Of(memory.LimitToFork)} to fork, and has "

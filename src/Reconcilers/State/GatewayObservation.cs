@@ -1,28 +1,28 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>What a pass read of the gateway of a cluster with <c>spec.access</c>.</summary>
+/// <summary>The state of the gateway for <c>spec.access</c>, as one reconcile observed it.</summary>
 public sealed record GatewayObservation
 {
     readonly SortedDictionary<string, RouteCheck> _checks = [];
 
-    /// <summary>Nothing is known, as before its Deployment was read.</summary>
+    /// <summary>The empty observation, used for example until the Deployment's cache has synced.</summary>
     public static GatewayObservation Unread { get; } = new();
 
     public bool IsRead { get; init; }
 
-    /// <summary>Null if it does not exist.</summary>
+    /// <summary>The gateway's Deployment; null if it does not exist.</summary>
     public V1Deployment? Deployment { get; init; }
 
-    /// <summary>Those that are not being deleted.</summary>
+    /// <summary>The gateway's pods, except those that are being deleted.</summary>
     public IReadOnlyList<V1Pod> Pods { get; init; } = [];
 
-    /// <summary>The hosts of <see cref="Pods"/>, and the one that takes first connections.</summary>
+    /// <summary>The nodes of <see cref="Pods"/>, and the node whose address clients first connect to.</summary>
     public IReadOnlyList<HostObservation> Hosts { get; init; } = [];
 
     /// <summary>The image that the operator itself runs; null where that is unknown.</summary>
     public string? OperatorImage { get; init; }
 
-    /// <summary>Where the published addresses lead, and which settings the ready pods have.</summary>
+    /// <summary>The probe results: where each published address leads, and each ready pod's settings.</summary>
     public IReadOnlyList<RouteCheck> Checks
     {
         get => [.. _checks.Values];
@@ -33,7 +33,7 @@ public sealed record GatewayObservation
         pod.Status is { PodIP.Length: > 0, Conditions: { } conditions }
         && conditions.Any(condition => condition is { Type: "Ready", Status: "True" }));
 
-    /// <summary>Null where nobody asks, as in a command.</summary>
+    /// <summary>Returns the latest result of a probe; null if no probes run, as in a CLI command.</summary>
     public RouteCheck? CheckOf(RouteQuestion question) => _checks.GetValueOrDefault(KeyOf(question));
 
     static string KeyOf(RouteCheck check) => KeyOf(check.Question);
@@ -41,18 +41,17 @@ public sealed record GatewayObservation
     static string KeyOf(RouteQuestion question) => $"{question.Address} {question.Expected}";
 }
 
-/// <summary>The settings in the Secret NAME-gateway: the addresses that clients outside are told.</summary>
-/// <param name="Settings">What the file says.</param>
-/// <param name="Stamp">By which a gateway tells that it has read this very file.</param>
+/// <summary>The settings in the Secret NAME-gateway, with the addresses given to external clients.</summary>
+/// <param name="Stamp">The hash that a gateway reports to show that it has loaded this version of the file.</param>
 public sealed record PublishedRoutes(GatewaySettings Settings, string Stamp)
 {
     readonly SortedDictionary<string, GatewayRoute> _byPod = new(
         Settings.Routes.DistinctBy(route => route.Pod).ToDictionary(route => route.Pod ?? ""), StringComparer.Ordinal);
 
-    /// <summary>Those that have an address.</summary>
+    /// <summary>The routes that have an external address.</summary>
     public IEnumerable<GatewayRoute> Reachable => Settings.Routes.Where(route => route.Host is not null);
 
-    /// <summary>Null where there is no such Secret, or none that can be read.</summary>
+    /// <summary>Reads the cluster's gateway Secret; null if it is missing or cannot be parsed.</summary>
     public static PublishedRoutes? Of(RedisCluster cluster, ClusterObjects objects)
     {
         var secret = objects.Secrets.FirstOrDefault(secret =>
@@ -64,19 +63,19 @@ public sealed record PublishedRoutes(GatewaySettings Settings, string Stamp)
                 : null;
     }
 
-    /// <summary>Null for a pod without an address; the route of the first connection has no pod.</summary>
+    /// <summary>Returns a pod's route, or the bootstrap route for no pod; null if it has no address.</summary>
     public GatewayRoute? Find(string? pod) =>
         _byPod.GetValueOrDefault(pod ?? "") is { Host: not null } route ? route : null;
 
-    /// <summary>Whether the address of a route leads to it, whichever settings the gateway there has.</summary>
+    /// <summary>Builds a probe of whether a route's address leads to that route, under any settings.</summary>
     public RouteQuestion Ask(GatewayRoute route) =>
         new(new RedisEndpoint(route.Host!, route.Port), Settings.AnswerOf(route, stamp: "").TrimEnd());
 
-    /// <summary>When the kubelet of a gateway's pod was last told of these settings; null if it was not.</summary>
+    /// <summary>Returns when a refresh to these settings was last requested for the pod; null if never.</summary>
     public DateTimeOffset? ToldAt(V1Pod gateway) =>
         FileRequest.Files.Read(gateway) is { } told && told.Stamp == Stamp ? told.At : null;
 
-    /// <summary>Whether a pod of the gateway has these settings.</summary>
+    /// <summary>Builds a probe of whether a gateway pod has loaded these settings.</summary>
     public RouteQuestion Ask(V1Pod gateway) => new(
         new RedisEndpoint(gateway.Status!.PodIP!, ExternalServices.FirstRoute.ListenPort),
         Settings.AnswerOf(ExternalServices.FirstRoute, Stamp).TrimEnd());

@@ -1,9 +1,8 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Reads what is known of a cluster's gateway. A cluster without <c>spec.access</c> costs nothing.</summary>
-/// <param name="caches">The caches.</param>
-/// <param name="checks">Null where addresses are not checked.</param>
-/// <param name="findOperatorImage">Null where the operator runs in no pod.</param>
+/// <summary>Observes a cluster's gateway. It does no work for a cluster without <c>spec.access</c>.</summary>
+/// <param name="checks">Probes the published addresses; null to skip the probes.</param>
+/// <param name="findOperatorImage">Finds the operator's image; null if the operator does not run in a pod.</param>
 public sealed class GatewayObserver(
     ClusterCaches caches, IRouteChecks? checks = null, OperatorImageFinder? findOperatorImage = null)
 {
@@ -39,10 +38,13 @@ public sealed class GatewayObserver(
         return gateway with { Checks = checks?.Follow(key, questions) ?? [] };
     }
 
-    /// <summary>Ends the checks of a cluster.</summary>
+    /// <summary>Stops probing a cluster's addresses.</summary>
     public void Forget(NamespacedName cluster) => checks?.Follow(cluster, []);
 
-    /// <summary>Clients are configured with its address, so that stays when our pods leave the host.</summary>
+    /// <summary>
+    /// Returns the node with the published bootstrap address of a NodePort gateway. Clients are configured with that
+    /// address, so it is kept when our pods leave the node.
+    /// </summary>
     V1Node? FindFirstHost(RedisClusterAccess access, PublishedRoutes? published) =>
         access is { Type: AccessType.NodePort, Hostname: null } && published?.Find(pod: null) is { } first
             ? caches.Hosts.List().FirstOrDefault(host => HostObservation.FindAddress(host)?.Address == first.Host)
@@ -50,5 +52,5 @@ public sealed class GatewayObserver(
 }
 
 /// <summary>Finds the image that the operator runs, or null.</summary>
-/// <returns>False while it is being read. The cluster gets a pass afterwards.</returns>
+/// <returns>False while the lookup is in progress. The cluster is requeued when it completes.</returns>
 public delegate bool OperatorImageFinder(NamespacedName cluster, out string? image);

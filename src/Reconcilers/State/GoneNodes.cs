@@ -1,32 +1,32 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>What is still known of nodes that do not answer, and what depends on them.</summary>
+/// <summary>Finds what is still known about unresponsive servers, and what depends on them.</summary>
 public static class GoneNodes
 {
     /// <summary>
-    /// Whether a replica follows the node. If a failed master is forgotten, its replica is never elected
-    /// (valkey-operator #43). Of servers that answer, their own word counts; of all others, the tables of the members.
+    /// Whether the unresponsive server still has a replica. If a failed master is forgotten, its replica is never
+    /// elected (valkey-operator #43). Members report their own master; for other servers, CLUSTER NODES is used.
     /// </summary>
     public static bool IsFollowed(ClusterView view, NodeId gone) =>
         view.ReplicasOf(gone).Any()
         || view.Tables.Any(table => table.Nodes.Any(node => node.MasterId == gone && view.Find(node.Id) is null));
 
     /// <summary>
-    /// Whether a slot is open between the node and a master of ours. Forgetting the node would close the slot, and no
-    /// rule would look for keys that were left behind.
+    /// Whether one of our masters is migrating a slot to or from the unresponsive server. CLUSTER FORGET would close
+    /// that slot, and no rule would search for the keys left behind.
     /// </summary>
     public static bool IsPeerOfOpenSlot(ClusterView view, NodeId gone) => view.Members.Any(member =>
         member.Server.IsMaster
         && member.Server.Myself.Migrating.Concat(member.Server.Myself.Importing).Any(open => open.Peer == gone));
 
     /// <summary>
-    /// Whether the node may be in a pod that does not answer: in the pod that it names or, if it names none of
-    /// ours, in any.
+    /// Whether the server may come back: the pod that its hostname or node ID names is unreachable, or it names none of
+    /// our pods and any pod is unreachable.
     /// </summary>
     public static bool MayReturn(ClusterView view, NodeId gone) =>
         PodOf(view, gone) is { } pod ? view.Unreachable.Contains(pod) : view.Unreachable.Count > 0;
 
-    /// <summary>The pod that the node names by its hostname or id; null if that is no pod of this cluster.</summary>
+    /// <summary>Returns the pod that a server's hostname or node ID names; null if it is not one of ours.</summary>
     public static string? PodOf(ClusterView view, NodeId node)
     {
         var hostname = view.Members

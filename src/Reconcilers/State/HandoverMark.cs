@@ -1,11 +1,11 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Says that another cluster has taken over from the cluster of this name. The mark is on a ConfigMap without an
-/// owner, so it outlasts the resource and its volumes.
+/// An annotation that records a switchover from the cluster of this name to another cluster. It is on a ConfigMap
+/// without an owner, so it outlives the RedisCluster and its volumes.
 /// </summary>
-/// <param name="Token">See <see cref="WriteRecord.OwnToken"/>.</param>
-/// <param name="Successor">Its name; null for a successor outside the namespace.</param>
+/// <param name="Token">The switchover's token: see <see cref="WriteRecord.OwnToken"/>.</param>
+/// <param name="Successor">The name of the cluster that took over; null if it is outside the namespace.</param>
 public sealed record HandoverMark(int Token, string? Successor)
 {
     public static readonly Annotation<HandoverMark> Annotation =
@@ -16,7 +16,7 @@ public sealed record HandoverMark(int Token, string? Successor)
 
     public override string ToString() => FormattableString.Invariant($"{Token} {Successor}").TrimEnd();
 
-    /// <summary>A mark that cannot be read opens nothing.</summary>
+    /// <summary>Parses the annotation. Invalid text still yields a mark, so writes stay blocked.</summary>
     static HandoverMark Parse(string text)
     {
         var words = text.Split(' ');

@@ -1,9 +1,9 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Which hosts a pod or a volume may use, as the scheduler judges it. Free resources are unknown.</summary>
+/// <summary>Checks which nodes suit a pod or volume, like the scheduler but ignoring free resources.</summary>
 public static class HostFit
 {
-    /// <summary>Whether the host takes new pods of this kind.</summary>
+    /// <summary>Whether the node is ready and schedulable, and fits the pod's tolerations and selectors.</summary>
     public static bool Takes(V1Node host, V1PodSpec pod) =>
         host.Spec?.Unschedulable != true
         && HostObservation.Of(host).IsReady
@@ -11,7 +11,7 @@ public static class HostFit
         && pod.NodeSelector?.All(label => host.Metadata.Labels?.GetValueOrDefault(label.Key) == label.Value) != false
         && Matches(host, pod.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution);
 
-    /// <param name="selector">Null for all hosts.</param>
+    /// <summary>Whether the node matches the selector. A null selector matches every node.</summary>
     public static bool Matches(V1Node host, V1NodeSelector? selector) =>
         selector is null || selector.NodeSelectorTerms.Any(term =>
             (term.MatchExpressions ?? []).All(one => Holds(one, host.Metadata.Labels?.GetValueOrDefault(one.Key)))

@@ -1,24 +1,23 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>A host (a Node of Kubernetes), as far as it tells whether servers on it run.</summary>
-/// <param name="Name">Its name.</param>
+/// <summary>The facts about a Kubernetes node that show whether the servers on it can be running.</summary>
 /// <param name="ReadySince">
-/// Since when its kubelet reports, so that its reports on containers can be trusted; null while it does not.
+/// Since when the node is Ready, so that its kubelet's container statuses can be trusted; null if it is not Ready.
 /// </param>
 /// <param name="IsOutOfService">
-/// Whether an administrator confirmed by a taint that it is off, so nothing runs on it. The taint stays when the host
-/// reports again; as for Kubernetes, it does not count then.
+/// Whether an administrator has confirmed with the out-of-service taint that the node is off. The taint remains when
+/// the node becomes Ready again, and is then ignored, as Kubernetes does.
 /// </param>
-/// <param name="Zone">Its zone; null if it is unknown.</param>
+/// <param name="Zone">The node's zone; null if it is unknown.</param>
 public sealed record HostObservation(string Name, DateTimeOffset? ReadySince, bool IsOutOfService, string? Zone)
 {
     const string OutOfServiceTaint = "node.kubernetes.io/out-of-service";
     const string ZoneLabel = "topology.kubernetes.io/zone";
 
-    /// <summary>Where its node ports are: its external address if it has one, else its internal one.</summary>
+    /// <summary>The address for NodePorts: the node's external IP if it has one, else its internal IP.</summary>
     public string? Address { get; init; }
 
-    /// <summary>Whether its kubelet is ending all pods, without deleting them.</summary>
+    /// <summary>Whether a graceful node shutdown is terminating all pods, without deleting them.</summary>
     public bool IsShuttingDown { get; init; }
 
     public bool IsReady => ReadySince is not null;
@@ -47,7 +46,7 @@ public sealed record HostObservation(string Name, DateTimeOffset? ReadySince, bo
         node.Status?.Addresses?.FirstOrDefault(address => address.Type == "ExternalIP")
         ?? node.Status?.Addresses?.FirstOrDefault(address => address.Type == "InternalIP");
 
-    /// <summary>Keeps what is read of a Node. It also has dozens of images, addresses and conditions.</summary>
+    /// <summary>Trims a Node for the cache, dropping its dozens of unused images, addresses and conditions.</summary>
     public static V1Node Trim(V1Node node)
     {
         var conditions = node.Status?.Conditions?.Where(condition => condition.Type == "Ready");
@@ -59,7 +58,7 @@ public sealed record HostObservation(string Name, DateTimeOffset? ReadySince, bo
                 Uid = node.Metadata.Uid,
                 ResourceVersion = node.Metadata.ResourceVersion,
 
-                // All hosts have much the same names of labels.
+                // The keys are interned, as all nodes have mostly the same label names.
                 Labels = node.Metadata.Labels?.ToDictionary(label => string.Intern(label.Key), label => label.Value),
             },
             Spec = node.Spec,

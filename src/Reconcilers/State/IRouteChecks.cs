@@ -1,25 +1,24 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Finds out where addresses lead, by <see cref="GatewaySettings.Question"/>. It asks beside the passes: a name server
-/// or a load balancer may take seconds, and no failover may wait for that.
+/// Probes where gateway addresses lead, by sending <see cref="GatewaySettings.Question"/>. Probes run in the
+/// background, as DNS or a load balancer may take seconds, and that must not delay a failover.
 /// </summary>
 public interface IRouteChecks
 {
     /// <summary>
-    /// Says what to ask for a cluster from now on, and returns the latest answers. A new answer starts a pass.
+    /// Sets the probes to run for a cluster, and returns their latest results. A new result triggers a reconcile.
     /// </summary>
     IReadOnlyList<RouteCheck> Follow(NamespacedName cluster, IReadOnlyList<RouteQuestion> questions);
 }
 
-/// <param name="Address">Where to ask.</param>
-/// <param name="Expected">How the right answer begins.</param>
+/// <summary>A probe of a gateway address.</summary>
+/// <param name="Expected">The prefix of the correct reply.</param>
 public sealed record RouteQuestion(RedisEndpoint Address, string Expected);
 
-/// <param name="Question">What is asked.</param>
-/// <param name="Result">What came of the last try.</param>
-/// <param name="Answer">The line of a gateway; empty for all others, whose words are never repeated.</param>
-/// <param name="IsLasting">Whether a wrong result has stayed for longer than a new address needs to work.</param>
+/// <summary>The latest result of probing a gateway address.</summary>
+/// <param name="Answer">A gateway's reply; empty for any other program, whose output is never quoted.</param>
+/// <param name="IsLasting">Whether a wrong result has persisted for longer than a new address needs to work.</param>
 public sealed record RouteCheck(RouteQuestion Question, RouteResult Result, string Answer = "", bool IsLasting = false);
 
 public enum RouteResult
@@ -27,7 +26,7 @@ public enum RouteResult
     NotAskedYet,
     Confirmed,
 
-    /// <summary>A gateway answered something else, or another program did.</summary>
+    /// <summary>A gateway sent an unexpected reply, or another program answered.</summary>
     OtherAnswer,
     UnknownName,
     NoAnswer,

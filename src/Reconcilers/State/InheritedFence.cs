@@ -3,17 +3,17 @@ using Slotwise.Entities.Validation;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Keeps a former primary or a standby read-only when it is deleted and applied again. Its <see cref="WriteRecord"/>
-/// goes with its Secret, so its claims carry a copy, and its namespace keeps a <see cref="HandoverMark"/>. A successor
-/// in that namespace also bears witness of a forced switchover.
+/// Keeps a former primary or a standby read-only when it is deleted and recreated. Its <see cref="WriteRecord"/> is
+/// deleted with its Secret, so its PVCs carry a copy, and its namespace keeps a <see cref="HandoverMark"/>. A forced
+/// switchover is also detected from the record of a successor in that namespace.
 /// </summary>
 public static class InheritedFence
 {
-    /// <summary>Why a claim's keys must not be written to, also under a later cluster.</summary>
+    /// <summary>The PVC annotation that says why its keys must stay read-only, even in a later cluster.</summary>
     public static readonly Annotation<WriteRecord> Annotation =
         new("slotwise.dev/writes", Carrier.Claim, Lasts.WhileNeeded, WriteRecord.Codec);
 
-    /// <summary>The record with which a new cluster begins; null where it begins open.</summary>
+    /// <summary>Returns the write record that a new cluster inherits; null if it starts writable.</summary>
     public static WriteRecord? Find(ClusterObservation seen)
     {
         if (seen.CredentialsSecret is not null)
@@ -31,8 +31,8 @@ public static class InheritedFence
     }
 
     /// <summary>
-    /// A later cluster inherits no proof of unchanged keys. Nor does it keep a former source closed, which the user
-    /// may have gone back to.
+    /// Returns the PVC annotation for a record. It omits the proof that the keys are unchanged. It also omits the order
+    /// to keep a former source read-only, as the user may have gone back to that source.
     /// </summary>
     public static NoteChange NoteFor(WriteRecord record) => Annotation.To(
         record.Stage == FollowStage.Following ? record with { IsUnchanged = false, Restore = null, Done = null }
@@ -45,14 +45,14 @@ public static class InheritedFence
             Half = record.Half is { } half ? half with { HasBegun = true } : null,
         });
 
-    /// <summary>The token of a successor, unless the successor and so its keys are known to be gone.</summary>
+    /// <summary>Returns a successor's switchover token, unless it and its keys are known to be gone.</summary>
     public static int? FindSuccessorToken(ClusterCaches caches, NamespacedName key) =>
         HandoverMark.Annotation.Read(HandoverMark.FindMap(caches.Read(key), key)) is { } mark
         && (mark.Successor is null || MayHaveKeys(caches, key with { Name = mark.Successor }, key))
             ? mark.Token
             : FindNeighbourToken(caches, key);
 
-    /// <summary>The neighbour that takes over from this cluster. No other namespace has a say in the fence.</summary>
+    /// <summary>Returns the cluster that takes over from this one. Other namespaces are never trusted.</summary>
     public static string? FindSuccessor(ClusterCaches caches, NamespacedName key, WriteRecord? own) => (
         from other in own is { IsHandedOver: true } ? caches.Clusters.List() : []
         where other.Spec.Follow is not null && other.Metadata.NamespaceProperty == key.Namespace
@@ -62,7 +62,9 @@ public static class InheritedFence
             : TokenOf(record) == own!.OwnToken
         select other.Metadata.Name).FirstOrDefault();
 
-    /// <summary>A successor that was made again may have its keys from volumes or from a backup.</summary>
+    /// <summary>
+    /// Whether the successor may have the keys. If recreated, it may have them from PVCs or a backup.
+    /// </summary>
     static bool MayHaveKeys(ClusterCaches caches, NamespacedName successor, NamespacedName former) =>
         caches.Clusters.Get(successor) is { } cluster
             ? !IsStandbyOf(former, cluster, RecordOf(caches, cluster))
@@ -72,7 +74,10 @@ public static class InheritedFence
         Names(cluster.Spec.Follow, source) && cluster.Spec.Follow!.Promote is null
         && record is null or { Stage: FollowStage.Following };
 
-    /// <summary>An address may have led to a plain server, so it counts only where force has left no mark.</summary>
+    /// <summary>
+    /// Returns the token of a cluster in this namespace that was promoted from this one. A source given by address may
+    /// have been a plain server, so it counts only after a forced promotion, which leaves no handover mark.
+    /// </summary>
     static int? FindNeighbourToken(ClusterCaches caches, NamespacedName key) => (
         from other in caches.Clusters.List()
         where Names(other.Spec.Follow, key) && other.Metadata.NamespaceProperty == key.Namespace
@@ -80,11 +85,11 @@ public static class InheritedFence
         where record is { Stage: >= FollowStage.Cleaning, IsHandedOver: false } && Names(record.Follow, key)
             && (record.WasForced || record.Follow!.Cluster is not null)
 
-        // A source that was left open may serve other applications.
+        // A source that was left writable may still serve other applications.
         where record.SourceToken is not null || record.Follow is { Keys: null or [], ChosenDatabase: null or 0 }
         select TokenOf(record)).Max();
 
-    /// <summary>Whether a neighbour's source is this cluster, by its name or by the name of its Service.</summary>
+    /// <summary>Whether <c>spec.follow</c> refers to this cluster, by its name or its Service's name.</summary>
     static bool Names(RedisClusterFollow? follow, NamespacedName key) =>
         (FollowAddress.Parse(follow?.Address)?.Host.Split('.')) switch
         {
@@ -94,7 +99,7 @@ public static class InheritedFence
             _ => false,
         };
 
-    /// <summary>A forced switchover has made no token.</summary>
+    /// <summary>Returns a switchover's token. A forced one has none, so the time following began is used.</summary>
     static int? TokenOf(WriteRecord? successor) =>
         successor?.SourceToken ?? (int?)successor?.FollowsSince?.ToUnixTimeSeconds();
 

@@ -4,8 +4,8 @@ using Slotwise.Kubernetes.Cache;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The caches of backups, Jobs and the Jobs' pods, each by its cluster. No pass over a RedisCluster waits for them, as
-/// an operator may lack their CRD or rights.
+/// The caches of RedisBackups, RedisRestores, Jobs and their pods, indexed by cluster. Reconciles of a RedisCluster do
+/// not wait for them to sync, as the CRDs or the RBAC permissions may be missing.
 /// </summary>
 public sealed class JobInformers
 {
@@ -45,20 +45,20 @@ public sealed class JobInformers
         }
     }
 
-    /// <summary>Gets the cluster of each object that has changed.</summary>
+    /// <summary>Called with the owning cluster whenever one of the cached objects changes.</summary>
     public Action<NamespacedName>? Changed { get; set; }
 
     public required OperatorImageFinder FindImage { get; init; }
 
     public IReadOnlyList<IInformer> All => _all;
 
-    /// <summary>Apart from the others, so that backups go on without the CRD of restores.</summary>
+    /// <summary>The RedisRestore informers, kept separate so that backups work without that CRD.</summary>
     public IReadOnlyList<IInformer> OfRestores => _ofRestores;
 
-    /// <summary>Those of all clusters that have not ended.</summary>
+    /// <summary>The unfinished RedisRestores of all clusters.</summary>
     public IEnumerable<RedisRestore> OpenRestores => _restores.List().Where(RestoreRun.IsOpen);
 
-    /// <summary>Null while the caches are incomplete.</summary>
+    /// <summary>Returns a cluster's backups, restores and Jobs; null until the caches have synced.</summary>
     public JobObservation? Read(NamespacedName key, RedisClusterSpec? spec)
     {
         string? image = null;

@@ -1,8 +1,8 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>The backups and Jobs of one cluster.</summary>
-/// <param name="Backups">The oldest first.</param>
-/// <param name="OperatorImage">Null for an operator that runs in no pod.</param>
+/// <param name="Backups">The cluster's RedisBackups, oldest first.</param>
+/// <param name="OperatorImage">The operator's own image; null if the operator does not run in a pod.</param>
 public sealed record JobObservation(IReadOnlyList<RedisBackup> Backups, string? OperatorImage)
 {
     public IReadOnlyList<V1Job> Jobs { get; init; } = [];
@@ -18,16 +18,16 @@ public sealed record JobObservation(IReadOnlyList<RedisBackup> Backups, string? 
     /// <summary>See <see cref="WriteRecord.IsRestoring"/>.</summary>
     public bool IsRestoring { get; init; }
 
-    /// <summary>The PVCs that archivers of the namespace hold. See <see cref="StoreAffinity.HeldBy"/>.</summary>
+    /// <summary>The PVCs that this namespace's archivers mount: see <see cref="StoreAffinity.HeldBy"/>.</summary>
     public IReadOnlyList<string> HeldStores { get; init; } = [];
 
-    /// <summary>Whether another cluster may be restoring one of these backups, which must stay then.</summary>
+    /// <summary>Whether another cluster may be restoring from these backups, which suspends retention.</summary>
     public bool MayBeRead { get; init; }
 
-    /// <summary>See <see cref="LossNote"/>.</summary>
+    /// <summary>When the cluster last lost keys: see <see cref="LossNote"/>.</summary>
     public DateTimeOffset? KeysLostAt { get; init; }
 
-    /// <summary>What retention said last.</summary>
+    /// <summary>The backups that retention kept, according to the latest backup Job that reported them.</summary>
     public KeptBackups? LastKept =>
         Backups.Reverse().Select(backup => JobReport.Of(backup)?.Kept).FirstOrDefault(kept => kept is not null);
 
@@ -35,12 +35,12 @@ public sealed record JobObservation(IReadOnlyList<RedisBackup> Backups, string? 
         ? new JobRun(job, [.. Pods.Where(pod => pod.Metadata.IsControlledBy(job.Metadata.Uid))])
         : null;
 
-    /// <summary>Whether any pod may still be at work. A lost host's pod is not waited for beyond its grace.</summary>
+    /// <summary>Whether a Job's pod may still run. On a lost node, it counts until its grace period ends.</summary>
     public bool HasLivePod(DateTimeOffset now) => Pods.Any(pod =>
         pod.Status?.Phase is not ("Succeeded" or "Failed") && !(pod.Metadata.DeletionTimestamp < now)
         && pod.Metadata.Labels?.ContainsKey(RedisClusterLabels.Relay) != true);
 
-    /// <summary>The settings with an image; null if none is known.</summary>
+    /// <summary>Returns the settings, defaulting the image to the operator's; null if no image is known.</summary>
     public JobSettings? Complete(JobSettings? given) =>
         (given?.Image ?? OperatorImage) is { } image ? (given ?? new()) with { Image = image } : null;
 }
@@ -48,18 +48,18 @@ public sealed record JobObservation(IReadOnlyList<RedisBackup> Backups, string? 
 /// <summary>A Job with its pods. Kubernetes replaces a pod that was killed.</summary>
 public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
 {
-    /// <summary>What the last pod said that said anything.</summary>
+    /// <summary>The report in the termination message of the newest pod that left one.</summary>
     public JobReport? Report =>
         Containers.Select(one => JobReport.Parse(one?.State?.Terminated?.Message)).OfType<JobReport>().LastOrDefault();
 
-    /// <summary>A deleted pod does not count: on a lost host, it seems to run for ever.</summary>
+    /// <summary>Whether a pod is running. Deleted pods are ignored: on a lost node they stay Running.</summary>
     public bool IsRunning =>
         Pods.Any(pod => pod.Metadata.DeletionTimestamp is null && ContainerOf(pod)?.State?.Running is not null);
 
-    /// <summary>When Kubernetes gave the Job up, or saw it complete; null before.</summary>
+    /// <summary>When Kubernetes marked the Job as Failed or Complete; null until then.</summary>
     public DateTimeOffset? EndedAt => End?.LastTransitionTime;
 
-    /// <summary>When the last pod was made, got its host or ended, or else when the Job was made.</summary>
+    /// <summary>When the Job was created or one of its pods last was created, scheduled or terminated.</summary>
     public DateTimeOffset? ChangedAt => Pods.Select(pod => pod.Metadata.CreationTimestamp)
         .Concat(Containers.Select(container => container?.State?.Terminated?.FinishedAt))
         .Concat(Pods.Select(pod => pod.Metadata.DeletionTimestamp))
@@ -67,7 +67,7 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
         .Append(Job.Metadata.CreationTimestamp)
         .Max();
 
-    /// <summary>Why no pod runs, in the words of Kubernetes.</summary>
+    /// <summary>A message that explains, from the Job's and pods' statuses, why no pod is running.</summary>
     public string Trouble => $"Job {Job.Metadata.Name}: " + Containers.LastOrDefault()?.State switch
     {
         { Terminated.Reason: "OOMKilled" } => "its pod ran out of memory: raise job.resources.limits.memory",
@@ -82,16 +82,16 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
             ?? "it has no pod yet: check the Job's events for a quota or a missing service account",
     };
 
-    /// <summary>For how long no pod has come any further, less the usual wait for a new host.</summary>
+    /// <summary>Returns the time since a pod last made progress, less the allowance for a new node.</summary>
     public TimeSpan? IdleFor(DateTimeOffset now) =>
         now - ChangedAt - (Pods.Any(NodeWait.LacksHost) ? NodeWait.Patience : TimeSpan.Zero);
 
-    /// <summary>Whether its last pod was deleted on a lost host. Kubernetes starts no other pod then.</summary>
+    /// <summary>Whether the last pod is stuck terminating on a lost node, so Kubernetes starts no other.</summary>
     public bool IsStranded(DateTimeOffset now) => End is null
         && Pods.MaxBy(pod => pod.Metadata.CreationTimestamp) is { Status.Phase: not ("Succeeded" or "Failed") } last
         && last.Metadata.DeletionTimestamp < now;
 
-    /// <summary>A phase while the pod is on its way as usual, and else the <see cref="Trouble"/>.</summary>
+    /// <summary>Returns a progress message during a normal pod start, else the <see cref="Trouble"/>.</summary>
     public string DescribeWait(string kind, DateTimeOffset now) =>
         UsualStart.Covers(now - Job.Metadata.CreationTimestamp) && End is null && Pods.All(UsualStart.IsUneventful)
             ? $"waiting for the {kind} Job's pod"

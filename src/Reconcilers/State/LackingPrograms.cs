@@ -1,24 +1,24 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>The programs that the scripts need and a pod's image does not have, as start.sh reports them.</summary>
+/// <summary>Reads which programs the pod scripts need and the image lacks, as start.sh reports them.</summary>
 public static class LackingPrograms
 {
-    /// <summary>The name of this file lists what a running server's image lacks.</summary>
+    /// <summary>The directive in whose file name start.sh lists the programs that the image lacks.</summary>
     public const string Directive = "pidfile";
 
     const string Shell = "/bin/sh";
 
-    /// <summary>The programs without which the container has ended.</summary>
+    /// <summary>Returns the missing programs that kept the server's container from starting.</summary>
     public static string[] ForStart(PodObservation pod)
     {
-        // Without a shell, the container runtime speaks.
+        // If the image has no shell, the error comes from the container runtime instead of start.sh.
         var words = pod.Server is null ? $"{pod.LastEnd?.Message}\n{pod.Container?.State?.Waiting?.Message}" : "";
         var lacksShell = words.Contains($"stat {Shell}: no such file", StringComparison.Ordinal)
             || words.Contains($"`{Shell}` not found", StringComparison.Ordinal);
         return lacksShell ? [Shell] : ReleasedWords.ProgramsLackedIn(words);
     }
 
-    /// <summary>The programs that would guard the volume of a running server.</summary>
+    /// <summary>Returns the missing programs that the scripts need to protect a running server's volume.</summary>
     public static string[] ForVolume(PodObservation pod) =>
         pod.Server?.Config.GetValueOrDefault(Directive)?.Split("/lacks,", 2) is [_, var list] ? list.Split(',') : [];
 }

@@ -1,12 +1,12 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>What a server printed before it ended, as the kubelet reports it.</summary>
+/// <summary>Reads a server's last log output from its container's termination message.</summary>
 public static class LastWords
 {
-    /// <summary>Characters to report: the end says why the server ended.</summary>
+    /// <summary>The number of characters to report from the end of the log, which has the exit's cause.</summary>
     const int MaxLength = 300;
 
-    /// <summary>After this line a crash report only tells how to report bugs.</summary>
+    /// <summary>Marks the end of a crash report. The text after it only explains how to report bugs.</summary>
     const string ReportEnd = "BUG REPORT END";
 
     static readonly (string Words, string File)[] Damage =
@@ -19,8 +19,8 @@ public static class LastWords
     ];
 
     /// <summary>
-    /// The end of the message, from the start of a word. If it quotes a line of the configuration, only the directive
-    /// is kept, as the value may be a password.
+    /// Returns the tail of the termination message, starting at a word boundary. Of a quoted configuration line, only
+    /// the directive's name is kept, as the value may be a password.
     /// </summary>
     public static string Of(V1ContainerStateTerminated? end)
     {
@@ -34,7 +34,7 @@ public static class LastWords
         return words.Length > MaxLength ? $"... {words[^(MaxLength + 1)..].Split(' ', 2)[^1]}" : words;
     }
 
-    /// <summary>What the server could not read, such as "nodes.conf"; null if it ended for another reason.</summary>
+    /// <summary>Returns the file that the server failed to read; null if it exited for another reason.</summary>
     public static string? FindDamagedFile(V1ContainerStateTerminated? end) => (
         from sign in Damage
         where end?.Message?.Contains(sign.Words, StringComparison.Ordinal) == true

@@ -3,16 +3,16 @@ using System.Text.Json;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// What is costly to derive, kept from one pass over a cluster to the next. A result holds as long as everything that
-/// it follows from has the same value, whichever objects carry it. Losing a result only costs time.
+/// Caches results that are costly to compute across the reconciles of one cluster. A result stays valid while its
+/// inputs are equal by value. Losing a result only costs time.
 /// </summary>
 public sealed class LastingResults
 {
     readonly OrderedDictionary<string, (object Source, object Result)> _results = [];
 
-    /// <param name="what">What is derived. Only its last result is kept.</param>
-    /// <param name="source">The values that it follows from, besides the cluster's spec.</param>
-    /// <param name="derive">Derives it.</param>
+    /// <summary>Returns the cached result if its inputs are unchanged, and otherwise computes it.</summary>
+    /// <param name="what">The cache key. Only the last result is kept for each key.</param>
+    /// <param name="source">The inputs of the result, other than the cluster's spec.</param>
     public T GetOrDerive<T>(string what, object source, Func<T> derive)
         where T : notnull
     {
@@ -25,15 +25,15 @@ public sealed class LastingResults
     }
 }
 
-/// <summary>The lasting results of every cluster.</summary>
+/// <summary>Holds the <see cref="LastingResults"/> cache of every cluster.</summary>
 public sealed class ResultsByCluster
 {
     readonly Lock _gate = new();
     readonly SortedDictionary<NamespacedName, Kept> _byCluster = [];
 
     /// <summary>
-    /// The results that still hold: none after a change of the spec, or for a later cluster of the same name. The spec
-    /// is compared as a whole. Its generation can stay the same, as when the schema has new defaults.
+    /// Returns the cluster's cache, which is reset when the spec changes or the cluster is recreated. The whole spec is
+    /// compared, as it can change without a new generation, for example when the CRD has new defaults.
     /// </summary>
     public LastingResults Of(RedisCluster cluster)
     {
@@ -46,13 +46,12 @@ public sealed class ResultsByCluster
                 known = new Kept(cluster.Metadata.Uid, cluster.Spec, new LastingResults());
             }
 
-            // The latest instance is kept, so that the next pass need not compare the values.
+            // Keep the latest instance, so that the next reconcile can compare by reference.
             _byCluster[key] = known with { Spec = cluster.Spec };
             return known.Results;
         }
     }
 
-    /// <summary>Forgets a cluster that was deleted.</summary>
     public void Forget(NamespacedName cluster)
     {
         lock (_gate)

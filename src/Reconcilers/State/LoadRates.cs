@@ -2,7 +2,7 @@ using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Turns the servers' counters of processor time into a load for each slot that ignores peaks.</summary>
+/// <summary>Computes each slot's sustained CPU load, ignoring peaks, from the servers' CPU counters.</summary>
 public sealed class LoadRates
 {
     public const int Readings = 5;
@@ -10,7 +10,7 @@ public sealed class LoadRates
     readonly List<SlotWeights> _rates = [];
     (DateTimeOffset At, (string? Process, long Microseconds)[] Counters)? _last;
 
-    /// <summary>Servers reset a counter when its slot moves, and on request. Such a slot keeps its last rate.</summary>
+    /// <summary>Adds a reading. A slot whose counter was reset, by a move or on request, keeps its rate.</summary>
     public void Add(DateTimeOffset at, IEnumerable<(string Process, IEnumerable<SlotStats> Slots)> masters)
     {
         var counters = new (string? Process, long Microseconds)[SlotSet.SlotCount];
@@ -36,7 +36,7 @@ public sealed class LoadRates
         _last = isWhole ? (at, counters) : null;
     }
 
-    /// <summary>The load that each slot had in all readings but one; null with fewer readings than these.</summary>
+    /// <summary>Returns each slot's second-lowest rate; null until there are this many readings.</summary>
     public SlotWeights? Lasting(int readings) =>
         _rates.Count < readings ? null : new(slot => _rates.Select(rates => rates[slot]).Order().Take(2).Last());
 }

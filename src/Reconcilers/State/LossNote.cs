@@ -1,13 +1,13 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>The last loss of keys, as noted on the Secret with the credentials: <c>TIME PROCESS... LOST</c></summary>
-/// <param name="Processes">The run ids of the servers whose losses are accounted for.</param>
+/// <summary>The annotation on the credentials Secret for the last key loss: <c>TIME PROCESS... LOST</c>.</summary>
+/// <param name="Processes">The run_ids of the servers whose losses have already been recorded.</param>
 public sealed record LossNote(DateTimeOffset At, IReadOnlyList<string> Processes)
 {
     public static readonly Annotation<LossNote> Annotation =
         new("slotwise.dev/keys-lost", Carrier.Credentials, Lasts.WithObject, Codecs.Of(Parse));
 
-    /// <summary>Null where the slots are unknown.</summary>
+    /// <summary>The slots that lost keys; null if they are unknown.</summary>
     public SlotLoss? Lost { get; init; }
 
     public static LossNote? Of(V1Secret? secret) => Annotation.Read(secret);

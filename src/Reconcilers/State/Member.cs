@@ -1,12 +1,9 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>A server that answered and proved to belong to this cluster.</summary>
-/// <param name="Pod">Its pod.</param>
-/// <param name="Server">What it said.</param>
-/// <param name="Reference">How to reach it.</param>
 public sealed record Member(PodObservation Pod, ServerObservation Server, ServerReference Reference)
 {
-    /// <summary>The pods whose servers answered and proved to belong to this cluster.</summary>
+    /// <summary>Returns a member for each pod whose server answered and proved its identity.</summary>
     public static List<Member> Of(IEnumerable<PodObservation> pods) =>
         [.. from pod in pods where pod.Server is not null select new Member(pod, pod.Server!, pod.Reference!)];
 
@@ -16,26 +13,26 @@ public sealed record Member(PodObservation Pod, ServerObservation Server, Server
 
     public int Ordinal => Pod.Ordinal;
 
-    /// <summary>Null if the server does not tell.</summary>
+    /// <summary>The server's product and version; null if INFO does not report them.</summary>
     public ServerVersion? Version => field ??= ServerVersion.Of(Server.Info);
 
-    /// <summary>The address of its pod.</summary>
+    /// <summary>The IP address of the server's pod.</summary>
     public string Address => Reference.Endpoint.Host;
 
-    /// <summary>The address that it tells clients and other nodes: that of its pod, or of its pod's Service.</summary>
+    /// <summary>The IP that the server announces to clients and peers: its pod's, or its pod Service's.</summary>
     public string AnnouncedAddress => Server.Myself.Ip is { Length: > 0 } announced ? announced : Address;
 
-    /// <summary>Whether it announces this Service, and the operator has reached this process there.</summary>
+    /// <summary>Whether the server announces this Service IP, and the operator has reached it there.</summary>
     public bool IsSettledAt(string service) =>
         AnnouncedAddress == service && Server.Myself.BusPort == ClusterPorts.ServiceBus(Server.BusPort);
 
-    /// <summary>Whether its line in the table of another node has the address and bus port that it announces.</summary>
+    /// <summary>Whether an entry of CLUSTER NODES has the IP and bus port that this server announces.</summary>
     public bool IsAt(ClusterNode line) => line.Ip == AnnouncedAddress && line.BusPort == Server.Myself.BusPort;
 
-    /// <summary>How a step refers to it.</summary>
+    /// <summary>The reference by which steps identify this member.</summary>
     public NodeReference Node => new(Reference, Id, Server.IsMaster);
 
-    /// <summary>A view has exactly one member for each server.</summary>
+    /// <summary>Compares by reference, as a view has exactly one member for each server.</summary>
     public bool Equals(Member? other) => ReferenceEquals(this, other);
 
     public override int GetHashCode() => Id.GetHashCode();
@@ -44,27 +41,23 @@ public sealed record Member(PodObservation Pod, ServerObservation Server, Server
 }
 
 /// <summary>
-/// How to reach one server process. Steps name servers in this way, so a plan can be shown, compared and tested without
-/// any connection.
+/// Identifies one server and how to reach it. Steps refer to servers by this value, so a plan can be shown, compared
+/// and tested without any connection.
 /// </summary>
 /// <param name="Pod">The pod's name, for messages.</param>
-/// <param name="PodUid">The pod's uid, which the server must prove before anything is changed.</param>
-/// <param name="Endpoint">Where it listens for clients.</param>
+/// <param name="PodUid">The pod's uid, which the server must report before a step changes anything.</param>
+/// <param name="Endpoint">The address on which the server listens for clients.</param>
 public sealed record ServerReference(string Pod, string PodUid, RedisEndpoint Endpoint)
 {
     public override string ToString() => Pod;
 }
 
-/// <summary>A member in a step that depends on its node id: the step checks that the server still has it.</summary>
-/// <param name="Server">The server.</param>
-/// <param name="Id">Its node id.</param>
-/// <param name="IsMaster">Whether it was a master when the plan was made.</param>
+/// <summary>A server with its node ID. A step that depends on the ID checks that the server still has it.</summary>
+/// <param name="IsMaster">Whether the server was a master when the plan was made.</param>
 public sealed record NodeReference(ServerReference Server, NodeId Id, bool IsMaster = true)
 {
     public override string ToString() => Server.Pod;
 }
 
-/// <summary>A server that another one is to meet.</summary>
-/// <param name="Server">The server.</param>
-/// <param name="BusPort">Its port for gossip.</param>
+/// <summary>The target of a CLUSTER MEET: a server and its cluster bus port.</summary>
 public sealed record Peer(ServerReference Server, int BusPort);

@@ -1,18 +1,15 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Where a node's process ran when it last answered, as noted on the StatefulSet of its shard. Once its pod is gone,
-/// nothing else tells on which host it was; and if no kubelet reported the end of the process, only the end of that
-/// host proves it.
+/// Records where a server ran when it last answered, in an annotation on its shard's StatefulSet. Once the pod is gone,
+/// this is the only record of its Kubernetes node. If no kubelet reported that the process exited, the only proof of
+/// that is that this node has stopped.
 /// </summary>
 /// <remarks>
-/// Its text is
-/// <c>POD POD-UID HOST NODE-ID [master] [in-sync] [older] [ended] [restarts=N] [stood=VOTE-REQUESTS@TIME]</c>.
+/// The format is <c>POD POD-UID HOST NODE-ID [master] [in-sync] [older] [ended] [restarts=N]
+/// [stood=VOTE-REQUESTS@TIME]</c>.
 /// </remarks>
-/// <param name="Pod">The name of its pod.</param>
-/// <param name="PodUid">The uid of its pod.</param>
-/// <param name="Host">The host of its pod.</param>
-/// <param name="Id">Its node id.</param>
+/// <param name="Host">The name of the pod's Kubernetes node.</param>
 public sealed record MemberNote(string Pod, string PodUid, string Host, NodeId Id)
 {
     public static readonly Annotation<IReadOnlyList<MemberNote>> Annotation =
@@ -25,34 +22,34 @@ public sealed record MemberNote(string Pod, string PodUid, string Host, NodeId I
     const string RestartsPrefix = "restarts=";
     const string StoodPrefix = "stood=";
 
-    /// <summary>Whether it was the master of its shard.</summary>
+    /// <summary>Whether the server was the master of its shard.</summary>
     public bool IsMaster { get; init; }
 
     /// <summary>
-    /// Whether it was a replica in sync when its master last answered. However long ago that was, it has all that the
-    /// master had then.
+    /// Whether the server was an in-sync replica when its master last answered. However long ago that was, the replica
+    /// has all the data that the master had then.
     /// </summary>
     public bool IsInSync { get; init; }
 
-    /// <summary>Whether it ran an older server than its master when that master last answered.</summary>
+    /// <summary>Whether the server ran an older version than its master when that master last answered.</summary>
     public bool IsOlder { get; init; }
 
     /// <summary>
-    /// Whether its host reported the end of the process while the pod was being deleted, so that no other process can
-    /// have followed in that pod.
+    /// Whether the kubelet reported that the process exited while the pod was being deleted, so that no other process
+    /// can have started in that pod.
     /// </summary>
     public bool HasEnded { get; init; }
 
-    /// <summary>How often its container had been restarted in this pod.</summary>
+    /// <summary>The restart count of the server's container in this pod.</summary>
     public int Restarts { get; init; }
 
     /// <summary>
-    /// How many requests for votes the process had sent, and when that number was first seen: it has stood in no
-    /// election since. Null if it never stood in one.
+    /// How many failover vote requests the process had sent, and when that count was first seen: the process has
+    /// started no election since. Null if it never started one.
     /// </summary>
     public (long VoteRequests, DateTimeOffset At)? LastElection { get; init; }
 
-    /// <summary>Reads the notes on a StatefulSet. Notes that cannot be read are left out.</summary>
+    /// <summary>Reads the entries of a StatefulSet's annotation, skipping those that cannot be parsed.</summary>
     public static IReadOnlyList<MemberNote> ReadAll(V1StatefulSet? set) => Annotation.Read(set) ?? [];
 
     public override string ToString()

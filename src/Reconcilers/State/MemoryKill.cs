@@ -1,9 +1,9 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>What is said of a server that the kernel killed for memory. Its log says nothing about that.</summary>
+/// <summary>Detects and describes an OOM kill of a server, which the server's own log does not mention.</summary>
 public static class MemoryKill
 {
-    /// <summary>Follows the name of the pod.</summary>
+    /// <summary>The text that follows the pod's name in a message.</summary>
     public const string Words = "ran out of memory and was killed (OOMKilled)";
 
     public const string Remedy = "raise spec.resources.limits.memory, or lower spec.maxMemoryPercent";

@@ -1,14 +1,14 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>What the memory guard has done for a cluster. It is known only to the operator that did it.</summary>
-/// <param name="Shards">The shards whose writes were slowed lately, or whose copy was given up.</param>
-/// <param name="Paused">For how long writes were paused, summed over all shards.</param>
-/// <param name="GivenUp">How many copies were given up.</param>
+/// <summary>What the memory guard has done for a cluster. It is kept only in this operator's memory.</summary>
+/// <param name="Shards">The shards whose writes were recently throttled, or whose data copy was aborted.</param>
+/// <param name="Paused">How long writes were paused, summed over all shards.</param>
+/// <param name="GivenUp">How many data copies were aborted.</param>
 public sealed record MemoryReport(IReadOnlyList<SlowedShard> Shards, TimeSpan Paused, int GivenUp)
 {
     public static readonly MemoryReport None = new([], TimeSpan.Zero, 0);
 
-    /// <summary>The shards whose headroom something other than a fork has taken lately.</summary>
+    /// <summary>The shards whose memory headroom was recently used up by something other than a fork.</summary>
     public IReadOnlyList<PressuredShard> Pressured { get; init; } = [];
 
     /// <summary>The interventions since the previous report.</summary>
@@ -19,12 +19,10 @@ public sealed record MemoryReport(IReadOnlyList<SlowedShard> Shards, TimeSpan Pa
     public bool Throttles(params IEnumerable<int> shards) => shards.Any(shard => Of(shard) is not null);
 }
 
-/// <param name="Shard">Its index.</param>
-/// <param name="Cause">Why.</param>
-/// <param name="Message">What is done, and the remedy.</param>
+/// <summary>A shard that the memory guard throttles. The message describes the action and the remedy.</summary>
 public sealed record SlowedShard(int Shard, SlowCause Cause, string Message);
 
-/// <summary>The mildest first.</summary>
+/// <summary>Why the memory guard throttles a shard, from the mildest cause to the most severe.</summary>
 public enum SlowCause
 {
     Fork,
@@ -33,17 +31,16 @@ public enum SlowCause
     CopyGivenUp,
     Stopped,
 
-    /// <summary>The guard has raised <see cref="CopyHold.Delay"/> on the master, and still needs that.</summary>
+    /// <summary>The guard has raised <see cref="CopyHold.Delay"/> on the master to postpone full syncs.</summary>
     CopiesDelayed,
 }
 
-/// <param name="Shard">Its index.</param>
-/// <param name="Pressure">What takes its headroom.</param>
-/// <param name="ToCompact">The pods whose servers should be replaced by fresh copies.</param>
+/// <summary>A shard that is short of memory headroom.</summary>
+/// <param name="ToCompact">The pods to replace, so that their servers reload the keys without fragmentation.</param>
 public sealed record PressuredShard(int Shard, PressureCause Pressure, IReadOnlyList<string> ToCompact);
 
-/// <param name="Consumer">What takes most of the memory that holds no keys.</param>
-/// <param name="IsLimiting">Whether the master's maxmemory is lowered for it.</param>
+/// <param name="Consumer">The largest consumer of memory other than keys.</param>
+/// <param name="IsLimiting">Whether the master's maxmemory has been lowered to make up for that consumer.</param>
 public sealed record PressureCause(MemoryConsumer Consumer, bool IsLimiting);
 
 public enum MemoryConsumer
@@ -55,16 +52,16 @@ public enum MemoryConsumer
     Other,
 }
 
-/// <summary>An action for a server's memory that clients notice.</summary>
+/// <summary>An action that protects a server's memory, and that clients notice.</summary>
 public enum Intervention
 {
     /// <summary>The server has disconnected clients for <c>maxmemory-clients</c>.</summary>
     ClientBuffers,
 
-    /// <summary>The guard has disconnected clients whose pipelines a pause had stranded.</summary>
+    /// <summary>The guard has disconnected clients whose pipelines were left stuck by a write pause.</summary>
     StrandedPipeline,
 
-    /// <summary>The guard has disconnected replicas, as the writes that waited for them did not fit.</summary>
+    /// <summary>The guard has disconnected replicas, as their output buffers did not fit into memory.</summary>
     ReplicaBuffer,
 
     /// <summary>The guard has disconnected all subscribers, as socket buffers kept growing.</summary>

@@ -1,15 +1,15 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>While moving a replica would make the cluster safer: <c>RISK TRIES SINCE</c>.</summary>
-/// <param name="Risk">The lowest risk so far.</param>
-/// <param name="Tries">The moves that have not lowered it, as the scheduler chose another host.</param>
-/// <param name="Since">When that risk was first seen, or else the last of these moves.</param>
+/// <summary>The annotation kept while rescheduling a replica would be safer: <c>RISK TRIES SINCE</c>.</summary>
+/// <param name="Risk">The lowest placement risk seen so far.</param>
+/// <param name="Tries">How many moves have not lowered the risk, as the scheduler chose an unintended node.</param>
+/// <param name="Since">When that risk was first seen, or the time of the last such move.</param>
 public sealed record MoveNote(int Risk, int Tries, DateTimeOffset Since)
 {
     public static readonly Annotation<MoveNote> Annotation =
         new("slotwise.dev/moves", Carrier.FirstStatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 
-    /// <summary>After a minute, and after each vain move five times as long, up to a week.</summary>
+    /// <summary>Whether a move is due: after a minute, times five for each failed move, up to a week.</summary>
     public bool IsDue(DateTimeOffset now) =>
         (now - Since).TotalMinutes >= Math.Min(Math.Pow(5, Tries), 7 * TimeSpan.MinutesPerDay);
 

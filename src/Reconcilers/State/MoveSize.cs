@@ -1,13 +1,13 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Slots with their keys. Keys and bytes are estimates.</summary>
+/// <summary>The size of a slot move. The numbers of keys and bytes are estimates.</summary>
 public readonly record struct MoveSize(int Slots, long Keys, long Bytes)
 {
     public static MoveSize Of(ClusterView view, Member? source, SlotSet slots) => source is { Server: var server }
         ? Of(view.Observation, slots, server.Slots, server.Info.KeyCount, server.Info.KeyMemory)
         : new(slots.Count, 0, 0);
 
-    /// <summary>The part that some slots have of what their master holds now. Without figures, all are equal.</summary>
+    /// <summary>Estimates the slots' share of their master's data; equal per slot if there is no survey.</summary>
     public static MoveSize Of(ClusterObservation seen, SlotSet slots, SlotSet owned, long keys, long bytes)
     {
         return new(

@@ -3,12 +3,12 @@ using Slotwise.Kubernetes.Cache;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Follows only those values of a user's Secret that a resource names. A resource can name hundreds of Secrets, and
-/// each may hold a megabyte of other things.
+/// Watches a user's Secrets, and caches only the keys that a spec references. A spec can reference hundreds of Secrets,
+/// and each may hold a megabyte of other data.
 /// </summary>
 /// <remarks>
-/// An informer is known as <c>SECRET/KEY,KEY</c>, so a resource that names another key reads the Secret anew. The key
-/// of a password is marked, as no more of it is kept than shows that it is too long.
+/// An informer is named <c>SECRET/KEY,KEY</c>, so referencing another key reads the Secret again. Password keys are
+/// marked in that name, as their values are truncated to just over the maximum length.
 /// </remarks>
 public static class NamedSecretValues
 {
@@ -17,7 +17,7 @@ public static class NamedSecretValues
     static readonly string[] CertificateKeys =
         [ServerCertificate.CertificateKey, ServerCertificate.PrivateKey, ServerCertificate.AuthoritiesKey];
 
-    /// <summary>The names of a resource's informers, one for each Secret.</summary>
+    /// <summary>Returns the names of a cluster's informers, one for each referenced Secret.</summary>
     public static IEnumerable<NamespacedName> InformersOf(RedisCluster cluster)
     {
         var (spec, certificate) = (cluster.Spec, ClusterNames.TlsSecret(cluster));
@@ -39,7 +39,7 @@ public static class NamedSecretValues
         Transform = secret => Trim(secret, informer.Name[(informer.Name.LastIndexOf('/') + 1)..].Split(',')),
     };
 
-    /// <summary>The Secrets of a resource that have been read, by name; null for one that does not exist.</summary>
+    /// <summary>Returns a cluster's synced Secrets by name, with null for one that does not exist.</summary>
     public static SortedDictionary<string, V1Secret?> Read(NamedInformers<V1Secret> informers, RedisCluster cluster)
     {
         var read = new SortedDictionary<string, V1Secret?>(StringComparer.Ordinal);

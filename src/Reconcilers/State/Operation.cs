@@ -3,7 +3,7 @@ namespace Slotwise.Reconcilers.State;
 /// <summary>Why slots move.</summary>
 public enum OperationKind
 {
-    /// <summary>New shards get their share.</summary>
+    /// <summary>New shards receive their share of the slots.</summary>
     ScalingOut,
 
     /// <summary>Surplus shards are emptied and removed.</summary>
@@ -14,8 +14,8 @@ public enum OperationKind
 }
 
 /// <summary>
-/// Why slots move, and since when. It is recorded on the StatefulSet of shard 0, so that an operator that restarts
-/// finishes the work. While it is recorded, slots are spread exactly; without it, shards within
+/// The annotation that records why slots move, and since when. It is on the StatefulSet of shard 0, so that a restarted
+/// operator finishes the work. While it exists, slots are spread exactly; without it, shards within
 /// <c>spec.rebalance.tolerancePercent</c> are left alone.
 /// </summary>
 public sealed record Operation(OperationKind Kind, DateTimeOffset Start)
@@ -29,6 +29,5 @@ public sealed record Operation(OperationKind Kind, DateTimeOffset Start)
             ? new Operation(parsed, time)
             : null;
 
-    /// <summary>The annotation.</summary>
     public override string ToString() => $"{Kind} {Start.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'}";
 }

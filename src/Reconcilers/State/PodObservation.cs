@@ -1,11 +1,9 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>A pod of the cluster and what its server said.</summary>
-/// <param name="Pod">The pod, as cached.</param>
-/// <param name="Shard">The index of its shard.</param>
-/// <param name="Ordinal">Its number in the StatefulSet, which says nothing about its role.</param>
+/// <summary>A pod of the cluster, with its server's replies.</summary>
+/// <param name="Ordinal">The pod's ordinal in the StatefulSet, which says nothing about its role.</param>
 /// <param name="Server">
-/// What its server said; null if it was not asked, did not answer, or did not prove to be this pod's.
+/// The server's replies; null if it was not queried, did not answer, or did not prove to be this pod's server.
 /// </param>
 /// <param name="WhyNoAnswer">Why there is no <paramref name="Server"/>, for messages; null if there is one.</param>
 public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObservation? Server, string? WhyNoAnswer)
@@ -13,28 +11,28 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     // ---- what was found instead of an answer
 
     /// <summary>
-    /// Whether the start script holds the server back, because it lost its memory and a replica may have its keys
-    /// (gate.sh). <see cref="WhyNoAnswer"/> says what it waits for.
+    /// Whether the start script (gate.sh) is delaying the server's start, because the server lost its in-memory data
+    /// and a replica may still have the keys. <see cref="WhyNoAnswer"/> says what the script waits for.
     /// </summary>
     public bool IsAtGate { get; init; }
 
     /// <summary>
-    /// The uid of the pod that used this volume before, whose server has ended: it held a lock on the volume until
-    /// then, and this pod has the lock now (start.sh). Null if none is known. It is proof only on the same host and
-    /// kernel, as network file systems may drop a lock while its holder lives.
+    /// The uid of the previous pod on this volume, whose server has exited: that server held a lock on the volume, and
+    /// this pod has the lock now (start.sh). Null if none is known. This is proof only on the same node and kernel, as
+    /// network file systems may drop a lock while its holder is alive.
     /// </summary>
     public string? EndedPredecessor { get; init; }
 
-    /// <summary>Whether its server is still loading its data and answers nothing else.</summary>
+    /// <summary>Whether the server is still loading its data, and replies LOADING to commands.</summary>
     public bool IsLoading { get; init; }
 
-    /// <summary>Whether its server's port refuses connections.</summary>
+    /// <summary>Whether the server's port refuses connections.</summary>
     public bool IsRefused { get; init; }
 
-    /// <summary>Whether its server accepts connections, and does not answer in time.</summary>
+    /// <summary>Whether the server accepts connections, but does not answer in time.</summary>
     public bool IsMute { get; init; }
 
-    /// <summary>The command that ends the script for which its server answers BUSY; null for no script.</summary>
+    /// <summary>The command that kills the script for which the server replies BUSY; otherwise null.</summary>
     public string? ScriptKill { get; init; }
 
     // ---- the pod
@@ -45,44 +43,44 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
 
     public string? Address => Pod.Status?.PodIP;
 
-    /// <summary>How its server was asked, in the clear or by TLS; null for the port in the clear.</summary>
+    /// <summary>The endpoint, plaintext or TLS, that was queried; null means the plaintext port.</summary>
     public RedisEndpoint? Endpoint { get; init; }
 
-    /// <summary>How to reach its server; null while the pod has no address.</summary>
+    /// <summary>How to reach the pod's server; null while the pod has no IP address.</summary>
     public ServerReference? Reference => Address is { Length: > 0 } address
         ? new ServerReference(Name, Uid, Endpoint ?? new RedisEndpoint(address, ClusterPorts.Data))
         : null;
 
-    /// <summary>The host it is scheduled to; empty before that.</summary>
+    /// <summary>The name of the pod's Kubernetes node; empty until the pod is scheduled.</summary>
     public string Host => Pod.Spec?.NodeName ?? "";
 
-    /// <summary>The image of its server.</summary>
+    /// <summary>The image of the server's container.</summary>
     public string? Image =>
         Pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer)?.Image;
 
-    /// <summary>Whether its files end with it. The spec does not tell while volumes are being added.</summary>
+    /// <summary>Whether the pod has no PVC, which can differ from the spec while volumes are being added.</summary>
     public bool LacksVolume => VolumeClaims.IsAbsentFrom(Pod.Spec);
 
     public bool IsTerminating => Pod.Metadata.DeletionTimestamp is not null;
 
-    /// <summary>Whether its readiness probe succeeds, so that clients reach it through the Service.</summary>
+    /// <summary>Whether the pod is Ready, so that clients reach it through the Service.</summary>
     public bool IsReady => Condition("Ready") is { Status: "True" };
 
     /// <summary>Whether the pod is ready, or would be if its exporter ran.</summary>
     public bool IsServerReady => IsReady
         || (Exporter is { Ready: false } && Container is not null && Essential.All(container => container.Ready));
 
-    /// <summary>Since when it is ready, by the clock of its host; null while it is not.</summary>
+    /// <summary>When the pod became Ready, by its node's clock; null while it is not Ready.</summary>
     public DateTimeOffset? ReadySince => IsReady ? Condition("Ready")!.LastTransitionTime : null;
 
     // ---- its containers, as the kubelet reports them
 
-    /// <summary>The container that <c>spec.metrics</c> adds; null without one, or until the kubelet reports.</summary>
+    /// <summary>The status of the <c>spec.metrics</c> sidecar; null without one, or until it is reported.</summary>
     public V1ContainerStatus? Exporter => ExporterSidecar.IsIn(Pod.Metadata)
         ? Pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == RedisClusterMetrics.ContainerName)
         : null;
 
-    /// <summary>All containers but the exporter, which says nothing about the server.</summary>
+    /// <summary>The statuses of all containers but the exporter, which says nothing about the server.</summary>
     IEnumerable<V1ContainerStatus> Essential => (Pod.Status?.InitContainerStatuses ?? [])
         .Concat(Pod.Status?.ContainerStatuses ?? [])
         .Where(container => container.Name != Exporter?.Name);
@@ -91,38 +89,35 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     public V1ContainerStatus? Container =>
         Pod.Status?.ContainerStatuses?.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer);
 
-    /// <summary>When the last of its containers was started, by the clock of its host; null if none runs.</summary>
+    /// <summary>When the newest running container started, by the node's clock; null if none is running.</summary>
     public DateTimeOffset? StartedAt =>
         Pod.Status?.ContainerStatuses?.Max(container => container.State?.Running?.StartedAt);
 
-    /// <summary>Whether any of its containers was restarted.</summary>
     public bool HasRestarted => Pod.Status?.ContainerStatuses?.Any(container => container.RestartCount > 0) == true;
 
     /// <summary>How often the server's container was restarted.</summary>
     public int Restarts => Container?.RestartCount ?? 0;
 
-    /// <summary>
-    /// Whether the server's container runs. If the host is down, this is only the last that was heard.
-    /// </summary>
+    /// <summary>Whether the server's container is running. If the node is down, this status is stale.</summary>
     public bool IsRunning => Container?.State?.Running is not null;
 
-    /// <summary>Whether the server's container has ended and no other runs in its place.</summary>
+    /// <summary>Whether the server's container has terminated, and has not been restarted yet.</summary>
     public bool HasEnded => Container is
     { State.Terminated: not null } or { LastState.Terminated: not null, State.Waiting: not null };
 
-    /// <summary>How the server's container ended last; null if it never has.</summary>
+    /// <summary>The last termination state of the server's container; null if it has never terminated.</summary>
     public V1ContainerStateTerminated? LastEnd => Container?.State?.Terminated ?? Container?.LastState?.Terminated;
 
-    /// <summary>Whether the kernel killed its last server for memory, and the next one has not started yet.</summary>
+    /// <summary>Whether the last server process was OOM-killed, and the next one has not started yet.</summary>
     public bool RanOutOfMemory => MemoryKill.Is(LastEnd) && (HasEnded || IsLoading || Container?.Started != true);
 
     /// <summary>
-    /// Whether the process that ran after this many restarts has ended: no container runs, or a later one runs whose
-    /// startup probe has not succeeded yet. The restarts must be compared, as a kubelet that was restarted itself
-    /// reports every container as not started until its probe succeeds again (Kubernetes up to 1.34). No times are
-    /// compared, as the clocks of hosts differ. The last state is missing if the kubelet has removed that container.
+    /// Whether the process that ran at this restart count has exited: no container is running, or a later one is whose
+    /// startup probe has not succeeded yet. Restart counts must be compared, as a restarted kubelet reports every
+    /// container as not started until its probe succeeds again (Kubernetes up to 1.34). Times are not compared, as node
+    /// clocks differ. <c>lastState</c> is missing if the kubelet has removed that container.
     /// </summary>
-    /// <param name="restarts">How often the container had been restarted when its server last answered.</param>
+    /// <param name="restarts">The container's restart count when the server last answered.</param>
     public bool HasEndedSince(int restarts) =>
         HasEnded || (Restarts > restarts && Container is { State.Running: not null, Started: not true });
 
@@ -136,19 +131,17 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
         LastState: null or { Terminated: null },
     };
 
-    /// <summary>Whether Velero is still copying files onto its volume. The end of the pod would abort that.</summary>
+    /// <summary>Whether Velero is still restoring the pod's volume. Deleting the pod would abort that.</summary>
     public bool IsBeingRestored => Pod.Status?.InitContainerStatuses?
         .Any(container => container is { Name: "restore-wait", State.Terminated: null }) == true;
 
-    /// <summary>
-    /// Whether its server should answer soon: it is starting or loading, and nothing known is in the way.
-    /// </summary>
+    /// <summary>Whether the server is starting or loading, with no known obstacle, and should answer soon.</summary>
     public bool IsStarting => Server is null && !IsTerminating && !IsAtGate && StartProblem is null
         && (IsLoading || IsRefused || Container is not { State.Running: not null, Started: true });
 
     /// <summary>
-    /// What keeps the pod from running, in the words of Kubernetes: it cannot be scheduled, or one of its containers
-    /// other than the exporter does not start. Null if it runs or is on its way.
+    /// Why the pod is not running, as Kubernetes reports it: the pod is unschedulable, or a container other than the
+    /// exporter does not start. Null if the pod is running or starting normally.
     /// </summary>
     public PodTrouble? StartProblem =>
         Condition("PodScheduled") is { Status: "False", Reason: "Unschedulable" } unscheduled
@@ -169,6 +162,6 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
 }
 
 /// <summary>Why a pod does not run.</summary>
-/// <param name="Reason">In one CamelCase word, such as <c>ErrImagePull</c>.</param>
-/// <param name="Message">What the scheduler, the kubelet or the server says about it.</param>
+/// <param name="Reason">One CamelCase word, such as <c>ErrImagePull</c>.</param>
+/// <param name="Message">The explanation from the scheduler, the kubelet or the server.</param>
 public sealed record PodTrouble(string Reason, string Message);

@@ -1,17 +1,17 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>For which RedisCluster a pod or a pod template was made, as its server's variables tell.</summary>
-/// <param name="ClusterUid">The uid by which its scripts and the operator recognize the servers of the cluster.</param>
-/// <param name="IsFromHere">False for a copy from another namespace, which still has the names of the original.</param>
+/// <summary>The RedisCluster that a pod or pod template was created for, read from its environment.</summary>
+/// <param name="ClusterUid">The uid by which the scripts and the operator recognize the cluster's servers.</param>
+/// <param name="IsFromHere">False for a copy from another namespace, which still has the original's hostnames.</param>
 public sealed record PodOrigin(string ClusterUid, bool IsFromHere)
 {
     const string UidVariable = "CLUSTER_UID";
     const string HostVariable = "STABLE_HOST";
 
-    /// <summary>Whether the origin is read from this variable.</summary>
+    /// <summary>Whether this environment variable is needed to read the origin.</summary>
     public static bool Needs(V1EnvVar variable) => variable.Name is UidVariable or HostVariable;
 
-    /// <summary>Null for a pod that the operator did not make.</summary>
+    /// <summary>Reads the origin from a pod spec; null for a pod that the operator did not create.</summary>
     public static PodOrigin? Of(V1PodSpec? pod, NamespacedName cluster)
     {
         var variables = pod?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer)?.Env;
@@ -23,13 +23,13 @@ public sealed record PodOrigin(string ClusterUid, bool IsFromHere)
     }
 
     /// <summary>
-    /// The uid under which the servers of a cluster run. A resource that is restored, or applied again over its
-    /// orphans, has a new uid. Its pods keep the former one, and so must all later pods: servers of two uids would
-    /// neither wait for each other's keys nor hand over to each other.
+    /// Returns the cluster uid with which the servers run. A RedisCluster that is restored, or recreated over its
+    /// orphaned objects, has a new uid. Its pods keep the former uid, and so must all later pods: servers with
+    /// different uids would neither wait for each other's keys nor hand over to each other.
     /// </summary>
     /// <remarks>
-    /// The oldest pod decides, so that nothing which is restored into a running cluster can displace its servers. A
-    /// copy from another namespace does not count, as the original may still run (law 6).
+    /// The oldest pod decides, so that objects restored into a running cluster cannot displace its servers. A copy from
+    /// another namespace is ignored, as the original may still be running (law 6).
     /// </remarks>
     public static string FindServersUid(
         RedisCluster cluster, IReadOnlyList<V1StatefulSet> sets, IReadOnlyList<V1Pod> pods)

@@ -1,22 +1,22 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// What the user has to know before a switch-over. <c>slotwise plan</c>, <c>slotwise promote</c> and the condition
-/// Promotable all say it from here. A <see cref="Hazard"/> stops the switch-over, and a remark does not.
+/// Describes what the user must know before a switchover, for <c>slotwise plan</c>, <c>slotwise promote</c> and the
+/// Promotable condition. A <see cref="Hazard"/> blocks the switchover; a remark is only informational.
 /// </summary>
 public static class Preflight
 {
     public const string Checking = "Checking";
     public const string FindingsOpen = "FindingsOpen";
 
-    /// <summary>The user's answer, which the follower gets verbatim.</summary>
+    /// <summary>The annotation by which the user accepts hazards. The follower receives it verbatim.</summary>
     public static readonly Annotation<string> Accepted =
         new(Hazard.Annotation, Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
-    /// <summary>A recent hazard has no time in the status, which must not change with traffic.</summary>
+    /// <summary>Hazards newer than this are shown without a time, so traffic does not change the status.</summary>
     static readonly TimeSpan Recent = TimeSpan.FromMinutes(10);
 
-    /// <summary>The hazards that the user has not accepted, and how to accept them; null if there are none.</summary>
+    /// <summary>Describes the hazards that the user has not accepted, and how to; null if there are none.</summary>
     public static string? DescribeOpen(FollowReport? report, RedisCluster cluster)
     {
         if (report?.OpenHazards(AcceptedBy(cluster), ClosesSource(cluster)) is not [_, ..] open)
@@ -32,11 +32,11 @@ public static class Preflight
 
     public static string? AcceptedBy(RedisCluster cluster) => Accepted.Read(cluster);
 
-    /// <summary>With the order to close the source, the same is a hazard.</summary>
+    /// <summary>Warns of a shared source, unless it is to be made read-only, which makes that a hazard.</summary>
     public static string? RemarkOnSharing(bool isShared, RedisCluster cluster) =>
         isShared && !ClosesSource(cluster) ? Hazard.SharedSource.Text : null;
 
-    /// <summary>The count is not renewed, as the status must not change with traffic.</summary>
+    /// <summary>Says how many keys are not copied. They are counted once, to keep the status stable.</summary>
     public static string? DescribeLeftBehind(FollowReport? report) => report?.LeftBehind is { } left
         ? $"{Plural.Grouped(left, "key stays", "keys stay")} behind, as counted when the choice was made"
         : null;
@@ -44,7 +44,7 @@ public static class Preflight
     public static IEnumerable<string> Remark(SourceTraits? source, RedisCluster cluster) =>
         [.. FindDifferences(source ?? new(), cluster), .. FindUnknown(source ?? new())];
 
-    /// <summary>What will behave differently, and what stays behind.</summary>
+    /// <summary>Describes how the cluster will behave differently from the source, and what is not copied.</summary>
     public static IEnumerable<string> FindDifferences(SourceTraits source, RedisCluster cluster)
     {
         foreach (var (problem, remedy) in FindOpenings(source, cluster.Spec))
@@ -80,7 +80,7 @@ public static class Preflight
         }
     }
 
-    /// <summary>How the copy is more open than its source.</summary>
+    /// <summary>Returns the ways in which the new cluster is less secure than its source, with remedies.</summary>
     public static IEnumerable<(string Problem, string Remedy)> FindOpenings(SourceTraits? source, RedisClusterSpec spec)
     {
         if (spec.Follow is not { } follow)

@@ -3,10 +3,10 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Noted for a shard with a key so large that the servers block while it moves. For that time cluster-node-timeout is
-/// raised on all nodes.
+/// The annotation on a shard with a key so large that the servers block while it is migrated. During the migration,
+/// cluster-node-timeout is raised on all servers.
 /// </summary>
-/// <param name="Usual">The value to go back to.</param>
+/// <param name="Usual">The timeout to restore afterwards.</param>
 public sealed record RaisedTimeout(TimeSpan Usual, DateTimeOffset Since)
 {
     /// <summary>A server may block for a quarter of cluster-node-timeout before others start to suspect it.</summary>

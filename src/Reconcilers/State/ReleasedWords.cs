@@ -1,33 +1,33 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The only place that takes facts from our own sentences. Pods keep the scripts of the release that made them, and
-/// releases have stored the result of a promotion as a sentence. So these words must never change.
+/// The only code that parses facts out of our own messages. Pods keep the scripts of the release that created them, and
+/// releases have stored the result of a promotion as a sentence. So these phrases must never change.
 /// </summary>
 public static class ReleasedWords
 {
-    /// <summary>Of a gate that has files, and has waited for minutes. Its node id ends the message.</summary>
+    /// <summary>gate.sh has data files and has waited for minutes. The message ends with the node ID.</summary>
     public const string OffersVolume = "start from this volume";
 
-    /// <summary>Of a gate whose file lacks only its last second, unless the master was replaced.</summary>
+    /// <summary>gate.sh has a file that lacks only its last second, unless the master was replaced.</summary>
     public const string FearsTakeover = "a replica may have taken over";
 
-    /// <summary>Of a gate whose files are damaged. The file begins the message, and its node id ends it.</summary>
+    /// <summary>gate.sh found a damaged file. The message starts with the file and ends with the node ID.</summary>
     public const string AwaitsRepair = "or for a repair of node ";
 
-    /// <summary>Of such a gate, if a repaired file would not fit.</summary>
+    /// <summary>gate.sh found a damaged file, and the volume has no space for a repaired copy.</summary>
     public const string LacksRoom = "no room for a repair";
 
-    /// <summary>Of a promotion that lost nothing.</summary>
+    /// <summary>Appears in the result of a promotion that lost no writes.</summary>
     public const string Arrived = "every write has arrived";
 
-    /// <summary>Of a promotion where no operator keeps the source closed.</summary>
+    /// <summary>Appears in a promotion's result if no operator keeps the source read-only.</summary>
     public const string Guarded = "while spec.follow stands";
 
-    /// <summary>Of a promotion, before what the preflight had remarked on.</summary>
+    /// <summary>Precedes the preflight's remarks in the result of a promotion.</summary>
     public const string LeftToDo = "; left to do at that time: ";
 
-    /// <summary>Null unless the pod's gate offers to start from its volume.</summary>
+    /// <summary>Parses gate.sh's offer to start from the pod's volume; null if it makes no such offer.</summary>
     public static VolumeOffer? OfferOf(PodObservation pod)
     {
         if (pod.WhyNoAnswer is not { } message || !Says(message, OffersVolume))
@@ -38,7 +38,7 @@ public static class ReleasedWords
         return new(NodeId.TryParse(message.Split('=')[^1], out var id) ? id : null, Says(message, FearsTakeover));
     }
 
-    /// <summary>Null unless the pod's gate waits because a file is damaged.</summary>
+    /// <summary>Parses gate.sh's report of a damaged file; null if it is not waiting for that reason.</summary>
     public static FileDamage? DamageOf(PodObservation pod) =>
         pod is { IsAtGate: true, WhyNoAnswer: { } said }
         && said.Split(AwaitsRepair) is [var start, var end]
@@ -46,11 +46,11 @@ public static class ReleasedWords
             ? new(start.Split(' ')[0], id, Says(said, LacksRoom))
             : null;
 
-    /// <summary>The programs for lack of which start.sh has ended.</summary>
+    /// <summary>Returns the missing programs that start.sh listed in its termination message.</summary>
     public static string[] ProgramsLackedIn(string lastWords) =>
         lastWords.Split("start: the image lacks ", 2) is [_, var rest] ? rest.Split('\n')[0].Split(',') : [];
 
-    /// <summary>What start.sh found wrong with the modules; null if it did not end for that.</summary>
+    /// <summary>Returns the module error with which start.sh exited; null if it did not exit for that.</summary>
     public static string? ModuleComplaintOf(PodObservation pod) =>
         pod.LastEnd?.Message?.Split("start: spec.modules: ") is [_, .., var complaint] ? complaint.Trim() : null;
 
@@ -61,10 +61,10 @@ public static class ReleasedWords
     static bool Says(string? message, string words) => message?.Contains(words, StringComparison.Ordinal) == true;
 }
 
-/// <summary>A gate asks for permission to start this node from its volume.</summary>
+/// <summary>A request by gate.sh for permission to start this server from the data on its volume.</summary>
 public sealed record VolumeOffer(NodeId? Node, bool FearsTakeover);
 
-/// <summary>A gate holds this node back, as a file is damaged and no master of its shard answers.</summary>
+/// <summary>A damaged file for which gate.sh delays a server's start, as no master of the shard answers.</summary>
 public sealed record FileDamage(string File, NodeId Node, bool LacksRoom)
 {
     public bool IsOfTable => Path.GetFileName(File) == "nodes.conf";

@@ -1,9 +1,9 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>On a pod that is or was resized in place.</summary>
-/// <param name="Basis">The stamp of the pod's template without its resources.</param>
-/// <param name="Wanted">The stamp that the pod gets once it has its resources; null after that.</param>
-/// <param name="Failure">Why the pod has to be replaced instead.</param>
+/// <summary>The annotation on a pod that is being, or has been, resized in place.</summary>
+/// <param name="Basis">The stamp (hash) of the pod's template without its resources.</param>
+/// <param name="Wanted">The template stamp that the pod gets when the resize completes; null afterwards.</param>
+/// <param name="Failure">Why the resize failed, so that the pod has to be replaced instead.</param>
 public sealed record ResizeNote(
     string Basis, string? Wanted = null, DateTimeOffset Since = default, int Restarts = 0, string? Failure = null)
 {

@@ -2,8 +2,8 @@ using Slotwise.Entities.Validation;
 
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>A RedisRestore, and what keeps it from beginning.</summary>
-/// <param name="Source">The RedisBackup that it names.</param>
+/// <summary>A RedisRestore, with the checks that can keep it from starting.</summary>
+/// <param name="Source">The RedisBackup that <c>spec.from.backup</c> names.</param>
 public sealed record RestoreOrder(RedisRestore Resource, RedisBackup? Source)
 {
     public RedisRestoreSpec Spec => Resource.Spec;
@@ -14,8 +14,8 @@ public sealed record RestoreOrder(RedisRestore Resource, RedisBackup? Source)
 
     public bool AwaitsBackup => Source is not null && JobReport.Of(Source) is null;
 
-    /// <summary>How it ends without a Job; null if it may run.</summary>
-    /// <param name="secret">That with the cluster's credentials.</param>
+    /// <summary>Returns the result if the restore finishes or fails without a Job; null if it may run.</summary>
+    /// <param name="secret">The cluster's credentials Secret.</param>
     public JobReport? FindEarlyEnd(RedisCluster cluster, V1Secret? secret, JobObservation jobs)
     {
         var record = WriteRecord.Read(secret);
@@ -44,7 +44,7 @@ public sealed record RestoreOrder(RedisRestore Resource, RedisBackup? Source)
         };
     }
 
-    /// <summary>Only what replaces every key of half a restore makes the cluster whole.</summary>
+    /// <summary>Rejects a restore into a partly restored cluster unless it replaces all affected keys.</summary>
     public JobReport? RefuseHalf(HalfRestore? half, RedisCluster cluster) =>
         half is null || Spec.DryRun == true || half.IsReplacedBy(Spec) ? null : new JobReport(
             "HalfRestored",

@@ -1,12 +1,12 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Whether a cluster is being restored. That is decided once, with the first ACL file, which admits no client. Nothing
-/// closes a cluster later, so a restore that has ended never runs again.
+/// The state of a new cluster's <c>spec.restoreFrom</c>. Whether to restore is decided once, by a first ACL file that
+/// locks all clients out. That lockout never returns, so a finished restore never runs again.
 /// </summary>
 public sealed class RestoreState
 {
-    /// <summary>A later cluster on a claim that may hold half a restore starts closed.</summary>
+    /// <summary>Marks a PVC that may hold a partial restore. A later cluster on it locks clients out.</summary>
     public static readonly Annotation<bool> MayHoldHalf =
         new("slotwise.dev/restoring", Carrier.Claim, Lasts.WhileNeeded, Codecs.Mark("true"));
 
@@ -24,19 +24,19 @@ public sealed class RestoreState
         JobRun? Find(bool hasLoader) => seen.Jobs?.Find(JobObjects.RestoreName(seen.Key.Name, hasLoader));
     }
 
-    /// <summary>Whether the ACL file keeps clients out.</summary>
+    /// <summary>Whether the stored ACL file locks clients out for the restore.</summary>
     public bool WasClosed { get; }
 
-    /// <summary>Whether it has to go on doing so.</summary>
+    /// <summary>Whether clients must stay locked out, as the restore has not finished.</summary>
     public bool IsClosed => WasClosed && Result is null;
 
-    /// <summary>How the restore has ended; null before, and where there was none.</summary>
+    /// <summary>The result of the restore; null while it runs, or if there was none.</summary>
     public JobReport? Result { get; }
 
-    /// <summary>The Jobs of the restore. The first one counts.</summary>
+    /// <summary>The Jobs of the restore. If there are two, the first one decides the result.</summary>
     public IReadOnlyList<JobRun> Runs { get; }
 
-    /// <summary>Jobs that came back with a restored namespace, and hold the names.</summary>
+    /// <summary>Ownerless restore Jobs from a restored namespace, which occupy the names of our Jobs.</summary>
     public IReadOnlyList<JobRun> Orphans { get; }
 
     public static RestoreState Of(ClusterView view) =>
@@ -50,14 +50,14 @@ public sealed class RestoreState
             return report;
         }
 
-        // The user may have corrected the store since that Job looked.
+        // An empty start counts only for the current generation, as the user may have corrected the store since.
         if (Runs is [{ Report: { Reason: JobReport.StartedEmpty } empty } run, ..]
             && JobNotes.MadeFrom.Read(run.Job)?.Split(' ')[0] == $"{seen.Cluster.Metadata.Generation}")
         {
             return empty;
         }
 
-        // A master has its mark before its first restored key.
+        // A master gets its marker before its first restored key, so no markers means no partial restore.
         var mayRun = Runs.Count > 0 || (seen.Jobs?.HasLivePod(seen.At) ?? view.Spec.RestoreFrom is not null);
         return seen.RestoreMarks is not [] || mayRun ? null
             : view.Masters.Any(master => master.Server.HoldsKeys)

@@ -4,12 +4,12 @@ using Slotwise.Kubernetes.Apply;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// A StatefulSet that is being recreated for other volumes, as Kubernetes allows no change of its claim template.
-/// It is saved on the ConfigMap before the old one is deleted, so that after a crash the operator can still create it,
-/// with the notes of the old one. Formats up to 21 saved it on a claim.
+/// A StatefulSet that is being recreated for different volumes, as its PVC template is immutable. It is saved in an
+/// annotation on the ConfigMap before the old one is deleted, so that the operator can still create it, with the old
+/// annotations, after a crash. Formats up to 21 saved it on a PVC.
 /// </summary>
-/// <param name="Set">The StatefulSet to create, with the notes and the uid of the old one.</param>
-/// <param name="Holder">The object on which it is saved.</param>
+/// <param name="Set">The StatefulSet to create, with the annotations and the uid of the old one.</param>
+/// <param name="Holder">The ConfigMap or PVC on which it is saved.</param>
 public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holder)
 {
     public static readonly Annotation<V1StatefulSet> Annotation = new(
@@ -23,7 +23,7 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holde
     /// </summary>
     public IEnumerable<NoteChange> Notes => NoteChanges.CopyOf(Set.Metadata).Where(note => IsKept(note.Name));
 
-    /// <summary>The object to apply.</summary>
+    /// <summary>The StatefulSet to apply, without the old uid and the separately restored annotations.</summary>
     public V1StatefulSet Desired => Set with
     {
         Metadata = (Set.Metadata with { Uid = null, Annotations = null })
@@ -37,20 +37,18 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holde
         return All(observation).FirstOrDefault(saved => saved.Set.Metadata.Name == name);
     }
 
-    /// <summary>All that are saved for this cluster, and not for an earlier one of the same name.</summary>
+    /// <summary>Returns the StatefulSets saved for this cluster, not for an earlier one of the same name.</summary>
     public static IEnumerable<SavedStatefulSet> All(ClusterObservation observation) =>
         from holder in HoldersIn(observation)
         let set = Annotation.Read(holder)
         where set is not null && set.Metadata.IsControlledBy(observation.Cluster.Metadata.Uid)
         select new SavedStatefulSet(set, holder);
 
-    /// <summary>The objects that have the annotation, whatever it says.</summary>
+    /// <summary>Returns the objects that have the annotation, whatever its value.</summary>
     public static IEnumerable<IKubernetesObject> HoldersIn(ClusterObservation observation) =>
         observation.Objects.ConfigMaps.Concat<IKubernetesObject>(observation.Objects.Claims).Where(Annotation.IsOn);
 
-    /// <summary>The note that saves it.</summary>
-    /// <param name="desired">The StatefulSet to create.</param>
-    /// <param name="live">The one that exists, with its notes.</param>
+    /// <summary>Returns the annotation that saves the desired StatefulSet with the live one's annotations.</summary>
     public static NoteChange NoteFor(V1StatefulSet desired, V1StatefulSet live)
     {
         var kept = NoteChanges.CopyOf(live.Metadata).Where(note => IsKept(note.Name));
@@ -59,15 +57,15 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holde
     }
 
     /// <summary>
-    /// Notes about the old template do not hold for the new one, and annotations of others, such as those by which
-    /// tools track their objects, are not ours to write.
+    /// Whether an annotation carries over to the new StatefulSet. Ours do, except those about the old template. Those
+    /// of other tools, such as tracking annotations, are not ours to write.
     /// </summary>
     static bool IsKept(string annotation) =>
         annotation.StartsWith(ClusterMetadata.AnnotationPrefix, StringComparison.Ordinal)
         && annotation != ObjectApplier.StampAnnotation.Name
         && annotation != ShardNotes.SeenTemplate.Name;
 
-    /// <summary>Other clients may write there as well, so text that cannot be read is ignored.</summary>
+    /// <summary>Parses the annotation. Invalid text is ignored, as other API clients can write it too.</summary>
     static V1StatefulSet? Parse(string text)
     {
         try

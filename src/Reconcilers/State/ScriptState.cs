@@ -1,12 +1,12 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Which sets of scripts a cluster keeps, and which set a pod template gets. A new operator only adds its set to the
-/// ConfigMap. The set reaches pods with the next change of their template, and so proves itself on one replica first.
+/// Decides which script sets (the pod scripts of one release) a cluster keeps, and which one a pod template gets. A new
+/// operator only adds its set to the ConfigMap. Pods get it with their next template change, one canary replica first.
 /// </summary>
 public sealed class ScriptState
 {
-    /// <summary>The kubelet of a ready host looks at the files of each pod at least every 90 s.</summary>
+    /// <summary>How long an updated gate.sh takes to reach pods. A ready kubelet syncs them within 90 s.</summary>
     static readonly TimeSpan GateArrivesWithin = TimeSpan.FromSeconds(100);
 
     readonly ClusterObservation _observation;
@@ -16,7 +16,7 @@ public sealed class ScriptState
         _observation = view.Observation;
         var (objects, own) = (_observation.Objects, _observation.Scripts);
 
-        // Whoever owns the ConfigMap: a restored one has no owner yet, and pods run its scripts.
+        // The ConfigMap's owner is not checked: a restored one has no owner yet, and pods run its scripts.
         var name = ClusterNames.ConfigMap(_observation.Key.Name);
         Stored = objects.ConfigMaps.FirstOrDefault(map => map.Metadata.Name == name) is { } map
             ? view.Lasting.GetOrDerive(
@@ -32,23 +32,23 @@ public sealed class ScriptState
         Wanted = FindWanted();
     }
 
-    /// <summary>The sets that the ConfigMap has.</summary>
+    /// <summary>The script sets that the ConfigMap has now.</summary>
     public IReadOnlyList<ScriptSet> Stored { get; }
 
-    /// <summary>The sets that the ConfigMap should have: set 0, the sets in use, and the operator's own.</summary>
+    /// <summary>The script sets that the ConfigMap should have: set 0, those in use, and the operator's.</summary>
     public IReadOnlyList<ScriptSet> Wanted { get; }
 
-    /// <summary>The metadata of everything that mounts a set.</summary>
+    /// <summary>The metadata of all pods and pod templates, each of which mounts a script set.</summary>
     public IReadOnlyList<V1ObjectMeta?> PodsAndTemplates { get; }
 
     /// <summary>
-    /// Whether a pod may run a gate that knows other nodes only by their hostnames. Such a gate would start an emptied
-    /// master beside a replica that has the keys and no hostname.
+    /// Whether servers must announce hostnames, as a pod may run a gate.sh that identifies servers only by them. That
+    /// script would start an emptied master although a replica without a hostname still has the keys.
     /// </summary>
     public bool NeedHostnames => Wanted.Any(set => (set.HasNewGate || !set.Scripts.KnowNodeIds)
         && PodsAndTemplates.Any(user => PodTemplates.ScriptSetOf(user) == set.Number));
 
-    /// <summary>Whether every pod, and every next pod, has a gate that guards Service addresses.</summary>
+    /// <summary>Whether all pods and templates have a gate.sh that makes Service addresses safe to use.</summary>
     public bool KnowServices => Wanted.All(set =>
         set.Scripts.KnowServices || PodsAndTemplates.All(user => PodTemplates.ScriptSetOf(user) != set.Number));
 
@@ -56,18 +56,20 @@ public sealed class ScriptState
         view.GetOrDerive(nameof(ScriptState), view => new ScriptState(view));
 
     /// <summary>
-    /// The number of the set for a template. A template that exists keeps scripts that have worked: so an upgrade
-    /// restarts no pod (law 11), and a change that is taken back returns to the old scripts. Any other template gets
-    /// the operator's own scripts, which is also how they replace scripts that never worked.
+    /// Returns the number of the script set for a pod template. An existing template keeps scripts that have worked, so
+    /// an operator upgrade restarts no pod (law 11), and a reverted change returns to the old scripts. Any other
+    /// template gets the operator's own scripts, which thereby also replace scripts that never worked.
     /// </summary>
-    /// <param name="exists">Whether a pod or a StatefulSet has the template with the set of this number.</param>
-    /// <param name="needsNewRoots">Whether only the probe may soon be able to bring servers a certificate.</param>
+    /// <param name="exists">
+    /// Whether a pod or a StatefulSet already has the template with the set of this number.
+    /// </param>
+    /// <param name="needsNewRoots">Whether soon only the probe may be able to install a certificate on servers.</param>
     public int Choose(Func<int, bool> exists, bool needsNewRoots)
     {
         var needsTls = _observation.Cluster.Spec.Tls is not null;
 
-        // Scripts that cannot start a server any more are given up. The last words go with their pod, so afterwards
-        // the template with the operator's own scripts keeps the decision.
+        // Scripts that can no longer start a server are abandoned. The termination message that shows this is deleted
+        // with its pod, so afterwards the existence of a template with the operator's scripts keeps the decision.
         var needsBusProtection = _observation.Pods.Any(pod => BusProtection.HasRefused(pod.Container))
             || exists(Wanted.First(IsOwn).Number);
         var kept = Wanted.Where(set => !needsBusProtection || set.Scripts.KnowBusProtection)
@@ -110,7 +112,7 @@ public sealed class ScriptState
             : set with { NewGateSince = since };
     }
 
-    /// <summary>Only the server's container counts: a sidecar that fails says nothing about the scripts.</summary>
+    /// <summary>Whether a server has become ready with this script set. Failing sidecars are ignored.</summary>
     bool HasReadyPod(ScriptSet set) => _observation.Pods.Any(pod =>
         PodTemplates.ScriptSetOf(pod.Pod.Metadata) == set.Number && (pod.IsReady || pod.Container?.Ready == true));
 }

@@ -1,23 +1,20 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// On which ports the servers of a cluster are asked, and how. Once TLS is switched on, the operator's password goes
-/// nowhere in the clear. Only for a while after the switch a server may have started from the file before it.
+/// Chooses the ports and TLS settings with which the operator connects to a cluster's servers. Once TLS is on, the
+/// operator's password is never sent in plaintext, except for a short time after the switch, when a server may still
+/// have started from the previous configuration.
 /// </summary>
-/// <param name="cluster">The cluster.</param>
-/// <param name="ways">How to encrypt, in the order in which it is tried; null stands for the port in the clear.</param>
+/// <param name="ways">The TLS settings to try, in order; null stands for the plaintext port.</param>
 public sealed class ServerDoors(NamespacedName cluster, IReadOnlyList<RedisTls?> ways)
 {
-    /// <summary>The port in the clear, and no other.</summary>
+    /// <summary>Connects only to the plaintext port.</summary>
     public static readonly ServerDoors Plain = new(default, [null]);
 
     /// <summary>Whether servers may have TLS.</summary>
     public bool HaveCertificates => ways.Any(way => way is not null);
 
-    /// <param name="cluster">The cluster.</param>
-    /// <param name="map">Its ConfigMap; null where there is none.</param>
-    /// <param name="secret">The Secret with its credentials; null where there is none.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Derives the endpoints to try from the ConfigMap and the credentials Secret, if they exist.</summary>
     public static ServerDoors Of(NamespacedName cluster, V1ConfigMap? map, V1Secret? secret, DateTimeOffset now)
     {
         var (config, files) = (TlsConfig.Of(map), TlsFiles.Of(secret));
@@ -26,8 +23,8 @@ public sealed class ServerDoors(NamespacedName cluster, IReadOnlyList<RedisTls?>
             return Plain;
         }
 
-        // A server that asks for a certificate refuses one that has expired, or whose root it does not know yet or any
-        // more. So each is tried, and then none.
+        // A server that requests a client certificate rejects one that has expired, or whose CA it does not trust yet
+        // or any more. So each certificate is tried in turn, and finally none.
         var certificates = files.Ids.OrderBy(id => id != config?.Settings?.Certificate).Select(files.Find).ToList();
         var tls = new RedisTls(files.AllRoots)
         {
@@ -42,8 +39,8 @@ public sealed class ServerDoors(NamespacedName cluster, IReadOnlyList<RedisTls?>
     }
 
     /// <summary>
-    /// Asks the server of a pod at one door after the other. Only a closed port leads to the other port: a certificate
-    /// that does not fit never leads to the clear.
+    /// Runs a query against a pod's server, trying one endpoint after another. Only a refused connection falls back to
+    /// the other port, so a certificate error never causes a plaintext attempt.
     /// </summary>
     public async Task<T> AskAsync<T>(string address, string pod, Func<RedisEndpoint, Task<T>> ask)
     {
@@ -57,14 +54,14 @@ public sealed class ServerDoors(NamespacedName cluster, IReadOnlyList<RedisTls?>
             catch (RedisConnectionException e) when (e.IsRefused
                 || (e is not (RedisTimeoutException or RedisAuthenticationException) && next.Port == endpoint.Port))
             {
-                // TLS has just changed, and the server has the former settings.
+                // TLS has just changed and the server still has the former settings, so try the next endpoint.
             }
         }
 
         return await ask(endpoints[^1]);
     }
 
-    /// <summary>Where to ask the server of a pod, one after the other.</summary>
+    /// <summary>Returns the endpoints of a pod's server, in the order in which to try them.</summary>
     public IReadOnlyList<RedisEndpoint> Of(string address, string pod) =>
     [
         .. ways.Select(tls => new RedisEndpoint(address, tls is null ? ClusterPorts.Data : ClusterPorts.Tls)
@@ -74,7 +71,7 @@ public sealed class ServerDoors(NamespacedName cluster, IReadOnlyList<RedisTls?>
     ];
 
     /// <summary>
-    /// Where to ask a node that runs in none of the pods. The table has the port of whoever reads it.
+    /// Returns the endpoint of a server outside our pods. CLUSTER NODES lists the port for the reader's own protocol.
     /// </summary>
     public RedisEndpoint OfStranger(ClusterNode node) => new(node.Ip, node.Port)
     {

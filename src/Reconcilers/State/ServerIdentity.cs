@@ -1,12 +1,10 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The pod and the cluster to which a server belongs. The start script puts both uids into the path of the
-/// configuration file, and the server reports that path in <c>INFO server</c>. So the proof comes over the same
-/// connection as everything else, and an address that has passed to another pod is noticed (redis #6174).
+/// The uids of the RedisCluster and the pod to which a server belongs. The start script puts both into the path of the
+/// configuration file, which the server reports in <c>INFO server</c>. So the identity is verified on the same
+/// connection as all other commands, which detects an IP address that another pod has reused (redis #6174).
 /// </summary>
-/// <param name="ClusterUid">The uid of the RedisCluster.</param>
-/// <param name="PodUid">The uid of the pod.</param>
 public sealed record ServerIdentity(string ClusterUid, string PodUid)
 {
     const string OrdinaryFile = "redis.conf";
@@ -14,7 +12,7 @@ public sealed record ServerIdentity(string ClusterUid, string PodUid)
     const string GateFile = "gate.conf";
     const string FileType = ".conf";
 
-    /// <summary>Reads the identity. False for a server that was not started by our script, and for a gate.</summary>
+    /// <summary>Reads the identity from INFO. Fails for gate.sh, and for a server that we did not start.</summary>
     public static bool TryRead(RedisInfo info, out ServerIdentity identity, out string reason)
     {
         var parts = Parts(info);
@@ -24,15 +22,15 @@ public sealed record ServerIdentity(string ClusterUid, string PodUid)
         return isServer;
     }
 
-    /// <summary>Whether this pod's gate answers, which holds the server back (gate.sh).</summary>
+    /// <summary>Whether the INFO reply is from this pod's gate.sh, which answers until the server starts.</summary>
     public bool IsGate(RedisInfo info) =>
         Parts(info) is [var cluster, var pod, GateFile] && cluster == ClusterUid && pod == PodUid;
 
-    /// <summary>What the gate decided before it started this process.</summary>
+    /// <summary>Returns what gate.sh decided before it started this server process.</summary>
     public static StartDecision DecisionOf(RedisInfo info) =>
         Parts(info) is [_, _, var file] && TryReadDecision(file, out var decision) ? decision : StartDecision.Ordinary;
 
-    /// <summary>Cluster uid, pod uid and file name; empty for the file of any other server.</summary>
+    /// <summary>Splits the config path into cluster uid, pod uid and file name; empty for another path.</summary>
     static string[] Parts(RedisInfo info)
     {
         const string Directory = RedisConfig.RunDirectory + "/";
@@ -53,26 +51,26 @@ public sealed record ServerIdentity(string ClusterUid, string PodUid)
 }
 
 /// <summary>
-/// What the start script's gate decided before it started a server (gate.sh). The name of the configuration file keeps
-/// it for as long as the process runs.
+/// What gate.sh decided before it started a server. The decision is encoded in the name of the configuration file, so
+/// it can be read for as long as the process runs.
 /// </summary>
 public enum StartDecision
 {
     /// <summary>There was nothing to decide: <c>redis.conf</c>.</summary>
     Ordinary,
 
-    /// <summary>A master that lost its memory, and whose slots another node has taken over.</summary>
+    /// <summary>A master lost its in-memory data, and another server has taken over its slots.</summary>
     Replaced,
 
-    /// <summary>A master that lost its memory, and no node that could have its keys has any.</summary>
+    /// <summary>A master lost its in-memory data and started empty, as no other server had its keys.</summary>
     Emptied,
 
-    /// <summary>A master that lost its memory and loaded an older dump, as no node had newer data.</summary>
+    /// <summary>A master lost its in-memory data and loaded an older dump, as no server had newer data.</summary>
     Restored,
 
     /// <summary>
-    /// A master that lost its memory and was allowed to start empty, although a replica that does not answer may have
-    /// its keys.
+    /// A master lost its in-memory data and was allowed to start empty, although an unreachable replica may have its
+    /// keys.
     /// </summary>
     Resigned,
 }

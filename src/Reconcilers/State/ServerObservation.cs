@@ -3,53 +3,48 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>What one server of the cluster said about itself and about the other nodes, in one round trip.</summary>
-/// <param name="Identity">The pod that it proved to be.</param>
-/// <param name="Info">INFO.</param>
-/// <param name="Cluster">CLUSTER INFO.</param>
-/// <param name="Nodes">CLUSTER NODES: its view of all nodes.</param>
+/// <summary>What one server reported about itself and its peers, in one round trip.</summary>
+/// <param name="Identity">The cluster and the pod to which the server proved to belong.</param>
 public sealed record ServerObservation(
     ServerIdentity Identity,
     RedisInfo Info,
     ClusterInfo Cluster,
     ClusterNodesTable Nodes)
 {
-    /// <summary>
-    /// The directives that it was asked for, as CONFIG GET writes them. Those that it does not know are missing.
-    /// </summary>
+    /// <summary>The CONFIG GET reply for the requested directives, without those the server does not know.</summary>
     public IReadOnlyDictionary<string, string> Config { get; init; } =
         new SortedDictionary<string, string>(StringComparer.Ordinal);
 
-    /// <summary>The best method of moving slots that it supports.</summary>
+    /// <summary>The best slot migration method that the server supports.</summary>
     public SlotMoveMethod MoveMethod { get; init; }
 
     /// <summary>
-    /// A task loses its keys if the target refuses writes meanwhile: see <see cref="ClusterInfo.HasSlotTasks"/>.
-    /// MIGRATE then fails, and leaves the keys with the source.
+    /// The best migration method that is safe now. A Redis migration task loses keys if the target refuses writes (see
+    /// <see cref="ClusterInfo.HasSlotTasks"/>), whereas MIGRATE fails and leaves them on the source.
     /// </summary>
     public SlotMoveMethod SafeMoveMethod =>
         MoveMethod == SlotMoveMethod.RedisTask && (WriteBar.Read(Config) > 0 || Fence.IsPrepared(Config))
             ? SlotMoveMethod.SetSlot
             : MoveMethod;
 
-    /// <summary>Its slot migration jobs, finished ones included. Empty if it has no such jobs.</summary>
+    /// <summary>The server's slot migration jobs, including finished ones.</summary>
     public IReadOnlyList<SlotMoveJob> Jobs { get; init; } = [];
 
-    /// <summary>Its ACL users; null where the operator does not look after them, or may not see them.</summary>
+    /// <summary>The server's ACL users; null if the operator does not manage them, or may not list them.</summary>
     public IReadOnlyList<AclUser>? Users { get; init; }
 
-    /// <summary>Whether it does not let the operator see its users, as an earlier release started it.</summary>
+    /// <summary>Whether ACL LIST is denied to the operator, as an earlier release started the server.</summary>
     public bool RefusesUsers { get; init; }
 
-    /// <summary>The hash of the password that it gives its master; null where it was not asked.</summary>
+    /// <summary>The hash of the password that the server sends to its master; null if not queried.</summary>
     public string? MasterLogin { get; init; }
 
-    /// <summary>How full its volume is.</summary>
+    /// <summary>How full the server's volume is.</summary>
     public VolumeLevel Volume { get; init; }
 
     public MemoryUse Memory => SocketReport.UseOf(Info, Config);
 
-    /// <summary>Its own line of CLUSTER NODES.</summary>
+    /// <summary>The server's own line of CLUSTER NODES.</summary>
     public ClusterNode Myself { get; } = Nodes.Myself
         ?? throw new ArgumentException("CLUSTER NODES has no line of the server itself", nameof(Nodes));
 
@@ -57,12 +52,12 @@ public sealed record ServerObservation(
 
     public bool IsMaster => Myself.IsMaster;
 
-    /// <summary>Whether it replicates another server, although it is a master in the cluster.</summary>
+    /// <summary>Whether CLUSTER NODES lists the server as a master, while INFO says it is a replica.</summary>
     public bool HasRoleMismatch => IsMaster && Info.IsReplica;
 
     /// <summary>
-    /// Whether it has stopped replicating that master, and has had no write since. Its keys are then an earlier state
-    /// of the master's.
+    /// Whether this server has stopped replicating the given master, and has had no write since. Its keys are then an
+    /// earlier state of that master's.
     /// </summary>
     public bool IsDetachedCopyOf(ServerObservation master) =>
         IsMaster
@@ -73,14 +68,14 @@ public sealed record ServerObservation(
 
     public SlotSet Slots => Myself.Slots;
 
-    /// <summary>The port for gossip on which it listens. It may announce a port of its Service instead.</summary>
+    /// <summary>The cluster bus port that the server listens on. It may announce a Service port instead.</summary>
     public int BusPort =>
         int.TryParse(Config.GetValueOrDefault(RedisConfig.BusPort), CultureInfo.InvariantCulture, out var port)
         && port > 0
             ? port
             : Myself.BusPort;
 
-    /// <summary>What the start script's gate decided before it started this process.</summary>
+    /// <summary>What gate.sh decided before it started this server process.</summary>
     public StartDecision Start { get; } = ServerIdentity.DecisionOf(Info);
 
     public bool CountsSlotLoad =>
@@ -90,23 +85,23 @@ public sealed record ServerObservation(
 
     public bool HoldsKeys => Info.KeysByDatabase.Values.Any(keys => keys > 0);
 
-    /// <summary>Redis 8.4 and later count no keys in a slot that they neither own nor import.</summary>
+    /// <summary>Whether the server counts no keys in slots it neither owns nor imports (Redis 8.4+).</summary>
     public bool HidesForeignKeys => MoveMethod == SlotMoveMethod.RedisTask;
 
-    /// <summary>Whether its table has no other node, not even one in handshake.</summary>
+    /// <summary>Whether CLUSTER NODES lists no other server, not even one in handshake.</summary>
     public bool KnowsNoOtherNode => Nodes.Nodes.Count == 1;
 
-    /// <summary>Whether it is a replica that has its master's data and follows it.</summary>
+    /// <summary>Whether the server is a replica that has completed its sync, and whose link is up.</summary>
     public bool IsInSync => Info is
     { IsReplica: true, IsMasterLinkUp: true, IsMasterSyncInProgress: false, IsLoading: false };
 
     /// <summary>
-    /// Only what masters say counts: a replica heard of open slots from its master once, and may never hear that they
-    /// were closed (valkey #998).
+    /// Whether the server is migrating slots. A replica's open slots are ignored: it learned of them from its master
+    /// once, and may never learn that they were closed (valkey #998).
     /// </summary>
     public bool IsMovingSlots => (IsMaster && Myself.Migrating.Count + Myself.Importing.Count > 0)
         || Jobs.Any(job => job.State == SlotMoveJobState.InProgress);
 
-    /// <summary>The slots that it calls open, on either side of a move.</summary>
+    /// <summary>The slots that the server has marked as MIGRATING or IMPORTING.</summary>
     public SlotSet MarkedSlots => SlotSet.Of([.. Myself.Migrating.Concat(Myself.Importing).Select(open => open.Slot)]);
 }

@@ -3,16 +3,14 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Asks the server of a pod what it knows, or its gate why it does not start. A server that cannot be reached is a
-/// result, not an error.
+/// Queries a pod's server for its state, or the pod's gate.sh for why the server has not started. An unreachable server
+/// is a result, not an error.
 /// </summary>
-/// <param name="redis">The Redis nodes.</param>
-/// <param name="clusterUid">The cluster to which they must prove to belong.</param>
-/// <param name="doors">On which ports its servers are asked.</param>
+/// <param name="clusterUid">The cluster to which each server must prove to belong.</param>
+/// <param name="doors">The ports and TLS settings to try.</param>
 /// <param name="credentials">The operator's login; null while the Secret does not exist.</param>
-/// <param name="config">Asks for the directives that a pass compares.</param>
-/// <param name="listsUsers">Whether servers are asked for their users.</param>
-/// <param name="cancellationToken">Stops waiting.</param>
+/// <param name="config">The CONFIG GET for the directives that a reconcile compares.</param>
+/// <param name="listsUsers">Whether to send ACL LIST too.</param>
 sealed class ServerObserver(
     IRedisNodes redis,
     string clusterUid,
@@ -22,7 +20,7 @@ sealed class ServerObserver(
     bool listsUsers,
     CancellationToken cancellationToken)
 {
-    /// <summary>A server that takes longer counts as unreachable in this pass.</summary>
+    /// <summary>A server that takes longer to answer counts as unreachable in this reconcile.</summary>
     static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1.5);
 
     const string CrashLoop = "CrashLoopBackOff";
@@ -33,14 +31,14 @@ sealed class ServerObserver(
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info(Sections);
     static readonly RedisCommand<RedisInfo> InfoWithCounters = ServerCommands.Info([.. Sections, "cpu", "stats"]);
 
-    /// <summary>The gate answers these two itself (gate.sh).</summary>
+    /// <summary>This query and the next are answered by gate.sh itself, while it delays the server's start.</summary>
     static readonly RedisCommand WaitsFor = new("GET", "waits");
     static readonly RedisCommand EndedPredecessor = new("GET", "outlived");
 
     readonly SharedNodeLines _lines = new();
 
     /// <summary>
-    /// The login that is about to come into use; null if there is none. A gate of an earlier release accepts no other.
+    /// The operator's next login while its password is replaced, else null. An older gate.sh accepts only that one.
     /// </summary>
     public RedisCredentials? NextCredentials { get; init; }
 
@@ -74,7 +72,8 @@ sealed class ServerObserver(
     }
 
     /// <summary>
-    /// Why a pod is not asked: no pass waits for a server that is known to be absent. Null if it is asked.
+    /// Returns why a pod's server is known to be absent, so that no reconcile waits for it; null if it should be
+    /// queried.
     /// </summary>
     string? ReasonNotToAsk(PodObservation pod) => pod switch
     {
@@ -94,8 +93,7 @@ sealed class ServerObserver(
             return null;
         }
 
-        // Of a container that ends again and again, its own last words say why; the kubelet only says how long it
-        // waits.
+        // For a crash-looping container, the termination message has the cause; the kubelet only reports the backoff.
         var words = LastWords.Of(container.LastState?.Terminated);
         string?[] parts = reason == CrashLoop && words.Length > 0 ? [reason, words] : [reason, waiting.Message, words];
         return string.Join(": ", parts.Where(part => !string.IsNullOrEmpty(part)));
@@ -128,7 +126,7 @@ sealed class ServerObserver(
             return pod with { WhyNoAnswer = "the server does not list itself in CLUSTER NODES" };
         }
 
-        // The ACL of a running server may be older than this command, and refuse it.
+        // A server started by an earlier release may have an ACL that denies this command.
         var method = replies[3].IsError ? SlotMoveMethod.SetSlot : SlotJobCommands.Method.Read(replies[3]);
         var clusterInfo = ClusterCommands.Info.Read(replies[1]);
         var directives = config.Read(replies[4]);
@@ -153,7 +151,7 @@ sealed class ServerObserver(
         directives.Where(directive => directive.Key != Credentials.MasterLoginDirective).ToDictionary(),
         StringComparer.Ordinal);
 
-    /// <summary>A second round trip, but only to servers that have such jobs.</summary>
+    /// <summary>Reads the slot migration jobs in a second round trip, only from servers that support them.</summary>
     async Task<IReadOnlyList<SlotMoveJob>> AskJobsAsync(IRedisNode node, SlotMoveMethod method) => method switch
     {
         SlotMoveMethod.ValkeyJob =>
@@ -164,8 +162,8 @@ sealed class ServerObserver(
     };
 
     /// <summary>
-    /// What a server that is held back by its gate waits for; null if no gate answers. Only a container that runs and
-    /// has not started yet can be at its gate.
+    /// Queries gate.sh for why it delays the server's start; null if it does not answer. It can only be active in a
+    /// container that is running and has not passed its startup probe.
     /// </summary>
     async Task<PodObservation?> AskGateAsync(PodObservation pod, IReadOnlyList<RedisEndpoint> endpoints)
     {

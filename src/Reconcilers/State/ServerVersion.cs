@@ -3,22 +3,22 @@ using System.Text.RegularExpressions;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The product and version of a server: whether the operator supports it, and which masters it can follow.
+/// The product and version of a server, which decide whether it is supported and which masters it can replicate.
 /// </summary>
 public sealed partial record ServerVersion(bool IsValkey, int Major, int Minor)
 {
     /// <summary>The last version before Valkey forked. Both products read what it and older versions write.</summary>
     static readonly (int, int) LastShared = (7, 2);
 
-    /// <summary>Redis 7.0 to 8.x and Valkey 7.2 to 9.</summary>
+    /// <summary>Whether the operator supports this version: Redis 7.0 to 8.x, or Valkey 7.2 to 9.</summary>
     public bool IsSupported => IsValkey ? Major is 8 or 9 || (Major == 7 && Minor >= 2) : Major is 7 or 8;
 
     /// <summary>The version that a server reports.</summary>
     public static ServerVersion? Of(RedisInfo info) => Parse(info.IsValkey, info.ValkeyVersion ?? info.RedisVersion);
 
     /// <summary>
-    /// The version that an image's name promises. Null if it does not say enough, like <c>redis:8</c>, which still gets
-    /// new minor versions. Only a running server knows for certain.
+    /// Infers the version from an image's name; null if the tag is too vague, like <c>redis:8</c>, which still gets new
+    /// minor versions. Only a running server reports its version for certain.
     /// </summary>
     public static ServerVersion? Expect(string image)
     {
@@ -33,9 +33,8 @@ public sealed partial record ServerVersion(bool IsValkey, int Major, int Minor)
     }
 
     /// <summary>
-    /// Whether it can be a replica of the other one, or take over its volume. An older server may not be able to read
-    /// the dump of a newer one, nor know all of its commands: a replica skips those and still reports that it is in
-    /// sync.
+    /// Whether this version can replicate the other, or take over its volume. An older server may be unable to read the
+    /// dump of a newer one, or may not know all its commands: a replica skips those and still reports being in sync.
     /// </summary>
     public bool CanFollow(ServerVersion other) =>
         (IsValkey == other.IsValkey || (other.Major, other.Minor).CompareTo(LastShared) <= 0)
@@ -49,7 +48,7 @@ public sealed partial record ServerVersion(bool IsValkey, int Major, int Minor)
 
     static int Number(Group digits) => int.Parse(digits.ValueSpan, CultureInfo.InvariantCulture);
 
-    /// <summary>The last minor version of a major one that gets no new ones any more.</summary>
+    /// <summary>Returns the final minor version of a major version; null if it may still get new ones.</summary>
     static ServerVersion? LastOf(bool isValkey, int major) => (isValkey, major) switch
     {
         (false, 5) => new(isValkey, major, 0),

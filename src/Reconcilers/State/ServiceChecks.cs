@@ -1,29 +1,29 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Tries whether the Service of each pod leads to its server. Open connections outlast a Service that breaks, so gossip
-/// does not tell that new clients fail. If this memory is lost, the count of failures begins anew.
+/// Probes whether each pod's Service reaches its server. Open connections survive a broken Service, so gossip does not
+/// reveal that new clients fail. Failure counts are kept only in memory, and reset when the operator restarts.
 /// </summary>
 public sealed class ServiceChecks
 {
-    /// <summary>For a Service that works. Each try costs a connection.</summary>
+    /// <summary>How often a Service that is in use is probed. Each probe opens a connection.</summary>
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(20);
 
-    /// <summary>A new Service often leads nowhere for a second, and the next pass tries again.</summary>
+    /// <summary>The timeout for a new Service. It often fails for a second; the next reconcile retries.</summary>
     static readonly TimeSpan ForNew = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>A busy operator must not take a Service away.</summary>
+    /// <summary>The timeout for a Service in use: longer, so that a busy operator does not withdraw it.</summary>
     static readonly TimeSpan ForUsed = TimeSpan.FromSeconds(1);
 
-    /// <summary>A server keeps its Service through fewer failures in a row, as a new address disturbs links.</summary>
+    /// <summary>Consecutive failures until a Service is withdrawn, as an address change disrupts links.</summary>
     const int MostFailures = 3;
 
     readonly Lock _lock = new();
 
-    /// <summary>By cluster and by the run_id of a server.</summary>
+    /// <summary>The last probe result, by cluster and by the server's run_id.</summary>
     readonly SortedDictionary<NamespacedName, SortedDictionary<string, Try>> _last = [];
 
-    /// <summary>The members that must not announce their Service, each with the reason.</summary>
+    /// <summary>Returns the members that must not announce their Service, each with the reason.</summary>
     internal async Task<IReadOnlyDictionary<NodeId, string>> FindUnreachedAsync(
         ClusterObservation seen, IReadOnlyList<V1Service> services, DetailObserver details)
     {
@@ -56,7 +56,7 @@ public sealed class ServiceChecks
                 return last;
             }
 
-            // A server at maxclients refuses new connections at its pod too.
+            // The Service is not at fault if the pod IP fails too, as when the server is at maxclients.
             var why = await details.TryAddressAsync(member, address, isSettled ? ForUsed : ForNew);
             var isFault = why is not null
                 && (!isSettled || await details.TryAddressAsync(member, member.Address, ForNew) is null);
@@ -64,7 +64,7 @@ public sealed class ServiceChecks
         }
     }
 
-    /// <summary>Returns what was known of the cluster.</summary>
+    /// <summary>Removes and returns the cluster's probe results.</summary>
     internal SortedDictionary<string, Try>? Forget(NamespacedName cluster)
     {
         lock (_lock)

@@ -1,14 +1,14 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>The shard that is farthest from the mean of all shards.</summary>
+/// <summary>The shard whose memory use or load deviates most from the mean of all shards.</summary>
 public sealed record Skew(int Shard, double Weight, double Mean)
 {
     public const int TolerancePercent = 10;
 
-    /// <summary>Servers differ by a megabyte or two without any key.</summary>
+    /// <summary>The smallest memory deviation that counts, as even empty servers differ by 1 or 2 MB.</summary>
     public const long LeastBytes = 4 << 20;
 
-    /// <summary>One percent of a core, in microseconds a second.</summary>
+    /// <summary>The smallest load deviation that counts: 1 % of a core, in microseconds per second.</summary>
     public const long LeastLoad = 10_000;
 
     public double Percent => 100 * Math.Abs(Weight - Mean) / Mean;
@@ -20,7 +20,7 @@ public sealed record Skew(int Shard, double Weight, double Mean)
     public string InBytes =>
         $"shard {Shard} holds {ByteText.Of((long)Weight)} of keys, {Distance} of {ByteText.Of((long)Mean)}";
 
-    /// <summary>Null where no shard is this far from the mean.</summary>
+    /// <summary>Returns the largest skew; null if no shard deviates by <paramref name="least"/> or more.</summary>
     public static Skew? Find(IReadOnlyList<(int Shard, double Weight)> shards, double least)
     {
         var mean = shards.Select(shard => shard.Weight).DefaultIfEmpty().Average();
@@ -29,14 +29,14 @@ public sealed record Skew(int Shard, double Weight, double Mean)
             .MaxBy(skew => (Math.Round(skew.Percent, 3), skew.Weight));
     }
 
-    /// <param name="part">Of the least difference that counts.</param>
+    /// <param name="part">A factor for <see cref="LeastBytes"/>, the smallest deviation that counts.</param>
     public static Skew? OfMemory(IEnumerable<Member> masters, double part = 1) =>
         Find(masters, one => one.Info.KeyMemory, part * LeastBytes);
 
     public static Skew? OfLoad(IEnumerable<Member> masters, SlotFigures? figures, double part = 1) =>
         figures?.Load is { } load ? Find(masters, one => load.Of(one.Slots), part * LeastLoad) : null;
 
-    /// <summary>A skew ends a little below where it begins, so that it does not come and go in the status.</summary>
+    /// <summary>Whether there is a skew to report, with hysteresis so that the status does not flap.</summary>
     public static bool IsNotableStill(bool wasNotable, Func<double, Skew?> find) =>
         wasNotable ? find(0.5)?.Percent > TolerancePercent - 0.5 : find(1) is { IsNotable: true };
 

@@ -13,7 +13,7 @@ public sealed class SlotWeights(Func<int, double> weigh)
 
     public double Of(SlotSet slots) => slots.Sum(slot => this[slot]);
 
-    /// <summary>The slots that alone put a shard beyond the tolerance, by at least this weight.</summary>
+    /// <summary>Returns the slots that alone exceed a shard's share by the tolerance and by the minimum.</summary>
     public IReadOnlyList<int> FindOversized(int shards, double least)
     {
         var share = Total / shards;
@@ -21,13 +21,13 @@ public sealed class SlotWeights(Func<int, double> weigh)
     }
 }
 
-/// <summary>What each slot held when the masters were last surveyed. It stays true when slots move.</summary>
+/// <summary>The keys and bytes of each slot at the last survey. They stay valid when slots move.</summary>
 public sealed record SlotFigures(DateTimeOffset At, SlotWeights Keys, SlotWeights Bytes)
 {
-    /// <summary>Microseconds of processor time a second; null while that is not known.</summary>
+    /// <summary>Each slot's CPU time, in microseconds per second; null while it is unknown.</summary>
     public SlotWeights? Load { get; init; }
 
-    /// <summary>Whether scripts take much more time than all slots have in <see cref="Load"/>.</summary>
+    /// <summary>Whether Lua scripts use much more CPU time than <see cref="Load"/> accounts for.</summary>
     public bool MissesScripts { get; init; }
 
     /// <summary>The largest and the busiest slots, and those with large keys.</summary>
@@ -36,7 +36,7 @@ public sealed record SlotFigures(DateTimeOffset At, SlotWeights Keys, SlotWeight
     /// <summary>Shards with much memory that no sampled key explains, so that a large key may be missed.</summary>
     public IReadOnlyList<(int Shard, long Bytes)> Unexplained { get; init; } = [];
 
-    /// <summary>The slots in which a key that would hold up a move may have been missed.</summary>
+    /// <summary>The slots in which sampling may have missed a key large enough to stall a migration.</summary>
     public SlotSet Unsearched { get; init; } = SlotSet.Empty;
 
     public SlotSet WithKeysAbove(long bytes) =>

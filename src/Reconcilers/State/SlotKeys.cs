@@ -2,24 +2,22 @@ namespace Slotwise.Reconcilers.State;
 
 /// <summary>
 /// Which masters hold keys of slots without a clear owner: open slots, and slots that several masters claim or none.
-/// All other slots are not asked about.
+/// Other slots are not queried.
 /// </summary>
 /// <param name="Asked">The slots without a clear owner.</param>
-/// <param name="Held">
-/// Those of them in which a master holds keys, by its node id. Masters that did not answer are left out.
-/// </param>
+/// <param name="Held">By node ID: the queried slots in which a master has keys, if the master answered.</param>
 public sealed record SlotKeys(SlotSet Asked, IReadOnlyDictionary<NodeId, SlotSet> Held)
 {
     public static readonly SlotKeys None = new(SlotSet.Empty, new SortedDictionary<NodeId, SlotSet>());
 
-    /// <summary>Whether the node holds keys of the slot; null if that is unknown.</summary>
+    /// <summary>Whether the server holds keys of the slot; null if that is unknown.</summary>
     public bool? Holds(NodeId node, int slot) =>
         Asked.Contains(slot) && Held.TryGetValue(node, out var held) ? held.Contains(slot) : null;
 }
 
 /// <summary>The masters that hold keys of one slot.</summary>
-/// <param name="Members">The masters. Empty if one did not say, as nothing can be decided then.</param>
-/// <param name="Silent">A master that did not say; null if all did.</param>
+/// <param name="Members">The masters with keys; empty if any master did not answer, as nothing is certain then.</param>
+/// <param name="Silent">A master that did not answer; null if all did.</param>
 public sealed record KeyHolders(IReadOnlyList<Member> Members, Member? Silent)
 {
     public static KeyHolders Of(ClusterView view, int slot)

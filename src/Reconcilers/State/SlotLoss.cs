@@ -1,7 +1,7 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>The slots of the losses that one alert is about, as one word: <c>SECONDS/SLOTS</c>.</summary>
-/// <param name="Since">The first of these losses.</param>
+/// <summary>The slots whose key losses one alert covers, stored as <c>SECONDS/SLOTS</c>.</summary>
+/// <param name="Since">The time of the first of these losses.</param>
 public sealed record SlotLoss(DateTimeOffset Since, SlotSet Slots)
 {
     public static SlotLoss? Parse(string word)

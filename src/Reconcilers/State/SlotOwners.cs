@@ -1,8 +1,6 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>
-/// Which masters say that they own which slots. What a master says about another one does not count here.
-/// </summary>
+/// <summary>The slots that each master claims for itself. Gossip about other masters is ignored.</summary>
 public sealed class SlotOwners
 {
     readonly IReadOnlyList<Member> _masters;

@@ -3,13 +3,13 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Surveys the slots of one cluster again and again, with rests that keep its cost low.</summary>
-/// <param name="samplesFor">How long one survey may look at keys.</param>
+/// <summary>Repeatedly measures the size and load of a cluster's slots, with pauses that limit the cost.</summary>
+/// <param name="samplesFor">How long one survey may spend sampling keys.</param>
 sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
 {
     public static readonly TimeSpan ShortestRest = TimeSpan.FromSeconds(30);
 
-    /// <summary>A server rests this many times as long as it was asked, so it spends at most 1 % of a core.</summary>
+    /// <summary>The pause is this many times a survey's duration, so it costs at most 1 % of a core.</summary>
     const int RestFactor = 100;
 
     const int MastersAtOnce = 32;
@@ -19,7 +19,7 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
     List<(DateTimeOffset At, long Microseconds)> _scripts = [];
     DateTimeOffset _owesRestUntil;
 
-    /// <summary>Whether large keys are looked for even where the samples explain a shard's memory.</summary>
+    /// <summary>Whether to search for large keys even if the samples account for a shard's memory.</summary>
     public bool SearchesAlways { get; set; }
 
     public SlotFigures? Figures { get; private set; }
@@ -28,8 +28,8 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
 
     public DateTimeOffset RestsUntil { get; private set; }
 
-    /// <summary>If a master does not answer, the figures stay as they are.</summary>
-    /// <param name="readings">See <see cref="LoadRates.Lasting"/>; null where the load is not wanted.</param>
+    /// <summary>Runs one survey. If a master does not answer, the previous figures are kept.</summary>
+    /// <param name="readings">The readings needed for <see cref="LoadRates.Lasting"/>; null to skip the load.</param>
     public async Task RunAsync(
         IReadOnlyList<Member> masters, Func<Member, IRedisNode> ask, int? readings, CancellationToken token)
     {
@@ -53,13 +53,16 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
             Failure = error.Message;
         }
 
-        // A survey that came early makes up for the rest that it cut short.
+        // If this survey ran early, the remainder of the previous pause is added to the next one.
         var (now, rest) = (time.GetUtcNow(), Failure is null ? RestFactor * time.GetElapsedTime(start) : TimeSpan.Zero);
         _owesRestUntil = (_owesRestUntil > now ? _owesRestUntil : now) + rest;
         RestsUntil = _owesRestUntil > now + ShortestRest ? _owesRestUntil : now + ShortestRest;
     }
 
-    /// <summary>MEMORY USAGE leaves out the server's tables, which take up to a third with small keys.</summary>
+    /// <summary>
+    /// Returns the memory that sampled keys do not account for. MEMORY USAGE omits the server's hash tables, which take
+    /// up to a third with small keys.
+    /// </summary>
     static long FindUnexplained(Member master, SlotSampler sampler)
     {
         var info = master.Server.Info;

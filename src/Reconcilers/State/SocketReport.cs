@@ -4,13 +4,13 @@ using Slotwise.Redis.Sizes;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// cgroup v2 charges socket buffers to the container, and no command shows them. The memory watch of start.sh puts
-/// their size into the server's title, as <c>sockets-MEBIBYTES.</c>, and the peers that do not read into
-/// <see cref="PeersDirective"/>. It sets both in one command.
+/// Reads a pod's report of socket memory, which cgroup v2 charges to the container and no Redis command shows. The
+/// memory watch of start.sh puts the size into the server's process title, as <c>sockets-MEBIBYTES.</c>, and the peers
+/// that have stopped reading into <see cref="PeersDirective"/>. It sets both in one command.
 /// </summary>
 public static class SocketReport
 {
-    /// <summary>The title is too short for a list. A server reads this directive only at its start.</summary>
+    /// <summary>Carries the stalled peers, which do not fit the title. A server uses it only at startup.</summary>
     public const string PeersDirective = "ignore-warnings";
 
     const string Prefix = "sockets-";
@@ -19,8 +19,8 @@ public static class SocketReport
     public static bool IsIn(IReadOnlyDictionary<string, string> settings) =>
         settings.GetValueOrDefault(VolumeReport.Directive, "").Contains(Prefix, StringComparison.Ordinal);
 
-    /// <param name="info">A server's INFO.</param>
-    /// <param name="settings">Its settings, with <see cref="VolumeReport.Directive"/>.</param>
+    /// <summary>Returns a server's memory use, including the socket buffers that its pod has reported.</summary>
+    /// <param name="settings">The server's settings, including <see cref="VolumeReport.Directive"/>.</param>
     public static MemoryUse UseOf(RedisInfo info, IReadOnlyDictionary<string, string> settings)
     {
         var reported = settings.GetValueOrDefault(VolumeReport.Directive, "").Split(Prefix) is [_, .., var rest]

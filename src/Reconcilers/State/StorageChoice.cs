@@ -3,7 +3,7 @@ namespace Slotwise.Reconcilers.State;
 /// <summary>The size and class of a shard's volumes: <c>SIZE[/CLASS]</c>, or <c>none</c> without volumes.</summary>
 public sealed record StorageChoice(Quantity? Size, string? Class)
 {
-    /// <summary>What the shard had before a change of <c>spec.storage</c> that replaces volumes.</summary>
+    /// <summary>The annotation with the shard's storage from before a change that replaces its volumes.</summary>
     public static readonly Annotation<StorageChoice> Former =
         new("slotwise.dev/former-storage", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 

@@ -3,24 +3,24 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Finds keys that a master holds in slots of other masters. Replicas of Redis copy the keys of an open slot, but not
-/// its marks. So when every marked master has failed over, only a count of all slots tells of such keys. That takes
-/// thousands of commands, and is done once for each promotion. If this memory is lost, a master is searched again.
+/// Finds keys that a master holds in slots of other masters. Redis replicates the keys of an open slot, but not its
+/// MIGRATING or IMPORTING state. So once all masters with that state have failed over, only counting all slots reveals
+/// such keys. That takes thousands of commands, so it is done once per promotion, and again after an operator restart.
 /// </summary>
 sealed class StrayKeySearch(TimeProvider time)
 {
-    /// <summary>Masters are searched in turn. Those that are left after this time wait for the next pass.</summary>
+    /// <summary>The time budget for searches in one reconcile. Remaining masters wait for the next one.</summary>
     static readonly TimeSpan PerPass = TimeSpan.FromSeconds(1);
 
     readonly Lock _lock = new();
 
-    /// <summary>By cluster and by the replication id of a promoted master.</summary>
+    /// <summary>The search results, by cluster and by the replication ID of a promoted master.</summary>
     readonly SortedDictionary<NamespacedName, SortedDictionary<string, Result>> _found = [];
 
-    /// <summary>Adds the findings to an observation.</summary>
+    /// <summary>Searches the promoted masters, and returns the observation with the results added.</summary>
     public async Task<ClusterObservation> AddToAsync(ClusterObservation seen, DetailObserver details)
     {
-        // No slot moves while owners are in doubt.
+        // No slot moves while a slot is unclaimed or contested, so the search can wait.
         var masters = Member.Of(seen.Pods).FindAll(member => member.Server.IsMaster);
         if (new SlotOwners(masters) is not { Claimed.IsFull: true, Contested.IsEmpty: true })
         {
@@ -40,7 +40,7 @@ sealed class StrayKeySearch(TimeProvider time)
                 : time.GetElapsedTime(start) < PerPass ? await SearchAsync(master, suspects, details)
                 : null;
 
-            // Keys of a slot that moves are not astray, unless they stay when its marks are gone.
+            // Keys of a migrating slot are stray only if they remain after the slot is closed.
             var result = found[PromotionOf(master)] = held is null ? last : new Result(held, held.Except(moving));
             if (result.Stray.Intersect(foreign) is { IsEmpty: false } stray)
             {
@@ -60,7 +60,6 @@ sealed class StrayKeySearch(TimeProvider time)
         return seen with { StrayKeys = strays, UnsearchedMasters = unsearched };
     }
 
-    /// <summary>Forgets a cluster that was deleted.</summary>
     public void Forget(NamespacedName cluster)
     {
         lock (_lock)
@@ -69,7 +68,7 @@ sealed class StrayKeySearch(TimeProvider time)
         }
     }
 
-    /// <summary>The slots in which the master may hold keys; null if it cannot tell now.</summary>
+    /// <summary>Returns the slots in which the master may hold keys; null if that cannot be found out now.</summary>
     static async Task<SlotSet?> SearchAsync(Member master, SlotSet suspects, DetailObserver details)
     {
         if (!master.Server.HidesForeignKeys)
@@ -77,7 +76,7 @@ sealed class StrayKeySearch(TimeProvider time)
             return (await details.FindHeldSlotsAsync(master, suspects))?.Held;
         }
 
-        // Such a server counts the keys of an open slot, but not those that a job is bringing.
+        // Redis 8.4 and later count the keys of an open slot, but not those that a migration job is importing.
         var open = MovingAt(master.Server);
         var holds = master.Server.Jobs.Any(job => job.State == SlotMoveJobState.InProgress)
             ? null

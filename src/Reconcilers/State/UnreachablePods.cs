@@ -1,17 +1,17 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Pods that exist or should exist, and whose servers do not answer. A node, slot or key that no server has may be on
-/// one of them, so the rules must not treat it as lost.
+/// Finds pods that exist or should exist, and whose servers do not answer. A node ID, slot or key that no responding
+/// server has may be in one of these pods, so the rules must not treat it as lost.
 /// </summary>
 public static class UnreachablePods
 {
     /// <summary>
-    /// Names of pods whose servers may return with a node id, slots or keys that no server has that answers.
+    /// Returns the names of pods that may come back with a node ID, slots or keys that no responding server has.
     /// </summary>
     public static IReadOnlyList<string> Find(ClusterObservation observation)
     {
-        // Without a volume, a pod that never ran a server has nothing to return with.
+        // Without a volume, a pod that never ran a server has no data to come back with.
         var spec = observation.Cluster.Spec;
         var silent = observation.Pods.Where(pod => pod.Server is null && !(spec.Storage is null && pod.NeverStarted));
         var sets = observation.Objects.StatefulSets

@@ -1,30 +1,30 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>What the operator has measured over time. A new operator measures anew before it decides.</summary>
+/// <summary>Usage that the operator has measured over time. After a restart, it measures again first.</summary>
 public sealed record UsageObservation
 {
-    /// <summary>Null where nothing needs them, and for a cluster with hardly any keys.</summary>
+    /// <summary>The per-slot measurements; null if no rule needs them, or the cluster has hardly any keys.</summary>
     public SlotFigures? Figures { get; init; }
 
     public string? SurveyFailure { get; init; }
 
-    /// <summary>The slots that held more than a shard's share in the last figures.</summary>
+    /// <summary>The slots that each held more than a shard's share of the data in the last survey.</summary>
     public IReadOnlyList<int> LargeSlots { get; init; } = [];
 
     /// <summary>Since when the memory has been spread unevenly while no slot moved.</summary>
     public DateTimeOffset? SkewedSince { get; init; }
 
-    /// <summary>Since when volumes of their present size have been nearly full.</summary>
+    /// <summary>Since when a volume of the current size has been nearly full.</summary>
     public DateTimeOffset? VolumesFullSince { get; init; }
 
-    /// <summary>With autoscaling, the oldest first.</summary>
+    /// <summary>The usage history for autoscaling, oldest first; empty without autoscaling.</summary>
     public IReadOnlyList<UsageSample> Samples { get; init; } = [];
 
-    /// <summary>With autoscaling: a HorizontalPodAutoscaler that scales the cluster too.</summary>
+    /// <summary>The name of a HorizontalPodAutoscaler that competes with <c>spec.autoscaling</c>.</summary>
     public string? OtherAutoscaler { get; init; }
 }
 
-/// <summary>The sums over all masters at one time.</summary>
-/// <param name="Cores">Processor time since the last sample; null while slots move, and after a failover.</param>
-/// <param name="HasEvicted">Since the last sample.</param>
+/// <summary>The usage of all masters together at one time.</summary>
+/// <param name="Cores">The CPU cores used since the last sample; null while slots move, and after a failover.</param>
+/// <param name="HasEvicted">Whether keys were evicted since the last sample.</param>
 public readonly record struct UsageSample(DateTimeOffset At, long Bytes, double? Cores, bool HasEvicted);

@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Measures what one cluster uses, from pass to pass. Slots are surveyed only when a rule needs it.</summary>
+/// <summary>Measures a cluster's usage across reconciles. Slots are surveyed only when a rule needs that.</summary>
 public sealed class UsageWatch(TimeProvider time)
 {
     static readonly TimeSpan SamplesEvery = TimeSpan.FromSeconds(5);
@@ -14,13 +14,13 @@ public sealed class UsageWatch(TimeProvider time)
     (string Processes, List<RedisInfo> Infos, long Evicted) _counters;
     Quantity? _fullVolume;
 
-    /// <summary>How soon the figures need the next pass; null for the usual time.</summary>
+    /// <summary>Returns the requeue interval that the measurements need; null for the default.</summary>
     public static TimeSpan? FindInterval(ClusterView view) =>
         view.Spec is { Autoscaling: not null } or { Storage.MaxSize: not null }
             ? SamplesEvery * Math.Max(1, view.Members.Count / 50.0)
             : view.Spec.Rebalance.Measure == RebalanceMeasure.Slots ? null : SlotSurvey.ShortestRest / 2;
 
-    /// <summary>For a command, which has no past: it takes what it sees within a second or so for lasting.</summary>
+    /// <summary>Measures for about a second and treats that as sustained, as a CLI command has no history.</summary>
     internal async Task<UsageObservation> GlanceAsync(
         ClusterObservation seen, Func<Member, IRedisNode> ask, CancellationToken token)
     {
@@ -33,7 +33,7 @@ public sealed class UsageWatch(TimeProvider time)
                 await Task.Delay(Second, time, token);
             }
 
-            // An earlier search would count as load.
+            // Large keys are searched for only in the last survey, as an earlier search would be measured as load.
             survey.SearchesAlways = true;
             await survey.RunAsync(masters, ask, readings: 1, token);
         }
@@ -87,14 +87,17 @@ public sealed class UsageWatch(TimeProvider time)
 
     static bool HoldMuch(List<Member> masters) => masters.Exists(one => one.Server.Info.KeyMemory > Skew.LeastBytes);
 
-    /// <summary>Null unless every slot has one owner. No survey may hold a failover up.</summary>
+    /// <summary>Returns the masters; null unless each slot has one owner, so no survey delays a failover.</summary>
     static List<Member>? FindMasters(ClusterObservation seen) =>
         Member.Of(seen.Pods).FindAll(member => member.Server is { IsMaster: true, Slots.IsEmpty: false }) is var masters
         && new SlotOwners(masters) is { Claimed.IsFull: true, Contested.IsEmpty: true }
             ? masters
             : null;
 
-    /// <summary>A scaling is planned once. Figures from before an import would leave new shards nearly empty.</summary>
+    /// <summary>
+    /// Whether key memory has changed by over 10 % since the survey. Scaling is planned only once, so figures from
+    /// before a bulk import would leave the new shards nearly empty.
+    /// </summary>
     bool AreFiguresOutdated(List<Member> masters) =>
         _survey?.Figures?.Bytes.Total is { } before
         && Math.Abs(masters.Sum(master => master.Server.Info.KeyMemory) - before) > before / 10;
@@ -127,7 +130,7 @@ public sealed class UsageWatch(TimeProvider time)
     }
 }
 
-/// <summary>The watch of every cluster.</summary>
+/// <summary>Holds the <see cref="UsageWatch"/> of every cluster.</summary>
 public sealed class UsageWatches(TimeProvider time)
 {
     readonly SortedDictionary<NamespacedName, UsageWatch> _watches = [];

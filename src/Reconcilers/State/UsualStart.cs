@@ -1,23 +1,23 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>For how long messages show a phase, before they name what may be wrong.</summary>
+/// <summary>Recognizes a normal pod start, during which messages show progress instead of problems.</summary>
 public static class UsualStart
 {
     static readonly TimeSpan Length = TimeSpan.FromSeconds(30);
 
-    /// <summary>An age that is unknown, or far below zero because of a wrong clock, hides no cause.</summary>
+    /// <summary>Whether a start is under 30 s old. False if the age is unknown or skewed far below zero.</summary>
     public static bool Covers(TimeSpan? age) => age?.Duration() < Length;
 
-    /// <summary>The scheduler turns a pod down while its volume is being provisioned.</summary>
+    /// <summary>Whether the pod is unschedulable because its volume is still being provisioned.</summary>
     public static bool AwaitsVolume(PodObservation pod) =>
         pod.StartProblem?.Message.Contains("unbound immediate PersistentVolumeClaims", StringComparison.Ordinal)
         ?? false;
 
-    /// <summary>Whether the scheduler misses a claim or its volume, for which no new host would help.</summary>
+    /// <summary>Whether the pod is waiting for a PVC or its volume, so that a new node would not help.</summary>
     public static bool LacksClaim(PodObservation pod) =>
         pod.StartProblem?.Message.Contains("PersistentVolumeClaim", StringComparison.OrdinalIgnoreCase) ?? false;
 
-    /// <summary>Whether Kubernetes reports nothing against the pod, and none of its containers has ended.</summary>
+    /// <summary>Whether Kubernetes reports no problem with the pod, and no container has terminated.</summary>
     public static bool IsUneventful(V1Pod pod) =>
         new PodObservation(pod, Shard: 0, Ordinal: 0, Server: null, WhyNoAnswer: null)
             is { HasRestarted: false } seen

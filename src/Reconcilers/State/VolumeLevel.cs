@@ -1,11 +1,9 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>
-/// How full the volume of a server is. These are thresholds, as exact numbers change with the traffic.
-/// </summary>
+/// <summary>How full a server's volume is. Thresholds are used, as exact numbers change with the traffic.</summary>
 public enum VolumeLevel
 {
-    /// <summary>It has room, or its level is unknown.</summary>
+    /// <summary>Less than 80 % full, or unknown.</summary>
     Roomy,
 
     /// <summary>At least 80 %.</summary>
@@ -19,10 +17,10 @@ public enum VolumeLevel
 public static class VolumeReport
 {
     /// <summary>
-    /// The title of the server's process. The probe in the container sees the volume and appends <c>volume 80% full</c>
-    /// or <c>volume 95% full</c> to the title; it looks every 10 s. The operator may neither look into pods nor ask
-    /// kubelets: the right to do so (<c>nodes/proxy</c>) would open every pod of a host to it. The title is a text that
-    /// every server keeps, returns on request, and does not use otherwise.
+    /// The directive for the server's process title, which carries the report. The probe in the container checks the
+    /// volume every 10 s, and appends <c>volume 80% full</c> or <c>volume 95% full</c>. The operator may neither exec
+    /// into pods nor query kubelets: that permission (<c>nodes/proxy</c>) would expose every pod of a node. The title
+    /// is a text that every server stores, returns on request, and does not otherwise use.
     /// </summary>
     public const string Directive = "proc-title-template";
 
@@ -32,7 +30,7 @@ public static class VolumeReport
         where pod.Server!.Config.GetValueOrDefault(Directive)?.EndsWith("% full", StringComparison.Ordinal) == true
         select seen.ClaimOf(pod.Name) is { } claim ? VolumeClaims.CapacityOf(claim) : null).Max();
 
-    /// <summary>Reads the level. A title without one means that there is room.</summary>
+    /// <summary>Reads the level from the process title. A title without a level means enough free space.</summary>
     public static VolumeLevel Read(IReadOnlyDictionary<string, string> directives, RedisInfo info)
     {
         var title = directives.GetValueOrDefault(Directive) ?? "";

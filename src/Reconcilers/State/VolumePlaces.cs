@@ -1,10 +1,10 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <param name="Required">The hosts that can mount the volume; null for all.</param>
-/// <param name="HasNoHostSince">Since when this operator has seen no such Node; null while one exists.</param>
+/// <param name="Required">Selects the nodes that can mount the volume; null for all nodes.</param>
+/// <param name="HasNoHostSince">Since when this operator has seen no matching node; null while one exists.</param>
 public sealed record VolumePlace(V1NodeSelector? Required, DateTimeOffset? HasNoHostSince);
 
-/// <summary>Reads which hosts can mount the volumes of pods that find no host, or that may be moved.</summary>
+/// <summary>Reads which nodes can mount the volumes of pods that are unschedulable or may be moved.</summary>
 public static class VolumePlaces
 {
     static readonly TimeSpan LooksEvery = TimeSpan.FromMinutes(1);
@@ -37,7 +37,7 @@ public static class VolumePlaces
         return places.Count == 0 ? seen : seen with { VolumePlaces = places };
     }
 
-    /// <summary>Null if the API server does not tell, as under the roles of an earlier release.</summary>
+    /// <summary>Reads a PersistentVolume's node affinity; null on errors, as under older RBAC roles.</summary>
     static async Task<V1VolumeNodeAffinity?> ReadAsync(string name, IKubernetesApi api, TimeProvider time)
     {
         try

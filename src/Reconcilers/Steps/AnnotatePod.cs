@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Steps;
 public sealed record AnnotatePod(ObjectReference Pod, NoteChange Note, string Description, StepOutcome Done)
     : IObjectStep
 {
-    /// <summary>Not worth a line in a plan.</summary>
+    /// <summary>The annotations whose changes are too routine for <c>slotwise plan</c> to list.</summary>
     static readonly StoredValue[] Routine = [FileRequest.Files, FileRequest.Credentials, FailedStart.Annotation];
 
     public StepLabel Label => new("annotate-pod", Pod.Name);
@@ -27,7 +27,7 @@ public sealed record AnnotatePod(ObjectReference Pod, NoteChange Note, string De
 
         if (Note.Name == FileRequest.Credentials.Name)
         {
-            // The kubelet brings the files, and the probe reports their stamp.
+            // Simulate that the kubelet updates the files, and that the probe reports their stamp.
             var stamp = FileRequest.Credentials.Codec.Read(Note.Text)?.Stamp;
             var title = $"{{title}} {{listen-addr}} {{server-mode}} files {stamp}";
             cluster.Change(Pod.Name, node =>

@@ -4,18 +4,18 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>
-/// Creates or changes a Kubernetes object. If an object of that name exists that this cluster does not control, it is
-/// left alone and reported. One of the cluster's <see cref="Orphans"/> is only taken over: the plan did not know it.
+/// Creates or updates a Kubernetes object. An existing object that this cluster does not control is left alone and
+/// reported. One of the cluster's <see cref="Orphans"/> is adopted but not updated, as the plan did not account for it.
 /// </summary>
 /// <param name="Desired">The object with all fields that the operator sets.</param>
 /// <param name="ClusterUid">The cluster that must control the object if it exists.</param>
 public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
     where T : KubernetesObject<T>, IKubernetesObject<T>
 {
-    /// <summary>The outcome where the API server lacks the kind; null for a kind of Kubernetes itself.</summary>
+    /// <summary>The outcome to report if the kind's CRD is not installed; null for a built-in kind.</summary>
     public StepOutcome? IfKindIsUnknown { get; init; }
 
-    /// <summary>What the pods of a StatefulSet or a Deployment write to their host.</summary>
+    /// <summary>The ephemeral storage to request for the pods of a StatefulSet or a Deployment.</summary>
     public DiskRequest? Disk { get; init; }
 
     public int Stage => Desired is V1ConfigMap or V1Secret ? Stages.Mounted : Stages.Objects;
@@ -26,7 +26,7 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        // Asked again, as the cache may be behind and applying takes over any object of that name.
+        // Read the live object, as the cache may be stale and an apply would take over any object of that name.
         var live = await LiveObjects.FindAsync<T>(api, Desired.Metadata, cancellationToken);
         if (live is not null && !live.Metadata.IsControlledBy(ClusterUid))
         {
@@ -50,12 +50,12 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
         cluster.Objects.Apply(Desired);
         if (Desired is V1Service)
         {
-            // A Certificate names the addresses.
+            // Keep the cluster IPs, as a Certificate lists them.
             cluster.Objects.Change<V1Service>(
                 name, live => live with { Spec = live.Spec! with { ClusterIPs = addresses } });
         }
 
-        // What other controllers make of these is unknown, like an object that was not read yet.
+        // How other controllers react to these kinds is unknown, so the forecast treats the results as not yet read.
         var secrets = seen.NamedSecrets.Where(secret => secret.Key != name || secret.Value is not null);
         cluster.Change(Desired switch
         {

@@ -1,11 +1,8 @@
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>
-/// Changes annotations of a claim and removes labels. Its volume and the pod that uses it are not affected.
-/// </summary>
-/// <param name="Claim">The claim. A later one of the same name is left alone.</param>
+/// <summary>Changes the annotations of a PVC and removes labels, without affecting its volume or pod.</summary>
+/// <param name="Claim">The PVC. A later one of the same name is left alone.</param>
 /// <param name="Notes">The annotations to set or remove.</param>
-/// <param name="Description">What it does, such as "note on claim x that ...".</param>
 public sealed record ChangeClaim(
     ObjectReference Claim,
     IReadOnlyList<NoteChange> Notes,

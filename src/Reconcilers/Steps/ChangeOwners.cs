@@ -5,13 +5,10 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>Changes the owners of an object, with which it is deleted. The object itself goes on as before.</summary>
+/// <summary>Replaces an object's owner references, which only affects when it is garbage-collected.</summary>
 /// <param name="Observed">
-/// The object as it was observed. If it has changed since, it is left alone, as the list of owners is replaced as a
-/// whole.
+/// The observed metadata. If the object has changed since, it is left alone, as the patch replaces the whole list.
 /// </param>
-/// <param name="Owners">The new list of owners.</param>
-/// <param name="Description">What it does.</param>
 public sealed record ChangeOwners<T>(
     V1ObjectMeta Observed,
     IReadOnlyList<V1OwnerReference> Owners,

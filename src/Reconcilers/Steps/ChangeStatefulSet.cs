@@ -9,21 +9,18 @@ namespace Slotwise.Reconcilers.Steps;
 /// </summary>
 /// <param name="Set">The StatefulSet. A later one of the same name is left alone.</param>
 /// <param name="Notes">The annotations to set or remove.</param>
-/// <param name="Description">What it does, such as "note on StatefulSet x that ...".</param>
 public sealed record ChangeStatefulSet(
     ObjectReference Set,
     IReadOnlyList<NoteChange> Notes,
     string Description) : IObjectStep
 {
-    /// <summary>The new number of pods; null leaves it as it is.</summary>
+    /// <summary>The new number of pods; null leaves it unchanged.</summary>
     public int? Replicas { get; init; }
 
-    /// <summary>
-    /// The version that was observed, if a StatefulSet that has changed since must be left alone; else null.
-    /// </summary>
+    /// <summary>If set, the patch applies only while the StatefulSet still has this resource version.</summary>
     public string? ResourceVersion { get; init; }
 
-    /// <summary>The reason under which an event reports it; null for a detail that needs none.</summary>
+    /// <summary>The reason of the Kubernetes event that reports the change; null for no event.</summary>
     public string? Event { get; init; }
 
     /// <summary>What a success reports in place of <see cref="Description"/> and <see cref="Event"/>.</summary>

@@ -8,7 +8,7 @@ public sealed record DeleteObject<T>(string Namespace, string Name, string Uid) 
     where T : class, IKubernetesObject<T>
 {
     /// <summary>
-    /// Whether all other objects of the plan are deleted first, as its notes tell that they have to go.
+    /// Whether to delete the object in the plan's last stage, as its annotations record that other objects must go.
     /// </summary>
     public bool IsLast { get; init; }
 

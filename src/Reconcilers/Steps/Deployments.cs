@@ -3,10 +3,13 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>Keeps the Deployments of the gateway, the follower and the archiver.</summary>
+/// <summary>Keeps the Deployments of the gateway, the follower and the archiver up to date.</summary>
 static class Deployments
 {
-    /// <summary>Admission may raise its resources or rewrite its image, and no apply would undo that.</summary>
+    /// <summary>
+    /// Returns a step that applies the Deployment, unless it was already applied from this definition. Resources or
+    /// images that admission has changed are tolerated, as no apply would undo that.
+    /// </summary>
     public static IStep[] Keep(
         ClusterObservation seen, V1Deployment desired, V1Deployment? live, DiskRequest? disk = null) =>
         live is not null

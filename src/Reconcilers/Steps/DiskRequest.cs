@@ -5,38 +5,41 @@ using Slotwise.Kubernetes.Json;
 namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>
-/// The ephemeral storage that a pod uses. It is added as the pod's template is written, and is part of no stamp: it
-/// restarts no pod, and is left out where the namespace would refuse a pod for it.
+/// The ephemeral storage to request for a pod. It is added when the pod template is written, and is not part of the
+/// template's hash. So it restarts no pod, and is omitted if the namespace would reject a pod because of it.
 /// </summary>
-/// <param name="Container">The container that writes.</param>
-/// <param name="Bytes">The most that it writes.</param>
+/// <param name="Container">The name of the container that writes to the disk.</param>
+/// <param name="Bytes">The most that the container writes.</param>
 public sealed record DiskRequest(string Container, long Bytes)
 {
     const string Resource = "ephemeral-storage";
     const long ForLogs = 128 << 20;
 
-    /// <summary>A copy of the master, and three times as much while the file is rewritten.</summary>
+    /// <summary>The multiple of the dataset with AOF: one copy from the master, three more for a rewrite.</summary>
     const int WithAppendOnlyFile = 4;
-    /// <summary>A host's disk may have only 20 GiB, and a larger request could keep pods from every host.</summary>
+    /// <summary>The cap on a request. A node may have only 20 GiB of disk, so more might fit on no node.</summary>
     const long LargestRequest = 4L << 30;
 
-    /// <summary>The writes that the archiver and the follower keep while their target is slow.</summary>
+    /// <summary>The request for the writes that the archiver and follower spool while their target is slow.</summary>
     public static DiskRequest Spool { get; } = new(JobObjects.Container, 1L << 30);
 
-    /// <summary>A replica with keys saves the next copy first. Null with a volume, or for an unknown size.</summary>
+    /// <summary>
+    /// Returns a server's request, as a replica that has keys saves a full sync to disk before loading it. The result
+    /// is null with a persistent volume, or if the size is unknown.
+    /// </summary>
     public static DiskRequest? OfServer(RedisClusterSpec spec) =>
         spec.Storage is null && RedisConfig.MaxMemory(spec, RedisConfig.MemoryLimit(spec.Resources)) is { } keys
             ? new(ClusterNames.RedisContainer, keys * (RedisConfig.IsAppendOnly(spec) ? WithAppendOnlyFile : 1))
             : null;
 
-    /// <summary>Whether the pod's limit is too low for the spec. Only a new pod can get another one.</summary>
+    /// <summary>Whether the pod's ephemeral storage limit is too low. Only a new pod can get another one.</summary>
     public static bool IsOutgrown(V1Pod pod, RedisClusterSpec spec) => !Names(spec.Resources)
         && pod.Spec?.Containers.FirstOrDefault(one => one.Name == ClusterNames.RedisContainer)?.Resources?.Limits
             is { } limits
         && limits.TryGetValue(Resource, out var limit)
         && limit.Amount < OfServer(spec)?.Bytes;
 
-    /// <summary>A live template without what was added, to be compared with the wanted one.</summary>
+    /// <summary>Returns the live template without the added storage, to compare it with the desired one.</summary>
     public static V1PodTemplateSpec Without(V1PodTemplateSpec live, V1PodTemplateSpec wanted)
     {
         if (PodTemplates.RedisOf(live) is not { Resources: { } had } redis
@@ -51,7 +54,7 @@ public sealed record DiskRequest(string Container, long Bytes)
         return live with { Spec = live.Spec with { Containers = [.. containers] }, Whole = null };
     }
 
-    /// <summary>Adds it to a StatefulSet or a Deployment, unless the user has given an amount.</summary>
+    /// <summary>Adds the request to a StatefulSet or a Deployment, unless the user has set an amount.</summary>
     public async Task<T> AddToAsync<T>(T workload, IKubernetesApi api, CancellationToken token)
         where T : class, IKubernetesObject<T>
     {
@@ -64,8 +67,8 @@ public sealed record DiskRequest(string Container, long Bytes)
             return workload;
         }
 
-        // A limit is set only where a LimitRange would give the pod one below its request. A running pod keeps its
-        // limit, so the first choice has room for an append-only file that is switched on later.
+        // A limit is set only if a LimitRange would give the pod one below its request. A running pod keeps its limit,
+        // so the first limit tried has headroom for an append-only file that is enabled later.
         (string, long)[] choices =
         [
             ("requests", Math.Min(Bytes + ForLogs, LargestRequest)),
@@ -84,7 +87,7 @@ public sealed record DiskRequest(string Container, long Bytes)
         return workload;
     }
 
-    /// <summary>A quota may have room for the first pod, and for no other.</summary>
+    /// <summary>Whether a dry run admits the pod. Any storage quota fails this, as it may fit only one pod.</summary>
     static async Task<bool> IsAdmittedAsync(
         JsonNode template, V1ObjectMeta workload, IKubernetesApi api, CancellationToken token)
     {

@@ -2,22 +2,20 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>A step of the operator that people care about.</summary>
-/// <param name="Step">The step as the rules gave it.</param>
-/// <param name="Kind">What sort of thing it does.</param>
-/// <param name="Text">What it does.</param>
-/// <param name="Reason">Why.</param>
+/// <summary>A step as <c>slotwise plan</c> shows it to users.</summary>
+/// <param name="Text">What the step does.</param>
+/// <param name="Reason">Why the step is needed, such as the spec field that causes it.</param>
 public sealed record ForecastAction(IStep Step, ActionKind Kind, string Text, string Reason)
 {
-    /// <summary>The Kubernetes object that it writes, as <c>KIND/NAME</c>; null for none.</summary>
+    /// <summary>The Kubernetes object that the step writes, as <c>KIND/NAME</c>; null for none.</summary>
     public string? Target { get; init; }
 
-    /// <summary>The pods that start, end or are replaced. Of a handover: the master, then its successor.</summary>
+    /// <summary>The pods that start, stop or are replaced. For a handover: the old, then the new master.</summary>
     public IReadOnlyList<string> Pods { get; init; } = [];
 
     public ForecastMove? Move { get; init; }
 
-    /// <summary>The same for all rounds of one change, such as the trial of a directive and its spreading.</summary>
+    /// <summary>Groups the rounds of one change, such as a directive's canary test and its rollout.</summary>
     public string Topic { get => field ?? Text; init; }
 }
 
@@ -35,12 +33,8 @@ public enum ActionKind
     Repair,
 }
 
-/// <summary>Slots that go from one shard to another.</summary>
-/// <param name="From">The shard that gives them.</param>
-/// <param name="To">The shard that gets them.</param>
-/// <param name="Slots">Which.</param>
-/// <param name="Size">How much that is.</param>
-/// <param name="Room">Bytes that the receiving shard can take before this move; null without a memory limit.</param>
+/// <summary>A forecast migration of slots from one shard to another.</summary>
+/// <param name="Room">The receiving shard's headroom in bytes before this move; null without a memory limit.</param>
 public sealed record ForecastMove(int From, int To, SlotSet Slots, MoveSize Size, long? Room)
 {
     public bool Fits => Room is null || Size.Bytes <= Room;

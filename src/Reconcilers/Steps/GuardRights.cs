@@ -5,7 +5,7 @@ static class GuardRights
 {
     public static async Task GrantAsync(Func<RedisCommand, Task<IReadOnlyList<RespValue>?>> send)
     {
-        // The user of release 1 cannot change itself, but can read the file again.
+        // The operator's ACL user of release 1 may not modify itself, but may reload the ACL file.
         var allow = ServerCommands.AclSetUser(Credentials.OperatorUser, Credentials.GuardRules.Split(' '));
         if (await send(allow) is [{ IsError: true }])
         {

@@ -39,7 +39,7 @@ public interface IClusterWatcher
     /// <summary>Stops watching a cluster that was deleted.</summary>
     void Forget(NamespacedName key);
 
-    /// <summary>Returns a function that runs <paramref name="work"/>, and the watcher's own loop as long.</summary>
+    /// <summary>Wraps <paramref name="work"/> so that the watcher's own loop runs for as long as it does.</summary>
     Func<CancellationToken, Task> Beside(Func<CancellationToken, Task> work) => work;
 
     /// <summary>The operator is shutting down, and waits for this task before it exits.</summary>

@@ -4,49 +4,49 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>
-/// One action on Kubernetes or on Redis nodes. It is a value, so a plan can be shown and tested before it is carried
-/// out. It checks its precondition again right before it acts, as the cluster may have changed since the pass observed
-/// it, and it can be repeated or abandoned at any moment.
+/// One action on Kubernetes or on Redis servers. A step is a value, so a plan can be shown and tested before it is
+/// executed. It rechecks its precondition right before it acts, as the cluster may have changed since the reconcile
+/// observed it, and it can be repeated or abandoned at any moment.
 /// </summary>
 public interface IStep
 {
     /// <summary>
-    /// The servers that it needs for itself, as it changes their role, slots, links or address. A plan has at most one
-    /// such step for each server, not counting <see cref="Stages.Reshaping"/>. A step that sets users, directives or
-    /// certificates claims none: a value that is refused in every pass must keep no repair from its server.
+    /// The servers that the step needs exclusively, as it changes their role, slots, links or address. A plan has at
+    /// most one such step per server, not counting <see cref="Stages.Reshaping"/>. A step that sets users, directives
+    /// or certificates lists none, so that a value rejected in every reconcile cannot block a repair of that server.
     /// </summary>
     IReadOnlyList<ServerReference> Servers { get; }
 
     /// <summary>
-    /// One of its <see cref="Servers"/> that it shares with the steps that name that server here too.
+    /// The one of <see cref="Servers"/> that other steps may use too, if they also declare it as shared.
     /// </summary>
     ServerReference? Shared => null;
 
-    /// <summary>All steps of a stage run at the same time, after those of lower stages have ended.</summary>
+    /// <summary>The step's stage. Steps of one stage run in parallel, after all lower stages complete.</summary>
     int Stage => Servers.Count > 0 ? Stages.Redis : Stages.Objects;
 
-    /// <summary>Whether it moves slots with their keys, which can take long.</summary>
+    /// <summary>Whether the step migrates slots with their keys, which can take long.</summary>
     bool MovesSlots => false;
 
-    /// <summary>Whether it starts a handover. A plan has one at most, as each master votes once in an epoch.</summary>
+    /// <summary>Whether the step starts a handover. A plan has at most one: masters vote once per epoch.</summary>
     bool StartsElection => false;
 
-    /// <summary>Its name and its targets, for the fields of its log entries.</summary>
+    /// <summary>The step's name and targets, for the fields of its log entries.</summary>
     StepLabel Label { get; }
 
-    /// <summary>What it does, in words that follow "could not".</summary>
+    /// <summary>What the step does, as a phrase that can follow "could not".</summary>
     string Description { get; }
 
     Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken);
 
-    /// <summary>For <c>slotwise plan</c>: gives a copy of the cluster what a success leaves behind.</summary>
+    /// <summary>Applies the effect of a success to the in-memory cluster of <c>slotwise plan</c>.</summary>
     void Project(ProjectedCluster cluster);
 
-    /// <summary>For <c>slotwise plan</c>: what it does and why. Empty for a step that only writes notes.</summary>
+    /// <summary>Describes the step for <c>slotwise plan</c>; empty if it only writes annotations.</summary>
     IEnumerable<ForecastAction> Explain(ClusterView view);
 }
 
-/// <summary>A step that needs the API server alone, and no observation of a cluster.</summary>
+/// <summary>A step that needs only the API server, and no observation of a cluster.</summary>
 public interface IObjectStep : IStep
 {
     IReadOnlyList<ServerReference> IStep.Servers => [];
@@ -57,7 +57,7 @@ public interface IObjectStep : IStep
     Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken);
 }
 
-/// <summary>A step that forms or heals. It needs no effect on a forecast, whose copy is whole.</summary>
+/// <summary>A step that forms or heals a cluster. Forecasts model a healthy one, so it projects nothing.</summary>
 public interface IRepair : IStep
 {
     void IStep.Project(ProjectedCluster cluster)
@@ -67,13 +67,13 @@ public interface IRepair : IStep
     IEnumerable<ForecastAction> IStep.Explain(ClusterView view) => [this.Repairs()];
 }
 
-/// <summary>A repair of the operator's own notes, which <c>slotwise plan</c> does not mention.</summary>
+/// <summary>A repair of the operator's own annotations, which <c>slotwise plan</c> does not mention.</summary>
 public interface IQuietRepair : IRepair
 {
     IEnumerable<ForecastAction> IStep.Explain(ClusterView view) => [];
 }
 
-/// <summary>The order in which the steps of a pass run.</summary>
+/// <summary>The order in which the steps of a reconcile run.</summary>
 static class Stages
 {
     /// <summary>ConfigMaps and Secrets, before pods that mount them are created.</summary>
@@ -82,15 +82,15 @@ static class Stages
     /// <summary>All other Kubernetes objects.</summary>
     public const int Objects = 1;
 
-    /// <summary>Redis nodes.</summary>
+    /// <summary>Commands to Redis servers.</summary>
     public const int Redis = 2;
 
-    /// <summary>New moves of slots, after interrupted moves between the same nodes have been tried.</summary>
+    /// <summary>New slot migrations, after interrupted ones between the same servers have been retried.</summary>
     public const int Reshaping = 3;
 
     /// <summary>
-    /// After everything else: general notes, and the deletion of StatefulSets, whose notes tell the next pass what is
-    /// left to do.
+    /// After everything else: general annotations, and the deletion of StatefulSets, whose annotations record the
+    /// remaining work for the next reconcile.
     /// </summary>
     public const int Last = 4;
 }

@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>Creates a Job or a RedisBackup. Its name keeps a repeated step from making a second one.</summary>
+/// <summary>Creates a Job or a RedisBackup. Its fixed name keeps a repeated step from creating another.</summary>
 public sealed record CreateOnce<T>(T Desired) : IObjectStep, IRepair
     where T : class, IKubernetesObject<T>
 {

@@ -2,7 +2,7 @@ using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>What several steps on Kubernetes objects have in common.</summary>
+/// <summary>Helpers for the steps that read and write objects directly through the API server.</summary>
 static class LiveObjects
 {
     /// <summary>Reads an object from the API server; null if it does not exist.</summary>
@@ -22,7 +22,7 @@ static class LiveObjects
         }
     }
 
-    /// <summary>Creates or changes an object unless it is as desired.</summary>
+    /// <summary>Creates or updates an object, unless it is already up to date.</summary>
     public static async Task<StepOutcome> ApplyAsync<T>(
         IKubernetesApi kubernetes, T desired, T? live, CancellationToken cancellationToken, DiskRequest? disk = null)
         where T : class, IKubernetesObject<T>
@@ -38,7 +38,7 @@ static class LiveObjects
             : StepOutcome.Done("Changed", $"changed {name}");
     }
 
-    /// <summary>Deletes an object of the cluster that no cache has. A stranger of that name stays.</summary>
+    /// <summary>Deletes an uncached object of the cluster. An unrelated object of that name is kept.</summary>
     public static async Task DeleteOwnAsync<T>(
         IKubernetesApi api, RedisCluster cluster, string name, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
@@ -52,7 +52,7 @@ static class LiveObjects
         }
     }
 
-    /// <summary>Deals with an object that has a name of ours, and that this cluster does not control.</summary>
+    /// <summary>Handles an object that has a name we need: adopts it if it is our orphan, else refuses.</summary>
     public static async Task<StepOutcome> TakeOverOrRefuseAsync<T>(
         IKubernetesApi api, T live, V1ObjectMeta desired, CancellationToken cancellationToken)
         where T : KubernetesObject<T>, IKubernetesObject<T> =>
@@ -62,8 +62,9 @@ static class LiveObjects
             : RefuseForeignObject(live, desired);
 
     /// <summary>
-    /// An object of an earlier cluster of the same name will go with that one. Anything else the user has to decide.
-    /// The message never advises to delete the object: nobody knows what it holds.
+    /// Returns the outcome of a name conflict. An object of an earlier cluster of the same name will be deleted with
+    /// it; anything else is the user's decision. The message never advises deletion, as the object's content is
+    /// unknown.
     /// </summary>
     static StepOutcome RefuseForeignObject<T>(T live, V1ObjectMeta desired)
         where T : class, IKubernetesObject<T>
@@ -90,9 +91,9 @@ static class LiveObjects
         metadata.OwnerReferences?.FirstOrDefault(reference => reference.Controller == true);
 
     /// <summary>
-    /// The outcome of a request that the API server did not carry out. What it finds invalid or forbidden stays so
-    /// until the user changes something. Conflicts and missing objects are normal and pass, and so does a namespace
-    /// that is being deleted, which may lose our objects before the cluster itself.
+    /// Maps an API server error to a step outcome. Invalid and Forbidden are refusals, which last until the user
+    /// changes something. Conflicts and missing objects are normal and transient. So is a terminating namespace, which
+    /// may lose our objects before the RedisCluster itself.
     /// </summary>
     public static StepOutcome Explain(KubernetesApiException e, string description)
     {

@@ -13,7 +13,7 @@ public static class LogScopes
     public static IDisposable? BeginPodScope(this ILogger logger, NamespacedName cluster, string pod) =>
         logger.BeginScope<KeyValuePair<string, object>[]>([.. Fields(cluster, [pod])]);
 
-    /// <summary>The pod and the shard are left out unless all targets have the same.</summary>
+    /// <summary>Returns the log fields. Pod and shard are included only if all targets share them.</summary>
     static IEnumerable<KeyValuePair<string, object>> Fields(NamespacedName cluster, IEnumerable<string?> targets)
     {
         // Background watchers log outside the scope of a reconcile, which has these two as well.

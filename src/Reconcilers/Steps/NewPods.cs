@@ -1,33 +1,32 @@
 namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>
-/// Asks the API server, by a dry run, whether it would admit the pods that a StatefulSet is to make. A StatefulSet
-/// takes any template: LimitRanges, quotas, Pod Security and webhooks judge only its pods. Where the operator may not
-/// ask, pods count as admitted.
+/// Checks by a dry run whether the API server would admit the pods that a StatefulSet will create. A StatefulSet
+/// accepts any template: LimitRanges, quotas, Pod Security and webhooks only check its pods. If the operator lacks the
+/// permission for the dry run, the pods count as admitted.
 /// </summary>
-/// <param name="Set">The StatefulSet.</param>
-/// <param name="Name">The pod that is asked about.</param>
+/// <param name="Name">The name of the pod to check.</param>
 public sealed record NewPods(ObjectReference Set, string Name)
 {
-    /// <summary>Nothing tells the operator when the rules of a namespace change, so it asks again.</summary>
+    /// <summary>The retry interval after a rejection, as no watch reports changes of admission policies.</summary>
     static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(10);
 
-    /// <summary>A webhook may answer with a whole report.</summary>
+    /// <summary>The most characters to quote from a rejection, as a webhook may return a long report.</summary>
     const int MaxWords = 1000;
 
     /// <summary>
-    /// The pods that the quotas must have room for, in the order in which they come. Each takes the place of the pod
-    /// that has its name now.
+    /// The pods that must fit into the quotas, in the order of their creation. Each replaces the pod that has its name
+    /// now.
     /// </summary>
     public IReadOnlyList<string> Counted { get; init; } = [Name];
 
-    /// <summary>What the pods are made from, if the StatefulSet does not have that template yet.</summary>
+    /// <summary>The pod template to check, if the StatefulSet does not have that template yet.</summary>
     public V1PodTemplateSpec? Template { get; init; }
 
-    /// <summary>Whether the pod also gets a new claim. Quotas cannot judge that, as they count the old one.</summary>
+    /// <summary>Whether the pod also gets a new PVC. Its quota is not checked, as the old PVC still counts.</summary>
     public bool HasNewClaim { get; init; }
 
-    /// <summary>Why the step that gives up the pod must not go on; null where it may.</summary>
+    /// <summary>Returns a refusal if the pod's replacement would be rejected; null if it may be deleted.</summary>
     public async Task<StepOutcome?> RefuseAsync(StepContext context, CancellationToken cancellationToken)
     {
         var set = await context.Kubernetes.GetAsync<V1StatefulSet>(Set.Namespace, Set.Name, cancellationToken);
@@ -35,7 +34,7 @@ public sealed record NewPods(ObjectReference Set, string Name)
         return await RefuseAsync(set with { Spec = spec }, context, cancellationToken);
     }
 
-    /// <summary>The same for a StatefulSet as it would be after a change.</summary>
+    /// <summary>Checks the pod's replacement against the given StatefulSet, as it would be after a change.</summary>
     public Task<StepOutcome?> RefuseAsync(V1StatefulSet set, StepContext context, CancellationToken token) =>
         JudgeAsync(
             async () => HasNewClaim
@@ -47,7 +46,7 @@ public sealed record NewPods(ObjectReference Set, string Name)
             "Correct the spec or that rule, or revert the change",
             context.Time);
 
-    /// <summary>Why a pod that does not exist is not created; null if nothing refuses the pod or its claim.</summary>
+    /// <summary>Returns why a missing pod is not created; null if both it and its PVC would be admitted.</summary>
     public Task<StepOutcome?> RefuseMissingAsync(
         V1StatefulSet set, bool hasClaim, StepContext context, CancellationToken token) =>
         JudgeAsync(
@@ -75,7 +74,7 @@ public sealed record NewPods(ObjectReference Set, string Name)
             return null;
         }
 
-        // A webhook that hangs holds up the pass, and a failover may be waiting for the next one.
+        // Back off after a slow check: a hung webhook blocks the reconcile, and a failover may await the next one.
         var rest = 5 * time.GetElapsedTime(start);
         var line = words[..Math.Min(words.Length, MaxWords)].ReplaceLineEndings(" ").TrimEnd(' ', '.');
         return StepOutcome.Refused($"{what}: {line}. {remedy}", "PodRefused") with
@@ -91,7 +90,7 @@ public sealed record NewPods(ObjectReference Set, string Name)
 
     async Task<string?> AskAboutPodAsync(V1StatefulSet set, IKubernetesApi api, CancellationToken token)
     {
-        // Quotas judge last, and only the first one that is exceeded speaks. It counts the outgoing pod too.
+        // Quotas are checked last, and only the first exceeded one is reported. Its usage includes the old pod.
         var (admitted, refusal) = await DryRunAsync<V1Pod>(api, StatefulSetPods.PodFor(set, Name), token);
         var exceeded = ExceededQuota.Read(refusal);
         if (exceeded is null && (refusal is not null || Counted.Count <= 1))
@@ -133,7 +132,7 @@ public sealed record NewPods(ObjectReference Set, string Name)
         }
     }
 
-    /// <returns>Neither of the two if the name is taken, or if the question is not allowed.</returns>
+    /// <returns>Two nulls if the name is taken, or if the dry run is not permitted or supported.</returns>
     async Task<(T? Admitted, string? Refusal)> DryRunAsync<T>(
         IKubernetesApi api, JsonObject obj, CancellationToken token)
         where T : class, IKubernetesObject<T>

@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>An object to write to. By its uid the API server refuses to write on a successor of that name.</summary>
+/// <summary>An object to patch. The uid makes the API server reject a patch of a recreated object.</summary>
 public sealed record ObjectReference(string Namespace, string Name, string Uid)
 {
     public static ObjectReference Of(IKubernetesObject obj) => Of(obj.Metadata);

@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>The words that several steps share when they explain themselves.</summary>
+/// <summary>Shared wording with which steps describe themselves for <c>slotwise plan</c>.</summary>
 static class Phrases
 {
     public static ForecastAction Repairs(this IStep step) =>
@@ -33,7 +33,7 @@ static class Phrases
         return new(step, kind, $"{verb} {desired.Kind} {name}", why) { Target = ProjectedObjects.KeyOf<T>(name) };
     }
 
-    /// <summary>Names the pods of a StatefulSet from one ordinal up to another.</summary>
+    /// <summary>Adds to the action the names of a StatefulSet's pods in a range of ordinals.</summary>
     public static ForecastAction WithPods(this ForecastAction action, string words, string set, int first, int end)
     {
         string[] pods = [.. Enumerable.Range(first, end - first).Select(ordinal => $"{set}-{ordinal}")];
@@ -43,11 +43,11 @@ static class Phrases
     public static string Shards(ClusterView view) =>
         $"{(view.Spec.Autoscaling is null ? "spec.shards is" : "spec.autoscaling asks for")} {view.Spec.Shards}";
 
-    /// <summary>The field by which the user keeps shards.</summary>
+    /// <summary>Returns the spec field that the user changes to keep shards from being removed.</summary>
     public static string ShardsField(ClusterView view) =>
         view.Spec.Autoscaling is null ? "spec.shards" : "spec.autoscaling.minShards and maxShards";
 
-    /// <summary>The field that decides how many pods the object's shard has.</summary>
+    /// <summary>Returns the spec field, with its value, that decides the pod count of the object's shard.</summary>
     public static string ShapeOf(ClusterView view, IKubernetesObject obj) =>
         ClusterMetadata.ShardOf(obj.Metadata) >= view.Spec.Shards
             ? Shards(view)

@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>What a pod takes of a ResourceQuota, counted as Kubernetes counts it.</summary>
+/// <summary>Computes a pod's usage of a ResourceQuota, the way Kubernetes counts it.</summary>
 public static class PodUsage
 {
     /// <param name="pod">The pod after admission.</param>
@@ -47,8 +47,8 @@ public static class PodUsage
     }
 
     /// <summary>
-    /// The pod that admission would make of a template, where the API server does not show it. What the template leaves
-    /// open is taken to be filled in as it was for the outgoing pod.
+    /// Estimates the pod that admission would create from a template, for when no dry run shows it. Values that the
+    /// template leaves unset are assumed to get the same defaults as in the pod that is being replaced.
     /// </summary>
     public static V1PodSpec Estimate(V1PodSpec template, V1PodSpec? outgoing)
     {

@@ -3,16 +3,16 @@ using System.Text.RegularExpressions;
 namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>
-/// Whether quotas have room for pods that take the place of others. The API server cannot say: it judges one pod, and
-/// counts the outgoing pod beside its successor.
+/// Checks whether replacement pods fit into the ResourceQuotas. A dry run cannot show that: it checks only one pod, and
+/// counts the old pod in addition to its replacement.
 /// </summary>
 public static class QuotaRoom
 {
-    /// <summary>Why the pods do not fit; null where they do.</summary>
-    /// <param name="quotas">The quotas of the namespace; empty where they cannot be read.</param>
-    /// <param name="exceeded">What the API server said about one more pod; null if that pod would fit.</param>
-    /// <param name="incoming">Each of the new pods.</param>
-    /// <param name="outgoing">For each new pod in turn, the pod that goes first; null for none.</param>
+    /// <summary>Returns why the new pods would exceed a quota; null if they fit.</summary>
+    /// <param name="quotas">The quotas of the namespace; empty if they cannot be read.</param>
+    /// <param name="exceeded">The API server's rejection of one additional pod; null if that pod would fit.</param>
+    /// <param name="incoming">The spec of each new pod.</param>
+    /// <param name="outgoing">For each new pod in turn, the pod that is deleted first; null for none.</param>
     public static string? Refuse(
         IReadOnlyList<V1ResourceQuota> quotas,
         ExceededQuota? exceeded,
@@ -51,7 +51,7 @@ public static class QuotaRoom
         : $"{(long)amount}";
 }
 
-/// <summary>A refusal by a quota. The API server names only the resources that are exceeded.</summary>
+/// <summary>A parsed "exceeded quota" error. The API server lists only the resources that are exceeded.</summary>
 public sealed partial class ExceededQuota
 {
     readonly SortedDictionary<string, Quantity> _requested;
@@ -69,14 +69,14 @@ public sealed partial class ExceededQuota
 
     public string Words { get; }
 
-    /// <summary>As much of the quota as the words tell.</summary>
+    /// <summary>The part of the quota that the error message reveals.</summary>
     public V1ResourceQuota Quota { get; }
 
-    /// <summary>Null for any other refusal.</summary>
+    /// <summary>Parses an error message; null if it is not about an exceeded quota.</summary>
     public static ExceededQuota? Read(string? refusal) =>
         Message().Match(refusal ?? "") is { Success: true } match ? new ExceededQuota(refusal!, match.Groups) : null;
 
-    /// <summary>What the pod needs of a resource after admission; null if the words do not tell.</summary>
+    /// <summary>Returns the pod's request for a resource after admission; null if the error omits it.</summary>
     public decimal? Requested(string resource) =>
         _requested.TryGetValue(resource, out var amount) ? amount.Amount : null;
 

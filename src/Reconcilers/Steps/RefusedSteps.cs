@@ -1,24 +1,22 @@
 namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>
-/// The steps that were refused in the last pass. A refusal stands until the user changes something, and meanwhile other
-/// events can cause a pass every second. So a refusal is announced only once, and a server is not asked again in every
-/// pass. If this memory is lost, a step is tried once more.
+/// Remembers the steps that were refused in the last reconcile. A refusal lasts until the user changes something, while
+/// other events can trigger a reconcile every second. So each refusal is reported only once, and the step is not
+/// retried in every reconcile. After an operator restart, the step is simply tried once more.
 /// </summary>
 sealed class RefusedSteps(TimeProvider time)
 {
-    /// <summary>
-    /// After this time a server is asked again: nothing tells the operator that it would accept the step by now.
-    /// </summary>
+    /// <summary>The retry interval for a refused step, as no event signals that a server would now accept it.</summary>
     static readonly TimeSpan AskAgainAfter = TimeSpan.FromMinutes(1);
 
     readonly Lock _lock = new();
     readonly SortedDictionary<NamespacedName, IReadOnlyList<Attempt>> _last = [];
 
     /// <summary>
-    /// The steps of a plan that are not worth another try yet, with their last outcomes. Steps that the API server
-    /// refused are tried in every pass: permissions and policies change without notice, and a failover may wait for a
-    /// note.
+    /// Returns the planned steps whose retry is not due yet, with their last outcomes. Steps that the API server
+    /// refused are retried in every reconcile: permissions and policies change without notice, and a failover may be
+    /// waiting for an annotation.
     /// </summary>
     public IReadOnlyList<(IStep Step, StepOutcome Outcome)> StillRefused(
         RedisCluster cluster,
@@ -33,10 +31,9 @@ sealed class RefusedSteps(TimeProvider time)
            select (step, refusal.Outcome),
     ];
 
-    /// <summary>Remembers the refusals of a pass, and returns those that are new.</summary>
-    /// <param name="cluster">The cluster.</param>
-    /// <param name="standing">What <see cref="StillRefused"/> returned, so was not tried in this pass.</param>
-    /// <param name="outcomes">The outcomes of the steps that were tried.</param>
+    /// <summary>Stores the refusals of a reconcile, and returns those that are new.</summary>
+    /// <param name="standing">The steps that were skipped because <see cref="StillRefused"/> returned them.</param>
+    /// <param name="outcomes">The outcomes of the steps that were executed.</param>
     public IReadOnlyList<StepOutcome> Remember(
         RedisCluster cluster,
         IReadOnlyList<(IStep Step, StepOutcome Outcome)> standing,
@@ -62,7 +59,6 @@ sealed class RefusedSteps(TimeProvider time)
         return news;
     }
 
-    /// <summary>Forgets a cluster that was deleted.</summary>
     public void Forget(NamespacedName cluster)
     {
         lock (_lock)
@@ -72,8 +68,8 @@ sealed class RefusedSteps(TimeProvider time)
     }
 
     /// <summary>
-    /// What a user changes to have refused steps tried again at once: the spec, or any annotation if the cause was
-    /// elsewhere.
+    /// Returns the cluster's generation and annotations as one string. When it changes, refused steps are retried at
+    /// once, so a user who has fixed a cause outside the spec can force a retry with any annotation.
     /// </summary>
     static string RequestOf(RedisCluster cluster)
     {

@@ -1,9 +1,9 @@
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>The reasons for which an API server has no room for one more Service.</summary>
+/// <summary>Recognizes why the API server rejects a new Service: a full range, a quota or a policy.</summary>
 static class ServiceRefusals
 {
-    /// <summary>Null for any other error. The API server reports a full range as an error of its own.</summary>
+    /// <summary>Returns the remedy; null for other errors. A full range is reported as an internal error.</summary>
     public static string? RemedyFor(KubernetesApiException e) =>
         e.Message.Contains("range is full", StringComparison.Ordinal)
             ? "delete Services that are not needed, or have the Kubernetes cluster's range widened"

@@ -2,13 +2,13 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>Lets one of the steps of a pass that share a server have that server for itself.</summary>
+/// <summary>Lets steps of one reconcile work on a server in parallel, or one of them exclusively.</summary>
 public sealed class SharedServers
 {
     readonly List<(ServerReference Server, bool IsAlone, Task Ended)> _turns = [];
 
-    /// <param name="isAlone">Whether the work has to wait until all other work on the server has ended.</param>
-    /// <returns>Null if another step has asked to be alone first.</returns>
+    /// <param name="isAlone">Whether the work is exclusive, and waits for all other work on the server.</param>
+    /// <returns>The work's result; null if another step has already requested exclusive access.</returns>
     public async Task<T?> TryRunAsync<T>(ServerReference server, bool isAlone, Func<Task<T>> work)
         where T : class
     {

@@ -2,12 +2,8 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>What the steps of one pass work with.</summary>
-/// <param name="observation">The cluster to which every server must prove to belong, and the Secret to log in.</param>
-/// <param name="kubernetes">The API server.</param>
-/// <param name="redis">The Redis nodes.</param>
-/// <param name="passwords">Makes new passwords.</param>
-/// <param name="time">The clock.</param>
+/// <summary>The clients and helpers that the steps of one reconcile share.</summary>
+/// <param name="observation">Supplies the cluster uid that servers must report, and the credentials Secret.</param>
 public sealed class StepContext(
     ClusterObservation observation,
     IKubernetesApi kubernetes,
@@ -15,11 +11,11 @@ public sealed class StepContext(
     IPasswordSource passwords,
     TimeProvider time)
 {
-    /// <summary>For one question and its answer, with a margin for a busy server.</summary>
+    /// <summary>The timeout for one round trip, with a margin for a busy server.</summary>
     public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// For an address at which most often no server is left, while clients cannot write until the step goes on.
+    /// The timeout for probing an address that is usually dead. It is short, as clients cannot write meanwhile.
     /// </summary>
     static readonly TimeSpan FindTimeout = TimeSpan.FromMilliseconds(300);
 
@@ -35,7 +31,7 @@ public sealed class StepContext(
 
     public V1Secret? CredentialsSecret => observation.CredentialsSecret;
 
-    /// <summary>The login of Redis nodes at each other; null while the Secret does not exist.</summary>
+    /// <summary>The login with which replicas connect to masters; null while the Secret does not exist.</summary>
     public RedisCredentials? Replication { get; } = Credentials.ForReplication(observation.CredentialsSecret);
 
     public TimeProvider Time => time;
@@ -43,29 +39,25 @@ public sealed class StepContext(
     public SharedServers Sharing { get; } = new();
 
     /// <summary>
-    /// Has the masters of these servers' shards take writes without a replica for a while. A step calls it before it
-    /// interrupts replication. It does nothing in a cluster without a <see cref="Fence"/>.
+    /// Lets the masters of these servers' shards accept writes without a replica for a while. A step calls this before
+    /// it interrupts replication. It does nothing in a cluster without a <see cref="Fence"/>.
     /// </summary>
     public Func<IReadOnlyList<ServerReference>, Task<bool>> TryLiftFencesAsync { get; init; } =
         _ => Task.FromResult(true);
 
     /// <summary>
-    /// Whether the caller may raise cluster-node-timeout. Only one step of a pass may: of two, the first to end would
-    /// restore the timeout in the middle of the other's move, and the second would take the raised value for the
-    /// original one.
+    /// Returns whether the caller may raise cluster-node-timeout, which only one step per reconcile may. With two, the
+    /// first to finish would restore the timeout during the other's migration, and the second would mistake the raised
+    /// value for the original one.
     /// </summary>
     public bool TryClaimNodeTimeouts() => Interlocked.Increment(ref _timeoutClaims) == 1;
 
     /// <summary>
-    /// Sends commands to a server after it has proved, on the same connection, to be the server of that pod, and the
+    /// Sends commands to a server, after verifying on the same connection that it is that pod's server and that the
     /// precondition holds.
     /// </summary>
-    /// <param name="server">The server.</param>
-    /// <param name="precondition">
-    /// Returns why its view of the cluster forbids the commands; null if it allows them.
-    /// </param>
-    /// <param name="commands">What to send.</param>
-    /// <param name="cancellationToken">Stops waiting. Commands that were sent may still be carried out.</param>
+    /// <param name="precondition">Returns why the server's CLUSTER NODES forbids the commands; otherwise null.</param>
+    /// <param name="cancellationToken">Stops waiting. Commands that were sent may still be executed.</param>
     /// <returns>The replies, or why nothing was sent.</returns>
     public Task<(IReadOnlyList<RespValue>? Replies, string Reason)> ExecuteAsync(
         ServerReference server,
@@ -74,7 +66,7 @@ public sealed class StepContext(
         CancellationToken cancellationToken) =>
         ExecuteAsync(server, [], (nodes, _) => precondition(nodes), commands, cancellationToken);
 
-    /// <summary>The same, with a precondition that also depends on the answers to further questions.</summary>
+    /// <summary>Sends commands to a verified server if a precondition holds for the replies to queries.</summary>
     public async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> ExecuteAsync(
         ServerReference server,
         IReadOnlyList<RedisCommand> questions,
@@ -109,13 +101,13 @@ public sealed class StepContext(
         return replies is null ? reason : null;
     }
 
-    /// <summary>Asks whoever has the server's address, without a proof: no change may rest on the answer.</summary>
+    /// <summary>Reads CLUSTER NODES without verifying the server, so no change may be based on the result.</summary>
     public Task<ClusterNodesTable> ReadNodesAsync(ServerReference server, CancellationToken cancellationToken) => redis
         .Get(server.Endpoint, server.PodUid, _credentials)
         .ExecuteAsync(ClusterCommands.Nodes, AnswerTimeout, cancellationToken);
 
     /// <summary>
-    /// Opens a separate connection to a server, on which it proves to be the server of that pod. The caller closes it.
+    /// Opens a separate connection, and verifies that it reaches that pod's server. The caller must dispose it.
     /// </summary>
     /// <returns>The session, or why there is none.</returns>
     public Task<(IRedisSession? Session, string Reason)> OpenAsync(
@@ -123,8 +115,8 @@ public sealed class StepContext(
         CancellationToken cancellationToken) => OpenAsync(server, _credentials, cancellationToken);
 
     /// <summary>
-    /// The same, with each of the cluster's certificates in turn, as a pass does without an open connection. The server
-    /// may have stopped trusting the certificate with which it was last reached.
+    /// Opens a separate, verified connection, trying each of the cluster's certificates in turn, as a reconcile does
+    /// when it has no open connection. The server may no longer trust the certificate with which it was last reached.
     /// </summary>
     public Task<(IRedisSession? Session, string Reason)> OpenAnewAsync(
         ServerReference server,
@@ -133,7 +125,7 @@ public sealed class StepContext(
             server.Pod,
             endpoint => OpenAsync(server with { Endpoint = endpoint }, cancellationToken));
 
-    /// <summary>Opens a separate connection, and logs in as clients do that have no password.</summary>
+    /// <summary>Opens a separate connection without logging in, like a client that has no password.</summary>
     public Task<(IRedisSession? Session, string Reason)> OpenAsClientAsync(
         ServerReference server,
         CancellationToken cancellationToken) => OpenAsync(server, login: null, cancellationToken);
@@ -166,12 +158,12 @@ public sealed class StepContext(
     }
 
     /// <summary>
-    /// Has a server prove to be the server of that pod; null if it did, else why not. It is asked once in a pass: steps
-    /// take milliseconds, and an address does not pass to another pod without breaking the connection.
+    /// Verifies that the address reaches that pod's server, and returns why not, or null. The result is cached for the
+    /// reconcile: steps take milliseconds, and an IP cannot move to another pod without breaking the connection.
     /// </summary>
     public Task<string?> VerifyAsync(ServerReference server, CancellationToken cancellationToken)
     {
-        // No lock: steps start one after the other, and call this before they wait for anything.
+        // No lock is needed: steps start one after the other, and call this before their first await.
         if (!_proofs.TryGetValue(server.PodUid, out var proof))
         {
             proof = AskAsync();
@@ -195,8 +187,8 @@ public sealed class StepContext(
     }
 
     /// <summary>
-    /// Looks for a node at an address where it may be. Returns what answers, for messages; null if nothing does, or
-    /// another node. A server that only returns an error, such as LOADING, may be the node.
+    /// Checks whether the server with this node ID is at an address. Returns a description of what answered; null if
+    /// nothing or another server did. An error reply, such as LOADING, may be from that server and counts as found.
     /// </summary>
     public async Task<string?> FindNodeAtAsync(RedisEndpoint endpoint, NodeId node, CancellationToken cancellationToken)
     {

@@ -2,12 +2,12 @@ using System.Diagnostics;
 
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>Carries out the steps of a plan. If one fails, the others are tried all the same.</summary>
+/// <summary>Executes the steps of a plan. A failed step does not stop the others.</summary>
 public static class StepExecutor
 {
     static readonly ActivitySource Traces = new("Slotwise.Steps");
 
-    /// <summary>Runs the steps, one stage after the other, and returns how each ended.</summary>
+    /// <summary>Runs the steps, one stage after the other, and returns the outcome of each.</summary>
     public static async Task<IReadOnlyList<(IStep Step, StepOutcome Outcome)>> ExecuteAsync(
         IReadOnlyList<IStep> steps,
         StepContext context,

@@ -1,57 +1,48 @@
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>How a step ended.</summary>
-/// <param name="Result">Whether it acted, or why not.</param>
+/// <summary>The outcome of a step.</summary>
 /// <param name="Message">What was done, or why it was not.</param>
-/// <param name="Event">
-/// The reason under which an event and the log report it; null for a detail that only the debug log tells.
-/// </param>
+/// <param name="Event">The reason for the Kubernetes event and the log; null to write only a debug log entry.</param>
 public sealed record StepOutcome(StepResult Result, string Message, string? Event = null)
 {
-    /// <summary>
-    /// Whether the event is a warning: the step succeeded, but what made it necessary cost something.
-    /// </summary>
+    /// <summary>Whether the event is a Warning: the step succeeded, but its cause did some harm.</summary>
     public bool IsWarning { get; init; }
 
-    /// <summary>
-    /// Whether a refusal may end without any change that the operator would hear of, so that every pass tries again.
-    /// </summary>
+    /// <summary>Whether the refusal can clear without any watch event, so every reconcile retries it.</summary>
     public bool MayChange { get; init; }
 
-    /// <summary>
-    /// For how long a refusal stands before the step is tried again, where asking is costly; null for the usual time.
-    /// </summary>
+    /// <summary>How long to wait before retrying a refused step that is costly; null for the default.</summary>
     public TimeSpan? StandsFor { get; init; }
 
-    /// <summary>Whether only an event reports the refusal, as the cluster is all that its spec asks for.</summary>
+    /// <summary>Whether only an event, not the status, reports the refusal, as the spec is still met.</summary>
     public bool IsOnlyEvent { get; init; }
 
-    /// <summary>What the step sent to another shard; null if it moves no keys itself.</summary>
+    /// <summary>The data that the step sent to another shard; null if it migrates no keys itself.</summary>
     public MovedData? Moved { get; init; }
 
     public static StepOutcome Done(string eventReason, string message) => new(StepResult.Done, message, eventReason);
 
-    /// <summary>The cluster had changed since it was observed. The next pass decides again.</summary>
+    /// <summary>The cluster had changed since it was observed. The next reconcile decides again.</summary>
     public static StepOutcome Skipped(string message) => new(StepResult.Skipped, message);
 
-    /// <summary>The API server or the Redis node did not answer, or with an error that may pass.</summary>
+    /// <summary>The API server or the Redis server did not answer, or returned a transient error.</summary>
     public static StepOutcome Failed(string message) => new(StepResult.Failed, message);
 
-    /// <summary>For a planned step that would make a fenced master refuse writes.</summary>
+    /// <summary>The outcome of a planned step that must wait, as a fenced master would refuse writes.</summary>
     public static StepOutcome FenceStands(IStep step) =>
         Failed($"cannot {step.Description} yet, as a master's fence could not be lifted: see the cluster's events");
 
-    /// <summary>The API server or the Redis node refused, and will do so until the user changes something.</summary>
+    /// <summary>The API server or the Redis server refused, and will until the user changes something.</summary>
     /// <param name="message">What is wrong and what to do about it.</param>
-    /// <param name="reason">In one CamelCase word, for the event and the conditions.</param>
+    /// <param name="reason">One CamelCase word, for the event and the conditions.</param>
     public static StepOutcome Refused(string message, string reason = "Refused") =>
         new(StepResult.Refused, message, reason);
 
-    /// <summary>How a step ended that only sends commands to one server, all of which have to succeed.</summary>
+    /// <summary>Returns the outcome of a step that sends commands to one server, all of which must succeed.</summary>
     /// <param name="answer">The replies, or why nothing was sent.</param>
-    /// <param name="failure">What did not happen if a command failed.</param>
-    /// <param name="done">The outcome if all succeeded.</param>
-    /// <param name="isNeedless">Whether an error says that there was nothing left to do for its command.</param>
+    /// <param name="failure">The start of the message if a command failed.</param>
+    /// <param name="done">The outcome if all commands succeeded.</param>
+    /// <param name="isNeedless">Whether an error reply only means that its command had nothing left to do.</param>
     public static StepOutcome Of(
         (IReadOnlyList<RespValue>? Replies, string Reason) answer,
         string failure,
@@ -63,10 +54,10 @@ public sealed record StepOutcome(StepResult Result, string Message, string? Even
         : done;
 }
 
-/// <summary>Slots that changed their owner, and keys that were sent, with the memory that they took.</summary>
+/// <summary>The slots that changed their owner, and the number and memory size of the migrated keys.</summary>
 public sealed record MovedData(SlotSet Slots, long Keys, long Bytes);
 
-/// <summary>How a step can end. <see cref="StepOutcome"/> explains each.</summary>
+/// <summary>The kinds of step outcome. The factory methods of <see cref="StepOutcome"/> explain each.</summary>
 public enum StepResult
 {
     Done,

@@ -3,10 +3,9 @@ using Slotwise.Reconcilers.Projection;
 
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>Makes the cluster the controller of one of its <see cref="Orphans"/>. The content stays as it is.</summary>
-/// <param name="Observed">The object as it was observed. If it has changed since, it is left alone.</param>
-/// <param name="Owner">The cluster.</param>
-/// <param name="Annotations">The annotations that the spec puts on the object.</param>
+/// <summary>Adopts one of the cluster's <see cref="Orphans"/>, without changing the object's content.</summary>
+/// <param name="Observed">The observed metadata. If the object has changed since, it is left alone.</param>
+/// <param name="Annotations">The names of the annotations that the spec puts on the object.</param>
 public sealed record TakeOverObject<T>(
     V1ObjectMeta Observed, V1OwnerReference Owner, IReadOnlyList<string> Annotations) : IObjectStep, IRepair
     where T : KubernetesObject<T>, IKubernetesObject<T>

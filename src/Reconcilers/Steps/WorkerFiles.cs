@@ -2,13 +2,13 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>Brings a changed Secret to the running pods of a follower or an archiver.</summary>
+/// <summary>Makes kubelets promptly update a mounted Secret in the pods of a follower or an archiver.</summary>
 public static class WorkerFiles
 {
-    /// <summary>A kubelet may look at the pod a moment before it hears of the new Secret.</summary>
+    /// <summary>The delay before a second refresh, as the first may precede the kubelet's Secret update.</summary>
     static readonly TimeSpan TellsAgainAfter = TimeSpan.FromSeconds(2);
 
-    /// <summary>When to look again for a pod that was told only once; null if there is none.</summary>
+    /// <summary>Returns the requeue interval if a pod's second refresh is pending; otherwise null.</summary>
     public static TimeSpan? FindInterval(ClusterView view)
     {
         IEnumerable<V1Pod> pods = [.. view.Observation.Follower.Pods ?? [], .. view.Observation.Archiver?.Pods ?? []];
@@ -18,12 +18,12 @@ public static class WorkerFiles
         return notes.Any(note => note?.At is not null) ? TellsAgainAfter : null;
     }
 
-    /// <summary>Whether the pod runs, and has not been told twice of this version yet.</summary>
+    /// <summary>Whether a running pod may lack this Secret version, as it has not had both refreshes yet.</summary>
     public static bool MayLack(V1Pod pod, V1Secret secret) =>
         pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
         && FileRequest.Files.Read(pod) != new FileRequest(secret.Metadata.ResourceVersion ?? "");
 
-    /// <summary>A kubelet updates a pod's files once a minute, or at once when the pod changes.</summary>
+    /// <summary>Annotates the pod, so that its kubelet updates the files now instead of within a minute.</summary>
     public static IStep[] Tell(V1Pod pod, V1Secret secret, DateTimeOffset now)
     {
         var version = secret.Metadata.ResourceVersion ?? "";

@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Projection;
 
 namespace Slotwise.Reconcilers.Steps;
 
-/// <summary>Sets or removes a note on an object.</summary>
+/// <summary>Sets or removes an annotation on an object.</summary>
 public sealed record WriteNote<T>(ObjectReference Target, NoteChange Note, string Description)
     : IObjectStep, IQuietRepair
     where T : KubernetesObject<T>, IKubernetesObject<T>

@@ -4,14 +4,13 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Users;
 
 /// <summary>
-/// Lets the operator manage the users of a server that was started before the operator could do that. The operator's
-/// own user may not change users there, but the user default may do everything: no release could set its password.
+/// Grants the operator the permission to manage ACL users, on a server started by a release that lacked it. The step
+/// connects as the user <c>default</c>, which has all permissions there, as no such release could set its password.
 /// </summary>
-/// <param name="Server">The server.</param>
-/// <param name="Operator">The operator's user with the rights that it needs now.</param>
+/// <param name="Operator">The operator's ACL user, with the permissions that it needs now.</param>
 public sealed record AllowManagingUsers(ServerReference Server, AclUser Operator) : IRepair
 {
-    /// <summary>None, so that a refusal in every pass keeps no other step from the server.</summary>
+    /// <summary>Empty, so that a refusal in every reconcile blocks no other step on the server.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;

@@ -4,18 +4,18 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Users;
 
 /// <summary>
-/// Keeps clients from the commands of modules that some server lacks or soon will lack. So no master gets a value that
-/// another server cannot load. start.sh does the same for a server that starts.
+/// Denies clients the commands of modules that some server lacks or soon will lack, so that no master stores a value
+/// that another server cannot load. start.sh does the same when a server starts.
 /// </summary>
 public static class ClosedModules
 {
-    /// <summary>A selector that allows no command marks a user for whom a module is closed.</summary>
+    /// <summary>The prefix of an ACL selector that allows nothing, and only marks a module as denied.</summary>
     const string Mark = "(~slotwise-closed:";
 
-    /// <summary>These commands can make a value of any type.</summary>
+    /// <summary>The commands that can create a value of any type, and so are denied too.</summary>
     static readonly string[] Restoring = ["restore", "restore-asking"];
 
-    /// <summary>The files of the modules that the server has, and that clients may not use.</summary>
+    /// <summary>Returns the file names of the server's loaded modules that clients may not use.</summary>
     public static IReadOnlyList<string> On(ClusterView view, Member member) =>
     [
         .. from file in PodModules.Of(member).Loaded
@@ -23,21 +23,21 @@ public static class ClosedModules
            select file,
     ];
 
-    /// <summary>The same for all servers.</summary>
+    /// <summary>Returns, for all servers, the loaded modules that clients may not use.</summary>
     public static IReadOnlyList<(ServerReference Server, string File)> Of(ClusterView view) =>
         [.. from member in view.Members from file in On(view, member) select (member.Reference, file)];
 
-    /// <summary>The files of the modules that are closed for a user, as a server reports the user.</summary>
+    /// <summary>Returns the file names of the modules that are marked as denied in a reported ACL user.</summary>
     public static IEnumerable<string> For(AclUser reported) =>
         from word in reported.RuleWords
         where word.StartsWith(Mark, StringComparison.Ordinal)
         select word[Mark.Length..].TrimEnd(')');
 
-    /// <summary>Whether exactly these modules are closed for the user. The operator's users call no module.</summary>
+    /// <summary>Whether exactly these modules are denied to the user. The operator's users are exempt.</summary>
     public static bool Fit(AclUser reported, IReadOnlyList<string> files) => Credentials.IsOwn(reported)
         || For(reported).Order(StringComparer.Ordinal).SequenceEqual(files.Order(StringComparer.Ordinal));
 
-    /// <summary>The user without the commands of these modules, also in each of its selectors.</summary>
+    /// <summary>Returns the user with these modules' commands denied, also in each of its selectors.</summary>
     public static AclUser Close(AclUser user, IReadOnlyList<string> files, IEnumerable<string> commands)
     {
         if (files.Count == 0 || Credentials.IsOwn(user))
@@ -49,7 +49,7 @@ public static class ClosedModules
         return user.Deny(denied, files.Select(file => $"{Mark}{file})"));
     }
 
-    /// <summary>Asks a server for the names and the commands of the modules in these files.</summary>
+    /// <summary>Queries a server for the names and the commands of the modules in these files.</summary>
     public static async Task<(string[] Names, string[] Commands)> DescribeAsync(
         IRedisSession server, IReadOnlyList<string> files, CancellationToken cancellationToken)
     {
@@ -58,7 +58,7 @@ public static class ClosedModules
         return (names, await ListNamesAsync(server, names, cancellationToken));
     }
 
-    /// <summary>The commands of all modules, also of those that are built into the server.</summary>
+    /// <summary>Lists the commands of all modules, including those that are built into the server.</summary>
     public static async Task<IReadOnlyList<CommandInfo>> ListCommandsAsync(
         IRedisSession server, CancellationToken cancellationToken)
     {

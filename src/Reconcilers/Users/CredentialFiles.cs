@@ -3,10 +3,10 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Users;
 
-/// <summary>Has kubelets bring the files of the Secret with the credentials at once.</summary>
+/// <summary>Makes kubelets update the mounted credentials Secret at once, by annotating the pods.</summary>
 public static class CredentialFiles
 {
-    /// <summary>Asks for the files of those pods that lack them, once for each content.</summary>
+    /// <summary>Requests a refresh for each pod with outdated files, once per version of the Secret.</summary>
     public static IEnumerable<IStep> Refresh(ClusterView view, IEnumerable<PodObservation> pods) =>
         from pod in pods
         let stamp = FileArrival.StampOf(view)

@@ -4,8 +4,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Users;
 
 /// <summary>
-/// A server begins to demand a password only when the ACL file in its pod does. In the other order, a container that
-/// restarts in place would admit everybody again. All servers begin together, so that clients see one change.
+/// Delays a cluster's first password until the ACL file in every pod requires it. Otherwise a container that restarts
+/// in place would admit everybody again. All servers switch together, so that clients see a single change.
 /// </summary>
 public static class FirstPassword
 {
@@ -25,7 +25,7 @@ public static class FirstPassword
         return new([.. IsInSecret(view) ? CredentialFiles.Refresh(view, held) : []], [wait], []);
     }
 
-    /// <summary>Whether the server must not get the user yet.</summary>
+    /// <summary>Whether the user is <c>default</c>, and must not be given its password on this server yet.</summary>
     public static bool Holds(ClusterView view, AclUser user, ServerReference server) =>
         user.Name == AclUser.Default && Held(view).Any(pod => pod.Uid == server.PodUid);
 
@@ -41,7 +41,7 @@ public static class FirstPassword
         var open = view.Observation.Pods.Where(pod => IsOpen(pod.Server?.Users) == true).ToList();
         if (view.Members.Any(member => IsOpen(member.Server.Users) == false))
         {
-            // Beside servers that demand the password, this one was opened by hand. No proof of its files would come.
+            // Other servers require the password, so this one was opened manually. Its files would never be confirmed.
             open.RemoveAll(pod => FileArrival.ReportOf(pod) is null && FileArrival.AskedAt(view, pod) is null);
         }
         else if (open.Count > 0)
@@ -52,7 +52,9 @@ public static class FirstPassword
         return IsInSecret(view) && open.TrueForAll(pod => FileArrival.HaveArrived(view, pod)) ? [] : open;
     }
 
-    /// <summary>A server that is about to restart, or that loads its data. A lost host is not waited for.</summary>
+    /// <summary>
+    /// Whether a restarting or loading server may come up without a password. Lost nodes are ignored.
+    /// </summary>
     static bool MayStartOpen(ClusterView view, PodObservation pod) =>
         pod is { Server: null, IsTerminating: false, NeverStarted: false }
         && view.Observation.Host(pod.Host) is { IsReady: true };
@@ -60,7 +62,7 @@ public static class FirstPassword
     static bool IsInSecret(ClusterView view) =>
         IsOpen(ClientUsers.Read(view.Observation.CredentialsSecret)?.Users) == false;
 
-    /// <summary>Whether clients need no password; null where that is unknown.</summary>
+    /// <summary>Whether clients need no password; null if that is unknown.</summary>
     static bool? IsOpen(IReadOnlyList<AclUser>? users) =>
         users?.FirstOrDefault(user => user.Name == AclUser.Default) is { } user
             ? user.Login == AclUser.NoPassword

@@ -6,8 +6,8 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Users;
 
 /// <summary>
-/// Gives every running server the users of the spec with their passwords and rules, and takes away those that the spec
-/// has no more. No connection ends for it, except those of a deleted user.
+/// Gives every running server the ACL users of the spec, with their passwords and rules, and deletes those that were
+/// removed from the spec. No connection is closed, except those of a deleted user.
 /// </summary>
 public static class ManageUsers
 {
@@ -18,14 +18,14 @@ public static class ManageUsers
             return RuleResult.Nothing;
         }
 
-        // What is learnt from servers is noted on the Secret. Where it is missing, this very pass creates it.
+        // How servers report rules is recorded on the Secret. If the Secret is missing, this reconcile creates it.
         var access = UserState.Of(view);
         if (view.Observation.CredentialsSecret is not { } secret)
         {
             return RuleResult.Of(access.Problems);
         }
 
-        // A server that refuses has no exporter, so only clients, gateway, backups and fences need this.
+        // A server that denies ACL LIST has no exporter, so only clients, gateway, backups and fences need this.
         var steps = new List<IStep>();
         var needsUsers = access.IsManaged || WriteState.Of(view).Now.IsRestoring
             || view.Spec is { IsExposed: true } or { Backup: not null } or { FencesMasters: true };

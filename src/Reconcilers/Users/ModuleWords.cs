@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Users;
 
-/// <summary>The words in a user's rules that may need a module. No server starts with a word that it lacks.</summary>
+/// <summary>Finds ACL rules that may need a module. A server cannot start with a rule it does not know.</summary>
 public static class ModuleWords
 {
     static readonly string[] OwnCategories =
@@ -16,11 +16,11 @@ public static class ModuleWords
     public static IEnumerable<string> Commands(AclUser user) =>
         Names(user).Where(name => name is not ['@', ..]).Select(name => name.Split('|')[0]);
 
-    /// <summary>The categories in the rules that not every server has.</summary>
+    /// <summary>Returns the ACL categories in the user's rules that not every server has.</summary>
     public static IEnumerable<string> Categories(AclUser user) =>
         Names(user).Where(name => name is ['@', ..]).Select(name => name[1..]).Except(OwnCategories);
 
-    /// <summary>Whether servers would most likely refuse the rules only because a module has yet to come.</summary>
+    /// <summary>Whether servers would probably reject the rules only because a module is not loaded yet.</summary>
     public static bool AwaitModules(ClusterView view, AclUser user) =>
         ModuleLines.Of(view.Spec.Modules) is { Length: > 0 } wanted
         && (Categories(user).Any() || Commands(user).Any(name => name.Contains('.', StringComparison.Ordinal)))
@@ -28,7 +28,7 @@ public static class ModuleWords
             modules.Loaded.Count == 0 || ModuleLines.Files(wanted, modules.Brought).Except(modules.Loaded).Any());
 
     /// <summary>
-    /// Whether all servers have a module that the next one may lack. That they all take a rule proves nothing then.
+    /// Whether all servers have a module that a new server may lack. If so, a rule that they all accept may still fail.
     /// </summary>
     public static bool MayOutliveModule(ClusterView view) => view.Members is [var first, ..]
         && ClosedModules.On(view, first)

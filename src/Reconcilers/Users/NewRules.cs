@@ -6,18 +6,19 @@ using Slotwise.Reconcilers.Trials;
 namespace Slotwise.Reconcilers.Users;
 
 /// <summary>
-/// The rules of users that are not in the ACL file yet. Passwords need no trial, as servers get only their hashes.
+/// Finds the users' ACL rules that are not in the ACL file yet, and need a canary test. Passwords need none, as servers
+/// get only their hashes.
 /// </summary>
 public static class NewRules
 {
-    /// <summary>The values for <see cref="TryNewValues"/>.</summary>
+    /// <summary>Returns the new rules as values for <see cref="TryNewValues"/> to test.</summary>
     public static IEnumerable<NewValue> Of(ClusterView view) =>
         UserState.Of(view).Users.Select(UserState.Of(view).FindNewRules).OfType<NewValue>();
 
-    /// <summary>Why rules would end a server; null for rules that a server may try.</summary>
+    /// <summary>Returns a refusal for rules that would crash a server; null if a canary may test them.</summary>
     /// <remarks>
-    /// From Redis 7.2 on, a server keeps the words about commands as text, and splits that text like a line of
-    /// redis.conf whenever it lists its users. With a quote that is not closed, it aborts.
+    /// From Redis 7.2 on, a server stores command rules as text, and splits that text like a line of redis.conf
+    /// whenever it lists its users. An unclosed quote makes it abort.
     /// </remarks>
     public static Refusal? RefuseFatal(AclUser user) =>
         user.RuleWords.FirstOrDefault(IsCommandWithQuote) is { } quoted
@@ -45,7 +46,7 @@ public static class NewRules
                 Closed = ClosedModules.Of(view),
             })
         {
-            // No periodic job reads rules. A server reads them when it lists its users, which every pass asks for.
+            // No soak time is needed: a server reads rules only to list its users, which every reconcile requests.
             Watch = TimeSpan.Zero,
             Objection = RefuseFatal(user),
             IsDue = !ModuleWords.AwaitModules(view, user),

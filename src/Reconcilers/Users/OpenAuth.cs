@@ -1,16 +1,16 @@
 namespace Slotwise.Reconcilers.Users;
 
-/// <summary>An <c>auth</c> that looks as if it asked for a password, and switches the password off.</summary>
+/// <summary>Warns of a <c>spec.auth</c> that seems to configure a password, but is not enabled.</summary>
 public static class OpenAuth
 {
-    /// <summary>What holds for every <c>auth</c> that is not enabled.</summary>
+    /// <summary>The general message for a <c>spec.auth</c> that is not enabled.</summary>
     public const string Plain = "clients need no password, as spec.auth.enabled is false";
 
     public const string Remedy = "set spec.auth.enabled to true if clients shall need the password";
 
     /// <summary>
-    /// What such an <c>auth</c> does; null for any other. A grace period of the default length cannot be told from
-    /// none, as the API server fills the default in.
+    /// Returns a warning if <c>spec.auth</c> is disabled but has a password Secret or a grace period; otherwise null. A
+    /// grace period of the default length is ignored, as the API server fills that default in.
     /// </summary>
     public static string? Explain(RedisClusterSpec spec) => spec.Auth switch
     {

@@ -4,18 +4,18 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Users;
 
 /// <summary>
-/// A user of the operator's own that only some clusters have. It does not depend on whether the operator looks after
-/// the users of clients.
+/// One of the operator's own ACL users that only some clusters need, such as the exporter's. It is managed whether or
+/// not the operator manages the clients' users.
 /// </summary>
-/// <param name="Users">The user, where servers should have it and its password was generated.</param>
-/// <param name="Surplus">Its name, where servers should not have it any more.</param>
-/// <param name="Kept">Its name, where the Secret should have its password.</param>
+/// <param name="Users">The user, if servers should have it and its password has been generated.</param>
+/// <param name="Surplus">The user's name, if it should be deleted from the servers.</param>
+/// <param name="Kept">The user's name, if the Secret should hold its password.</param>
 public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<string> Surplus, string? Kept)
 {
-    /// <summary>The exporters' user goes after the last exporter, which could not start again without it.</summary>
+    /// <summary>Returns all optional users. The exporter's stays while an exporter needs it to restart.</summary>
     public static OptionalUser[] AllOf(ClusterView view) =>
     [
-        // Only on running servers: a server that does not know the command would not start with it in the ACL file.
+        // This rule is not in the ACL file, as a server that does not know the command would fail to start.
         Of(view, Credentials.ExporterUser, HasExporters(view), () =>
             view.Members.All(HasCommandLog) ? " +commandlog|len" : ""),
         Of(view, GatewaySettings.User, view.Spec.IsExposed, () => ""),
@@ -41,9 +41,9 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
     }
 
     /// <summary>
-    /// Servers are asked for their users while the password is there, so it stays until all have lost the user. A pod
-    /// that is still starting has a file with it. So has, for a minute, a container that restarts in place: it loses
-    /// the user wherever servers are asked for their users anyway.
+    /// Returns the state of a user that is being removed. Its password stays until no server has the user, as servers
+    /// are queried for their users while the password exists. A starting pod still has the user in its ACL file. So
+    /// does, for a minute, a container that restarts in place; there the user is deleted if users are queried anyway.
     /// </summary>
     static OptionalUser Leaving(ClusterView view, string name, string? password)
     {

@@ -9,8 +9,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Users;
 
 /// <summary>
-/// Keeps each <see cref="BindingSecret"/> current. The Secret follows the servers and not the spec: it gets a password
-/// or TLS only when every server that answers has them.
+/// Keeps each <see cref="BindingSecret"/> current. The Secret reflects the servers, not the spec: it gets a password or
+/// TLS only when every responding server has them.
 /// </summary>
 public static class PublishBinding
 {
@@ -32,12 +32,12 @@ public static class PublishBinding
         return RuleResult.Of([.. steps.OfType<IStep>()]);
     }
 
-    /// <summary>The Secret as it is; null where the cluster has none.</summary>
+    /// <summary>Returns the user's current binding Secret; null if the cluster has none.</summary>
     public static V1Secret? Find(ClusterView view, string user = AclUser.Default) => FindOwn(view, NameOf(view, user));
 
     static string NameOf(ClusterView view, string user) => ClusterNames.BindingSecret(view.Observation.Key.Name, user);
 
-    /// <param name="accepted">The wanted password once servers accept it. Until then, the published one stays.</param>
+    /// <param name="accepted">The desired password once servers accept it; null keeps the published one.</param>
     static ApplyBinding? Publish(ClusterView view, string user, byte[]? accepted)
     {
         var live = Find(view, user);
@@ -65,13 +65,13 @@ public static class PublishBinding
         where !users.Exists(user => NameOf(view, user) == secret.Metadata.Name)
         select new DeleteObject<V1Secret>(view.Observation.Key.Namespace, secret.Metadata.Name!, secret.Metadata.Uid!);
 
-    /// <summary>A client with TLS cannot verify a server to whose address it is redirected.</summary>
+    /// <summary>Whether to publish TLS. It waits for hostnames, as clients cannot verify a redirect to an IP.</summary>
     static bool OffersTls(ClusterView view) => view.Spec.Tls is null
         ? view.Members.Any(TlsState.HasOnlyTls)
         : TlsState.Of(view) is { StartsEncrypted: true } tls
             && (tls.IsOnly || !ConfigState.Of(view).IsSwitchingToHostnames);
 
-    /// <summary>A Secret that the spec names is the user's, also while the user has not created it.</summary>
+    /// <summary>Whether the spec references this Secret. If so, it is the user's, even before it exists.</summary>
     static bool IsNamedBySpec(ClusterView view, string name) =>
         ClusterCaches.SecretsNamedBy(view.Observation.Cluster).Any(secret => secret.Name == name);
 
@@ -88,7 +88,7 @@ public static class PublishBinding
         var generated = Read(FindOwn(view, ClusterNames.AuthSecret(view.Observation.Key.Name)));
         byte[]?[] candidates = view.Spec.Auth switch
         {
-            // Without the field, a cluster keeps the password that it had.
+            // Without spec.auth, a cluster keeps the password that it had.
             null => [[], Read(Find(view)), generated],
             { Enabled: false } => [[]],
             { PasswordSecret: { } given } =>
@@ -98,13 +98,13 @@ public static class PublishBinding
         return candidates.OfType<byte[]>().FirstOrDefault(password => IsAccepted(view, password));
     }
 
-    /// <summary>Servers are asked for their users unless the cluster never had a password.</summary>
+    /// <summary>Whether all servers accept the password. Users are unlisted only if there never was one.</summary>
     static bool IsAccepted(ClusterView view, byte[] password) => view.Members.All(member =>
         member.Server.Users?.FirstOrDefault(user => user.Name == AclUser.Default) is not { } user
         || user.Login == AclUser.NoPassword
         || user.LoginWords.Contains(ClientUsers.Hash(password)));
 
-    /// <summary>Without the line break that an editor adds: servers accept both.</summary>
+    /// <summary>Reads a password without a trailing line break. Servers accept it with or without one.</summary>
     static byte[]? Read(V1Secret? secret, string key = Credentials.ClientPasswordKey) =>
         secret?.Data?.GetValueOrDefault(key) is { Length: <= Credentials.LongestPassword } value
             ? value.AsSpan().TrimEnd("\r\n"u8).ToArray()
@@ -115,8 +115,8 @@ public static class PublishBinding
 }
 
 /// <summary>
-/// Writes the Secret. A refusal is only an event and stalls nothing: the servers do not need the Secret, and a cluster
-/// of an earlier release may stand beside a Secret of this name, or under a full quota.
+/// Writes a binding Secret. A refusal only causes an event and blocks nothing: the servers do not need the Secret, and
+/// a cluster of an earlier release may have an unrelated Secret of this name, or an exhausted quota.
 /// </summary>
 public sealed record ApplyBinding(V1Secret Desired, string ClusterUid, string User) : IObjectStep
 {

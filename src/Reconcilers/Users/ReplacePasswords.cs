@@ -6,19 +6,19 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Users;
 
 /// <summary>
-/// Carries out an edit of the passwords in the Secret with the credentials. Each stage is written to the Secret before
-/// it is acted on, and the password in use is valid on every server and in every pod's files at any moment.
+/// Rotates the operator's own passwords after an edit of the credentials Secret. Each stage is written to the Secret
+/// before it is acted on, and the password in use is valid on every server and in every pod's files at any moment.
 /// <list type="number">
 /// <item>Servers and ACL files accept the new password beside the old one.</item>
-/// <item>When all of them do, everybody begins to log in with the new password.</item>
-/// <item>When nobody has the old password any more, it is dropped.</item>
+/// <item>When all of them do, all components switch to the new password.</item>
+/// <item>When no component uses the old password any more, it is dropped.</item>
 /// </list>
 /// </summary>
 public static class ReplacePasswords
 {
     static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
 
-    /// <summary>For a gateway that the operator cannot ask which settings it has.</summary>
+    /// <summary>How long a gateway that cannot be probed is assumed to need for loading new settings.</summary>
     static readonly TimeSpan GatewayFollowsWithin = TimeSpan.FromMinutes(3);
 
     public static RuleResult Plan(ClusterView view)
@@ -29,7 +29,7 @@ public static class ReplacePasswords
             return RuleResult.Nothing;
         }
 
-        // ManageUsers gives these rights only where the spec needs them.
+        // ManageUsers grants these permissions only if the spec needs them.
         var own = Credentials.OwnUsers(view.Observation.CredentialsSecret);
         var rights = from member in view.Members
                      where member.Server.RefusesUsers && !UserState.Of(view).IsManaged && !view.Spec.IsExposed
@@ -52,7 +52,7 @@ public static class ReplacePasswords
         return new([.. rights, .. changes, .. refreshes], [.. waits], []);
     }
 
-    /// <summary>The users whose replacement goes to its next stage now.</summary>
+    /// <summary>Returns the users whose password replacement can advance to its next stage now.</summary>
     public static IReadOnlyList<string> Due(ClusterView view) =>
     [
         .. from login in Edited(view)
@@ -67,17 +67,17 @@ public static class ReplacePasswords
     static bool IsWritten(ClusterView view) =>
         Edited(view).TrueForAll(login => login.Accepted.All(login.InFile.Contains));
 
-    /// <summary>What has to happen before the next stage, in words that follow "until"; null for nothing.</summary>
+    /// <summary>Returns what the next stage waits for, as a phrase that follows "until"; null if nothing.</summary>
     static string? WhyNotYet(ClusterView view, OwnLogin login)
     {
-        // An exporter reads its password from the edited key whenever it starts.
+        // The exporter's password is used at once, as an exporter reads the edited key whenever it starts.
         var isUnused = login.Wanted != login.InUse;
         if (isUnused && (login.User == Credentials.ExporterUser || IsLockedOut(view, login)))
         {
             return null;
         }
 
-        // A hook, or a script at its gate, may have read its password long ago.
+        // A preStop hook or a waiting gate.sh may have read its password long ago.
         if (view.Observation.Pods.FirstOrDefault(IsUnsettled) is { } pod)
         {
             return $"{pod.Name} runs and answers";
@@ -97,7 +97,7 @@ public static class ReplacePasswords
 
     static bool IsUnsettled(PodObservation pod) => pod.Host.Length > 0 && (pod.Server is null || pod.IsTerminating);
 
-    /// <summary>Whether no server takes the password in use. The user may have put the right one back.</summary>
+    /// <summary>Whether all servers reject the operator's password. The edit may restore the right one.</summary>
     static bool IsLockedOut(ClusterView view, OwnLogin login) =>
         login.User == Credentials.OperatorUser
         && view.Members.Count == 0
@@ -107,7 +107,7 @@ public static class ReplacePasswords
     static bool IsRefusing(PodObservation pod) =>
         pod.WhyNoAnswer?.Contains("WRONGPASS", StringComparison.Ordinal) == true;
 
-    /// <summary>A server that lacks the whole user gets it from <see cref="ManageUsers"/>.</summary>
+    /// <summary>Whether the server has outdated passwords. <see cref="ManageUsers"/> adds missing users.</summary>
     static bool Lacks(Member member, OwnLogin login) =>
         member.Server.Users?.FirstOrDefault(user => user.Name == login.User) is { } user
         && (!user.LoginWords.SequenceEqual(login.Accepted.Order(StringComparer.Ordinal))
@@ -144,14 +144,14 @@ public static class ReplacePasswords
 }
 
 /// <summary>
-/// Has a server accept exactly the passwords of these logins, and log in to its master with the one in use. No
-/// connection ends for it.
+/// Makes a server accept exactly the passwords of these logins, and authenticate to its master with the one in use. No
+/// connection is closed.
 /// </summary>
 public sealed record SetOwnPasswords(ServerReference Server, IReadOnlyList<OwnLogin> Logins) : IStep
 {
     public IReadOnlyList<ServerReference> Servers => [];
 
-    /// <summary>It names no server, so that it keeps no other step from this one.</summary>
+    /// <summary>The Redis stage, set explicitly: the step reserves no server, so it blocks no other step.</summary>
     public int Stage => Stages.Redis;
 
     public StepLabel Label => new("set-own-passwords", Server.Pod);

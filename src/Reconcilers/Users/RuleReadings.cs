@@ -3,12 +3,10 @@ using System.Text.Json;
 namespace Slotwise.Reconcilers.Users;
 
 /// <summary>
-/// How servers report the rules that they took, as noted on the Secret. Every version writes rules back in its own
-/// words, so a comparison with the given text would find a difference in every pass.
+/// The annotation on the Secret that records how servers report the ACL rules that they accepted. Each version
+/// normalizes rules differently, so a comparison with the original text would find a difference in every reconcile.
 /// </summary>
-/// <param name="ByUser">
-/// A fingerprint of the rules that a user was given, then one of each form in which servers report them.
-/// </param>
+/// <param name="ByUser">For each user, the hash of the given rules, then a hash of each reported form.</param>
 public sealed record RuleReadings(IReadOnlyDictionary<string, string> ByUser)
 {
     public static readonly Annotation<RuleReadings> Annotation =
@@ -16,7 +14,7 @@ public sealed record RuleReadings(IReadOnlyDictionary<string, string> ByUser)
 
     static readonly RuleReadings None = new(new SortedDictionary<string, string>(StringComparer.Ordinal));
 
-    /// <summary>The notes on the Secret; empty where there are none that can be read.</summary>
+    /// <summary>Reads the annotation of the Secret; empty if it is missing or invalid.</summary>
     public static RuleReadings Of(V1Secret? secret) => Annotation.Read(secret) ?? None;
 
     static RuleReadings Parse(string text)
@@ -31,14 +29,13 @@ public sealed record RuleReadings(IReadOnlyDictionary<string, string> ByUser)
         }
     }
 
-    /// <summary>The text of the annotation.</summary>
     public override string ToString() =>
         new JsonObject(ByUser.Select(user => KeyValuePair.Create(user.Key, (JsonNode?)user.Value))).ToJsonString();
 
-    /// <summary>Whether a server took these rules for this user.</summary>
+    /// <summary>Whether some server has accepted these rules for this user.</summary>
     public bool AreTaken(AclUser user) => Words(user.Name) is [var given, ..] && given == user.RulesHash;
 
-    /// <summary>Whether a server reports the rules as one does that took them.</summary>
+    /// <summary>Whether the reported rules are a known normalized form of the user's desired rules.</summary>
     public bool AreSame(AclUser user, AclUser reported) =>
         AreTaken(user) && Words(user.Name).Skip(1).Contains(reported.Reading);
 
@@ -46,7 +43,7 @@ public sealed record RuleReadings(IReadOnlyDictionary<string, string> ByUser)
     public bool AreAmong(AclUser user, IReadOnlyList<AclUser> reported) =>
         reported.Any(other => other.Name == user.Name && AreSame(user, other));
 
-    /// <summary>Adds how a server reports the rules of a user.</summary>
+    /// <summary>Returns a copy that also records this reported form of the user's rules.</summary>
     public RuleReadings With(AclUser user, AclUser reported)
     {
         if (AreSame(user, reported))

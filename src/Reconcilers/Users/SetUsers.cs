@@ -5,12 +5,12 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Users;
 
-/// <summary>Sets users on running servers and reads them back. A user that is refused holds no other back.</summary>
-/// <param name="Changes">The users that servers lack.</param>
+/// <summary>Sets ACL users on running servers and reads them back. A rejected user blocks no other.</summary>
+/// <param name="Changes">The users to create or update.</param>
 /// <param name="Surplus">The users to delete.</param>
-/// <param name="WithSurplus">The servers that have any of these.</param>
-/// <param name="Secret">The Secret, on which is noted how servers report rules.</param>
-/// <param name="Readings">What is known of that so far.</param>
+/// <param name="WithSurplus">The servers that have any of the users to delete.</param>
+/// <param name="Secret">The Secret whose annotation records how servers report rules.</param>
+/// <param name="Readings">The current value of that annotation.</param>
 public sealed record SetUsers(
     IReadOnlyList<UserChange> Changes,
     IReadOnlyList<string> Surplus,
@@ -18,10 +18,10 @@ public sealed record SetUsers(
     ObjectReference Secret,
     RuleReadings Readings) : IStep
 {
-    /// <summary>The modules whose commands the users of clients do not get.</summary>
+    /// <summary>The modules, by server, whose commands are denied to the clients' users.</summary>
     public IReadOnlyList<(ServerReference Server, string File)> Closed { get; init; } = [];
 
-    /// <summary>None, so that a rule that is refused in every pass keeps no other step from its servers.</summary>
+    /// <summary>Empty, so that a rule that is rejected in every reconcile blocks no other step.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;
@@ -77,12 +77,12 @@ public sealed record SetUsers(
             : "spec.auth, spec.users, spec.metrics or spec.access"),
     ];
 
-    /// <summary>What one execution found out so far.</summary>
+    /// <summary>The state of one execution of the step.</summary>
     sealed class Run(StepContext context, RuleReadings readings, CancellationToken cancellationToken)
     {
         /// <summary>
-        /// A server that did not answer once is not asked again: each user would cost a time-out, and a failover may
-        /// be waiting for the end of this pass.
+        /// The servers that failed to answer, and are skipped from then on: each user would cost a timeout, and a
+        /// failover may be waiting for this reconcile to finish.
         /// </summary>
         readonly List<ServerReference> _silent = [];
 
@@ -129,7 +129,7 @@ public sealed record SetUsers(
             }
         }
 
-        /// <summary>The user without closed modules and writes; null where the server is not ready for that.</summary>
+        /// <summary>Returns the user with blocked modules and writes denied; null if the server is not ready.</summary>
         async Task<AclUser?> CloseAsync(ServerReference server, AclUser user, IReadOnlyList<string> files)
         {
             var secret = context.CredentialsSecret;
@@ -170,7 +170,7 @@ public sealed record SetUsers(
             return null;
         }
 
-        /// <summary>A loading server skips the commands that the user default may not call (redis #14545).</summary>
+        /// <summary>Checks for loading, which skips commands denied to <c>default</c> (redis #14545).</summary>
         async Task<bool> IsLoadingAsync(IRedisSession server)
         {
             var info = ServerCommands.Info("persistence");
@@ -191,7 +191,7 @@ public sealed record SetUsers(
             }
         }
 
-        /// <summary>Null where no answer came; <see cref="Failures"/> says why.</summary>
+        /// <summary>Sends the commands. Returns null on failure, with the cause in <see cref="Failures"/>.</summary>
         async Task<IReadOnlyList<RespValue>?> AskAsync(ServerReference server, params RedisCommand[] commands)
         {
             try
@@ -214,7 +214,5 @@ public sealed record SetUsers(
     }
 }
 
-/// <summary>A user that some servers lack.</summary>
-/// <param name="User">The user as it should be.</param>
-/// <param name="Servers">The servers that lack it.</param>
+/// <summary>An ACL user as it should be, and the servers on which it is missing or differs.</summary>
 public sealed record UserChange(AclUser User, IReadOnlyList<ServerReference> Servers);

@@ -6,12 +6,12 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Users;
 
 /// <summary>
-/// The users that servers should have: those of the spec, with the passwords in its Secrets and for a while with those
-/// that were there before. Nothing here decides anything.
+/// Computes the ACL users that servers should have: those of the spec, with the passwords in its Secrets and, for a
+/// grace period, their previous passwords. It plans no steps.
 /// </summary>
 /// <remarks>
-/// A container that restarts in place starts from the ACL file, and no server starts with a rule that it does not know.
-/// So rules get into the file only after their trial, and after every server has taken them.
+/// A container that restarts in place loads the ACL file, and a server cannot start with a rule that it does not know.
+/// So rules enter the file only after their canary test, and after every server has accepted them.
 /// </remarks>
 public sealed class UserState
 {
@@ -35,7 +35,7 @@ public sealed class UserState
         OptionalLogins = [.. optional.Select(one => one.Kept).OfType<string>()];
         if (!IsManaged)
         {
-            // A server of an earlier release lacks the operator's rights for fences.
+            // A server of an earlier release lacks the permissions that the operator needs for fencing.
             Users = view.Spec.FencesMasters ? [.. Credentials.OwnUsers(secret).Take(1), .. Users] : Users;
             File = ClientUsers.Open with { Writes = writes };
             return;
@@ -60,7 +60,7 @@ public sealed class UserState
         Users = [.. Credentials.OwnUsers(secret), .. Users, .. clients];
     }
 
-    /// <summary>Whether the operator looks after the users of clients at all.</summary>
+    /// <summary>Whether the operator manages the clients' ACL users at all.</summary>
     public bool IsManaged { get; }
 
     /// <summary>The optional users whose passwords the Secret should have.</summary>
@@ -69,25 +69,25 @@ public sealed class UserState
     /// <summary>All users that every server should have.</summary>
     public IReadOnlyList<AclUser> Users { get; }
 
-    /// <summary>Users that were taken out of the spec and that servers may still have.</summary>
+    /// <summary>The users that were removed from the spec, and that servers may still have.</summary>
     public IReadOnlyList<string> Surplus { get; }
 
-    /// <summary>What the Secret should say.</summary>
+    /// <summary>The desired ACL file and related state in the credentials Secret.</summary>
     public ClientUsers File { get; }
 
-    /// <summary>How servers report rules.</summary>
+    /// <summary>The normalized forms in which servers report each user's rules.</summary>
     public RuleReadings Readings { get; }
 
-    /// <summary>Whether the password of clients has to be generated.</summary>
+    /// <summary>Whether the operator has yet to generate the clients' password.</summary>
     public bool NeedsPassword { get; private set; }
 
-    /// <summary>Secrets that are missing or hold no password.</summary>
+    /// <summary>The refusals for referenced Secrets that are missing or hold no usable password.</summary>
     public IReadOnlyList<Refusal> Problems => _problems;
 
     public static UserState Of(ClusterView view) =>
         view.GetOrDerive(nameof(UserState), view => new UserState(view));
 
-    /// <summary>The servers that answer and do not have the user as it should be.</summary>
+    /// <summary>Returns the responding servers on which the user is missing or differs.</summary>
     public IReadOnlyList<ServerReference> Lacking(AclUser user) =>
     [
         .. from member in _view.Members
@@ -96,7 +96,7 @@ public sealed class UserState
     ];
 
     /// <summary>
-    /// The servers that lack what <see cref="Admit"/> allows. A server that tries the wanted rules keeps them.
+    /// Returns the servers that lack the user from <see cref="Admit"/>, except a canary that tests the wanted rules.
     /// </summary>
     public IReadOnlyList<ServerReference> Lacking(AclUser admitted, AclUser wanted) =>
     [
@@ -106,12 +106,12 @@ public sealed class UserState
     ];
 
     /// <summary>
-    /// The user as all servers may have it now: with the rules in the file until its new rules have passed their trial.
-    /// Null for a user that is not in the file, until then.
+    /// Returns the user as it may be applied to all servers now. Until its new rules have passed their canary test,
+    /// that is the user with the rules from the ACL file, or null if the file does not have the user.
     /// </summary>
     public AclUser? Admit(AclUser user) => FindNewRules(user)?.IsProven(_view) == false ? InFile(user) : user;
 
-    /// <summary>The user's rules as a value to try; null where they are the operator's own, or in the file.</summary>
+    /// <summary>Returns the user's rules for a canary test; null if they are ours or in the ACL file.</summary>
     public NewValue? FindNewRules(AclUser user) =>
         user.Name == AclUser.Default
         || Credentials.IsOwn(user)
@@ -119,10 +119,10 @@ public sealed class UserState
             ? null
             : _view.GetOrDerive($"rules of {user}", view => NewRules.Describe(view, user, Readings, IsNoted(user)));
 
-    /// <summary>The last of the user's old logins that is still accepted; null if there is none.</summary>
+    /// <summary>Returns the user's most recently replaced login that is still accepted; otherwise null.</summary>
     public OldLogin? OldLoginOf(string user) => _oldLogins.Where(old => old.User == user).MaxBy(old => old.Since);
 
-    /// <summary>Until when an old login is accepted.</summary>
+    /// <summary>Returns when the grace period of a replaced login ends.</summary>
     public DateTimeOffset EndOf(OldLogin old) => old.Since + GracePeriod;
 
     TimeSpan GracePeriod => (_view.Spec.Auth ?? new RedisClusterAuth()).EffectiveGracePeriod;
@@ -135,8 +135,8 @@ public sealed class UserState
         && Readings.AreSame(wanted, reported);
 
     /// <summary>
-    /// The user with rules that every server has taken; null for a new user as long as one of them has not. All pods
-    /// share the file, and during an upgrade the older servers may not know a rule.
+    /// Returns the user for the ACL file, with rules that every server has accepted; null for a new user until all
+    /// have. All pods share the file, and during an upgrade the older servers may not know a rule.
     /// </summary>
     AclUser? InFile(AclUser user) =>
         FindLeavingDenials(user) is { } denying ? user with { Rules = denying }
@@ -145,8 +145,8 @@ public sealed class UserState
         : null;
 
     /// <summary>
-    /// The last denials stay in the file until no server has them. Without them, the operator may no longer look after
-    /// the users.
+    /// Returns the old rules of <c>default</c> while its last denied commands are being removed; otherwise null. They
+    /// stay in the file until no server has them, as the operator may stop managing users once they are gone.
     /// </summary>
     string? FindLeavingDenials(AclUser user) =>
         user is { Name: AclUser.Default, Rules: AclUser.AllRules }
@@ -156,8 +156,8 @@ public sealed class UserState
             : null;
 
     /// <summary>
-    /// Whether servers fail to start, and rules that the user has replaced may be why. Such a user leaves the file, so
-    /// that the servers start, and a replica can try the correction. Running servers keep the user meanwhile.
+    /// Whether servers are failing to start, possibly because of this user's replaced rules. Such a user is dropped
+    /// from the ACL file, so that servers start and a replica can test the correction. Running servers keep the user.
     /// </summary>
     bool MayStopStarts(AclUser before) => FailedStarts.Of(_view).Any(end =>
         _view.Members.Count == 0
@@ -165,8 +165,8 @@ public sealed class UserState
         || end.Message?.Contains("ACL", StringComparison.Ordinal) == true);
 
     /// <summary>
-    /// Whether the Secret names the user, as it must before a server gets it: if the operator ends right then, and the
-    /// user is taken out of the spec, nobody else knows that it has to be deleted.
+    /// Whether the Secret records the user, as it must before a server gets that user. Otherwise, if the operator
+    /// crashed and the user was then removed from the spec, nothing would show that it has to be deleted.
     /// </summary>
     public bool IsNoted(AclUser user) =>
         Credentials.IsOwn(user) || _before?.Find(user.Name) is not null || FindNote(user) is not null;
@@ -187,8 +187,8 @@ public sealed class UserState
         && !ModuleWords.MayOutliveModule(_view);
 
     /// <summary>
-    /// Users that the operator made and that the spec has no more. They are remembered for a while, as a container that
-    /// restarts in place brings them back as long as its kubelet has not updated the file.
+    /// Returns the users that the operator created and that were removed from the spec. They are remembered for a
+    /// while, as a container that restarts in place brings them back until its kubelet has updated the ACL file.
     /// </summary>
     IEnumerable<OldLogin> FindDeleted(List<AclUser> wanted)
     {
@@ -226,7 +226,7 @@ public sealed class UserState
         }
     }
 
-    /// <summary>The passwords in Secrets. While one of them is missing, the passwords from before stay valid.</summary>
+    /// <summary>Reads a user's password hashes. While a Secret is missing, the previous ones stay valid.</summary>
     SortedSet<string> ReadLogin(string user, IReadOnlyList<SecretKeyReference> sources, string field)
     {
         var login = new SortedSet<string>(StringComparer.Ordinal);
@@ -241,7 +241,7 @@ public sealed class UserState
 
     string[] ReadPassword(SecretKeyReference source, string field)
     {
-        // A Secret that was not read yet is no problem: its first reading starts the next pass.
+        // A Secret whose informer has not synced is no error: the sync triggers the next reconcile.
         if (!_view.Observation.NamedSecrets.TryGetValue(source.Name, out var secret))
         {
             return [];
@@ -264,7 +264,7 @@ public sealed class UserState
         return words;
     }
 
-    /// <summary>What the user logs in with today, without what was replaced already.</summary>
+    /// <summary>Returns the user's current password hashes, without those that are being phased out.</summary>
     SortedSet<string> KnownLogin(string user)
     {
         var old = from login in _before?.OldLogins ?? []
@@ -293,7 +293,7 @@ public sealed class UserState
             }
         }
 
-        // A user that needs no password can have none.
+        // A user with nopass cannot also have passwords, so nopass wins.
         login.UnionWith(_oldLogins.Where(old => old.User == name).Select(old => old.Word));
         return new AclUser(
             name, login.Contains(AclUser.NoPassword) ? AclUser.NoPassword : string.Join(' ', login), rules);

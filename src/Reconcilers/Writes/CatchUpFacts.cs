@@ -1,18 +1,18 @@
 namespace Slotwise.Reconcilers.Writes;
 
-/// <summary>All that <see cref="CatchUpMachine"/> knows of a standby besides its record.</summary>
+/// <summary>The inputs of <see cref="CatchUpMachine"/>, other than the standby's stored write record.</summary>
 public sealed record CatchUpFacts(DateTimeOffset Now, string ClusterUid)
 {
-    /// <summary>The follower gets no orders then, so readers would be kept out for nothing.</summary>
+    /// <summary>If so, the follower gets no orders, and a catch-up would lock readers out for nothing.</summary>
     public bool IsSpecInvalid { get; init; }
 
     /// <summary>Whether a master with slots has the <see cref="HalfMark"/>.</summary>
     public bool IsMarked { get; init; }
 
-    /// <summary>Null without a report, like the next two.</summary>
+    /// <summary>The time of the follower's report; null without a report, like the next two properties.</summary>
     public DateTimeOffset? ReportedAt { get; init; }
 
-    /// <summary>See <see cref="FollowReport.CatchesUpSince"/>.</summary>
+    /// <summary>When the follower requested a catch-up: see <see cref="FollowReport.CatchesUpSince"/>.</summary>
     public DateTimeOffset? Request { get; init; }
 
     /// <summary>See <see cref="FollowReport.SyncedAt"/>.</summary>
@@ -20,25 +20,25 @@ public sealed record CatchUpFacts(DateTimeOffset Now, string ClusterUid)
 
     public bool IsFollowerReady { get; init; }
 
-    /// <summary>Whether the servers do not show the effect of the stage yet.</summary>
+    /// <summary>Whether the current stage has not yet taken effect on the servers.</summary>
     public bool IsHeldUp { get; init; }
 }
 
-/// <summary>What ends a stage of a catch-up.</summary>
+/// <summary>An event that ends a stage of a catch-up, in which a standby copies its source's restore.</summary>
 public enum CatchUpTrigger
 {
-    /// <summary>The follower asks for one, or for another one.</summary>
+    /// <summary>The follower requests a catch-up, or a further one.</summary>
     Asked,
 
-    /// <summary>A shard has come back from a file or a replica of the middle of a catch-up.</summary>
+    /// <summary>A shard has recovered from a file or a replica that holds a partial catch-up.</summary>
     FoundMark,
 
-    /// <summary>The servers show the effect of the stage.</summary>
+    /// <summary>The stage has taken effect on the servers.</summary>
     Done,
 
-    /// <summary>The standby has the whole restore.</summary>
+    /// <summary>The standby has received the complete restore.</summary>
     Arrived,
 
-    /// <summary>The source, the follower or the following has ended before a key changed.</summary>
+    /// <summary>The source or the follower has stopped, or following has ended, before a key changed.</summary>
     Withdrawn,
 }

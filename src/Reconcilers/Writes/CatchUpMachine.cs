@@ -4,14 +4,14 @@ using Trigger = Slotwise.Reconcilers.Writes.CatchUpTrigger;
 namespace Slotwise.Reconcilers.Writes;
 
 /// <summary>
-/// Takes the <see cref="CatchUp"/> in a <see cref="WriteRecord"/> one step further, as a pure function.
+/// The pure state machine that advances the <see cref="CatchUp"/> in a <see cref="WriteRecord"/> by one transition.
 /// </summary>
-/// <param name="Transitions">Null stands for no catch-up.</param>
+/// <param name="Transitions">The transition table. A null stage means that no catch-up is running.</param>
 public sealed record CatchUpMachine(IReadOnlyList<(CatchUpStage? From, Trigger On, CatchUpStage? To)> Transitions)
 {
     public static CatchUpMachine Standard { get; } = new(
     [
-        // Clients read.
+        // In these stages, clients can read.
         (null, Trigger.Asked, Preparing),
         (null, Trigger.FoundMark, Closing),
         (Preparing, Trigger.Asked, Preparing),
@@ -20,7 +20,7 @@ public sealed record CatchUpMachine(IReadOnlyList<(CatchUpStage? From, Trigger O
         (Preparing, Trigger.Arrived, null),
         (Preparing, Trigger.Withdrawn, null),
 
-        // Clients cannot read.
+        // In these stages, clients cannot read.
         (Closing, Trigger.Asked, Closing),
         (Closing, Trigger.Done, Copying),
         (Closing, Trigger.Arrived, Opening),
@@ -43,7 +43,7 @@ public sealed record CatchUpMachine(IReadOnlyList<(CatchUpStage? From, Trigger O
             return record with { CatchUp = next };
         }
 
-        // After a forced promotion, nothing brings the rest.
+        // After a forced promotion the remaining keys never arrive, so record a partial restore.
         var half = HalfRestore.Begin(facts.ClusterUid, facts.Now, choice: "", undoBackup: null);
         return record with { CatchUp = null, Half = half with { HasBegun = true } };
     }

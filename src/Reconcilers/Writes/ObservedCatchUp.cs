@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Writes;
 
-/// <summary>What one pass sees of a standby and its <see cref="CatchUp"/>.</summary>
+/// <summary>The progress of a standby's <see cref="CatchUp"/>, as one reconcile observed it.</summary>
 sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReportFresh)
 {
     readonly ClusterObservation _seen = view.Observation;
@@ -12,8 +12,8 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
     public IEnumerable<Member> Unmarked => Owners.Where(master => _seen.HalfMarked?.Contains(master.Id) == false);
 
     /// <summary>
-    /// What the next stage waits for; null for nothing. A server that does not answer is not waited for, as a standby
-    /// without one replica must go on following.
+    /// What the next stage is waiting for; null if nothing. Unresponsive servers are not waited for, as a standby that
+    /// has lost a replica must keep following its source.
     /// </summary>
     public string? Obstacle => record.CatchUp?.Stage switch
     {
@@ -21,7 +21,7 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
         CatchUpStage.Opening when _seen.HalfMarked is not [] || view.Members.Count == 0 => "removing the marks",
         CatchUpStage.Opening when view.Members.Any(MayTakeOverWithMark) => "waiting for a failover",
 
-        // A promotion waits for no replica that has lost its link.
+        // After a promotion, replicas that have lost their link are not waited for.
         CatchUpStage.Opening => FindLateReplica((info, master) =>
             (Follows || info.IsMasterLinkUp) && info.FunctionLibraries > master.FunctionLibraries),
         _ when !view.MastersAgree || _seen.HalfMarked is null => "not every slot has a master that answers",
@@ -50,18 +50,27 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
         IsHeldUp = record.CatchUp is not null && Obstacle is not null,
     };
 
-    /// <summary>Replicas are not asked for the mark, which is a second library beside its trace.</summary>
+    /// <summary>
+    /// Whether a replica of an unresponsive master may be promoted with the partial-restore marker. Replicas are not
+    /// queried for the marker: it is inferred from a second function library, beside <c>HalfMark.Trace</c>.
+    /// </summary>
     bool MayTakeOverWithMark(Member replica) =>
         replica.Server is { Myself.MasterId: { } id, Info.FunctionLibraries: > 1 } && view.Find(id) is null;
 
-    /// <summary>The mark comes before the restored keys and goes after them, so libraries show a lag.</summary>
+    /// <summary>
+    /// Describes a replica that lags behind its master; null if none does. The marker library is added before the
+    /// restored keys and removed after them, so the number of function libraries reveals a lag.
+    /// </summary>
     string? FindLateReplica(Func<RedisInfo, RedisInfo, bool> isLate) => (
         from replica in view.Members
         where replica.Server.Myself.MasterId is { } id && view.Find(id) is { } master
             && isLate(replica.Server.Info, master.Server.Info)
         select $"{replica} is behind its master; if that lasts, delete its pod").FirstOrDefault();
 
-    /// <summary>Users that were made by hand cannot be closed. The condition ReadOnly names them.</summary>
+    /// <summary>
+    /// Whether a client's ACL user can still read on the server. Manually created users are ignored, as the operator
+    /// cannot restrict them; the ReadOnly condition lists them.
+    /// </summary>
     bool LetsClientsRead(Member member) => (member.Server.Users ?? ClientUsers.Open.Users).Any(user =>
         (user.Name == AclUser.Default || view.Spec.Users.Any(known => known.Name == user.Name))
         && !ClosedWrites.HidesKeys(user));

@@ -2,16 +2,16 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Writes;
 
-/// <summary>What one pass sees of a run of a RedisRestore.</summary>
+/// <summary>The progress of one run of a RedisRestore, as one reconcile observed it.</summary>
 public sealed class ObservedRun(ClusterView view, RestoreRun run)
 {
     readonly ClusterObservation _seen = view.Observation;
 
-    /// <summary>Null if it was deleted or changed, or cannot be listed.</summary>
+    /// <summary>The run's RedisRestore; null if it was deleted or changed, or cannot be listed.</summary>
     public RestoreOrder? Order { get; } =
         view.Observation.Jobs?.Restores?.FirstOrDefault(order => order.IsOpen && run.IsOf(order.Resource));
 
-    /// <summary>Begins the note <see cref="JobNotes.MadeFrom"/> of the Jobs whose reports count.</summary>
+    /// <summary>The prefix of <see cref="JobNotes.MadeFrom"/> on the Jobs of the current attempt.</summary>
     public string JobStamp => $"{run.Id}-{run.Attempt}";
 
     public JobRun? Job =>
@@ -20,17 +20,17 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
             ? found
             : null;
 
-    /// <summary>For how long no pod has been at work in this stage.</summary>
+    /// <summary>How long no Job pod has been running in the current stage.</summary>
     public TimeSpan Idle => Job is { IsRunning: true } || _seen.RestoreSignal is not null || AwaitsHost
         ? TimeSpan.Zero
         : _seen.At - new[] { Job?.ChangedAt, run.Since, _seen.WatchedSince }.Max()!.Value;
 
-    /// <summary>Clients that are refused must not wait for an autoscaler.</summary>
+    /// <summary>Whether to wait for a node autoscaler, which is only done while clients are not blocked.</summary>
     bool AwaitsHost => !run.ClosesWrites && Job?.Pods.Any(pod => NodeWait.Covers(pod, _seen.At)) == true;
 
     public bool IsApproved => run.IsApprovedBy(Order?.Resource);
 
-    /// <summary>What the cluster lacks for the next stage; null for nothing.</summary>
+    /// <summary>What the next stage is waiting for; null if nothing.</summary>
     public string? Obstacle => run.Stage switch
     {
         _ when !view.MastersAgree => "not every slot has a master that answers",
@@ -42,7 +42,7 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
         _ => null,
     };
 
-    /// <summary>A container that restarts in place must find its users closed too.</summary>
+    /// <summary>Reports a pod with an outdated ACL file, whose restart would let clients back in.</summary>
     public static string? FindOldFile(ClusterView view) => (
         from member in view.Members
         where !FileArrival.HaveArrived(view, member.Pod)
@@ -53,14 +53,14 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
     string? FindBackup() =>
         _seen.Jobs?.Find(JobObjects.BackupName(_seen.Key.Name)) is null ? null : "a backup is still running";
 
-    /// <summary>The operator cannot close these.</summary>
+    /// <summary>Reports a manually created ACL user, which the operator cannot restrict.</summary>
     string? FindHandMade() => (
         from member in view.Members
         from user in ClientsOf(member)
         where user.Name != AclUser.Default && view.Spec.Users.All(known => known.Name != user.Name)
         select $"{member} has the user {user}, which spec.users lacks: add or delete that user").FirstOrDefault();
 
-    /// <summary>From its first closing on, the operator sets the user default as the spec says.</summary>
+    /// <summary>Reports a manually set password of <c>default</c>, which the restore would overwrite.</summary>
     string? FindHandSetPassword() => (
         from member in ClientUsers.AreManaged(view.Spec, ClientUsers.Read(_seen.CredentialsSecret)) ? [] : view.Members
         where ClientsOf(member).Any(user => user is { Name: AclUser.Default, Login: not AclUser.NoPassword })
@@ -77,7 +77,7 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
         where InheritedFence.Annotation.Read(claim)?.Half is null
         select $"PVC {claim.Metadata.Name} does not record the restore yet").FirstOrDefault();
 
-    /// <summary>Those that are off count too, as their connections go on.</summary>
+    /// <summary>Returns the clients' ACL users, even disabled ones, as their connections stay open.</summary>
     static IEnumerable<AclUser> ClientsOf(Member member) =>
         (member.Server.Users ?? ClientUsers.Open.Users).Where(user => !Credentials.IsOwn(user));
 }

@@ -3,8 +3,8 @@ using Slotwise.Entities.Validation;
 namespace Slotwise.Reconcilers.Writes;
 
 /// <summary>
-/// Whether a restore in the mode Missing may have run before. A recreated cluster has no record of that, and the same
-/// manifest may then lead to a backup of the new cluster.
+/// Detects that a restore in the mode Missing may have run before. A recreated cluster has no record of earlier
+/// restores, and the same manifest may then resolve to a backup of the new cluster.
 /// </summary>
 public static class RepeatedRestore
 {
@@ -17,7 +17,7 @@ public static class RepeatedRestore
         "toolkit.fluxcd.io/",
     ];
 
-    /// <summary>Why it needs an approval; null if it needs none.</summary>
+    /// <summary>Returns why the restore may be a repetition and needs an approval; null if it needs none.</summary>
     /// <param name="identity">See <see cref="JobSecret.IdentityOf"/>.</param>
     public static string? FindDoubt(
         RedisRestore restore, RestorePreview preview, RedisCluster cluster, string identity, DoneRestores? done) =>
@@ -36,7 +36,7 @@ public static class RepeatedRestore
             _ => null,
         };
 
-    /// <summary>Such a cluster may have a new store, or may have deleted the earlier backups.</summary>
+    /// <summary>Whether the cluster may have replaced another, whose backups its store may no longer show.</summary>
     static bool IsSuccessor(RedisCluster cluster, string identity) =>
         cluster.Spec is not { RestoreFrom: null, Follow: null }
         || identity != JobSecret.IdentityOf(cluster, live: null);

@@ -4,9 +4,9 @@ using Trigger = Slotwise.Reconcilers.Writes.RestoreTrigger;
 namespace Slotwise.Reconcilers.Writes;
 
 /// <summary>
-/// Takes the restore in a <see cref="WriteRecord"/> one step further, as a pure function. The rights of clients and of
-/// the Job follow from the record, so each stage is stored before a server hears of it, and ends when servers show its
-/// effect.
+/// The pure state machine that advances the restore in a <see cref="WriteRecord"/> by one transition. The ACL
+/// permissions of clients and of the Job are derived from the record. So each stage is stored before any server is
+/// changed, and ends when it has taken effect on the servers.
 /// </summary>
 public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On, RestoreStage To)> Transitions)
 {
@@ -14,12 +14,14 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
     static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
-    /// <summary>An approval that comes this soon, as that of slotwise restore does, saves a second check.</summary>
+    /// <summary>
+    /// How long the Job waits for an approval. slotwise restore sends one in time, which saves a second check.
+    /// </summary>
     static readonly TimeSpan RestsAfter = TimeSpan.FromSeconds(30);
 
     public static RestoreMachine Standard { get; } = new(
     [
-        // Clients go on.
+        // In these stages, clients are not affected.
         (Ended, Trigger.Ordered, Checking),
         (Checking, Trigger.DryRunCounted, Ending),
         (Checking, Trigger.NeedsApproval, AwaitingApproval),
@@ -33,20 +35,20 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         (Preparing, Trigger.Done, ClosingWrites),
         (Preparing, Trigger.Failed, Ending),
 
-        // Clients of an exact restore cannot write.
+        // From here on, the clients of an exact restore cannot write.
         (ClosingWrites, Trigger.Done, BackingUp),
         (ClosingWrites, Trigger.HasEarlierBackup, ClosingReads),
         (ClosingWrites, Trigger.Failed, Ending),
         (BackingUp, Trigger.Done, ClosingReads),
         (BackingUp, Trigger.Failed, Ending),
 
-        // Nor can they read.
+        // From here on, the clients of an exact restore cannot read either.
         (ClosingReads, Trigger.Done, Writing),
         (ClosingReads, Trigger.Failed, Ending),
         (Writing, Trigger.Done, Ending),
         (Writing, Trigger.Failed, Ending),
 
-        // The Job loses its user. Clients come back only if no master holds half a restore.
+        // The Job's ACL user is deleted. Clients regain access only if no master holds a partial restore.
         (Ending, Trigger.Done, Ended),
         (Ending, Trigger.ShardFellBack, Writing),
         (Ending, Trigger.ShardFellBackTooLate, Ended),
@@ -73,10 +75,11 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         return next with { Restore = run };
     }
 
-    /// <summary>What changes no stage; null for nothing.</summary>
+    /// <summary>Returns the record with any update that does not change the stage; null if there is none.</summary>
     static WriteRecord? Learn(WriteRecord record, RestoreFacts facts) => (record.Restore, record.Half) switch
     {
-        // Without a record of it, a shard has come back from a file or a replica of the middle of a restore.
+        // A marker that the record does not know means that a shard has recovered from a file or a replica that holds a
+        // partial restore.
         (_, not { HasBegun: true }) when facts.IsMarked == true => record with
         {
             Half = (record.Half ?? NewHalf(facts, choice: "", undoBackup: null)) with { HasBegun = true },
@@ -84,7 +87,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         ({ NeedsJob: true, HasLoader: false } run, _) when facts.JobReport is { Reason: "UnknownFormat" } =>
             record with { Restore = run with { HasLoader = true, Attempt = run.Attempt + 1 } },
 
-        // The marks count only after the Job is locked out, as a second pod may have begun again.
+        // Missing markers count only after the Job is locked out, as a second pod may have started over.
         ({ Stage: Ending } run, { } half) when facts is { IsJobLockedOut: true, HasServers: true, IsMarked: false }
             && (IsReplaced(run) || !half.HasBegun) => record with { Half = null },
         (null or { Stage: Ended }, _) when facts is { IsAccepted: true, IsMarked: false } =>
@@ -92,7 +95,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         _ => null,
     };
 
-    /// <summary>Null while the stage goes on.</summary>
+    /// <summary>Returns the event that ends the current stage; null while the stage continues.</summary>
     static Event? FindEvent(WriteRecord record, RestoreFacts facts) => record.Restore switch
     {
         null or { Stage: Ended } => facts is { IsAccepted: false, NextRun: not null, CanCheck: true, Order: null }
@@ -144,7 +147,9 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
             _ => null,
         };
 
-    /// <summary>Half a restore never gives up by itself.</summary>
+    /// <summary>
+    /// Returns why the run has failed, or null. An exact restore that may have changed keys never fails on its own.
+    /// </summary>
     static JobReport? FindFailure(RestoreRun run, HalfRestore? half, RestoreFacts facts)
     {
         var limit = run.Stage switch
@@ -170,7 +175,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         };
     }
 
-    /// <summary>What the record keeps of an event.</summary>
+    /// <summary>Returns the record with the data that an event adds, such as the preview or the result.</summary>
     static WriteRecord Apply(WriteRecord record, Trigger trigger, JobReport? result, RestoreFacts facts)
     {
         var run = trigger == Trigger.Ordered ? facts.NextRun! : record.Restore!;
@@ -206,7 +211,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         };
     }
 
-    /// <summary>A Job that never had the right to write leaves nothing to find out.</summary>
+    /// <summary>Records the run's result. If the Job never had write permission, no key can have changed.</summary>
     static WriteRecord End(WriteRecord record, JobReport result)
     {
         var run = record.Restore!;
@@ -226,6 +231,6 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
     static HalfRestore NewHalf(RestoreFacts facts, string choice, string? undoBackup) =>
         HalfRestore.Begin(facts.ClusterUid, facts.Now, choice, undoBackup);
 
-    /// <param name="Result">How the run ends with it.</param>
+    /// <param name="Result">The run's final result, if the event ends the run.</param>
     sealed record Event(Trigger Trigger, JobReport? Result = null);
 }

@@ -2,15 +2,18 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Writes;
 
-/// <summary>Reads the <see cref="RestoreFacts"/> from a pass.</summary>
-/// <param name="isSpecInvalid">No Job can be made then, so only a run that writes already goes on.</param>
+/// <summary>Derives the <see cref="RestoreFacts"/> from a reconcile's view of the cluster.</summary>
+/// <param name="isSpecInvalid">If true, no Job can be created, so only a run that is already writing continues.</param>
 sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecInvalid)
 {
     readonly ClusterObservation _seen = view.Observation;
 
     bool IsAccepted => record.Half?.IsAcceptedBy(_seen.Cluster) == true;
 
-    /// <summary>Each check has a new password, unless a silent pod keeps the old one in the Secret.</summary>
+    /// <summary>
+    /// Whether the last Job's password has yet to be removed from the Secret. Each check gets a new password, unless an
+    /// unresponsive pod keeps the old one there.
+    /// </summary>
     bool AwaitsPassword => Credentials.InUse(_seen.CredentialsSecret, RestoreGrant.User) is not null
         && view.Unreachable.Count == 0 && view.Members.Count == _seen.Pods.Count;
 
@@ -43,7 +46,7 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
         RefusesClients = HasUser(record.IsReadOnly ? ClosedWrites.HidesKeys : ClosedWrites.Holds),
         IsApproved = observed.IsApproved,
 
-        // Retention may have deleted the source of a run that rests.
+        // Revalidate a run that waits for approval without a Job, as retention may have deleted its source.
         Cancellation = FindCancellation(run, observed, next)
             ?? (run.IsResting
                 ? observed.Order?.FindEarlyEnd(_seen.Cluster, _seen.CredentialsSecret, _seen.Jobs!)
@@ -78,7 +81,7 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
         null when _seen.Jobs?.Restores is null => null,
         null => new JobReport("Cancelled", "the RedisRestore was deleted or changed"),
 
-        // One that Git has brought back must not stand in the way of an emergency.
+        // An unapproved restore, which GitOps may have recreated, must not block a later, urgent one.
         _ when run.Stage == RestoreStage.AwaitingApproval && !observed.IsApproved
             && next is { Spec.DryRun: not true } =>
             new JobReport("NotApproved", $"RedisRestore {next.Resource.Metadata.Name} came before an approval"),

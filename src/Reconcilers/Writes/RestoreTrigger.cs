@@ -1,21 +1,21 @@
 namespace Slotwise.Reconcilers.Writes;
 
-/// <summary>What ends a stage of a RedisRestore.</summary>
+/// <summary>An event that ends a stage of a RedisRestore.</summary>
 public enum RestoreTrigger
 {
-    /// <summary>It is the turn of another RedisRestore.</summary>
+    /// <summary>The next RedisRestore in the queue can start.</summary>
     Ordered,
 
-    /// <summary>The servers and the Job have done what the stage asks.</summary>
+    /// <summary>The servers and the Job have completed the stage.</summary>
     Done,
 
-    /// <summary>The run is cancelled or too late, or its Job has failed.</summary>
+    /// <summary>The run was cancelled or has timed out, or its Job has failed.</summary>
     Failed,
     DryRunCounted,
     NeedsApproval,
     NeedsNoApproval,
 
-    /// <summary>No approval came at once. The run goes on waiting without a Job.</summary>
+    /// <summary>No approval came promptly. The run keeps waiting for one without a Job.</summary>
     Unanswered,
 
     /// <summary>The approval came after the Job had gone, so the keys are counted again.</summary>
@@ -23,12 +23,12 @@ public enum RestoreTrigger
     ApprovedExact,
     ApprovedMissing,
 
-    /// <summary>Half a restore has its pinned backup, and no client has written since.</summary>
+    /// <summary>An earlier, partial restore has pinned an undo backup, and no client has written since.</summary>
     HasEarlierBackup,
 
-    /// <summary>A shard has come back from the middle of the restore, and no client was let in yet.</summary>
+    /// <summary>A shard has fallen back to partly restored data, before clients regained access.</summary>
     ShardFellBack,
 
-    /// <summary>The same, after clients were let in. They may have written.</summary>
+    /// <summary>A shard has fallen back to partly restored data, after clients may have written again.</summary>
     ShardFellBackTooLate,
 }

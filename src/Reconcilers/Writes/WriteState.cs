@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Writes;
 
-/// <summary>The <see cref="WriteRecord"/> as it is, and as it has to be next.</summary>
+/// <summary>The current and the next <see cref="WriteRecord"/>, which says whether clients may write.</summary>
 public sealed class WriteState
 {
     const string Guarding = $"{ReleasedWords.Guarded}, a source server that restarts is made read-only again";
@@ -26,25 +26,26 @@ public sealed class WriteState
 
     public WriteRecord Now { get; }
 
-    /// <summary>Null for a cluster that has always been open.</summary>
+    /// <summary>The record to store next; null for a cluster whose clients were never restricted.</summary>
     public WriteRecord? Next { get; }
 
     public FollowReport? Report => _view.Observation.Follower.Report;
 
-    /// <summary>The operator's clock may be ahead, so a report also counts if it is fresh for all masters.</summary>
+    /// <summary>Whether the follower's report is recent, by our clock (which may be ahead) or the masters'.</summary>
     public bool IsReportFresh => Report is { At: var at }
         && (_view.Observation.At - at < FollowReport.StaleAfter || LatestMasterClock - at < FollowReport.StaleAfter);
 
     /// <summary>
-    /// The age of the oldest write that may be missing; before the first copy, the time since its start.
+    /// The age of the oldest write that the standby may lack; before the first full copy, the time since following
+    /// began.
     /// </summary>
     public TimeSpan Lag =>
         (IsReportFresh ? Report!.At : _view.Observation.At) - (Report?.SyncedAt ?? Now.FollowsSince) ?? default;
 
-    /// <summary>The users of clients that some server has not closed.</summary>
+    /// <summary>The clients' ACL users that can still write on some server.</summary>
     public IEnumerable<string> Writers => _view.Members.SelectMany(WritersOn).Distinct();
 
-    /// <summary>Whether a server has yet to be opened.</summary>
+    /// <summary>Whether the cluster should be writable, but some server still restricts its clients.</summary>
     public bool IsOpening =>
         !Now.IsReadOnly && _view.Members.Any(member => member.Server.Users?.Any(ClosedWrites.Holds) == true);
 
@@ -55,11 +56,11 @@ public sealed class WriteState
     public static WriteState Of(ClusterView view) =>
         view.GetOrDerive(nameof(WriteState), view => new WriteState(view, RestoreMachine.Standard));
 
-    /// <summary>Whether a follower has closed the server, and the users do not keep it closed yet.</summary>
+    /// <summary>Whether a follower's write block must stay on the server, as ACLs do not replace it yet.</summary>
     public bool NeedsBar(Member member) =>
         BarOf(member) is >= WriteBar.Tentative and var bar && (Now.IsHandedOver ? Writers.Any() : bar != Now.OwnToken);
 
-    /// <summary>In place of <see cref="Next"/> while the spec is invalid: only a restore changes the record.</summary>
+    /// <summary>Returns the next record while the spec is invalid, when only a restore may change it.</summary>
     public WriteRecord AdvanceRestoreAlone()
     {
         var next = AdvanceRestores(Now, isSpecInvalid: true);
@@ -74,7 +75,7 @@ public sealed class WriteState
         where !Credentials.IsOwn(user) && !ClosedWrites.Holds(user) && !user.RuleWords.Contains("off")
         select user.Name;
 
-    /// <summary>A RedisRestore waits for a catch-up.</summary>
+    /// <summary>Advances a standby's catch-up, and then a RedisRestore, which waits while a catch-up runs.</summary>
     WriteRecord AdvanceRestores(WriteRecord record, bool isSpecInvalid)
     {
         var ofStandby = new ObservedCatchUp(_view, record, IsReportFresh).ReadFacts(isSpecInvalid);
@@ -103,18 +104,18 @@ public sealed class WriteState
         if (_view.Members.Select(BarOf).DefaultIfEmpty().Max() is >= WriteBar.FirstToken and var bar
             && bar != record.OwnToken)
         {
-            // The token comes a moment after the promotion, and a script may have ordered the failback by then.
+            // The token arrives just after the promotion, when a script may already have ordered the failback.
             var hasOwnKeys = record.Stage != FollowStage.Following
                 || _view.Observation.Follower is { IsReportRead: true, Report: null or { Source: null } };
             var isProof = !record.IsHandedOver && hasOwnKeys && _view.ServedSlots.IsFull;
             record = record with { OwnToken = bar, IsHandedOver = true, IsUnchanged = isProof };
         }
 
-        // A follower adds 1 to the token for a server that it finds open, as in a recreated cluster.
+        // A follower adds 1 to the token on a server that it finds writable, as in a recreated cluster.
         var reopened = RedisClusterAnnotations.Reopen.Read(_view.Observation.Cluster);
         var isReopened = record.OwnToken - reopened is 0 or 1;
 
-        // A master that has restarted before its files were closed may have taken writes.
+        // A master that restarted before its ACL file became read-only may have accepted writes.
         return record with
         {
             IsHandedOver = record.IsHandedOver && !isReopened,
@@ -140,11 +141,11 @@ public sealed class WriteState
             FollowStage.Following when Report is { Phase: FollowPhase.Promoted } => Promote(record, isForced: false),
             FollowStage.Following when wanted?.Promote == Promotion.Force => Promote(record, isForced: true),
 
-            // A cluster that has got no key is no second copy.
+            // A cluster that has received no key is no second copy, so it can stop following without a promotion.
             FollowStage.Following when wanted is null && (Report is { Source: null } || IsEmpty()) => ended,
             FollowStage.Following => record with
             {
-                // Only the source that was closed can be opened again.
+                // Keep the recorded source once it is being made read-only, as only it can be made writable again.
                 Follow = Report?.Phase >= FollowPhase.Closing && follow?.SourceName != record.Follow?.SourceName
                     ? record.Follow
                     : follow ?? record.Follow,
@@ -170,8 +171,8 @@ public sealed class WriteState
     }
 
     /// <summary>
-    /// A field that is left in Git, or comes back by a revert, must neither close a cluster that serves writers nor
-    /// promote a cluster that was made again.
+    /// Whether the cluster may start following. A <c>spec.follow</c> that is left in Git, or returns with a revert,
+    /// must neither make a cluster that serves writers read-only nor promote a recreated cluster.
     /// </summary>
     bool MayBegin(WriteRecord record, RedisClusterFollow wanted) =>
         wanted.Promote is null && !RestoreState.Of(_view).WasClosed && !record.IsRestoring
